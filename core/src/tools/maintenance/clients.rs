@@ -18,12 +18,15 @@ use crate::state::context::Context;
 use crate::state::model::{Node, NodeRole, PortConfig, PublishMode, Service, TaskState};
 use crate::state::request_stats::{Counts, Sums};
 use crate::state::store::Store;
-use crate::swarm::Entrance;
-use crate::tools::rehearse::possible_nodes;
-use crate::tools::rehearse::{ClientProfile, open_entrances};
+use crate::swarm::{Entrance, Swarm};
+use crate::tools::rehearse::{ClientProfile, open_entrances, possible_nodes};
 
 /// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
+/// The lowest rate of a client: one request in ten seconds.
+const RATE_MIN: Rate = Rate(100);
+/// Clients are set up to last this many times as long as the maintenance is expected to.
+const DURATION_FACTOR: u64 = 10;
 /// Each reboot changes the load-balancing table of each port on each node. If ports times nodes
 /// exceeds this number, clients send to fewer nodes, down to `NODE_COUNT_MIN` per port.
 const TABLE_COUNT_MAX: usize = 300;
@@ -34,8 +37,8 @@ const NODE_COUNT_MIN: usize = 8;
 /// The clients of a maintenance, and their results so far.
 #[derive(Clone, Debug)]
 pub(super) struct MaintenanceClients {
-    all: Vec<MaintenanceClient>,
-    /// The sorted indices in `all` of the clients that are sending now.
+    clients: Vec<MaintenanceClient>,
+    /// The sorted indices in `clients` of the clients that are sending now.
     sending: Vec<usize>,
     /// The services whose clients always send, because the maintenance of any node may affect them.
     always_watched: FlatSet<ServiceId>,
@@ -66,39 +69,45 @@ struct ClientNeeds {
 
 impl MaintenanceClients {
     /// Adds a client for each published port and each route, or prolongs the scenario's own
-    /// clients. Also returns notes on what the clients do not test.
+    /// clients. Also returns notes on what the clients do not test. The maintenance of the nodes in
+    /// `turns` begins at `from`, and is expected to take `turn_ns` for each.
     pub(super) fn add_to(
         scenario: &mut Scenario,
         settled: &Simulation,
-        (from, turn_ns): (SimTime, u64),
+        from: SimTime,
+        turn_ns: u64,
         turns: &[String],
     ) -> (Self, Vec<String>) {
+        let store = &settled.swarm().kernel.store;
         let duration_ns = turn_ns.saturating_mul(turns.len() as u64);
         let until = SimTime(
             from.as_nanos()
-                .saturating_add(duration_ns.saturating_mul(10)),
+                .saturating_add(duration_ns.saturating_mul(DURATION_FACTOR)),
         );
-        let (all, unknown) = if scenario.traffic.is_empty() {
-            let (mut all, unknown) = for_entrances(settled, from, until);
-            limit_rate(&mut all, &settled.swarm().kernel.store, turns, turn_ns);
-            (all, unknown)
+
+        let (clients, untested) = if scenario.traffic.is_empty() {
+            let (mut clients, untested) = for_entrances(settled, from, until);
+            limit_rate(&mut clients, store, turns, turn_ns);
+            (clients, untested)
         } else {
-            let own = scenario.traffic.drain(..);
-            let own = own.map(|it| MaintenanceClient::new(ClientSetup { until, ..it }, None));
-            (own.collect(), Vec::new())
+            let prolonged = scenario
+                .traffic
+                .drain(..)
+                .map(|setup| MaintenanceClient::new(ClientSetup { until, ..setup }, None));
+            (prolonged.collect(), Vec::new())
         };
-        scenario.traffic = all.iter().map(|it| it.setup.clone()).collect();
-        let store = &settled.swarm().kernel.store;
+        scenario.traffic = clients.iter().map(|it| it.setup.clone()).collect();
+
         let waiting = store
             .tasks()
             .filter(|it| it.is_wanted() && it.status.state < TaskState::Running);
-        let clients = Self {
-            sending: (0..all.len()).collect(),
-            all,
+        let state = Self {
+            sending: (0..clients.len()).collect(),
+            clients,
             always_watched: waiting.filter_map(|it| it.service_id).collect(),
             missed: FlatSet::new(),
         };
-        (clients, unknown)
+        (state, untested)
     }
 
     /// Makes the clients that depend on `services` send during the whole maintenance.
@@ -111,23 +120,20 @@ impl MaintenanceClients {
     pub(super) fn begin_turn(&mut self, simulation: &mut Simulation, node: &Node) {
         let mut watched = services_on(&simulation.swarm().kernel.store, node);
         watched.extend(self.always_watched.iter().copied());
-        let mut failing = FlatSet::new();
-        for (&index, (_, sums)) in self.sending.iter().zip(simulation.swarm().traffic.sums()) {
-            let client = &mut self.all[index];
-            let count = client.earlier.counts.failed() + sums.counts.failed();
-            if std::mem::replace(&mut client.failed_count, count) < count {
-                failing.insert(index);
-            }
-        }
-        let sending = (0..self.all.len()).filter(|it| {
-            failing.contains(it) || self.all[*it].sends_during_maintenance(node, &watched)
-        });
-        let mut sending: Vec<usize> = sending.collect();
+        let failing = self.update_failed_counts(simulation);
+        let mut sending: Vec<usize> = (0..self.clients.len())
+            .filter(|&index| {
+                failing.contains(&index)
+                    || self.clients[index].sends_during_maintenance(node, &watched)
+            })
+            .collect();
         if sending == self.sending {
             return;
         }
+
+        // All clients of the simulation are replaced below, so keep their results.
         for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
-            let client = &mut self.all[index];
+            let client = &mut self.clients[index];
             client.earlier.merge(&sums);
             // Keep a client sending if its last requests have failed. A request that hangs fails
             // only after the maintenance of its node has ended.
@@ -137,24 +143,39 @@ impl MaintenanceClients {
         }
         sending.order();
         sending.dedup();
+
         let from = simulation.moment().time;
         let setups = sending.iter().map(|&index| ClientSetup {
             from,
-            ..self.all[index].setup.clone()
+            ..self.clients[index].setup.clone()
         });
         simulation.replace_clients(&setups.collect::<Vec<_>>());
         self.sending = sending;
     }
 
+    /// Updates the `failed_count` of each sending client, and returns the indices where it has grown.
+    fn update_failed_counts(&mut self, simulation: &Simulation) -> FlatSet<usize> {
+        let mut failing = FlatSet::new();
+        for (&index, (_, sums)) in self.sending.iter().zip(simulation.swarm().traffic.sums()) {
+            let client = &mut self.clients[index];
+            let failed_count = client.earlier.counts.failed() + sums.counts.failed();
+            if failed_count > client.failed_count {
+                failing.insert(index);
+            }
+            client.failed_count = failed_count;
+        }
+        failing
+    }
+
     /// Handles the start or stop of a task: adds `service` to `missed` if a client that depends on
     /// it is paused.
     pub(super) fn observe_task_change(&mut self, service: ServiceId) {
-        let misses = |(index, client): (usize, &MaintenanceClient)| {
+        let is_missed = self.clients.iter().enumerate().any(|(index, client)| {
             let needs = client.needs.as_ref();
             needs.is_some_and(|it| it.services.contains(&service))
                 && self.sending.binary_search(&index).is_err()
-        };
-        if self.all.iter().enumerate().any(misses) {
+        });
+        if is_missed {
             self.missed.insert(service);
         }
     }
@@ -168,7 +189,7 @@ impl MaintenanceClients {
     /// The results of all requests so far.
     pub(super) fn counts(&self, simulation: &Simulation) -> Counts {
         let mut counts = Counts::default();
-        for client in &self.all {
+        for client in &self.clients {
             counts.add(&client.earlier.counts);
         }
         for (_, sums) in simulation.swarm().traffic.sums() {
@@ -181,10 +202,12 @@ impl MaintenanceClients {
     pub(super) fn into_routes(mut self, simulation: &Simulation) -> Vec<RouteResult> {
         let swarm = simulation.swarm();
         for (&index, (_, sums)) in self.sending.iter().zip(swarm.traffic.sums()) {
-            self.all[index].earlier.merge(&sums);
+            self.clients[index].earlier.merge(&sums);
         }
-        let views = (self.all.iter()).map(|it| traffic::view(swarm, &it.setup, &it.earlier));
-        views.map(|it| RouteResult::of(&it)).collect()
+        self.clients
+            .iter()
+            .map(|client| RouteResult::of(&traffic::view(swarm, &client.setup, &client.earlier)))
+            .collect()
     }
 }
 
@@ -211,9 +234,11 @@ impl MaintenanceClient {
 
 /// Returns the services that have a live task on `node`.
 fn services_on(store: &Store, node: &Node) -> FlatSet<ServiceId> {
-    let tasks = store.tasks_of_node(node.id);
-    let tasks = tasks.filter(|it| it.status.state <= TaskState::Running);
-    tasks.filter_map(|it| it.service_id).collect()
+    store
+        .tasks_of_node(node.id)
+        .filter(|task| task.status.state <= TaskState::Running)
+        .filter_map(|task| task.service_id)
+        .collect()
 }
 
 /// Returns a client for each working published port and route, and notes on what these clients do
@@ -224,74 +249,115 @@ fn for_entrances(
     until: SimTime,
 ) -> (Vec<MaintenanceClient>, Vec<String>) {
     let swarm = settled.swarm();
-    let (open, mut unknown) = open_entrances(swarm, true);
-    let ports: FlatSet<u32> = open.iter().map(|it| it.port.published_port).collect();
-    let all: Vec<&str> = swarm.kernel.store.nodes().map(|it| it.hostname()).collect();
-    let most = (TABLE_COUNT_MAX / ports.len().max(1)).max(NODE_COUNT_MIN);
-    let is_large = all.len() > most;
-    let on_mesh = open
-        .iter()
-        .filter(|it| it.port.publish_mode == PublishMode::Ingress);
-    let mesh_ports: FlatSet<u32> = on_mesh.map(|it| it.port.published_port).collect();
-    let mesh_ports: Vec<u32> = mesh_ports.into_iter().collect();
-    let hosts = if is_large {
-        hosts(&swarm.kernel)
-    } else {
-        FlatMap::new()
-    };
-    // Divide the nodes among the ports, so that the work grows with the nodes, not with nodes times
-    // ports.
-    let share = all.len().div_ceil(mesh_ports.len().max(1));
-    let share = share.clamp(NODE_COUNT_MIN, most);
-    let client = |entrance: &Entrance| {
-        let mut setup = ClientProfile::STRICT.client(entrance, from, until);
-        if !is_large {
-            return MaintenanceClient::new(setup, None);
+    let (open, mut untested) = open_entrances(swarm, true);
+    let sample = EntryNodeSample::for_large_cluster(swarm, &open);
+
+    if let Some(sample) = &sample {
+        if !sample.mesh_ports.is_empty() {
+            untested.push(format!(
+                "each port of the routing mesh was tested on only {} of the {} nodes",
+                sample.nodes_per_port,
+                sample.hostnames.len()
+            ));
         }
+        if !open.is_empty() {
+            let note = "all requests: a port or route is asked only while a node that it depends \
+                        on is maintained";
+            untested.push(note.to_owned());
+        }
+    }
+
+    let clients = open.iter().map(|entrance| {
+        let setup = ClientProfile::STRICT.client(entrance, from, until);
+        match &sample {
+            Some(sample) => sample.client(swarm, entrance, setup),
+            None => MaintenanceClient::new(setup, None),
+        }
+    });
+    (clients.collect(), untested)
+}
+
+/// Divides the nodes of a large cluster among the ports, so that the work grows with the nodes, not
+/// with nodes times ports.
+struct EntryNodeSample<'s> {
+    hostnames: Vec<&'s str>,
+    /// The published ports of the routing mesh, in ascending order.
+    mesh_ports: Vec<u32>,
+    /// The number of nodes through which each of `mesh_ports` gets requests.
+    nodes_per_port: usize,
+    host_port_nodes: FlatMap<u32, FlatSet<String>>,
+}
+
+impl<'s> EntryNodeSample<'s> {
+    /// Returns `None` if the cluster is small enough for each client to send to all nodes.
+    fn for_large_cluster(swarm: &'s Swarm, entrances: &[Entrance]) -> Option<Self> {
+        let ports: FlatSet<u32> = entrances.iter().map(|it| it.port.published_port).collect();
+        let hostnames: Vec<&str> = swarm.kernel.store.nodes().map(|it| it.hostname()).collect();
+        let nodes_per_port_max = (TABLE_COUNT_MAX / ports.len().max(1)).max(NODE_COUNT_MIN);
+        if hostnames.len() <= nodes_per_port_max {
+            return None;
+        }
+
+        let mesh_ports: FlatSet<u32> = entrances
+            .iter()
+            .filter(|entrance| entrance.port.publish_mode == PublishMode::Ingress)
+            .map(|entrance| entrance.port.published_port)
+            .collect();
+        let even_share = hostnames.len().div_ceil(mesh_ports.len().max(1));
+        Some(Self {
+            hostnames,
+            mesh_ports: mesh_ports.into_iter().collect(),
+            nodes_per_port: even_share.clamp(NODE_COUNT_MIN, nodes_per_port_max),
+            host_port_nodes: host_port_nodes(&swarm.kernel),
+        })
+    }
+
+    /// Returns a client that sends only to the nodes of its port.
+    fn client(
+        &self,
+        swarm: &Swarm,
+        entrance: &Entrance,
+        mut setup: ClientSetup,
+    ) -> MaintenanceClient {
         let port = entrance.port.published_port;
         let mut needs = ClientNeeds {
             nodes: FlatSet::new(),
             services: swarm.services_behind(entrance),
         };
+
         let nodes = if entrance.port.publish_mode == PublishMode::Host {
-            hosts.get(&port).into_iter().flatten().cloned().collect()
+            let hosts = self.host_port_nodes.get(&port);
+            hosts.into_iter().flatten().cloned().collect()
         } else {
-            let first = mesh_ports.partition_point(|it| *it < port) * share;
-            let nodes = (first..first + share).map(|it| all[it % all.len()].to_owned());
+            // Each port takes the next nodes of the list, which wraps around.
+            let first = self.mesh_ports.partition_point(|it| *it < port) * self.nodes_per_port;
+            let nodes = (first..first + self.nodes_per_port)
+                .map(|index| self.hostnames[index % self.hostnames.len()].to_owned());
             needs.nodes = nodes.clone().collect();
             nodes.collect()
         };
+
         setup.target = TrafficTarget::Port { port, nodes };
         MaintenanceClient::new(setup, Some(needs))
-    };
-    if is_large && !mesh_ports.is_empty() {
-        unknown.push(format!(
-            "each port of the routing mesh was tested on only {share} of the {} nodes",
-            all.len()
-        ));
     }
-    if is_large && !open.is_empty() {
-        let turns = "all requests: a port or route is asked only while a node that it depends on is maintained";
-        unknown.push(turns.to_owned());
-    }
-    (open.iter().map(client).collect(), unknown)
 }
 
 /// Lowers the rate of all clients if they would send too many requests, going by where the tasks
 /// are now.
 fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String], turn_ns: u64) {
     let turns: FlatSet<&str> = turns.iter().map(String::as_str).collect();
-    let mut count = 0;
+    let mut sending_turn_count = 0;
     for node in store.nodes().filter(|it| turns.contains(it.hostname())) {
         let services = services_on(store, node);
         let concerned = clients
             .iter()
             .filter(|it| it.sends_during_maintenance(node, &services));
-        count += concerned.count() as u64;
+        sending_turn_count += concerned.count() as u64;
     }
-    let seconds = count.saturating_mul(turn_ns) / SECOND;
-    let rate =
-        Rate((REQUEST_COUNT * 1_000 / seconds.max(1)).clamp(100, ClientProfile::STRICT.rate.0));
+
+    let seconds = sending_turn_count.saturating_mul(turn_ns) / SECOND;
+    let requests_per_1000_s = REQUEST_COUNT * 1_000 / seconds.max(1);
+    let rate = Rate(requests_per_1000_s.clamp(RATE_MIN.0, ClientProfile::STRICT.rate.0));
     for client in clients {
         client.setup.rate = rate;
     }
@@ -299,7 +365,7 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
 
 /// Returns, for each host-mode port, the nodes that have or could get a task with that port. Only
 /// they answer on it.
-fn hosts(context: &Context) -> FlatMap<u32, FlatSet<String>> {
+fn host_port_nodes(context: &Context) -> FlatMap<u32, FlatSet<String>> {
     let store = &context.store;
     let ports_of = |service: &Service| -> Vec<PortConfig> {
         service
@@ -308,26 +374,29 @@ fn hosts(context: &Context) -> FlatMap<u32, FlatSet<String>> {
             .flat_map(|it| it.ports.clone())
             .collect()
     };
+
     let mut hosts: FlatMap<u32, FlatSet<String>> = FlatMap::new();
     for port in store.services().flat_map(|it| ports_of(it)) {
         if port.publish_mode == PublishMode::Host {
             hosts.entry(port.published_port).or_default();
         }
     }
+
     for service in store.services() {
         let mut ports = ports_of(service);
         ports.retain(|it| hosts.contains_key(&it.published_port));
         if ports.is_empty() {
             continue;
         }
-        let present = store
+
+        let with_tasks = store
             .tasks_of_service(service.id)
             .filter_map(|it| store.node(it.node_id?));
-        let mut nodes: FlatSet<String> = present.map(|it| it.hostname().to_owned()).collect();
+        let mut nodes: FlatSet<String> = with_tasks.map(|it| it.hostname().to_owned()).collect();
         nodes.extend(possible_nodes(context, service));
         for port in ports {
-            let known = hosts.entry(port.published_port).or_default();
-            known.extend(nodes.iter().cloned());
+            let hosts_of_port = hosts.entry(port.published_port).or_default();
+            hosts_of_port.extend(nodes.iter().cloned());
         }
     }
     hosts

@@ -7,47 +7,35 @@ use crate::run::report::finding::{
 };
 use crate::state::message::finding;
 
-/// Adds the findings of a maintenance to its verdict: the `troubles` at its end, the `events`
+/// Adds the findings of a maintenance to its verdict: the `problems` at its end, the `events`
 /// during it, and failed reboots and requests. Also records refused commands and waits that timed
 /// out.
 pub(super) fn judge(
     maintenance: &mut Maintenance,
-    troubles: &[ServiceProblem],
+    problems: &[ServiceProblem],
     events: Vec<SwarmFinding>,
 ) {
-    let mut found: Vec<RatedFinding> = Vec::new();
-    for own in troubles.chunk_by(|a, b| a.service == b.service) {
-        found.extend(own.iter().enumerate().map(|(index, it)| {
-            let one = RatedFinding::from(it.finding());
-            let one = one.with_former_rating("short", FindingSeverity::of_shortfall(it.running));
-            if index == 0 { one.called("short") } else { one }
-        }));
-    }
+    let mut findings = shortfall_findings(problems);
     for event in events {
-        found.extend(of_event(maintenance, event));
+        findings.extend(rate_event(maintenance, event));
     }
-    let Maintenance {
-        nodes,
-        routes,
-        verdict,
-        ..
-    } = maintenance;
-    let requests = (routes.iter())
-        .filter_map(|it| SwarmFinding::requests(&it.route, it.failed_requests, it.requests));
-    found.extend(
-        nodes
-            .iter()
-            .flat_map(of_reboot)
-            .chain(requests)
-            .map(RatedFinding::from),
-    );
-    let found = found.into_iter().map(|it| {
+    for turn in &maintenance.nodes {
+        findings.extend(reboot_findings(turn).into_iter().map(RatedFinding::from));
+    }
+    for route in &maintenance.routes {
+        let failed = SwarmFinding::requests(&route.route, route.failed_requests, route.requests);
+        findings.extend(failed.map(RatedFinding::from));
+    }
+    let findings = findings.into_iter().map(|finding| {
         // A task that briefly runs twice does not fail the maintenance.
-        let fails = it.kind != FindingKind::RunsTwice && !it.kind.is_remark();
-        it.failing(fails)
+        let fails = finding.kind != FindingKind::RunsTwice && !finding.kind.is_remark();
+        finding.failing(fails)
     });
+
+    let Maintenance { nodes, verdict, .. } = maintenance;
     verdict.fail(nodes.iter().flat_map(|turn| turn.refusals.clone()));
-    verdict.find("maintain", found);
+    verdict.find("maintain", findings);
+
     let busy: Vec<&str> = nodes
         .iter()
         .filter(|it| it.is_cut_short)
@@ -55,44 +43,71 @@ pub(super) fn judge(
         .collect();
     if !busy.is_empty() {
         verdict.cut_short.push(format!(
-            "how long the maintenance of {} takes, because the cluster was still busy when the rehearsal went on",
+            "how long the maintenance of {} takes, because the cluster was still busy when the \
+             rehearsal went on",
             busy.join(", ")
         ));
     }
 }
 
+/// Rates the problems that services are left with. The first of each service is called `short`.
+fn shortfall_findings(problems: &[ServiceProblem]) -> Vec<RatedFinding> {
+    let mut findings = Vec::new();
+    for of_service in problems.chunk_by(|a, b| a.service == b.service) {
+        for (index, problem) in of_service.iter().enumerate() {
+            let mut rated = RatedFinding::from(problem.finding())
+                .with_former_rating("short", FindingSeverity::of_shortfall(problem.running));
+            if index == 0 {
+                rated = rated.called("short");
+            }
+            findings.push(rated);
+        }
+    }
+    findings
+}
+
 /// Rates a finding, and adds to its message which node was being maintained. A lost quorum becomes
 /// one finding, with its own ID, for each node whose reboot causes it.
-fn of_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFinding> {
+fn rate_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFinding> {
     let turns = || maintenance.nodes.iter();
     if event.kind == FindingKind::Quorum && turns().any(NodeMaintenance::loses_quorum) {
-        let costly = turns().filter(|it| it.loses_quorum());
-        let one = RatedFinding::from(event);
-        return costly
-            .map(|it| one.clone().with_id("quorum", &it.node))
+        let rated = RatedFinding::from(event);
+        return turns()
+            .filter(|turn| turn.loses_quorum())
+            .map(|turn| rated.clone().with_id("quorum", &turn.node))
             .collect();
     }
-    let turn = turns().rfind(|it| maintenance.began_at + it.after_ns <= event.from);
-    if let Some(turn) = turn.filter(|_| event.lasting_ns > 0) {
+
+    if event.lasting_ns > 0
+        && let Some(turn) = turns().rfind(|it| maintenance.began_at + it.after_ns <= event.from)
+    {
         event.message = finding::while_away(event.message, &turn.node);
     }
-    let interruptions = turns().flat_map(|it| &it.interruptions);
-    let own = interruptions.filter(|it| it.service == event.subject.name && it.running == 0);
-    let down_ns = own.map(|it| it.down_ns).max();
-    vec![
-        match down_ns.filter(|_| event.kind == FindingKind::Outage) {
-            Some(down_ns) => RatedFinding::from(event)
-                .with_former_rating("outage", FindingSeverity::of_outage(down_ns)),
-            None => event.into(),
-        },
-    ]
+
+    let longest_down_ns = turns()
+        .flat_map(NodeMaintenance::outages)
+        .filter(|outage| outage.service == event.subject.name)
+        .map(|outage| outage.down_ns)
+        .max();
+    let is_outage = event.kind == FindingKind::Outage;
+    let mut rated = RatedFinding::from(event);
+    if is_outage && let Some(down_ns) = longest_down_ns {
+        rated = rated.with_former_rating("outage", FindingSeverity::of_outage(down_ns));
+    }
+    vec![rated]
 }
 
 /// Returns the findings about a rebooted node itself: that it stays locked, or does not become
 /// ready again.
-pub(super) fn of_reboot(turn: &NodeMaintenance) -> impl Iterator<Item = SwarmFinding> {
+pub(super) fn reboot_findings(turn: &NodeMaintenance) -> Vec<SwarmFinding> {
     let node = &turn.node;
-    let not_back = || SwarmFinding::new(FindingKind::NotBack, node, finding::not_back(node));
-    let locked = turn.is_locked.then(|| SwarmFinding::locked(node));
-    locked.into_iter().chain((!turn.is_back).then(not_back))
+    let mut findings = Vec::new();
+    if turn.is_locked {
+        findings.push(SwarmFinding::locked(node));
+    }
+    if !turn.is_back {
+        let message = finding::not_back(node);
+        findings.push(SwarmFinding::new(FindingKind::NotBack, node, message));
+    }
+    findings
 }

@@ -180,7 +180,12 @@ impl NodeMaintenance {
             && self.failed_requests == 0
             && self.refusals.is_empty()
             && self.left_behind.is_empty()
-            && self.interruptions.iter().all(|one| one.running > 0)
+            && self.interruptions.iter().all(|it| it.running > 0)
+    }
+
+    /// Returns the interruptions in which a service has no running task.
+    fn outages(&self) -> impl Iterator<Item = &Interruption> {
+        self.interruptions.iter().filter(|it| it.running == 0)
     }
 }
 
@@ -220,12 +225,12 @@ pub struct Rehearsal {
     orders: Vec<(OrderBy, Vec<String>)>,
     /// The services that are in a restart loop or rerun periodically even before the maintenance.
     restarting_services: FlatSet<ServiceId>,
-    patience: ConvergenceRule,
+    convergence: ConvergenceRule,
     /// The expectations of the scenario, which the rehearsal does not evaluate.
     expectations: Vec<Expectation>,
     clients: MaintenanceClients,
     /// Notes on what the clients do not test.
-    unasked: Vec<String>,
+    untested: Vec<String>,
 }
 
 impl Rehearsal {
@@ -234,7 +239,7 @@ impl Rehearsal {
     pub fn prepare(
         scenario: &ParsedScenario,
         options: &RunOptions,
-        question: &MaintenanceOptions,
+        maintenance: &MaintenanceOptions,
     ) -> Result<Self, Error> {
         let options = RunOptions {
             until: None,
@@ -243,37 +248,43 @@ impl Rehearsal {
         };
         let expectations = scenario.expectations.clone();
         let cluster = SettledCluster::of(scenario, &options).map_err(Error::Scenario)?;
-        let (mut scenario, settled) = (cluster.scenario, cluster.simulation);
+        let mut scenario = cluster.scenario;
+        let settled = cluster.simulation;
         // Give proxies time to discover the current services first.
         let began_at = settled.moment().time + proxy_wait_ns(settled.swarm());
-        let orders = question.order.candidates(settled.swarm())?;
+        let orders = maintenance.order.candidates(settled.swarm())?;
+
         let turns = orders.first().map_or(&[][..], |(_, nodes)| nodes);
-        let times = (began_at, question.reboot_ns.saturating_add(MINUTE));
-        let (mut clients, unasked) =
-            MaintenanceClients::add_to(&mut scenario, &settled, times, turns);
+        let turn_ns = maintenance.reboot_ns.saturating_add(MINUTE);
+        let (mut clients, untested) =
+            MaintenanceClients::add_to(&mut scenario, &settled, began_at, turn_ns, turns);
         let restarting_services = rehearse::restarting_services(&settled);
         clients.always_watch(&restarting_services);
+
+        // Run the scenario again up to the start of the maintenance, now with the clients.
         let options = RunOptions {
             hand_over_records: true,
             ..options
         };
         let mut simulation = Simulation::start(&scenario, &options).map_err(Error::Scenario)?;
         simulation.run_until(began_at);
+
         let mut watch = AvailabilityWatch::default();
         for record in simulation.take_records() {
             watch.see(&record);
         }
         watch.begin_anew(began_at);
+
         Ok(Self {
             simulation,
             watch,
-            reboot_ns: question.reboot_ns,
+            reboot_ns: maintenance.reboot_ns,
             orders,
             restarting_services,
             clients,
-            patience: ConvergenceRule::of(&settled),
+            convergence: ConvergenceRule::of(&settled),
             expectations,
-            unasked,
+            untested,
         })
     }
 

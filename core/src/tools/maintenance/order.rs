@@ -1,8 +1,10 @@
 //! The order in which nodes are maintained.
 
+use std::cmp::Reverse;
+
 use serde::Serialize;
 
-use super::{Error, Maintenance};
+use super::{Error, Maintenance, NodeMaintenance};
 use crate::base::collections::StableSort as _;
 use crate::base::time::SECOND;
 use crate::state::model::{Node, NodeRole, NodeState, TaskState};
@@ -48,78 +50,87 @@ impl Order {
     /// The orders to try. There is at least one, and all have the same nodes.
     pub(super) fn candidates(&self, swarm: &Swarm) -> Result<Vec<(OrderBy, Vec<String>)>, Error> {
         let store = &swarm.kernel.store;
-        let is_ready = |node: &Node| node.status.state == NodeState::Ready;
-        let mut ready: Vec<&Node> = store
+        let ready: Vec<&Node> = store
             .nodes()
             .map(|node| &**node)
-            .filter(|node| is_ready(node))
+            .filter(|node| node.status.state == NodeState::Ready)
             .collect();
         if ready.is_empty() {
             return Err(Error::NoNode);
         }
-        let names = |nodes: &[&Node]| {
-            nodes
-                .iter()
-                .map(|node| node.hostname().to_owned())
-                .collect()
-        };
-        if let Self::Given(operands) = self {
-            let mut given: Vec<&Node> = Vec::new();
-            for operand in operands {
-                let before = given.len();
-                for node in &ready {
-                    let is_new = given.iter().all(|one| one.id != node.id);
-                    if is_new && is_meant(node, operand) {
-                        given.push(node);
-                    }
-                }
-                let is_known = ready.iter().any(|node| is_meant(node, operand));
-                if given.len() == before && !is_known {
-                    return Err(Error::UnknownNode(operand.clone()));
-                }
-            }
-            return Ok(vec![(OrderBy::Given, names(&given))]);
+
+        match self {
+            Self::Best => Ok(usual_orders(swarm, ready)),
+            Self::Given(operands) => Ok(vec![(OrderBy::Given, select_nodes(&ready, operands)?)]),
         }
-        let raft = &swarm.kernel.raft;
-        let leads =
-            |node: &Node| raft.leader().is_some() && raft.leader() == raft.membership_of(node.id);
-        let task_count = |node: &Node| {
-            let tasks = store.tasks_of_node(node.id);
-            tasks
-                .filter(|task| task.status.state == TaskState::Running)
-                .count()
-        };
-        ready.order_by_key(|node| leads(node));
-        let listed = names(&ready);
-        // Keep the managers together, after the workers, however many tasks they have.
-        ready.order_by_key(|node| {
-            let is_manager = node.role == NodeRole::Manager;
-            (leads(node), is_manager, task_count(node))
-        });
-        let fewest = names(&ready);
-        ready.order_by_key(|node| {
-            let is_manager = node.role == NodeRole::Manager;
-            (leads(node), is_manager, std::cmp::Reverse(task_count(node)))
-        });
-        let mut orders = vec![(OrderBy::Listed, listed)];
-        for (by, nodes) in [
-            (OrderBy::FewestTasks, fewest),
-            (OrderBy::MostTasks, names(&ready)),
-        ] {
-            if orders.iter().all(|(_, known)| *known != nodes) {
-                orders.push((by, nodes));
-            }
-        }
-        Ok(orders)
     }
 }
 
-/// Whether a node has this name or label.
-fn is_meant(node: &Node, operand: &str) -> bool {
+fn hostnames(nodes: &[&Node]) -> Vec<String> {
+    nodes
+        .iter()
+        .map(|node| node.hostname().to_owned())
+        .collect()
+}
+
+/// Returns the hostnames of the nodes that the operands name, each at its first mention.
+fn select_nodes(ready: &[&Node], operands: &[String]) -> Result<Vec<String>, Error> {
+    let mut selected: Vec<&Node> = Vec::new();
+    for operand in operands {
+        if !ready.iter().any(|node| has_name_or_label(node, operand)) {
+            return Err(Error::UnknownNode(operand.clone()));
+        }
+        for node in ready.iter().filter(|node| has_name_or_label(node, operand)) {
+            if selected.iter().all(|other| other.id != node.id) {
+                selected.push(node);
+            }
+        }
+    }
+    Ok(hostnames(&selected))
+}
+
+/// Returns the distinct orders that [`Order::Best`] compares. The leader is last in each.
+fn usual_orders(swarm: &Swarm, mut nodes: Vec<&Node>) -> Vec<(OrderBy, Vec<String>)> {
+    nodes.order_by_key(|node| is_leader(swarm, node));
+    let mut orders = vec![(OrderBy::Listed, hostnames(&nodes))];
+
+    // Keep the managers together, after the workers, however many tasks they have.
+    let rank = |node: &Node| (is_leader(swarm, node), node.role == NodeRole::Manager);
+    nodes.order_by_key(|node| (rank(node), running_task_count(swarm, node)));
+    let fewest_first = hostnames(&nodes);
+    nodes.order_by_key(|node| (rank(node), Reverse(running_task_count(swarm, node))));
+    let most_first = hostnames(&nodes);
+
+    for (order_by, order) in [
+        (OrderBy::FewestTasks, fewest_first),
+        (OrderBy::MostTasks, most_first),
+    ] {
+        if orders.iter().all(|(_, earlier)| *earlier != order) {
+            orders.push((order_by, order));
+        }
+    }
+    orders
+}
+
+fn is_leader(swarm: &Swarm, node: &Node) -> bool {
+    let raft = &swarm.kernel.raft;
+    raft.leader().is_some() && raft.leader() == raft.membership_of(node.id)
+}
+
+fn running_task_count(swarm: &Swarm, node: &Node) -> usize {
+    swarm
+        .kernel
+        .store
+        .tasks_of_node(node.id)
+        .filter(|task| task.status.state == TaskState::Running)
+        .count()
+}
+
+fn has_name_or_label(node: &Node, operand: &str) -> bool {
     node.hostname() == operand
         || operand.split_once('=').is_some_and(|(key, value)| {
             let labels = &node.spec.annotations.labels;
-            labels.get(key).is_some_and(|found| found == value)
+            labels.get(key).is_some_and(|it| it == value)
         })
 }
 
@@ -137,16 +148,16 @@ pub fn best(mut played: Vec<Maintenance>) -> (Maintenance, Vec<Maintenance>) {
 /// Returns the costs of a maintenance as a sort key, the most serious cost first.
 fn harm(maintenance: &Maintenance) -> [u64; 7] {
     let turns = || maintenance.nodes.iter();
-    let missing = || turns().flat_map(|turn| &turn.interruptions);
-    let unserved = missing().filter(|one| one.running == 0);
+    let interruptions = turns().flat_map(|turn| &turn.interruptions);
+    let outages = turns().flat_map(NodeMaintenance::outages);
     [
         turns().filter(|turn| turn.loses_quorum()).count() as u64,
         turns().map(|turn| turn.left_behind.len() as u64).sum(),
         // Count downtime in whole seconds, so that a few milliseconds do not outweigh failed
         // requests.
-        unserved.map(|one| one.down_ns).sum::<u64>() / SECOND,
+        outages.map(|it| it.down_ns).sum::<u64>() / SECOND,
         maintenance.failed_requests,
-        missing().map(|one| one.short_ns).sum(),
+        interruptions.map(|it| it.short_ns).sum(),
         turns().map(|turn| turn.moved_tasks).sum(),
         maintenance.duration_ns,
     ]

@@ -26,45 +26,31 @@ impl Rehearsal {
     /// Simulates the maintenance of `nodes`, in that order, on a copy of the cluster, and returns
     /// its effects.
     pub fn play(&self, order_by: OrderBy, nodes: &[String]) -> Maintenance {
-        let mut clients = self.clients.clone();
         let began_at = self.simulation.moment().time;
-        let (run, nodes) = loop {
-            let mut run = self.start(clients.clone());
-            let turns = nodes.iter().filter_map(|node| run.maintain(node, began_at));
-            let turns: Vec<NodeMaintenance> = turns.collect();
-            if run.clients.missed().is_empty() {
-                break (run, turns);
-            }
-            // A service on other nodes was affected while its clients did not send, for example
-            // because its health check queries a database. Repeat the run with these clients
-            // sending.
-            clients.always_watch(run.clients.missed());
-        };
-        let (counts, now) = (run.clients.counts(&run.simulation), run.now());
+        let (run, turns) = self.run_turns(nodes, began_at);
+        let counts = run.clients.counts(&run.simulation);
+        let now = run.now();
+
         let store = &self.simulation.swarm().kernel.store;
         let restarting_services: Vec<&str> = self
             .restarting_services
             .iter()
             .filter_map(|id| Some(store.service(*id)?.name()))
             .collect();
-        let (troubles, events) = self.observe(&run.simulation, &restarting_services);
-        let mut verdict =
-            Verdict::of_rehearsal(&self.simulation, &run.simulation, &self.expectations);
-        verdict.cut_short.extend(self.unasked.iter().cloned());
-        verdict.cut_short.extend(restarting_services.iter().map(|it| {
-            format!("{it} was not checked, because its tasks keep restarting before the maintenance starts")
-        }));
+        let (problems, events) = self.observe(&run.simulation, &restarting_services);
+        let verdict = self.initial_verdict(&run.simulation, &restarting_services);
         let uptime = run.uptime(began_at);
+
         let mut maintenance = Maintenance {
             schema_version: SCHEMA_VERSION,
             order_by,
             reboot_ns: self.reboot_ns,
             duration_ns: now.since(began_at),
-            nodes,
+            nodes: turns,
             requests: counts.sent,
             failed_requests: counts.failed(),
             routes: run.clients.into_routes(&run.simulation),
-            short: troubles.iter().filter_map(Shortfall::of).collect(),
+            short: problems.iter().filter_map(Shortfall::of).collect(),
             services: run.running.services(now),
             began_at,
             verdict,
@@ -74,13 +60,51 @@ impl Rehearsal {
         maintenance
             .services
             .retain(|it| !self.restarting_services.contains(&it.id));
-        judge::judge(&mut maintenance, &troubles, events);
+
+        judge::judge(&mut maintenance, &problems, events);
         maintenance
             .verdict
             .note_causes(run.simulation.swarm(), began_at, uptime);
         maintenance.script =
             script::script(&maintenance, self.simulation.swarm(), &restarting_services);
         maintenance
+    }
+
+    /// Maintains the nodes on a fork of the cluster, and returns it with the result for each node.
+    fn run_turns(
+        &self,
+        nodes: &[String],
+        began_at: SimTime,
+    ) -> (MaintenanceRun<'_>, Vec<NodeMaintenance>) {
+        let mut clients = self.clients.clone();
+        loop {
+            let mut run = self.start(clients.clone());
+            let turns = nodes
+                .iter()
+                .filter_map(|node| run.maintain(node, began_at))
+                .collect();
+            if run.clients.missed().is_empty() {
+                return (run, turns);
+            }
+
+            // A service on other nodes was affected while its clients did not send, for example
+            // because its health check queries a database. Repeat the run with these clients
+            // sending.
+            clients.always_watch(run.clients.missed());
+        }
+    }
+
+    /// Returns a verdict that says what was not tested, and still lacks the maintenance's findings.
+    fn initial_verdict(&self, end: &Simulation, restarting_services: &[&str]) -> Verdict {
+        let mut verdict = Verdict::of_rehearsal(&self.simulation, end, &self.expectations);
+        verdict.cut_short.extend(self.untested.iter().cloned());
+        for service in restarting_services {
+            verdict.cut_short.push(format!(
+                "{service} was not checked, because its tasks keep restarting before the \
+                 maintenance starts"
+            ));
+        }
+        verdict
     }
 
     /// Returns the problems that services have at the end of a maintenance and did not have before,
@@ -92,28 +116,22 @@ impl Rehearsal {
         restarting_services: &[&str],
     ) -> (Vec<ServiceProblem>, Vec<SwarmFinding>) {
         let began_at = self.simulation.moment().time;
-        let observer = |run| SwarmObserver::of(run).since(began_at).after_waiting(true);
-        let troubles = |run: &Simulation| -> Vec<ServiceProblem> {
-            let services = run.swarm().kernel.store.services();
-            let observer = SwarmObserver::of(run).since(began_at).after_waiting(true);
-            services.flat_map(|it| observer.troubles(it)).collect()
-        };
-        let (known, mut troubles) = (troubles(&self.simulation), troubles(end));
-        let (ongoing, mut events) = (
-            observer(&self.simulation).events(&known),
-            observer(end).events(&troubles),
-        );
-        troubles.retain(|one| {
-            let is_known = |it: &ServiceProblem| {
-                (it.kind, &it.service) == (one.kind, &one.service) && it.running <= one.running
-            };
-            !known.iter().any(is_known) && !restarting_services.contains(&&*one.service)
+        let (old_problems, old_events) = problems_and_events(&self.simulation, began_at);
+        let (mut problems, mut events) = problems_and_events(end, began_at);
+
+        problems.retain(|problem| {
+            let was_as_bad = old_problems.iter().any(|old| {
+                old.kind == problem.kind
+                    && old.service == problem.service
+                    && old.running <= problem.running
+            });
+            !was_as_bad && !restarting_services.contains(&&*problem.service)
         });
-        events.retain(|one| {
-            !ongoing.iter().any(|it| it.is_like(one))
-                && !restarting_services.contains(&&*one.subject.name)
+        events.retain(|event| {
+            let was_ongoing = old_events.iter().any(|old| old.is_like(event));
+            !was_ongoing && !restarting_services.contains(&&*event.subject.name)
         });
-        (troubles, events)
+        (problems, events)
     }
 
     fn start(&self, clients: MaintenanceClients) -> MaintenanceRun<'_> {
@@ -122,10 +140,22 @@ impl Rehearsal {
             clients,
             running: self.watch.clone(),
             reboot_ns: self.reboot_ns,
-            patience: &self.patience,
+            convergence: &self.convergence,
             waited_before: rehearse::unplaced(self.simulation.swarm(), None),
         }
     }
+}
+
+/// Returns the problems that the services of a run have now, and the findings since a moment.
+fn problems_and_events(
+    run: &Simulation,
+    since: SimTime,
+) -> (Vec<ServiceProblem>, Vec<SwarmFinding>) {
+    let observer = SwarmObserver::of(run).since(since).after_waiting(true);
+    let services = run.swarm().kernel.store.services();
+    let problems: Vec<_> = services.flat_map(|it| observer.troubles(it)).collect();
+    let events = observer.events(&problems);
+    (problems, events)
 }
 
 /// A maintenance in progress.
@@ -135,7 +165,7 @@ struct MaintenanceRun<'r> {
     /// Docker's count of running tasks since the maintenance began.
     running: AvailabilityWatch,
     reboot_ns: u64,
-    patience: &'r ConvergenceRule,
+    convergence: &'r ConvergenceRule,
     /// The tasks that waited for a node before the maintenance.
     waited_before: Vec<Unplaced>,
 }
@@ -143,41 +173,37 @@ struct MaintenanceRun<'r> {
 impl MaintenanceRun<'_> {
     /// Maintains a node. `None` if it is no longer in the swarm.
     fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<NodeMaintenance> {
-        let node = Arc::clone(self.node(|node| node.hostname() == name)?);
-        let (id, role, availability) = (node.id, node.role, node.spec.availability);
+        let node = Arc::clone(self.node(name)?);
         let from = self.now();
         let failed_before = self.failed_requests();
         self.clients.begin_turn(&mut self.simulation, &node);
-        let failed_lines = self.simulation.failed_lines().len();
-        let running_before = self.running_on(id);
+        let failed_line_count = self.simulation.failed_lines().len();
+        let running_before = self.running_on(node.id);
+
         let turn = NodeTurn::of(self.simulation.swarm(), name);
         turn.drain(self);
         let has_drained = self.settle();
         let drained_at = self.now();
-        let moved_tasks = running_before.saturating_sub(self.running_on(id));
+        let moved_tasks = running_before.saturating_sub(self.running_on(node.id));
         let unplaced = rehearse::newly_unplaced(self.simulation.swarm(), &self.waited_before);
-        let managers = (role == NodeRole::Manager).then(|| {
-            let majority = Majority::without(&self.simulation.swarm().kernel, &[name]);
-            Managers {
-                reachable: majority.alive,
-                quorum: majority.quorum,
-            }
-        });
+        let managers = (node.role == NodeRole::Manager).then(|| self.managers_without(name));
+
         let reboot_ns = self.reboot_ns;
         let reboot = turn.reboot(self, reboot_ns);
         turn.restore(self, from);
         let has_recovered = self.settle();
+
         let now = self.now();
         let interruptions = self
             .uptime(from)
             .iter()
             .filter_map(Interruption::of)
             .collect();
-        let refusals = self.simulation.failed_lines()[failed_lines..].iter();
+        let refusals = self.simulation.failed_lines()[failed_line_count..].iter();
         Some(NodeMaintenance {
             node: name.to_owned(),
-            role,
-            availability,
+            role: node.role,
+            availability: node.spec.availability,
             after_ns: from.since(began_at),
             drain_ns: drained_at.since(from),
             duration_ns: now.since(from),
@@ -200,9 +226,17 @@ impl MaintenanceRun<'_> {
         self.simulation.moment().time
     }
 
-    fn node(&self, is_meant: impl Fn(&Node) -> bool) -> Option<&Arc<Node>> {
+    fn node(&self, hostname: &str) -> Option<&Arc<Node>> {
         let mut nodes = self.simulation.swarm().kernel.store.nodes();
-        nodes.find(|node| is_meant(node))
+        nodes.find(|node| node.hostname() == hostname)
+    }
+
+    fn managers_without(&self, hostname: &str) -> Managers {
+        let majority = Majority::without(&self.simulation.swarm().kernel, &[hostname]);
+        Managers {
+            reachable: majority.alive,
+            quorum: majority.quorum,
+        }
     }
 
     fn running_on(&self, node: NodeId) -> u64 {
@@ -217,7 +251,7 @@ impl MaintenanceRun<'_> {
     /// in a restart loop.
     fn uptime(&self, since: SimTime) -> Vec<ServiceUptime> {
         let mut services = uptime::since(self.simulation.swarm(), since);
-        services.retain(|it| !self.patience.is_restarting_service(&it.service));
+        services.retain(|it| !self.convergence.is_restarting_service(&it.service));
         services
     }
 
@@ -232,14 +266,14 @@ impl MaintenanceRun<'_> {
         let left = context
             .incidents
             .left_data(since)
-            .filter(|it| !self.patience.is_restarting_service(&it.service));
+            .filter(|it| !self.convergence.is_restarting_service(&it.service));
         left.map(LeftData::message).collect()
     }
 
     /// Waits until the last change has had its effect and the new tasks have warmed up. Returns
     /// false on a timeout.
     fn settle(&mut self) -> bool {
-        self.patience.settle(self, &|_| true)
+        self.convergence.settle(self, &|_| true)
     }
 
     fn observe_records(&mut self) {
@@ -273,7 +307,9 @@ impl SwarmOperator for MaintenanceRun<'_> {
     }
 
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
-        let halt = (self.simulation).run_while(RunLimit::until(limit), |run| !is_done(run));
+        let halt = self
+            .simulation
+            .run_while(RunLimit::until(limit), |run| !is_done(run));
         self.observe_records();
         !halt.is_cut_short()
     }

@@ -14,18 +14,24 @@ use crate::state::context::Context;
 use crate::state::model::{Mount, Node, NodeState, PublishMode, Service, ServiceMode};
 
 /// The `docker inspect` template that prints what [`service_line`] returns.
-pub(super) const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode.Replicated}} x{{.Replicas}}\
+pub(super) const SERVICE_FORMAT: &str = "service {{.Spec.Name}}\
+    {{with .Spec.Mode.Replicated}} x{{.Replicas}}\
     {{else}} {{if .Spec.Mode.Global}}global{{else}}job{{end}}{{end}}\
     {{with .Spec.TaskTemplate}}\
-    {{with .Placement}}{{range .Constraints}} {{.}}{{end}}{{with .MaxReplicas}} per-node={{.}}{{end}}{{end}}\
-    {{with .Resources}}{{with .Reservations}}{{with .NanoCPUs}} nano-cpus={{.}}{{end}}{{with .MemoryBytes}} memory={{.}}{{end}}\
-    {{range .GenericResources}}{{with .DiscreteResourceSpec}} {{.Kind}}={{.Value}}{{end}}{{end}}{{end}}{{end}}\
+    {{with .Placement}}{{range .Constraints}} {{.}}{{end}}\
+    {{with .MaxReplicas}} per-node={{.}}{{end}}{{end}}\
+    {{with .Resources}}{{with .Reservations}}{{with .NanoCPUs}} nano-cpus={{.}}{{end}}\
+    {{with .MemoryBytes}} memory={{.}}{{end}}\
+    {{range .GenericResources}}{{with .DiscreteResourceSpec}} {{.Kind}}={{.Value}}{{end}}{{end}}\
+    {{end}}{{end}}\
     {{with .RestartPolicy}} restart={{.Condition}},{{.Delay}}{{end}}\
     {{with .ContainerSpec}}{{range .Mounts}} {{.Type}}:{{.Source}}:{{.Target}}\
     {{with .VolumeOptions}}{{with .DriverConfig}}{{with .Name}},driver={{.}}{{end}}\
-    {{with .Options}},options={{len .}},type={{index . \"type\"}},device={{index . \"device\"}}{{end}}\
+    {{with .Options}},options={{len .}},type={{index . \"type\"}},\
+    device={{index . \"device\"}}{{end}}\
     {{end}}{{end}}{{end}}{{end}}{{end}}\
-    {{with .Spec.EndpointSpec}}{{range .Ports}}{{if eq .PublishMode \"host\"}} host-port={{.PublishedPort}}{{end}}{{end}}{{end}}";
+    {{with .Spec.EndpointSpec}}{{range .Ports}}\
+    {{if eq .PublishMode \"host\"}} host-port={{.PublishedPort}}{{end}}{{end}}{{end}}";
 
 /// The nodes and services at the start of the simulated maintenance, which the script compares with
 /// the real swarm.
@@ -37,13 +43,16 @@ pub(super) struct RehearsedState {
 
 impl RehearsedState {
     pub(super) fn of(context: &Context) -> Self {
-        let (store, facts) = (&context.store, ConstrainedFact::all(context));
+        let store = &context.store;
+        let facts = ConstrainedFact::all(context);
+
         let mut node_format = r#"{{if eq .Status.State "ready"}}"#.to_owned();
         node_format += "node {{.Description.Hostname}} {{.Spec.Role}} {{.Spec.Availability}}";
         for fact in &facts {
             node_format.extend([" {{", &fact.action(), "}}"]);
         }
         node_format += "{{end}}";
+
         let ready = store
             .nodes()
             .filter(|it| it.status.state == NodeState::Ready);
@@ -79,13 +88,15 @@ enum ConstrainedFact {
 impl ConstrainedFact {
     fn all(context: &Context) -> FlatSet<Self> {
         let services = context.store.services();
-        let constraints = services.flat_map(|it| {
-            constraint::parse_all(&it.spec.task.placement.constraints).unwrap_or_default()
+        let constraints = services.flat_map(|service| {
+            constraint::parse_all(&service.spec.task.placement.constraints).unwrap_or_default()
         });
-        constraints.filter_map(|it| Self::of(it.key())).collect()
+        constraints
+            .filter_map(|it| Self::from_key(it.key()))
+            .collect()
     }
 
-    fn of(key: &str) -> Option<Self> {
+    fn from_key(key: &str) -> Option<Self> {
         let after = |prefix| strip_prefix_fold(key, prefix).map(str::to_owned);
         match key.to_ascii_lowercase().as_str() {
             "node.platform.os" => Some(Self::Os),
@@ -137,6 +148,7 @@ fn node_line(context: &Context, node: &Node, facts: &FlatSet<ConstrainedFact>) -
     words.join(" ")
 }
 
+/// Returns what docker prints for a service with [`SERVICE_FORMAT`].
 fn service_line(service: &Service) -> String {
     let task = &service.spec.task;
     let mut words = vec![match service.spec.mode {
@@ -145,20 +157,21 @@ fn service_line(service: &Service) -> String {
         ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob => "job".to_owned(),
     }];
     words.extend_from_slice(&task.placement.constraints);
+
     let reserved = &task.resources.reservations;
     for (name, amount) in [
         ("per-node", i128::from(task.placement.max_replicas)),
         ("nano-cpus", reserved.cpu_nano.into()),
         ("memory", reserved.memory_bytes.into()),
     ] {
-        words.extend((amount != 0).then(|| format!("{name}={amount}")));
+        if amount != 0 {
+            words.push(format!("{name}={amount}"));
+        }
     }
-    words.extend(
-        reserved
-            .generic
-            .iter()
-            .map(|it| format!("{}={}", it.kind, it.value)),
-    );
+    for resource in &reserved.generic {
+        words.push(format!("{}={}", resource.kind, resource.value));
+    }
+
     let restart = task.restart.unwrap_or_default();
     words.push(format!(
         "restart={},{}",
@@ -166,9 +179,12 @@ fn service_line(service: &Service) -> String {
         format_duration(restart.delay_ns)
     ));
     words.extend(task.container.mounts.iter().map(mount_word));
-    let ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);
-    let ports = ports.filter(|it| it.publish_mode == PublishMode::Host);
-    words.extend(ports.map(|it| format!("host-port={}", it.published_port)));
+    for port in service.spec.endpoint.iter().flat_map(|it| &it.ports) {
+        if port.publish_mode == PublishMode::Host {
+            words.push(format!("host-port={}", port.published_port));
+        }
+    }
+
     format!("service {} {}", service.name(), words.join(" "))
 }
 
@@ -179,8 +195,8 @@ fn mount_word(mount: &Mount) -> String {
     }
     let options = &mount.options.volume_driver_opts;
     if !options.is_empty() {
-        let [kind, device] =
-            ["type", "device"].map(|it| options.get(it).map_or("", String::as_str));
+        let kind = options.get("type").map_or("", String::as_str);
+        let device = options.get("device").map_or("", String::as_str);
         let _ = write!(
             word,
             ",options={},type={kind},device={device}",

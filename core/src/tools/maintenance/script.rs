@@ -3,15 +3,15 @@
 
 use std::fmt::Write as _;
 
-use super::Maintenance;
 use super::rehearsed::{RehearsedState, SERVICE_FORMAT, hostname};
+use super::{Maintenance, NodeMaintenance};
 use crate::base::collections::FlatSet;
 use crate::shell::quoted;
+use crate::state::context::Context;
 use crate::state::model::{Availability, Service, ServiceMode};
 use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::rehearse::Unplaced;
-use crate::tools::rehearse::possible_nodes;
+use crate::tools::rehearse::{Unplaced, possible_nodes};
 
 const HEAD: &str = r#"#!/bin/sh
 # Drains and reboots the nodes of a swarm one after the other, as `swarmlab maintain` has rehearsed it.
@@ -28,6 +28,8 @@ const HEAD: &str = r#"#!/bin/sh
 /// changes its meaning.
 const PROGRESS_VERSION: u32 = 2;
 const FUNCTIONS: &str = include_str!("script.sh");
+/// The number of hexadecimal digits by which a progress file names its rehearsal.
+const HASH_LENGTH: usize = 8;
 
 /// Returns the script for a maintenance that began in `swarm`. `restarting_services` names the
 /// services in a restart loop.
@@ -37,39 +39,66 @@ pub(super) fn script(
     restarting_services: &[&str],
 ) -> String {
     let context = &swarm.kernel;
-    let (store, rehearsed) = (&context.store, RehearsedState::of(context));
-    let lines: Vec<String> = rehearsed.lines.iter().map(|it| quoted(it)).collect();
-    let names = |is_meant: &dyn Fn(&Service) -> bool| {
-        let meant: Vec<&str> = store
-            .services()
-            .filter(|it| is_meant(it))
-            .map(|it| it.name())
-            .collect();
-        quoted(&meant.join(" "))
+    let with_policy = |policy| {
+        service_names(context, |service| {
+            TaskWaitPolicy::of(swarm, service, restarting_services) == policy
+        })
     };
-    let watched = |how| names(&|it| TaskWaitPolicy::of(swarm, it, restarting_services) == how);
-    let unwatched = watched(TaskWaitPolicy::Never);
-    let short = watched(TaskWaitPolicy::Short);
-    let global = names(&|it| is_global(it) && ServiceStatus::of(swarm, it).running > 0);
-    let movable = names(&|it| {
-        matches!(it.spec.mode, ServiceMode::Replicated { .. })
-            && it.spec.task.container.mounts.iter().any(is_local_volume)
-            && possible_nodes(context, it).len() > 1
+    let unwatched = with_policy(TaskWaitPolicy::Never);
+    let short = with_policy(TaskWaitPolicy::Short);
+    let global = service_names(context, |service| {
+        is_global(service) && ServiceStatus::of(swarm, service).running > 0
     });
+    let movable = service_names(context, |service| can_leave_its_data(context, service));
+
+    let rehearsed = RehearsedState::of(context);
+    let quoted_lines: Vec<String> = rehearsed.lines.iter().map(|it| quoted(it)).collect();
+    let lines = quoted_lines.join(" \\\n    ");
     let turns = turns(maintenance, swarm, restarting_services);
-    let lines = lines.join(" \\\n    ");
     // The hash keeps the script from resuming the progress file of another rehearsal or another
     // `PROGRESS_VERSION`.
     let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
+
     // Wrap the script in a subshell. If it is pasted, it is then read to its end before it begins,
     // and `exit` leaves the terminal open.
     format!(
-        "{HEAD}(\nrehearsal={}\nnode_format={}\nservice_format={}\nrehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
-         unwatched={unwatched}\nshort={short}\nglobal={global}\nmovable_with_data={movable}\n\n{FUNCTIONS}\n{turns}rm -f \"$PROGRESS\"\nsay \"All nodes are done.\"\n)\n",
-        quoted(&hash[..8]),
+        "{HEAD}(\n\
+         rehearsal={}\n\
+         node_format={}\n\
+         service_format={}\n\
+         rehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
+         unwatched={unwatched}\n\
+         short={short}\n\
+         global={global}\n\
+         movable_with_data={movable}\n\n\
+         {FUNCTIONS}\n\
+         {turns}\
+         rm -f \"$PROGRESS\"\n\
+         say \"All nodes are done.\"\n\
+         )\n",
+        quoted(&hash[..HASH_LENGTH]),
         quoted(&rehearsed.node_format),
         quoted(SERVICE_FORMAT),
     )
+}
+
+/// Returns the names of the selected services as one quoted word.
+fn service_names(context: &Context, is_selected: impl Fn(&Service) -> bool) -> String {
+    let names: Vec<&str> = context
+        .store
+        .services()
+        .filter(|service| is_selected(service))
+        .map(|service| service.name())
+        .collect();
+    quoted(&names.join(" "))
+}
+
+/// Whether a task of the service can move away from a local volume.
+fn can_leave_its_data(context: &Context, service: &Service) -> bool {
+    let spec = &service.spec;
+    matches!(spec.mode, ServiceMode::Replicated { .. })
+        && spec.task.container.mounts.iter().any(is_local_volume)
+        && possible_nodes(context, service).len() > 1
 }
 
 /// How many tasks of a service the script waits for.
@@ -81,6 +110,7 @@ enum TaskWaitPolicy {
     /// The script waits for one task, because the service was already under-replicated in the
     /// rehearsal.
     Short,
+    /// The script waits for all tasks.
     Full,
 }
 
@@ -109,30 +139,33 @@ fn is_global(service: &Service) -> bool {
 /// Returns the script's `maintain` line for each node, which lists the services that lacked tasks
 /// during that node's simulated maintenance. Adds `unwatch` lines for services that do not recover.
 fn turns(maintenance: &Maintenance, swarm: &Swarm, restarting_services: &[&str]) -> String {
-    let (context, store) = (&swarm.kernel, &swarm.kernel.store);
+    let store = &swarm.kernel.store;
     let mut lines = String::new();
-    let mut lost: Vec<&str> = maintenance
+    let mut unrecovered: Vec<&str> = maintenance
         .short
         .iter()
         .map(|it| it.service.as_str())
         .collect();
+
     for turn in &maintenance.nodes {
         let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
         let waiting: Vec<&str> = waiting.into_iter().collect();
         // List the services that stay down with the node. Any other service is down only while its
         // task moves.
-        let down = turn.interruptions.iter().filter(|it| it.running == 0);
-        let down: Vec<_> = down
-            .filter_map(|it| store.service_by_name(&it.service))
-            .filter(|it| {
-                waiting.contains(&it.name())
-                    || is_global(it)
-                    || TaskWaitPolicy::of(swarm, it, restarting_services) == TaskWaitPolicy::Short
+        let down: Vec<_> = turn
+            .outages()
+            .filter_map(|outage| store.service_by_name(&outage.service))
+            .filter(|service| {
+                waiting.contains(&service.name())
+                    || is_global(service)
+                    || TaskWaitPolicy::of(swarm, service, restarting_services)
+                        == TaskWaitPolicy::Short
             })
             .collect();
+
         // From this node on, stop waiting for services that do not recover. That includes global
         // services that are down with a paused node, which gets no task back.
-        let gone = lost.extract_if(.., |name| {
+        let gone = unrecovered.extract_if(.., |name| {
             turn.interruptions.iter().any(|it| it.service == *name)
         });
         let paused = down
@@ -141,24 +174,38 @@ fn turns(maintenance: &Maintenance, swarm: &Swarm, restarting_services: &[&str])
         for service in gone.chain(paused.map(|it| it.name())) {
             let _ = writeln!(lines, "unwatch {}", quoted(service));
         }
-        let node = store.nodes().find(|it| it.hostname() == turn.node);
-        let id = node
-            .and_then(|it| context.ids.real_id(it.id))
-            .unwrap_or(&turn.node);
-        let name = node.map_or(turn.node.as_str(), |it| hostname(context, it));
-        let (role, availability) = (turn.role.as_str(), turn.availability.as_str());
-        let _ = write!(
-            lines,
-            "maintain {} {} {role} {availability} {}",
-            quoted(name),
-            quoted(id),
-            quoted(&waiting.join(" "))
-        );
-        if !down.is_empty() {
-            let down: Vec<&str> = down.iter().map(|it| it.name()).collect();
-            let _ = write!(lines, " {}", quoted(&down.join(" ")));
-        }
-        lines.push('\n');
+
+        let down: Vec<&str> = down.iter().map(|it| it.name()).collect();
+        lines.push_str(&maintain_line(&swarm.kernel, turn, &waiting, &down));
     }
     lines
+}
+
+/// Returns the call of the script's `maintain` for a node. The services in `waiting` have tasks
+/// that wait for the node, and those in `down` have no task without it.
+fn maintain_line(
+    context: &Context,
+    turn: &NodeMaintenance,
+    waiting: &[&str],
+    down: &[&str],
+) -> String {
+    let node = context.store.nodes().find(|it| it.hostname() == turn.node);
+    let id = node
+        .and_then(|it| context.ids.real_id(it.id))
+        .unwrap_or(&turn.node);
+    let name = node.map_or(turn.node.as_str(), |it| hostname(context, it));
+
+    let mut line = format!(
+        "maintain {} {} {} {} {}",
+        quoted(name),
+        quoted(id),
+        turn.role.as_str(),
+        turn.availability.as_str(),
+        quoted(&waiting.join(" "))
+    );
+    if !down.is_empty() {
+        let _ = write!(line, " {}", quoted(&down.join(" ")));
+    }
+    line.push('\n');
+    line
 }
