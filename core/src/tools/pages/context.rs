@@ -265,7 +265,7 @@ impl<'p> ContextReader<'p> {
                 marked: &marked_texts,
             };
             if block.is_exact {
-                exact::add(&mut block, &draft.marks, &finder, &context, &self.files)?;
+                exact::add(&mut block, &draft.marks, &finder, context, &self.files)?;
             } else {
                 self.add(&mut block, finder, &context, &machines);
             }

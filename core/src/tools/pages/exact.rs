@@ -39,34 +39,45 @@ pub(super) fn add(
     block: &mut PageBlock,
     marks: &BlockMarks,
     finder: &PlaceholderFinder<'_>,
-    inferred: &CommandContext,
+    mut inferred: CommandContext,
     files: &PrintedFiles,
 ) -> Result<(), PageError> {
-    let entry = finder.entry;
     let finder = PlaceholderFinder {
         is_exact: true,
         ..*finder
     };
 
+    // If any mark chooses a machine, the place that the text states is not checked.
+    let mut approaches = marks.lines.iter().flat_map(LineMarks::approaches);
+    if block.node.is_some() || approaches.any(|it| it.node.is_some()) {
+        inferred.place = None;
+    }
+
     let unmarked = LineMarks::default();
     let mut repetitions: Vec<&LineMarks> = marks
         .lines
         .iter()
-        .filter(|line_marks| line_marks.line == entry.line())
+        .filter(|line_marks| line_marks.line == finder.entry.line())
         .collect();
     if repetitions.is_empty() {
         repetitions.push(&unmarked);
     }
 
-    // If any mark chooses a machine, the place that the text states is not checked.
-    let mut approaches = marks.lines.iter().flat_map(LineMarks::approaches);
-    let is_placed = block.node.is_some() || approaches.any(|it| it.node.is_some());
-    let place = if is_placed {
-        None
-    } else {
-        inferred.place.as_ref()
-    };
+    for line_marks in repetitions {
+        add_once(block, line_marks, &finder, &inferred, files)?;
+    }
+    Ok(())
+}
 
+/// Adds the lines that one `line=` mark types first, and then the command itself.
+fn add_once(
+    block: &mut PageBlock,
+    line_marks: &LineMarks,
+    finder: &PlaceholderFinder<'_>,
+    inferred: &CommandContext,
+    files: &PrintedFiles,
+) -> Result<(), PageError> {
+    let entry = finder.entry;
     let context = |approach: &LineApproach, usual_ns: u64| CommandContext {
         line: entry.line(),
         delay_ns: approach.wait_ns.unwrap_or(usual_ns),
@@ -75,35 +86,33 @@ pub(super) fn add(
         ..CommandContext::default()
     };
 
-    for line_marks in repetitions {
-        // The usual delay passes only before the first line that a mark types.
-        let mut usual_ns = usual_delay_ns(block.commands.len());
-        for added in &line_marks.added {
-            block
-                .commands
-                .push(vec![CommandPiece::literal(&added.text)]);
-            block.contexts.push(CommandContext {
-                is_added: true,
-                ..context(&added.approach, usual_ns)
-            });
-            usual_ns = 0;
-        }
-
-        let carried =
-            carried_files(line_marks, entry, files).map_err(|why| mistake(block.line, why))?;
-        let texts = MarkedTexts::new(line_marks.values.keys(), &block.text);
-        block.commands.push(finder.pieces(&texts));
+    // The usual delay passes only before the first line that a mark types.
+    let mut usual_ns = usual_delay_ns(block.commands.len());
+    for added in &line_marks.added {
+        block
+            .commands
+            .push(vec![CommandPiece::literal(&added.text)]);
         block.contexts.push(CommandContext {
-            carried,
-            fails: line_marks.fails,
-            values: line_marks.values.clone(),
-            shell: inferred.shell.filter(|it| *it == PageShell::Container),
-            error: inferred.error.clone(),
-            printed: inferred.printed.clone(),
-            place: place.cloned(),
-            ..context(&line_marks.approach, usual_ns)
+            is_added: true,
+            ..context(&added.approach, usual_ns)
         });
+        usual_ns = 0;
     }
+
+    let carried =
+        carried_files(line_marks, entry, files).map_err(|why| mistake(block.line, why))?;
+    let texts = MarkedTexts::new(line_marks.values.keys(), &block.text);
+    block.commands.push(finder.pieces(&texts));
+    block.contexts.push(CommandContext {
+        carried,
+        fails: line_marks.fails,
+        values: line_marks.values.clone(),
+        shell: inferred.shell.filter(|it| *it == PageShell::Container),
+        error: inferred.error.clone(),
+        printed: inferred.printed.clone(),
+        place: inferred.place.clone(),
+        ..context(&line_marks.approach, usual_ns)
+    });
     Ok(())
 }
 

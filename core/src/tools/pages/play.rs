@@ -16,7 +16,7 @@ use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::Failure;
 use crate::run::console::{CallerRequest, Console};
 use crate::run::report::problems::{self, Problem};
-use crate::run::simulation::{FailedLine, OVERTIME_NS, excess_of};
+use crate::run::simulation::{FailedLine, OVERTIME_NS, Simulation, excess_of};
 use crate::shell::{COMMAND_BYTES_MAX, quoted};
 use crate::state::message::{Message, page};
 
@@ -61,6 +61,53 @@ impl MarkdownPage {
     }
 }
 
+/// The problems of the simulation that earlier blocks have reported. A block gets only new ones.
+#[derive(Default)]
+struct ReportedProblems {
+    /// The messages about containers whose commands are not simulated.
+    gaps: Vec<String>,
+    /// The number of failed commands that have been searched for steps of the cluster's scenario.
+    failed_count: usize,
+}
+
+impl ReportedProblems {
+    /// Reports the newly failed steps of the cluster's scenario. A mistake in one fails the block.
+    fn check_scenario_steps(
+        &mut self,
+        simulation: &Simulation,
+        warnings: &mut Vec<String>,
+    ) -> Result<(), BlockFailure> {
+        let failed = simulation.failed_lines();
+        let newly_failed = failed.iter().skip(self.failed_count);
+        self.failed_count = failed.len();
+
+        for step in newly_failed.filter(|it| it.line.is_some()) {
+            let problem = Problem::Line(FailedLine::clone(step));
+            let why = format!("in the cluster of the page, {problem}");
+            if problem.is_mistake() {
+                return Err(BlockFailure::Impossible(why));
+            }
+            warnings.push(why);
+        }
+        Ok(())
+    }
+
+    /// Fails the block if a container has a command that is not simulated, and that is new.
+    fn check_containers(&mut self, simulation: &Simulation) -> Result<(), BlockFailure> {
+        let gaps: Vec<String> = problems::of_containers(simulation)
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+        let new_gap = gaps.iter().find(|gap| !self.gaps.contains(gap)).cloned();
+        self.gaps = gaps;
+
+        match new_gap {
+            Some(why) => Err(BlockFailure::NotSimulated(why)),
+            None => Ok(()),
+        }
+    }
+}
+
 pub(super) struct PagePlayer<'p> {
     console: &'p mut Console,
     load_files: LineFileLoader<'p>,
@@ -70,11 +117,7 @@ pub(super) struct PagePlayer<'p> {
     meter: Meter,
     /// The simulation's own count of work when it was last added to `meter`.
     paid: Expense,
-    /// The known messages about containers whose commands are not simulated. Only a new message
-    /// fails a block.
-    reported_gaps: Vec<String>,
-    /// The number of failed commands that have been searched for steps of the cluster's scenario.
-    failed_count: usize,
+    reported: ReportedProblems,
     /// The values that the placeholders of the page have had so far.
     remembered: BTreeMap<String, String>,
     block_index: usize,
@@ -102,8 +145,7 @@ impl<'p> PagePlayer<'p> {
             load_files,
             policy,
             paid: Expense::default(),
-            reported_gaps: Vec::new(),
-            failed_count: 0,
+            reported: ReportedProblems::default(),
             remembered: BTreeMap::new(),
             block_index: 0,
             run: BlockRun::default(),
@@ -174,46 +216,20 @@ impl<'p> PagePlayer<'p> {
             return Err(BlockFailure::OverBudget(why));
         }
 
+        let warnings = &mut self.run.warnings;
         if is_last {
             for problem in problems::of_unconverged(simulation) {
                 if matches!(problem, Problem::Short(_) | Problem::Loop(_)) {
-                    self.run
-                        .warnings
-                        .push(format!("at the end of the page, {problem}"));
+                    warnings.push(format!("at the end of the page, {problem}"));
                 }
             }
         }
 
-        // Report the steps of the cluster's scenario that have failed since the last pause.
-        let failed = simulation.failed_lines();
-        let newly_failed = failed.iter().skip(self.failed_count);
-        self.failed_count = failed.len();
-        for step in newly_failed.filter(|it| it.line.is_some()) {
-            let problem = Problem::Line(FailedLine::clone(step));
-            let why = format!("in the cluster of the page, {problem}");
-            if problem.is_mistake() {
-                return Err(BlockFailure::Impossible(why));
-            }
-            self.run.warnings.push(why);
-        }
+        self.reported.check_scenario_steps(simulation, warnings)?;
         if is_last && let Some(why) = simulation.swarm().kernel.untried_changes().pop() {
             return Err(BlockFailure::Impossible(why));
         }
-
-        // A container whose command is not simulated fails the block after which it appears.
-        let gaps: Vec<String> = problems::of_containers(simulation)
-            .iter()
-            .map(ToString::to_string)
-            .collect();
-        let new_gap = gaps
-            .iter()
-            .find(|gap| !self.reported_gaps.contains(gap))
-            .cloned();
-        self.reported_gaps = gaps;
-        match new_gap {
-            Some(why) => Err(BlockFailure::NotSimulated(why)),
-            None => Ok(()),
-        }
+        self.reported.check_containers(simulation)
     }
 
     /// Charges `expense`, and the simulation's work since the last call, to the page's budget.
