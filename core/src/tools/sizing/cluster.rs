@@ -1,7 +1,7 @@
 //! Builds copies of a cluster with any number of workers, for `swarmlab size`.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::run::scenario::{NodeSetup, ParsedScenario, default_address};
+use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario, default_address};
 use crate::run::simulation::RunOptions;
 use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole, SpecEdit};
@@ -74,8 +74,8 @@ impl ResizableCluster {
 
     /// The files and the environment of the client that deploys.
     pub(super) fn client(&self) -> HostShells {
-        let own = self.assumes.as_ref().or(self.caller.as_ref());
-        own.cloned().unwrap_or_else(|| self.scenario.client())
+        let given = self.assumes.as_ref().or(self.caller.as_ref());
+        given.cloned().unwrap_or_else(|| self.scenario.client())
     }
 
     /// Moves the most dispensable workers to the end, where they are removed first. These are the
@@ -87,6 +87,7 @@ impl ResizableCluster {
             *twins += 1;
             (!needed.contains(&node.name), *twins)
         };
+
         let nodes = std::mem::take(&mut self.scenario.nodes);
         let mut nodes: Vec<_> = nodes.into_iter().map(|node| (rank(&node), node)).collect();
         nodes.order_by_key(|(rank, _)| *rank);
@@ -110,74 +111,54 @@ impl ResizableCluster {
     /// The cluster with this many workers.
     pub(super) fn with_workers(&self, count: usize, stacks: &[Deployment]) -> ResizedCluster {
         let mut scenario = self.scenario.clone();
-        let workers: Vec<NodeSetup> = self.workers().cloned().collect();
         scenario.nodes.retain(|node| node.role == NodeRole::Manager);
-        scenario.nodes.extend(workers.iter().take(count).cloned());
+        scenario.nodes.extend(self.workers().take(count).cloned());
+        let mut resized = ResizedCluster {
+            scenario,
+            assumed: Vec::new(),
+            added: FlatSet::default(),
+        };
+
+        self.add_workers(&mut resized, count);
+        resized.forget_tasks_of_removed_nodes();
+        if let Some(client) = &self.assumes {
+            resized.assume_external_objects(client, stacks);
+            resized.assume_node_attributes(client, stacks);
+            if let Some(label) = &self.zone {
+                resized.assume_zones(label);
+            }
+        }
+
+        let names = node_names(&resized.scenario.nodes);
+        resized.added.retain(|name| names.contains(name));
+        resized
+    }
+
+    /// Adds copies of the workers, one after the other, until `resized` has `count` workers.
+    fn add_workers(&self, resized: &mut ResizedCluster, count: usize) {
+        let workers: Vec<&NodeSetup> = self.workers().collect();
+        let identifying = identifying_labels(&workers);
+        let scenario = &mut resized.scenario;
         let mut names: FlatSet<String> = scenario
             .nodes
             .iter()
             .map(|node| node.name.clone())
             .collect();
-        let own = own_labels(&workers);
-        let mut added = FlatSet::default();
-        for index in workers.len()..count {
-            let Some(model) = workers.get(index % workers.len().max(1)) else {
-                break;
-            };
-            let mut node = model.clone();
+
+        for (index, &original) in (workers.len()..count).zip(workers.iter().cycle()) {
+            let mut node = original.clone();
             // The range has more names than there are nodes, so one is free.
             let mut free = (index + 1..=index + 1 + names.len())
                 .map(|number| format!("worker{number}"))
                 .filter(|name| !names.contains(name));
             node.name = free.next().unwrap_or_default();
             names.insert(node.name.clone());
-            added.insert(node.name.clone());
+            resized.added.insert(node.name.clone());
+
             node.address = default_address(scenario.nodes.len() + workers.len());
             node.labels
-                .retain(|key, value| !own.contains(&(key, value)));
-            scenario.add_node(node, self.scenario.engine_version(&model.name));
-        }
-        if let Some(tasks) = &mut scenario.existing.tasks {
-            // Forget the imported tasks of removed workers, so that they are scheduled on other
-            // nodes.
-            tasks.retain(|task| names.contains(&task.node));
-        }
-        let mut assumed = Vec::new();
-        if let Some(client) = &self.assumes {
-            let mut created = Vec::new();
-            for stack in stacks {
-                assumed.extend(assume_external(
-                    &mut scenario,
-                    client,
-                    &stack.files,
-                    &created,
-                ));
-                created.extend(stack.networks(client).0);
-            }
-            let mut specs: Vec<_> = stacks
-                .iter()
-                .flat_map(|it| specs_of(client, &it.stack, &it.files))
-                .collect();
-            for spec in &mut specs {
-                SpecEdit::apply_all(&scenario.edits, spec);
-            }
-            let granted = RequiredNodeAttributes::of(&specs).assign_to(&mut scenario.nodes);
-            assumed.extend(granted.assumed);
-            added.retain(|it| !granted.pinned.contains(it));
-            if let Some(label) = &self.zone {
-                assumed.push(format!("zones {} with the label {label}", ZONES.join(", ")));
-                for (node, zone) in scenario.nodes.iter_mut().zip(ZONES.iter().cycle()) {
-                    let labels = node.labels.entry(label.clone());
-                    labels.or_insert_with(|| (*zone).to_owned());
-                }
-            }
-        }
-        let names: FlatSet<&String> = scenario.nodes.iter().map(|node| &node.name).collect();
-        added.retain(|name| names.contains(name));
-        ResizedCluster {
-            scenario,
-            assumed,
-            added,
+                .retain(|key, value| !identifying.contains(&(key, value)));
+            scenario.add_node(node, self.scenario.engine_version(&original.name));
         }
     }
 }
@@ -191,15 +172,74 @@ pub(super) struct ResizedCluster {
     pub(super) added: FlatSet<String>,
 }
 
+impl ResizedCluster {
+    /// Forgets the imported tasks of removed workers, so that they are scheduled on other nodes.
+    fn forget_tasks_of_removed_nodes(&mut self) {
+        let Scenario {
+            nodes, existing, ..
+        } = &mut self.scenario.scenario;
+        if let Some(tasks) = &mut existing.tasks {
+            let names = node_names(nodes);
+            tasks.retain(|task| names.contains(&task.node));
+        }
+    }
+
+    /// Adds the external objects of the stacks, except for networks that an earlier stack creates.
+    fn assume_external_objects(&mut self, client: &HostShells, stacks: &[Deployment]) {
+        let mut created = Vec::new();
+        for stack in stacks {
+            let assumed = assume_external(&mut self.scenario, client, &stack.files, &created);
+            self.assumed.extend(assumed);
+            let (networks, _) = stack.networks(client);
+            created.extend(networks);
+        }
+    }
+
+    /// Gives the nodes the labels and other attributes that the services require.
+    fn assume_node_attributes(&mut self, client: &HostShells, stacks: &[Deployment]) {
+        let mut specs: Vec<_> = stacks
+            .iter()
+            .flat_map(|it| specs_of(client, &it.stack, &it.files))
+            .collect();
+        for spec in &mut specs {
+            SpecEdit::apply_all(&self.scenario.edits, spec);
+        }
+
+        let granted = RequiredNodeAttributes::of(&specs).assign_to(&mut self.scenario.nodes);
+        self.assumed.extend(granted.assumed);
+        self.added.retain(|it| !granted.pinned.contains(it));
+    }
+
+    /// Deals the nodes out to the zones. A node that has the label keeps its value.
+    fn assume_zones(&mut self, label: &str) {
+        self.assumed
+            .push(format!("zones {} with the label {label}", ZONES.join(", ")));
+        for (node, zone) in self.scenario.nodes.iter_mut().zip(ZONES.iter().cycle()) {
+            node.labels
+                .entry(label.to_owned())
+                .or_insert_with(|| (*zone).to_owned());
+        }
+    }
+}
+
+fn node_names(nodes: &[NodeSetup]) -> FlatSet<&String> {
+    nodes.iter().map(|node| &node.name).collect()
+}
+
 /// Returns the labels that only one of several workers has. They identify that node, so its copies
 /// do not get them.
-fn own_labels(workers: &[NodeSetup]) -> FlatSet<(&String, &String)> {
+fn identifying_labels<'n>(workers: &[&'n NodeSetup]) -> FlatSet<(&'n String, &'n String)> {
+    if workers.len() <= 1 {
+        return FlatSet::new();
+    }
+
     let mut counts: FlatMap<(&String, &String), u32> = FlatMap::default();
     for label in workers.iter().flat_map(|node| &node.labels) {
         *counts.entry(label).or_default() += 1;
     }
-    let own = counts
+    counts
         .into_iter()
-        .filter(|(_, count)| *count == 1 && workers.len() > 1);
-    own.map(|(label, _)| label).collect()
+        .filter(|(_, count)| *count == 1)
+        .map(|(label, _)| label)
+        .collect()
 }

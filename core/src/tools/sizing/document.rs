@@ -20,7 +20,7 @@ pub(crate) fn folded_parts(sizing: &Sizing) -> Vec<DocumentPart> {
         Some(_) => "What fails with one worker less",
         None => "What fails, however many workers there are",
     };
-    let mut parts = vec![DocumentPart::Table(rooms(&sizing.nodes))];
+    let mut parts = vec![DocumentPart::Table(capacity_table(&sizing.nodes))];
     parts.extend(section(limit, Rating::Warning, &sizing.limit));
     parts
 }
@@ -29,8 +29,12 @@ fn section(heading: &str, verdict: Rating, obstacles: &[Obstacle]) -> Vec<Docume
     if obstacles.is_empty() {
         return Vec::new();
     }
-    let items = obstacles.iter().take(OBSTACLES_SHOWN);
-    let mut items: Vec<ListItem> = items.map(|one| item(verdict, one)).collect();
+
+    let mut items: Vec<ListItem> = obstacles
+        .iter()
+        .take(OBSTACLES_SHOWN)
+        .map(|obstacle| item(verdict, obstacle))
+        .collect();
     let more = obstacles.len() - items.len();
     if more > 0 {
         items.push(ListItem::new(format!(
@@ -57,39 +61,41 @@ pub fn document(sizing: &Sizing) -> Document {
             .other_findings(|it| !it.kind.is_of_specs(), true),
     );
 
+    let size_rating = if sizing.succeeds() {
+        Rating::Good
+    } else {
+        Rating::Bad
+    };
+    let needs_warning = sizing.succeeds() && !sizing.unavoidable.is_empty();
+    let case = TestCase {
+        name: "size".to_owned(),
+        verdict: size_rating,
+        text: headline(sizing),
+        place: None,
+    };
+
     sizing.verdict.append_to_rehearsal(Document {
-        title: match &sizing.lose {
-            Some(lost) => format!(
-                "The smallest cluster that survives the loss of a {}",
-                named(lost)
-            ),
-            None => "The smallest cluster".to_owned(),
-        },
+        title: title(sizing),
         headline: headline(sizing),
-        verdict: match (sizing.succeeds(), sizing.unavoidable.is_empty()) {
-            (false, _) => Rating::Bad,
-            (true, false) => Rating::Warning,
-            (true, true) => Rating::Good,
+        verdict: if needs_warning {
+            Rating::Warning
+        } else {
+            size_rating
         },
         parts,
-        cases: vec![TestCase {
-            name: "size".to_owned(),
-            verdict: if sizing.succeeds() {
-                Rating::Good
-            } else {
-                Rating::Bad
-            },
-            text: headline(sizing),
-            place: None,
-        }],
+        cases: vec![case],
     })
 }
 
-fn named(lost: &str) -> String {
-    match lost.split_once('=') {
+fn title(sizing: &Sizing) -> String {
+    let Some(lose) = &sizing.lose else {
+        return "The smallest cluster".to_owned();
+    };
+    let lost = match lose.split_once('=') {
         Some((_, label)) => format!("zone (label {label})"),
-        None => lost.to_owned(),
-    }
+        None => lose.clone(),
+    };
+    format!("The smallest cluster that survives the loss of a {lost}")
 }
 
 fn workers(count: usize) -> String {
@@ -97,10 +103,12 @@ fn workers(count: usize) -> String {
     format!("{count} worker{plural}")
 }
 
-fn headline(sizing: &Sizing) -> String {
+/// Says how many workers are enough.
+fn size_sentence(sizing: &Sizing) -> String {
     let plural = if sizing.managers == 1 { "" } else { "s" };
     let managers = format!("{} manager{plural}", sizing.managers);
-    let answer = match (sizing.workers, sizing.present_workers) {
+
+    match (sizing.workers, sizing.present_workers) {
         (None, _) => format!("No number of workers is enough, with up to {ADDED_MAX} added."),
         (Some(0), None) if sizing.managers == 1 => format!("{managers} without workers is enough."),
         (Some(0), None) => format!("{managers} without workers are enough."),
@@ -119,34 +127,42 @@ fn headline(sizing: &Sizing) -> String {
             "The cluster is too small: it needs {}, and has {present}.",
             workers(count)
         ),
-    };
-    let never = sizing.unavoidable.iter().filter(|one| one.lost.is_none());
-    let never: Vec<&str> = never.map(|one| one.subject.as_str()).collect();
-    match (never.len(), sizing.unavoidable.len()) {
-        (0, 0) => answer,
-        (0, _) => {
-            let lost = sizing
-                .unavoidable
-                .iter()
-                .filter_map(|it| it.lost.as_deref());
-            let lost: Vec<&str> = lost.collect::<FlatSet<_>>().into_iter().collect();
-            let subjects = sizing.unavoidable.iter();
-            let subjects = subjects.map(|it| match it.subject.as_str() {
-                QUORUM => "the quorum",
-                task => TaskName::parse(task).service,
-            });
-            let subjects: Vec<&str> = subjects.collect::<FlatSet<_>>().into_iter().collect();
-            format!(
-                "{answer} More workers do not protect {} against the loss of {}.",
-                listed(&subjects),
-                listed(&lost)
-            )
-        }
-        _ => format!(
-            "{answer} But at any size, no node takes {}.",
-            listed(&never)
-        ),
     }
+}
+
+fn headline(sizing: &Sizing) -> String {
+    let answer = size_sentence(sizing);
+    let obstacles = &sizing.unavoidable;
+    if obstacles.is_empty() {
+        return answer;
+    }
+
+    let never_placed: Vec<&str> = obstacles
+        .iter()
+        .filter(|obstacle| obstacle.lost.is_none())
+        .map(|obstacle| obstacle.subject.as_str())
+        .collect();
+    if !never_placed.is_empty() {
+        return format!(
+            "{answer} But at any size, no node takes {}.",
+            listed(&never_placed)
+        );
+    }
+
+    let lost = obstacles.iter().filter_map(|it| it.lost.as_deref());
+    let subjects = obstacles.iter().map(|it| match it.subject.as_str() {
+        QUORUM => "the quorum",
+        task => TaskName::parse(task).service,
+    });
+    format!(
+        "{answer} More workers do not protect {} against the loss of {}.",
+        listed(&sorted_and_distinct(subjects)),
+        listed(&sorted_and_distinct(lost))
+    )
+}
+
+fn sorted_and_distinct<'n>(names: impl Iterator<Item = &'n str>) -> Vec<&'n str> {
+    names.collect::<FlatSet<_>>().into_iter().collect()
 }
 
 fn item(verdict: Rating, obstacle: &Obstacle) -> ListItem {
@@ -169,7 +185,13 @@ fn sentence(obstacle: &Obstacle) -> String {
     }
 }
 
-fn rooms(nodes: &[NodeCapacity]) -> Table {
+fn differ_only_in_name(a: &NodeCapacity, b: &NodeCapacity) -> bool {
+    let mut renamed = a.clone();
+    renamed.node.clone_from(&b.node);
+    renamed == *b
+}
+
+fn capacity_table(nodes: &[NodeCapacity]) -> Table {
     let mut table = Table::new(&[
         "node",
         "#tasks",
@@ -179,25 +201,21 @@ fn rooms(nodes: &[NodeCapacity]) -> Table {
         "#free",
     ]);
     let bytes = |amount: i64| binary_size(amount.max(0).unsigned_abs());
+
     // Consecutive nodes with the same task counts and resources share a row.
-    let is_alike = |a: &NodeCapacity, b: &NodeCapacity| {
-        let (mut a, b) = (a.clone(), b.clone());
-        a.node.clone_from(&b.node);
-        a == b
-    };
-    for alike in nodes.chunk_by(is_alike) {
-        let room = &alike[0];
+    for alike in nodes.chunk_by(differ_only_in_name) {
+        let capacity = &alike[0];
         let others = match alike.len() - 1 {
             0 => String::new(),
             others => format!(" and {others} more"),
         };
         table.row([
-            format!("{}{others}", room.node),
-            room.tasks.to_string(),
-            Cpus(room.cpu_reserved_nano).to_string(),
-            Cpus(room.cpu_free_nano().max(0)).to_string(),
-            bytes(room.memory_reserved_bytes),
-            bytes(room.memory_free_bytes()),
+            format!("{}{others}", capacity.node),
+            capacity.tasks.to_string(),
+            Cpus(capacity.cpu_reserved_nano).to_string(),
+            Cpus(capacity.cpu_free_nano().max(0)).to_string(),
+            bytes(capacity.memory_reserved_bytes),
+            bytes(capacity.memory_free_bytes()),
         ]);
     }
     table

@@ -31,7 +31,7 @@ use crate::state::message::finding;
 use crate::tools::plan::{self, SettledCluster};
 use crate::tools::rehearse::spec_findings;
 use search::SizeSearch;
-use trial::Bound;
+use trial::PinnedServices;
 
 /// The version of the JSON format of [`Sizing`].
 pub const SCHEMA_VERSION: u32 = 1;
@@ -47,6 +47,17 @@ pub enum Lose {
     Node,
     /// The failure of all nodes that have the same value of this label.
     Zone(String),
+}
+
+impl Lose {
+    /// Returns the failure as `--lose` takes it, or `None` if there is none.
+    fn to_argument(&self) -> Option<String> {
+        match self {
+            Self::Nothing => None,
+            Self::Node => Some("node".to_owned()),
+            Self::Zone(label) => Some(format!("zone={label}")),
+        }
+    }
 }
 
 impl std::str::FromStr for Lose {
@@ -157,20 +168,21 @@ impl Sizing {
 
     /// Adds the findings of the sizing to its verdict. `unavoidable` has the findings that no
     /// number of workers removes.
-    fn judged(mut self, unavoidable: Vec<RatedFinding>) -> Self {
-        let small = match (self.workers, self.present_workers) {
+    fn with_findings(mut self, unavoidable: Vec<RatedFinding>) -> Self {
+        let message = match (self.workers, self.present_workers) {
             (None, _) => Some(finding::no_size(ADDED_MAX as u64)),
             (Some(needed), Some(present)) if needed > present => {
                 Some(finding::too_small(needed as u64, present as u64))
             }
             (Some(_), _) => None,
         };
-        let small = small.map(|message| {
-            let one = RatedFinding::from(SwarmFinding::new(FindingKind::TooSmall, "", message));
-            one.with_id("too-small", "cluster").failing(true)
+        let too_small = message.map(|message| {
+            let rated = RatedFinding::from(SwarmFinding::new(FindingKind::TooSmall, "", message));
+            rated.with_id("too-small", "cluster").failing(true)
         });
+
         self.verdict
-            .find("size", small.into_iter().chain(unavoidable));
+            .find("size", too_small.into_iter().chain(unavoidable));
         self.verdict
             .assume(AssumptionKind::Existing, self.assumed.clone());
         self
@@ -183,7 +195,7 @@ pub fn size(
     stacks: &[plan::Deployment],
     lose: &Lose,
 ) -> Result<Sizing, Error> {
-    size_and_deploy(cluster, stacks, lose).map(|it| it.0)
+    size_and_deploy(cluster, stacks, lose).map(|(sizing, _)| sizing)
 }
 
 /// Like [`size`], and also returns the cluster of that size with the stacks deployed.
@@ -192,55 +204,54 @@ pub(crate) fn size_and_deploy(
     stacks: &[plan::Deployment],
     lose: &Lose,
 ) -> Result<(Sizing, Arc<Simulation>), Error> {
-    let (present, stacks) = (
-        cluster.present_workers(),
-        &plan::Deployment::in_order(stacks, &cluster.client()),
-    );
-    let bound = Bound::find(cluster, stacks, lose)?;
+    let present = cluster.present_workers();
+    let stacks = &plan::Deployment::in_order(stacks, &cluster.client());
+    let pinned = PinnedServices::find(cluster, stacks, lose)?;
     let given = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
+
     let mut cluster = cluster.clone();
-    cluster.sort_workers(&bound.nodes);
+    cluster.sort_workers(&pinned.nodes);
     let mut search = SizeSearch {
         cluster: &cluster,
         stacks,
         lose,
-        bound: &bound,
+        pinned: &pinned,
         suspects: Vec::new(),
         too_few: None,
     };
-    let (most, enough) = search.smallest()?;
-    let (is_found, too_few) = (enough.holds(), search.too_few);
-    let limit = match too_few {
-        _ if !is_found => enough.obstacles()?,
-        Some((_, trial)) => trial.obstacles()?,
-        None => Vec::new(),
+    let trial = search.smallest()?;
+    let is_enough = trial.holds();
+    let limit = if !is_enough {
+        trial.obstacles()?
+    } else if let Some(too_few) = search.too_few {
+        too_few.obstacles()?
+    } else {
+        Vec::new()
     };
-    let (unavoidable, mut findings): (_, Vec<_>) = enough.unavoidable()?.into_iter().unzip();
+
+    let (unavoidable, mut findings): (_, Vec<_>) = trial.unavoidable()?.into_iter().unzip();
     // Findings about specs have no bearing on the size, so they do not fail the verdict.
-    let of_specs = spec_findings(enough.simulation.swarm(), &given, &|_| true);
+    let of_specs = spec_findings(trial.simulation.swarm(), &given, &|_| true);
     findings.extend(
         of_specs
             .into_iter()
             .filter(|it| it.kind.is_of_specs())
             .map(|it| it.failing(false)),
     );
+
     let sizing = Sizing {
         schema_version: SCHEMA_VERSION,
-        lose: match lose {
-            Lose::Nothing => None,
-            Lose::Node => Some("node".to_owned()),
-            Lose::Zone(label) => Some(format!("zone={label}")),
-        },
+        lose: lose.to_argument(),
         managers: cluster.managers(),
-        workers: is_found.then_some(most),
+        workers: is_enough.then_some(trial.workers),
         present_workers: present,
         limit,
         unavoidable,
-        nodes: enough.nodes(),
-        assumed: enough.assumed,
-        verdict: size_verdict(&given, &enough.simulation, &cluster.options)?,
+        nodes: trial.nodes(),
+        assumed: trial.assumed,
+        verdict: size_verdict(&given, &trial.simulation, &cluster.options)?,
     };
-    Ok((sizing.judged(findings), enough.simulation))
+    Ok((sizing.with_findings(findings), trial.simulation))
 }
 
 /// Returns the initial [`Verdict`] of a sizing, to which the caller adds the findings. The
@@ -248,7 +259,7 @@ pub(crate) fn size_and_deploy(
 /// that they name.
 fn size_verdict(
     given: &ParsedScenario,
-    found: &Simulation,
+    resized: &Simulation,
     options: &RunOptions,
 ) -> Result<Verdict, Error> {
     let options = RunOptions {
@@ -260,7 +271,7 @@ fn size_verdict(
     let cluster = SettledCluster::of(&scenario, &options).map_err(Error::Scenario)?;
     Ok(Verdict::of_rehearsal(
         &cluster.simulation,
-        found,
+        resized,
         &given.expectations,
     ))
 }

@@ -5,7 +5,7 @@
 //! leaves a task pending that more workers would place, the search continues, and tries that
 //! failure at each further size.
 
-use super::trial::{Bound, SizeTrial};
+use super::trial::{PinnedServices, SizeTrial};
 use super::{ADDED_MAX, Error, Lose, ResizableCluster};
 use crate::tools::plan::Deployment;
 
@@ -13,58 +13,64 @@ pub(super) struct SizeSearch<'s> {
     pub(super) cluster: &'s ResizableCluster,
     pub(super) stacks: &'s [Deployment],
     pub(super) lose: &'s Lose,
-    pub(super) bound: &'s Bound,
+    pub(super) pinned: &'s PinnedServices,
     /// The nodes or zones whose failure left a task without a node at an earlier size. They are
     /// tried first.
     pub(super) suspects: Vec<String>,
-    /// The largest number of workers that was too small, with its trial.
-    pub(super) too_few: Option<(usize, SizeTrial<'s>)>,
+    /// The trial with the largest number of workers that was too small.
+    pub(super) too_few: Option<SizeTrial<'s>>,
 }
 
 impl<'s> SizeSearch<'s> {
-    /// Returns the smallest number of workers that is enough, or the largest allowed number if none
-    /// is, with its trial.
-    pub(super) fn smallest(&mut self) -> Result<(usize, SizeTrial<'s>), Error> {
+    /// Returns the trial with the smallest number of workers that is enough, or with the largest
+    /// allowed number if none is.
+    pub(super) fn smallest(&mut self) -> Result<SizeTrial<'s>, Error> {
         let present = self.cluster.present_workers();
-        let most_allowed = present.unwrap_or(0) + ADDED_MAX;
-        let mut most = present.unwrap_or(1).max(1);
-        let mut enough = self.attempt(most)?;
+        let workers_max = present.unwrap_or(0) + ADDED_MAX;
+
         // Try all node or zone failures at the cluster's present size, so that whether it is large
         // enough is not inferred from a smaller cluster.
-        enough.finish()?;
-        let proven = enough.holds().then(|| (most, enough.clone()));
+        let mut trial = self.attempt(present.unwrap_or(1).max(1))?;
+        trial.finish()?;
+        let proven = trial.holds().then(|| trial.clone());
+
         loop {
-            while !enough.holds() {
-                if most >= most_allowed {
-                    return Ok((most, enough));
+            // Find an upper bound: the size that is proven, or else one that doubling reaches.
+            while !trial.holds() {
+                if trial.workers >= workers_max {
+                    return Ok(trial);
                 }
-                self.reject(most, enough);
-                (most, enough) = if let Some(proven) = proven.clone() {
-                    proven
-                } else {
-                    let next = (most * 2).min(most_allowed);
-                    (next, self.attempt(next)?)
+                let doubled = (trial.workers * 2).min(workers_max);
+                self.reject(trial);
+                trial = match &proven {
+                    Some(proven) => proven.clone(),
+                    None => self.attempt(doubled)?,
                 };
             }
-            while let Some(middle) =
-                Some(usize::midpoint(self.least(), most)).filter(|it| *it < most)
-            {
-                let trial = self.attempt(middle)?;
-                if trial.holds() {
-                    (most, enough) = (middle, trial);
-                } else {
-                    self.reject(middle, trial);
-                }
-            }
-            enough.finish()?;
-            if enough.holds() {
-                return Ok((most, enough));
+
+            trial = self.bisect(trial)?;
+            trial.finish()?;
+            if trial.holds() {
+                return Ok(trial);
             }
         }
     }
 
-    fn least(&self) -> usize {
-        self.too_few.as_ref().map_or(0, |(workers, _)| workers + 1)
+    /// Returns the smallest size between `too_few` and `enough` that survives its first failures.
+    fn bisect(&mut self, mut enough: SizeTrial<'s>) -> Result<SizeTrial<'s>, Error> {
+        while self.lower_bound() < enough.workers {
+            let trial = self.attempt(usize::midpoint(self.lower_bound(), enough.workers))?;
+            if trial.holds() {
+                enough = trial;
+            } else {
+                self.reject(trial);
+            }
+        }
+        Ok(enough)
+    }
+
+    fn lower_bound(&self) -> usize {
+        self.too_few.as_ref().map_or(0, |trial| trial.workers + 1)
     }
 
     fn attempt(&self, workers: usize) -> Result<SizeTrial<'s>, Error> {
@@ -73,13 +79,13 @@ impl<'s> SizeSearch<'s> {
             workers,
             self.stacks,
             self.lose,
-            self.bound,
+            self.pinned,
             &self.suspects,
         )
     }
 
-    fn reject(&mut self, workers: usize, trial: SizeTrial<'s>) {
+    fn reject(&mut self, trial: SizeTrial<'s>) {
         self.suspects.extend(trial.fatal_loss().map(str::to_owned));
-        self.too_few = Some((workers, trial));
+        self.too_few = Some(trial);
     }
 }

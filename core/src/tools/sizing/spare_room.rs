@@ -25,6 +25,13 @@ pub(super) struct TaskAtRisk<'s> {
     pub(super) node_count: usize,
 }
 
+/// A task of a lost node whose replacement needs another node.
+struct MovingTask<'s> {
+    service: &'s Service,
+    /// The scheduler's filters for the task.
+    pipeline: Pipeline,
+}
+
 impl<'s> SpareRoom<'s> {
     /// Returns `None` if a failure could also replace tasks elsewhere, because the cluster is busy
     /// or containers depend on each other.
@@ -37,18 +44,47 @@ impl<'s> SpareRoom<'s> {
     /// Returns the tasks that may find no node when the `lost` nodes fail, or `None` if that has to
     /// be simulated.
     pub(super) fn at_risk(&self, lost: &[NodeId]) -> Option<Vec<TaskAtRisk<'s>>> {
-        let context = &self.simulation.swarm().kernel;
-        let store = &context.store;
+        let moving = self.moving_tasks(lost)?;
+        // Only the tasks whose filters look at other tasks compete for room.
+        let rival_count = moving
+            .iter()
+            .filter(|task| task.pipeline.depends_on_tasks())
+            .count();
+
+        let mut at_risk = Vec::new();
+        for MovingTask { service, pipeline } in moving {
+            let enough = if pipeline.depends_on_tasks() {
+                rival_count
+            } else {
+                1
+            };
+            let node_count = self.count_fitting_nodes(&pipeline, lost, enough);
+            if node_count < enough {
+                at_risk.push(TaskAtRisk {
+                    service,
+                    node_count,
+                });
+            }
+        }
+        Some(at_risk)
+    }
+
+    /// Returns the tasks that the `lost` nodes pass to others, or `None` if their failure may have
+    /// further effects.
+    fn moving_tasks(&self, lost: &[NodeId]) -> Option<Vec<MovingTask<'s>>> {
+        let store = &self.simulation.swarm().kernel.store;
         let mut moving = Vec::new();
         for &node in lost {
             // Losing a manager has to be simulated, because a new leader reconciles all services.
             if store.node(node)?.role == NodeRole::Manager {
                 return None;
             }
+
             for task in store.tasks_of_node(node).filter(|task| task.is_wanted()) {
                 let Some(service) = task.service_id.and_then(|id| store.service(id)) else {
                     continue;
                 };
+
                 let pipeline = Pipeline::new(task);
                 // Simulate the failure if a task's replacement may differ from it, or if it uses a
                 // cluster volume, which can become unavailable on all nodes at once.
@@ -61,32 +97,27 @@ impl<'s> SpareRoom<'s> {
                     service.spec.mode,
                     ServiceMode::Global | ServiceMode::GlobalJob
                 ) {
-                    moving.push((&**service, pipeline));
+                    moving.push(MovingTask { service, pipeline });
                 }
             }
         }
-        let rivals = moving.iter().filter(|(_, it)| it.depends_on_tasks());
-        let rival_count = rivals.count();
-        let at_risk = moving.iter().filter_map(|(service, pipeline)| {
-            let enough = if pipeline.depends_on_tasks() {
-                rival_count
-            } else {
-                1
-            };
-            let others = store.nodes().filter(|node| !lost.contains(&node.id));
-            let fitting = others
-                .filter_map(|node| self.view.node(node.id))
-                .filter(|info| {
-                    let failure = pipeline.first_failure(self.view, info, &context.ids);
-                    failure.is_none()
-                });
-            let node_count = fitting.take(enough).count();
-            (node_count < enough).then_some(TaskAtRisk {
-                service,
-                node_count,
+        Some(moving)
+    }
+
+    /// Counts the remaining nodes that pass the filters, up to `count_max`.
+    fn count_fitting_nodes(&self, pipeline: &Pipeline, lost: &[NodeId], count_max: usize) -> usize {
+        let context = &self.simulation.swarm().kernel;
+        context
+            .store
+            .nodes()
+            .filter(|node| !lost.contains(&node.id))
+            .filter_map(|node| self.view.node(node.id))
+            .filter(|info| {
+                let failure = pipeline.first_failure(self.view, info, &context.ids);
+                failure.is_none()
             })
-        });
-        Some(at_risk.collect())
+            .take(count_max)
+            .count()
     }
 }
 

@@ -1,5 +1,7 @@
 //! Tries a cluster of one size.
 
+use std::sync::Arc;
+
 use super::cluster::{ResizableCluster, ResizedCluster};
 use super::spare_room::SpareRoom;
 use super::{Error, Lose, Obstacle};
@@ -12,17 +14,16 @@ use crate::run::report::finding::{
 };
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
-use crate::run::scenario::{Action, Step};
+use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::shell::HostShells;
 use crate::state::message::finding;
 use crate::state::model::{Node, NodeRole, NodeState, TaskName};
 use crate::tools::plan::{self, Deployment};
 use crate::tools::rehearse::{
-    self, FailureDomain, Majority, NodeLossOutcome, SettledCluster, Unplaced, without_reads,
+    self, FailureDomain, Majority, NodeLossOutcome, SettledCluster, Unplaced, is_possible_for,
+    possible_nodes, without_reads,
 };
-use crate::tools::rehearse::{is_possible_for, possible_nodes};
-use std::sync::Arc;
 
 /// A report explains the pending tasks of at most this many services.
 const OBSTACLE_COUNT_MAX: usize = 5;
@@ -31,13 +32,17 @@ const OBSTACLE_COUNT_MAX: usize = 5;
 /// showed another size to be too small.
 const FIRST_LOSS_COUNT: usize = 4;
 
+/// The time between the last step of the scenario and the deployment of the first stack.
+const DEPLOYMENT_DELAY_NS: u64 = 10 * SECOND;
+
 /// The result of testing one number of workers. Pending tasks are explained only on demand, because
 /// that takes long and most sizes are not reported.
 #[derive(Clone)]
 pub(super) struct SizeTrial<'t> {
+    pub(super) workers: usize,
     pub(super) assumed: Vec<String>,
     pub(super) simulation: Arc<Simulation>,
-    bound: &'t Bound,
+    pinned: &'t PinnedServices,
     /// The tasks that have no node even without a failure, and that more nodes would place.
     unplaced: Vec<Unplaced>,
     /// The tasks that have no node even without a failure, and that more nodes would not place.
@@ -56,9 +61,34 @@ pub(super) struct SizeTrial<'t> {
 struct FailureGroup {
     name: String,
     nodes: Vec<NodeId>,
-    /// Whether the loss of the group may cost the quorum, or leave a task of a [`Bound`] service
+    /// Whether the loss of the group may cost the quorum, or leave a task of a pinned service
     /// without a node.
     may_be_unavoidable: bool,
+}
+
+impl FailureGroup {
+    const fn new(name: String, nodes: Vec<NodeId>) -> Self {
+        Self {
+            name,
+            nodes,
+            may_be_unavoidable: false,
+        }
+    }
+}
+
+/// What the failure of a [`FailureGroup`] leads to.
+enum GroupLoss {
+    /// The managers have replaced the tasks that they could, in this fork.
+    Replaced(Box<Simulation>),
+    NoQuorum(Majority),
+}
+
+/// The tasks that a failure has left without a node.
+struct StrandedTasks {
+    /// The tasks of [`PinnedServices`].
+    pinned: Vec<Unplaced>,
+    /// The tasks that more workers would place.
+    movable: Vec<Unplaced>,
 }
 
 impl<'t> SizeTrial<'t> {
@@ -69,21 +99,23 @@ impl<'t> SizeTrial<'t> {
         workers: usize,
         stacks: &[Deployment],
         lose: &Lose,
-        bound: &'t Bound,
+        pinned: &'t PinnedServices,
         suspects: &[String],
     ) -> Result<Self, Error> {
-        let (simulation, grown) = deployed(cluster, workers, stacks)?;
+        let (simulation, resized) = deployed(cluster, workers, stacks)?;
         // If this size may lack the node that a service is pinned to, a pending task of that
         // service means too few workers.
-        let is_whole = workers >= cluster.present_workers().unwrap_or(bound.worker_count);
+        let has_pinned_nodes = workers >= cluster.present_workers().unwrap_or(pinned.worker_count);
         let (never_placed, unplaced) = rehearse::unplaced(simulation.swarm(), None)
             .into_iter()
-            .partition(|one| is_whole && bound.has(one.service()));
+            .partition(|task| has_pinned_nodes && pinned.has(task.service()));
+
         let mut trial = Self {
-            assumed: grown.assumed,
-            groups: groups(&simulation, lose),
+            assumed: resized.assumed,
+            workers,
+            groups: failure_groups(&simulation, lose),
             simulation: Arc::new(simulation),
-            bound,
+            pinned,
             unplaced,
             never_placed,
             untried: Vec::new(),
@@ -122,49 +154,63 @@ impl<'t> SizeTrial<'t> {
         for (index, group) in self.groups.iter_mut().enumerate() {
             let fewest_nodes = match room.as_ref().and_then(|it| it.at_risk(&group.nodes)) {
                 Some(tasks) => {
-                    let (bound, free): (Vec<_>, Vec<_>) = tasks
+                    let (pinned, movable): (Vec<_>, Vec<_>) = tasks
                         .iter()
-                        .partition(|task| self.bound.has(task.service.name()));
-                    group.may_be_unavoidable = !bound.is_empty();
-                    free.iter().map(|task| task.node_count).min()
+                        .partition(|task| self.pinned.has(task.service.name()));
+                    group.may_be_unavoidable = !pinned.is_empty();
+                    movable.iter().map(|task| task.node_count).min()
                 }
+                // The free room does not predict this failure, so it is simulated after the others.
                 None => Some(usize::MAX),
             };
-            let is_new = !suspects.contains(&group.name);
-            untried.extend(fewest_nodes.map(|count| (is_new, count, index)));
+            if let Some(node_count) = fewest_nodes {
+                let is_new = !suspects.contains(&group.name);
+                untried.push((is_new, node_count, index));
+            }
         }
+
         untried.order();
-        self.untried = untried.into_iter().rev().map(|it| it.2).collect();
+        self.untried = untried
+            .into_iter()
+            .rev()
+            .map(|(_, _, index)| index)
+            .collect();
     }
 
+    /// Simulates up to `count` of the untried failures.
     fn lose_next(&mut self, count: usize) -> Result<(), Error> {
         for _ in 0..count {
             // Stop at the first failure that leaves a task pending, since that shows that the
             // cluster is too small.
-            let Some(index) = self.holds().then(|| self.untried.pop()).flatten() else {
+            if !self.holds() {
+                break;
+            }
+            let Some(index) = self.untried.pop() else {
                 break;
             };
+
             self.groups[index].may_be_unavoidable = match self.lose(&self.groups[index])? {
-                Err(_) => true,
-                Ok(fork) => {
-                    let (bound, free) = self.unplaced_in(&fork);
-                    self.fatal = (!free.is_empty()).then_some(index);
-                    !bound.is_empty()
+                GroupLoss::NoQuorum(_) => true,
+                GroupLoss::Replaced(fork) => {
+                    let stranded = self.stranded_in(&fork);
+                    if !stranded.movable.is_empty() {
+                        self.fatal = Some(index);
+                    }
+                    !stranded.pinned.is_empty()
                 }
             };
         }
         Ok(())
     }
 
-    /// Simulates the failure of a node or zone. Returns the resulting cluster, or the manager
-    /// counts if the quorum is lost.
-    fn lose(&self, group: &FailureGroup) -> Result<Result<Box<Simulation>, Majority>, Error> {
+    /// Simulates the failure of a node or zone.
+    fn lose(&self, group: &FailureGroup) -> Result<GroupLoss, Error> {
         let store = &self.simulation.swarm().kernel.store;
         let nodes = group.nodes.iter().filter_map(|&id| store.node(id));
         let names: Vec<&str> = nodes.map(|node| node.hostname()).collect();
         match rehearse::lose(&self.simulation, &names) {
-            NodeLossOutcome::Replaced(fork) => Ok(Ok(fork)),
-            NodeLossOutcome::NoQuorum(majority) => Ok(Err(majority)),
+            NodeLossOutcome::Replaced(fork) => Ok(GroupLoss::Replaced(fork)),
+            NodeLossOutcome::NoQuorum(majority) => Ok(GroupLoss::NoQuorum(majority)),
             NodeLossOutcome::Unknown(why) => Err(Error::CutShort {
                 lost: group.name.clone(),
                 why,
@@ -172,21 +218,21 @@ impl<'t> SizeTrial<'t> {
         }
     }
 
-    /// Returns the tasks that a loss has left without a node, split into the tasks of [`Bound`]
-    /// services and the others.
-    fn unplaced_in(&self, fork: &Simulation) -> (Vec<Unplaced>, Vec<Unplaced>) {
-        let waiting = rehearse::newly_unplaced(fork.swarm(), &self.never_placed).into_iter();
-        waiting.partition(|one| self.bound.has(one.service()))
+    fn stranded_in(&self, fork: &Simulation) -> StrandedTasks {
+        let (pinned, movable) = rehearse::newly_unplaced(fork.swarm(), &self.never_placed)
+            .into_iter()
+            .partition(|task| self.pinned.has(task.service()));
+        StrandedTasks { pinned, movable }
     }
 
     /// Returns why this size is too small: the first pending task of each service, up to
     /// `OBSTACLE_COUNT_MAX`.
     pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Error> {
         if let Some(group) = self.fatal.map(|index| &self.groups[index])
-            && let Ok(fork) = &self.lose(group)?
+            && let GroupLoss::Replaced(fork) = &self.lose(group)?
         {
-            let (_, free) = self.unplaced_in(fork);
-            return Ok(first_of_services(fork, Some(group), &free));
+            let movable = self.stranded_in(fork).movable;
+            return Ok(first_of_services(fork, Some(group), &movable));
         }
         Ok(first_of_services(&self.simulation, None, &self.unplaced))
     }
@@ -195,44 +241,33 @@ impl<'t> SizeTrial<'t> {
     /// fix, each with its finding.
     pub(super) fn unavoidable(&self) -> Result<Vec<(Obstacle, RatedFinding)>, Error> {
         let simulation = &*self.simulation;
-        let never_placed = (self.never_placed.iter()).map(|one| obstacle(simulation, None, one));
-        let always = without_address(simulation).into_iter().chain(never_placed);
-        let mut found: Vec<_> = always.map(|it| with_finding(simulation, it)).collect();
-        let mut seen = FlatSet::new();
+        let never_placed = self
+            .never_placed
+            .iter()
+            .map(|task| obstacle(simulation, None, task));
+        let mut obstacles: Vec<_> = without_address(simulation)
+            .into_iter()
+            .chain(never_placed)
+            .map(|obstacle| with_finding(simulation, obstacle))
+            .collect();
+
+        // A task is only reported for the first failure that leaves it without a node.
+        let mut reported = FlatSet::new();
         for group in self.groups.iter().filter(|it| it.may_be_unavoidable) {
             match self.lose(group)? {
-                Ok(fork) => {
-                    let (mut bound, _) = self.unplaced_in(&fork);
-                    bound.retain(|one| seen.insert(one.task.clone()));
-                    let obstacles = bound.iter().map(|one| obstacle(&fork, Some(group), one));
-                    found.extend(obstacles.map(|it| with_finding(&fork, it)));
+                GroupLoss::Replaced(fork) => {
+                    let mut tasks = self.stranded_in(&fork).pinned;
+                    tasks.retain(|it| reported.insert(it.task.clone()));
+                    for task in &tasks {
+                        obstacles.push(with_finding(&fork, obstacle(&fork, Some(group), task)));
+                    }
                 }
-                Err(Majority { alive, quorum, all }) => {
-                    let obstacle = Obstacle {
-                        lost: Some(group.name.clone()),
-                        subject: QUORUM.to_owned(),
-                        why: format!(
-                            "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
-                        ),
-                        remedy: keep_quorum(simulation, &group.nodes, all),
-                    };
-                    let message = finding::while_away(
-                        finding::no_majority(alive as u64, all as u64),
-                        &group.name,
-                    );
-                    let lost = RatedFinding::from(SwarmFinding {
-                        remedy: Some(quorum_remedy(all as u64)),
-                        ..SwarmFinding::new(FindingKind::Quorum, "", message)
-                    });
-                    found.push((
-                        obstacle,
-                        lost.with_id("loss", QUORUM)
-                            .with_former_rating("loss", FindingSeverity::Medium),
-                    ));
+                GroupLoss::NoQuorum(majority) => {
+                    obstacles.push(lost_quorum(simulation, group, &majority));
                 }
             }
         }
-        Ok(found)
+        Ok(obstacles)
     }
 
     /// The nodes with what is reserved on them.
@@ -243,6 +278,33 @@ impl<'t> SizeTrial<'t> {
     }
 }
 
+/// Describes a failure that costs the quorum, as an obstacle and as a finding.
+fn lost_quorum(
+    simulation: &Simulation,
+    lost: &FailureGroup,
+    majority: &Majority,
+) -> (Obstacle, RatedFinding) {
+    let Majority { alive, quorum, all } = *majority;
+    let obstacle = Obstacle {
+        lost: Some(lost.name.clone()),
+        subject: QUORUM.to_owned(),
+        why: format!(
+            "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
+        ),
+        remedy: quorum_advice(simulation, &lost.nodes, all),
+    };
+
+    let message = finding::while_away(finding::no_majority(alive as u64, all as u64), &lost.name);
+    let unrated = SwarmFinding {
+        remedy: Some(quorum_remedy(all as u64)),
+        ..SwarmFinding::new(FindingKind::Quorum, "", message)
+    };
+    let rated = RatedFinding::from(unrated)
+        .with_id("loss", QUORUM)
+        .with_former_rating("loss", FindingSeverity::Medium);
+    (obstacle, rated)
+}
+
 /// Returns one obstacle per service, up to `OBSTACLE_COUNT_MAX`. The other tasks of a service wait
 /// for the same reason.
 fn first_of_services(
@@ -251,9 +313,12 @@ fn first_of_services(
     waiting: &[Unplaced],
 ) -> Vec<Obstacle> {
     let mut seen = FlatSet::new();
-    let first = waiting.iter().filter(|one| seen.insert(one.service()));
-    let first = first.take(OBSTACLE_COUNT_MAX);
-    first.map(|one| obstacle(simulation, lost, one)).collect()
+    waiting
+        .iter()
+        .filter(|task| seen.insert(task.service()))
+        .take(OBSTACLE_COUNT_MAX)
+        .map(|task| obstacle(simulation, lost, task))
+        .collect()
 }
 
 /// Describes a task without a node as an [`Obstacle`], with the first change that would place it,
@@ -271,38 +336,40 @@ fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplace
 /// Pairs an obstacle with its finding. If a failure causes the obstacle, the finding says that it
 /// lasts while the nodes are down.
 fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, RatedFinding) {
-    let (swarm, name) = (
-        simulation.swarm(),
-        TaskName::parse(&obstacle.subject).service,
-    );
+    let swarm = simulation.swarm();
+    let name = TaskName::parse(&obstacle.subject).service;
     let service = swarm.kernel.store.service_by_name(name);
     let observer = SwarmObserver::of(simulation).after_waiting(true);
-    let trouble = service.and_then(|it| observer.troubles(it).into_iter().next());
-    let why = || finding::about(&obstacle.subject, finding::task_error(&obstacle.why));
-    let mut one = match &trouble {
-        Some(trouble) => trouble.finding(),
-        None => SwarmFinding::new(FindingKind::Short, name, why()).rated(FindingSeverity::High),
+    let problem = service.and_then(|it| observer.troubles(it).into_iter().next());
+
+    let shortfall = match &problem {
+        Some(problem) => problem.finding(),
+        None => {
+            let why = finding::about(&obstacle.subject, finding::task_error(&obstacle.why));
+            SwarmFinding::new(FindingKind::Short, name, why).rated(FindingSeverity::High)
+        }
     };
     let Some(lost) = &obstacle.lost else {
-        let one = RatedFinding::from(one).called("unplaced").failing(true);
-        return (
-            obstacle,
-            one.with_former_rating("unplaced", FindingSeverity::High),
-        );
+        let rated = RatedFinding::from(shortfall)
+            .called("unplaced")
+            .failing(true)
+            .with_former_rating("unplaced", FindingSeverity::High);
+        return (obstacle, rated);
     };
-    one = match trouble.filter(|it| it.running == 0) {
-        Some(_) => SwarmFinding {
+
+    let mut loss = if problem.is_some_and(|it| it.running == 0) {
+        SwarmFinding {
             remedy: service.and_then(|it| outage_remedy(swarm, it)),
             ..SwarmFinding::new(FindingKind::Outage, name, finding::still_down(name))
-        },
-        None => SwarmFinding::new(FindingKind::Loss, name, one.message),
+        }
+    } else {
+        SwarmFinding::new(FindingKind::Loss, name, shortfall.message)
     };
-    one.message = finding::while_away(one.message, lost);
-    let one = RatedFinding::from(one).called("loss");
-    (
-        obstacle,
-        one.with_former_rating("loss", FindingSeverity::Medium),
-    )
+    loss.message = finding::while_away(loss.message, lost);
+    let rated = RatedFinding::from(loss)
+        .called("loss")
+        .with_former_rating("loss", FindingSeverity::Medium);
+    (obstacle, rated)
 }
 
 /// Returns an obstacle for each service whose network has no free address. More workers do not
@@ -310,29 +377,31 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
 fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
-    let all = services.flat_map(|service| stalls::of_service(swarm, service));
-    let full = all.filter(|it| it.kind == StallKind::NoAddress);
-    let obstacles = full.map(|it| Obstacle {
-        lost: None,
-        subject: it.subject,
-        why: it.what,
-        remedy: Some(it.way_out),
-    });
-    obstacles.collect()
+    services
+        .flat_map(|service| stalls::of_service(swarm, service))
+        .filter(|stall| stall.kind == StallKind::NoAddress)
+        .map(|stall| Obstacle {
+            lost: None,
+            subject: stall.subject,
+            why: stall.what,
+            remedy: Some(stall.way_out),
+        })
+        .collect()
 }
 
-/// Returns advice on how to keep the quorum of `all` managers when the `lost` nodes fail.
-fn keep_quorum(simulation: &Simulation, lost: &[NodeId], all: usize) -> Option<String> {
+/// Returns advice on how to keep the quorum when the `lost` nodes fail.
+fn quorum_advice(simulation: &Simulation, lost: &[NodeId], manager_count: usize) -> Option<String> {
     let context = &simulation.swarm().kernel;
     let managers = context
         .store
         .nodes()
         .filter(|it| it.role == NodeRole::Manager);
-    let remedy = if all < 3 {
+
+    let remedy = if manager_count < 3 {
         "three managers survive the loss of one"
-    } else if managers.filter(|it| lost.contains(&it.id)).count() * 2 >= all {
+    } else if managers.filter(|it| lost.contains(&it.id)).count() * 2 >= manager_count {
         "spread the managers over three zones"
-    } else if Majority::of(context).alive < all {
+    } else if Majority::of(context).alive < manager_count {
         "bring back the managers that are down, or demote them"
     } else {
         return None;
@@ -342,7 +411,7 @@ fn keep_quorum(simulation: &Simulation, lost: &[NodeId], all: usize) -> Option<S
 
 /// The services whose constraints no added worker would meet. More workers do not help them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Bound {
+pub(super) struct PinnedServices {
     services: FlatSet<String>,
     /// The nodes that can run these services.
     pub(super) nodes: FlatSet<String>,
@@ -350,7 +419,7 @@ pub(super) struct Bound {
     worker_count: usize,
 }
 
-impl Bound {
+impl PinnedServices {
     /// Finds the services that none of many added workers could run. Fails if no node has the zone
     /// label of `lose`.
     pub(super) fn find(
@@ -359,31 +428,33 @@ impl Bound {
         lose: &Lose,
     ) -> Result<Self, Error> {
         let workers = cluster.present_workers().unwrap_or(0).max(WORKERS_TRIED) * 2;
-        let (simulation, grown) = deployed(cluster, workers, stacks)?;
+        let (simulation, resized) = deployed(cluster, workers, stacks)?;
         if let Lose::Zone(label) = lose
-            && groups(&simulation, lose).is_empty()
+            && failure_groups(&simulation, lose).is_empty()
         {
             return Err(Error::UnknownLabel(label.clone()));
         }
+
         let context = &simulation.swarm().kernel;
-        let mut bound = Self::default();
+        let mut pinned = Self::default();
         let nodes = context.store.nodes();
         let added: Vec<_> = nodes
-            .filter(|node| grown.added.contains(node.hostname()))
+            .filter(|node| resized.added.contains(node.hostname()))
             .collect();
         for service in context.store.services() {
             let is_possible = is_possible_for(context, service);
             if !added.iter().any(|node| is_possible(node)) {
-                bound.services.insert(service.name().to_owned());
-                bound.nodes.extend(possible_nodes(context, service));
+                pinned.services.insert(service.name().to_owned());
+                pinned.nodes.extend(possible_nodes(context, service));
             }
         }
+
         let needed = context
             .store
             .nodes()
-            .filter(|it| bound.nodes.contains(it.hostname()));
-        bound.worker_count = needed.filter(|it| it.role == NodeRole::Worker).count();
-        Ok(bound)
+            .filter(|it| pinned.nodes.contains(it.hostname()));
+        pinned.worker_count = needed.filter(|it| it.role == NodeRole::Worker).count();
+        Ok(pinned)
     }
 
     fn has(&self, service: &str) -> bool {
@@ -391,7 +462,7 @@ impl Bound {
     }
 }
 
-/// [`Bound::find`] tries at least twice this many workers, so that each label value that
+/// [`PinnedServices::find`] tries at least twice this many workers, so that each label value that
 /// constraints require is on several nodes.
 const WORKERS_TRIED: usize = 6;
 
@@ -405,41 +476,29 @@ fn deployed(
     workers: usize,
     stacks: &[Deployment],
 ) -> Result<(Simulation, ResizedCluster), Error> {
-    let grown = cluster.with_workers(workers, stacks);
-    let mut scenario = without_reads(&grown.scenario);
+    let resized = cluster.with_workers(workers, stacks);
+    let mut scenario = without_reads(&resized.scenario);
     scenario.traffic.clear();
-    let last = scenario.steps.iter().map(|step| step.at).max();
-    let mut at = last.unwrap_or_default() + 10 * SECOND;
-    let from = at;
-    for stack in stacks {
-        let mut line = stack.line(&scenario, &plan::PlanOptions::default());
-        let export = |caller| plan::export_line(stack, caller, &HostShells::default());
-        if let Some(export) = cluster.caller.as_ref().and_then(export) {
-            line = format!("{export}; {line}");
-        }
-        let on = scenario.first_manager().to_owned();
-        let action = Action::Run { on, line };
-        scenario.steps.push(Step::new(at, action));
-        at = at + SECOND;
-    }
+    let last_step_at = scenario.steps.iter().map(|step| step.at).max();
+    let from = last_step_at.unwrap_or_default() + DEPLOYMENT_DELAY_NS;
+    add_deployments(&mut scenario, stacks, cluster.caller.as_ref(), from);
+
     let options = RunOptions {
         untraced: true,
         ..cluster.options.clone()
     };
-    let cluster = SettledCluster::of(&scenario, &options).map_err(Error::Scenario)?;
-    let mut simulation = cluster.simulation;
+    let settled = SettledCluster::of(&scenario, &options).map_err(Error::Scenario)?;
+    let mut simulation = settled.simulation;
+
     // Run the first health checks of imported containers now, or each simulated failure would
     // repeat them.
     if simulation.moment().time < from {
         simulation.run_until(from);
         simulation.run_to_end();
     }
-    let is_own = |at: SimTime| at >= from;
-    if let Some(line) = simulation
-        .failed_lines()
-        .iter()
-        .find(|line| is_own(line.at_ns))
-    {
+
+    if let Some(line) = simulation.failed_lines().iter().find(|it| it.at_ns >= from) {
+        // The deployments are one second apart, so the time says which stack was refused.
         let index = usize::try_from(line.at_ns.since(from) / SECOND).unwrap_or(0);
         return Err(Error::Refused {
             stack: stacks
@@ -449,47 +508,67 @@ fn deployed(
             error: line.masked(simulation.mask()).error,
         });
     }
-    Ok((simulation, grown))
+    Ok((simulation, resized))
+}
+
+/// Adds a step for each stack, one second apart, that deploys it with the variables of `caller`.
+fn add_deployments(
+    scenario: &mut ParsedScenario,
+    stacks: &[Deployment],
+    caller: Option<&HostShells>,
+    from: SimTime,
+) {
+    let mut at = from;
+    for stack in stacks {
+        let mut line = stack.line(scenario, &plan::PlanOptions::default());
+        if let Some(caller) = caller
+            && let Some(export) = plan::export_line(stack, caller, &HostShells::default())
+        {
+            line = format!("{export}; {line}");
+        }
+
+        let on = scenario.first_manager().to_owned();
+        scenario.steps.push(Step::new(at, Action::Run { on, line }));
+        at = at + SECOND;
+    }
 }
 
 /// Returns the nodes or zones whose failure is to be simulated. A zone without a ready node is left
 /// out.
-fn groups(simulation: &Simulation, lose: &Lose) -> Vec<FailureGroup> {
+fn failure_groups(simulation: &Simulation, lose: &Lose) -> Vec<FailureGroup> {
     let store = &simulation.swarm().kernel.store;
-    let nodes = store.nodes().map(|node| &**node);
-    let mut nodes: Vec<&Node> = nodes
+    let mut nodes: Vec<&Node> = store
+        .nodes()
+        .map(|node| &**node)
         .filter(|node| node.status.state == NodeState::Ready)
         .collect();
     // Put the nodes with the most tasks first, because their failure is the likeliest to leave a
     // task pending.
     nodes.order_by_key(|node| std::cmp::Reverse(store.tasks_of_node(node.id).count()));
-    let group = |(name, nodes)| FailureGroup {
-        name,
-        nodes,
-        may_be_unavoidable: false,
-    };
+
     match lose {
         Lose::Nothing => Vec::new(),
         Lose::Node => nodes
             .into_iter()
-            .map(|node| group((node.hostname().to_owned(), vec![node.id])))
+            .map(|node| FailureGroup::new(node.hostname().to_owned(), vec![node.id]))
             .collect(),
-        Lose::Zone(label) => {
-            let labelled = nodes
-                .iter()
-                .map(|it| (it.hostname(), &it.spec.annotations.labels));
-            let mut zones = FailureDomain::among(labelled);
-            zones.retain(|it| it.key == *label);
-            let ids: FlatMap<&str, NodeId> =
-                nodes.iter().map(|it| (it.hostname(), it.id)).collect();
-            let zones = zones.into_iter().map(|it| {
-                let nodes = it
-                    .nodes
-                    .iter()
-                    .filter_map(|name| ids.get(name.as_str()).copied());
-                group((it.label.clone(), nodes.collect()))
-            });
-            zones.collect()
-        }
+        Lose::Zone(label) => zone_groups(&nodes, label),
     }
+}
+
+/// Returns a group for each value that the nodes have for `label`.
+fn zone_groups(nodes: &[&Node], label: &str) -> Vec<FailureGroup> {
+    let labelled = nodes
+        .iter()
+        .map(|node| (node.hostname(), &node.spec.annotations.labels));
+    let ids: FlatMap<&str, NodeId> = nodes.iter().map(|it| (it.hostname(), it.id)).collect();
+
+    FailureDomain::among(labelled)
+        .into_iter()
+        .filter(|zone| zone.key == label)
+        .map(|zone| {
+            let members = zone.nodes.iter().filter_map(|name| ids.get(name.as_str()));
+            FailureGroup::new(zone.label.clone(), members.copied().collect())
+        })
+        .collect()
 }
