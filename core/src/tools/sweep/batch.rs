@@ -6,10 +6,11 @@ use serde_json::{Map, Value};
 use super::facts::FactPool;
 use super::{Summary, Sweep, Variation};
 use crate::base::collections::CollectTree as _;
+use crate::base::diagnostic::Diagnostics;
 use crate::base::mask::ValueMask;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::{Budget, Prepared};
+use crate::run::simulation::{Budget, Prepared, Simulation};
 use crate::tools::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
 use crate::tools::variants::VariantOutcome;
 
@@ -28,8 +29,16 @@ pub struct SweepBatch {
 /// Keeps the scenario of the last variant, so that it is parsed once for all seeds.
 #[derive(Debug, Default)]
 pub struct SweepPlayer {
-    last: Option<(usize, ParsedScenario, Prepared)>,
+    last: Option<PreparedSweepVariant>,
     facts: FactPool,
+}
+
+/// The scenario with one combination of values.
+#[derive(Debug)]
+struct PreparedSweepVariant {
+    index: usize,
+    scenario: ParsedScenario,
+    prepared: Prepared,
 }
 
 /// The record of one run of a sweep.
@@ -70,7 +79,7 @@ impl SweepBatch {
         let variations = sweep.variations.iter();
         let named: Vec<_> = variations
             .clone()
-            .map(|one| (&one.name, &one.values))
+            .map(|variation| (&variation.name, &variation.values))
             .collect();
         Self {
             ids: input.ids(&serde_json::json!({ "sweep": (named, sweep.seeds) })),
@@ -92,6 +101,55 @@ impl SweepBatch {
     /// Returns the sweep, with its parameters and its number of seeds.
     pub const fn sweep(&self) -> &Sweep {
         &self.sweep
+    }
+
+    /// Returns the variant of run `number`, which is `last` if that is the same one.
+    fn prepare_variant(
+        &self,
+        last: Option<PreparedSweepVariant>,
+        number: usize,
+    ) -> Result<PreparedSweepVariant, Diagnostics> {
+        let index = number / self.sweep.runs_per_variant();
+        if let Some(last) = last
+            && last.index == index
+        {
+            return Ok(last);
+        }
+
+        let mut scenario = self.input.parse(&self.sweep.settings(number))?;
+        scenario.set_mask(self.mask.clone());
+        let prepared = Prepared::new(&scenario);
+        Ok(PreparedSweepVariant {
+            index,
+            scenario,
+            prepared,
+        })
+    }
+
+    /// Returns the outcome of run `number` as that of a variant that is named after its values.
+    fn variant_outcome(
+        &self,
+        number: usize,
+        scenario: &ParsedScenario,
+        simulation: &Simulation,
+        outcome: &Outcome,
+    ) -> VariantOutcome {
+        let settings = self.sweep.settings(number);
+        let changes: Vec<String> = settings.iter().map(ToString::to_string).collect();
+        let name = changes.join(", ");
+        VariantOutcome {
+            changes,
+            ..VariantOutcome::of(&name, (scenario, simulation), outcome, &outcome.verdict)
+        }
+    }
+
+    /// Returns the value of each parameter in run `number`, by name.
+    fn json_values(&self, number: usize) -> Map<String, Value> {
+        self.sweep
+            .choices(number)
+            .zip(&self.values)
+            .map(|((variation, index), values)| (variation.name.clone(), values[index].clone()))
+            .collect_tree()
     }
 }
 
@@ -122,17 +180,13 @@ impl Batch for SweepBatch {
             settings: sweep.settings(number),
             diagnostics,
         };
-        let variant = number / sweep.runs_per_variant();
-        let known = match player.last.take() {
-            Some(known) if known.0 == variant => known,
-            _ => {
-                let mut scenario = input.parse(&sweep.settings(number)).map_err(invalid)?;
-                scenario.set_mask(self.mask.clone());
-                let prepared = Prepared::new(&scenario);
-                (variant, scenario, prepared)
-            }
-        };
-        let (_, scenario, prepared) = player.last.insert(known);
+        let current = self
+            .prepare_variant(player.last.take(), number)
+            .map_err(invalid)?;
+        let PreparedSweepVariant {
+            scenario, prepared, ..
+        } = player.last.insert(current);
+
         let mut options = input.run_options(self.budget);
         let offset = (number % sweep.runs_per_variant()) as u64;
         let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
@@ -140,35 +194,24 @@ impl Batch for SweepBatch {
         options.tie_rule = sweep.seeds.map(|_| scenario.tie_rule_for_odds());
         let (outcome, simulation) =
             Outcome::with_simulation(scenario, prepared, &options).map_err(invalid)?;
-        let changes: Vec<String> = sweep
-            .settings(number)
-            .iter()
-            .map(ToString::to_string)
-            .collect();
-        let mut variant = VariantOutcome::of(
-            &changes.join(", "),
-            (scenario, &simulation),
-            &outcome,
-            &outcome.verdict,
-        );
-        variant.changes = changes;
-        let mut summary = Summary::of(seed, &outcome).answered(&variant);
-        let bad = variant
+
+        // The summary keeps all facts, and the variant in the record only those of problems.
+        let mut variant = self.variant_outcome(number, scenario, &simulation, &outcome);
+        let mut summary = Summary::of(seed, &outcome).with_answer(&variant);
+        let bad_facts = variant
             .facts
             .iter()
             .filter(|it| it.is_bad)
             .cloned()
             .collect();
-        let all = std::mem::replace(&mut variant.facts, bad);
-        summary.facts = all.into_iter().map(|it| player.facts.keep(it)).collect();
+        let facts = std::mem::replace(&mut variant.facts, bad_facts);
+        summary.facts = facts.into_iter().map(|it| player.facts.keep(it)).collect();
+
         if let Some(records) = records {
-            let values = sweep.choices(number).zip(&self.values);
-            let values =
-                values.map(|((one, index), values)| (one.name.clone(), values[index].clone()));
             records.push_str(&to_line(&SweepRecord {
                 header: Header::of(self, number),
                 job: self.job_id(),
-                values: values.collect_tree(),
+                values: self.json_values(number),
                 seed,
                 outcome: &outcome,
                 variant: &variant,

@@ -16,7 +16,8 @@ use crate::tools::variants::{FactTopic, OutcomeFact};
 
 /// A `FactPool` is cleared when it has this many keys, so that lookups stay fast.
 const POOL_COUNT_MAX: usize = 10_000;
-const NAMESAKE_COUNT_MAX: usize = 16;
+/// A `FactPool` shares at most this many different facts with the same key.
+const FACTS_PER_KEY_MAX: usize = 16;
 
 /// A fact about a run's outcome, stored without its cause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,35 +68,23 @@ impl From<KeptFact> for FactRecord {
 }
 
 impl From<FactRecord> for KeptFact {
-    fn from(
-        FactRecord {
-            topic,
-            subject,
-            place,
-            title,
-            value,
-            amount,
-            is_bad,
-            shape,
-            is_as_created,
-        }: FactRecord,
-    ) -> Self {
+    fn from(record: FactRecord) -> Self {
         Self(Arc::new(OutcomeFact {
-            topic,
-            subject,
-            title,
-            value,
-            amount,
-            is_bad,
+            topic: record.topic,
+            subject: record.subject,
+            title: record.title,
+            value: record.value,
+            amount: record.amount,
+            is_bad: record.is_bad,
             cause: None,
             chain: None,
             harm: None,
             obstacle: None,
-            place,
-            shape,
+            place: record.place,
+            shape: record.shape,
             exits_with_zero: false,
             unmasked_hash: None,
-            is_as_created,
+            is_as_created: record.is_as_created,
         }))
     }
 }
@@ -103,62 +92,75 @@ impl From<FactRecord> for KeptFact {
 /// Lets runs share equal facts to save memory, because a table keeps the facts of up to millions of
 /// runs.
 #[derive(Debug, Default)]
-pub(super) struct FactPool(FlatMap<(FactTopic, u64, String), Vec<KeptFact>>);
+pub(super) struct FactPool {
+    /// The shared facts by topic, amount and subject.
+    facts: FlatMap<(FactTopic, u64, String), Vec<KeptFact>>,
+}
 
 impl FactPool {
+    /// Strips a fact of its cause, and returns a shared copy of it.
     pub(super) fn keep(&mut self, mut fact: OutcomeFact) -> KeptFact {
-        (fact.cause, fact.chain, fact.harm, fact.obstacle) = (None, None, None, None);
+        fact.cause = None;
+        fact.chain = None;
+        fact.harm = None;
+        fact.obstacle = None;
         fact.exits_with_zero = false;
         fact.amount = fact.stated_amount();
-        if self.0.len() >= POOL_COUNT_MAX {
-            self.0.clear();
+
+        if self.facts.len() >= POOL_COUNT_MAX {
+            self.facts.clear();
         }
-        let known = self
-            .0
-            .entry((fact.topic, fact.amount, fact.subject.clone()))
-            .or_default();
-        if let Some(same) = known.iter().find(|it| *it.0 == fact) {
+        let key = (fact.topic, fact.amount, fact.subject.clone());
+        let similar = self.facts.entry(key).or_default();
+        if let Some(same) = similar.iter().find(|it| *it.0 == fact) {
             return same.clone();
         }
+
         let kept = KeptFact(Arc::new(fact));
-        known.extend((known.len() < NAMESAKE_COUNT_MAX).then(|| kept.clone()));
+        if similar.len() < FACTS_PER_KEY_MAX {
+            similar.push(kept.clone());
+        }
         kept
     }
 }
 
 /// Builds each run's table entries from its CSV columns. This is the fallback for runs without
 /// stored entries: those of versions before 0.4 and of `Run::play`.
-pub(super) fn of_totals(runs: &[Summary]) -> Vec<Vec<KeptFact>> {
-    let (measures, mut pool) = (Measure::all(runs), FactPool::default());
-    let facts = runs.iter().map(|run| {
-        let measured = measures.iter().filter_map(|it| {
-            let topic = if matches!(
-                it.what,
-                Metric::Lowest | Metric::Unplaced | Metric::Lines | Metric::Stuck
-            ) {
-                FactTopic::Tasks
-            } else {
-                FactTopic::Notice
-            };
-            Some((topic, it.key(), it.of(run)?))
-        });
-        let failed = (
-            FactTopic::Tasks,
-            "expectations_failed".to_owned(),
-            MeasuredValue::Count(run.failed.len() as u64),
-        );
-        let facts = measured.chain([failed]).map(|(topic, key, value)| {
-            let (amount, value) = match value {
-                MeasuredValue::Count(count) => (count, experiment::number(count)),
-                MeasuredValue::Took(Took::Ns(ns)) => (ns, compare::duration(Duration(briefly(ns)))),
-                MeasuredValue::Took(Took::Forever) => (0, compare::not_ended()),
-            };
-            pool.keep(OutcomeFact {
-                amount,
-                ..OutcomeFact::new(topic, &key, compare::value(&key), value)
-            })
-        });
-        facts.collect()
-    });
-    facts.collect()
+pub(super) fn from_totals(runs: &[Summary]) -> Vec<Vec<KeptFact>> {
+    let measures = Measure::all(runs);
+    let mut pool = FactPool::default();
+    runs.iter()
+        .map(|run| facts_of_run(run, &measures, &mut pool))
+        .collect()
+}
+
+fn facts_of_run(run: &Summary, measures: &[Measure], pool: &mut FactPool) -> Vec<KeptFact> {
+    let mut facts = Vec::new();
+    for measure in measures {
+        let Some(value) = measure.value_in(run) else {
+            continue;
+        };
+        let topic = match measure.metric {
+            Metric::Lowest | Metric::Unplaced | Metric::Lines | Metric::Stuck => FactTopic::Tasks,
+            _ => FactTopic::Notice,
+        };
+        facts.push(pool.keep(column_fact(topic, &measure.key(), value)));
+    }
+
+    let failed = MeasuredValue::Count(run.failed.len() as u64);
+    facts.push(pool.keep(column_fact(FactTopic::Tasks, "expectations_failed", failed)));
+    facts
+}
+
+/// Returns the value of the CSV column `key` as a fact.
+fn column_fact(topic: FactTopic, key: &str, value: MeasuredValue) -> OutcomeFact {
+    let (amount, message) = match value {
+        MeasuredValue::Count(count) => (count, experiment::number(count)),
+        MeasuredValue::Took(Took::Ns(ns)) => (ns, compare::duration(Duration(briefly(ns)))),
+        MeasuredValue::Took(Took::Forever) => (0, compare::not_ended()),
+    };
+    OutcomeFact {
+        amount,
+        ..OutcomeFact::new(topic, key, compare::value(key), message)
+    }
 }

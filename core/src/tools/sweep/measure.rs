@@ -10,40 +10,49 @@ impl Sweep {
     /// measurements. Durations are in seconds, and empty if the measured period has not ended.
     pub fn csv_rows(&self, played: &[Summary]) -> impl Iterator<Item = Vec<String>> {
         let measures = Measure::all(played);
-        let names = self.variations.iter().map(|one| one.name.clone());
+        let header = self.csv_header(&measures);
+        let rows = played
+            .iter()
+            .enumerate()
+            .map(move |(number, run)| self.csv_row(&measures, number, run));
+        std::iter::once(header).chain(rows)
+    }
+
+    fn csv_header(&self, measures: &[Measure]) -> Vec<String> {
+        let names = self.variations.iter().map(|it| it.name.clone());
         let fixed = [
             "expectations",
             "expectations_failed",
             "ended_at_s",
             "fingerprint",
         ];
-        let head = names
+        names
             .chain(["seed".to_owned()])
             .chain(measures.iter().map(Measure::key))
-            .chain(fixed.map(str::to_owned));
-        let head = head.collect();
-        let records = played.iter().enumerate().map(move |(number, run)| {
-            let values = self
-                .choices(number)
-                .map(|(one, index)| one.values[index].clone());
-            let fixed = [
-                run.expectation_count.to_string(),
-                run.failed.len().to_string(),
-                seconds(run.ended_at_ns),
-                run.fingerprint.clone(),
-            ];
-            let record = values
-                .chain([run.seed.to_string()])
-                .chain(measures.iter().map(|measure| {
-                    measure
-                        .of(run)
-                        .map(MeasuredValue::number)
-                        .unwrap_or_default()
-                }))
-                .chain(fixed);
-            record.collect()
+            .chain(fixed.map(str::to_owned))
+            .collect()
+    }
+
+    fn csv_row(&self, measures: &[Measure], number: usize, run: &Summary) -> Vec<String> {
+        let values = self
+            .choices(number)
+            .map(|(variation, index)| variation.values[index].clone());
+        let measured = measures.iter().map(|measure| {
+            let value = measure.value_in(run);
+            value.map(MeasuredValue::to_csv).unwrap_or_default()
         });
-        std::iter::once(head).chain(records)
+        let fixed = [
+            run.expectation_count.to_string(),
+            run.failed.len().to_string(),
+            seconds(run.ended_at_ns),
+            run.fingerprint.clone(),
+        ];
+
+        values
+            .chain([run.seed.to_string()])
+            .chain(measured)
+            .chain(fixed)
+            .collect()
     }
 }
 
@@ -52,7 +61,7 @@ impl Sweep {
 pub(super) struct Measure {
     /// The service or the client; empty for the run as a whole.
     pub(super) subject: String,
-    pub(super) what: Metric,
+    pub(super) metric: Metric,
 }
 
 /// The quantity that a column of a sweep's CSV measures.
@@ -121,14 +130,15 @@ impl Measure {
             .iter()
             .flat_map(|run| names(&run.services).chain(names(&run.unplaced)));
         let clients = runs.iter().flat_map(|run| names(&run.clients));
-        let mut all = Vec::new();
-        let mut add = |subject: &str, whats: &[Metric]| {
-            let subject = subject.to_owned();
-            all.extend(whats.iter().map(|&what| Self {
-                subject: subject.clone(),
-                what,
+
+        let mut measures = Vec::new();
+        let mut add = |subject: &str, metrics: &[Metric]| {
+            measures.extend(metrics.iter().map(|&metric| Self {
+                subject: subject.to_owned(),
+                metric,
             }));
         };
+
         for service in distinct(services) {
             add(&service, &Metric::OF_SERVICES);
         }
@@ -139,26 +149,30 @@ impl Measure {
         if runs.iter().any(|it| it.quorum_lost.is_some()) {
             add("", &[Metric::Quorum]);
         }
-        all
+        measures
     }
 
     /// Returns the name of the column in the CSV header, such as `web.short_s`.
     pub(super) fn key(&self) -> String {
         if self.subject.is_empty() {
-            return self.what.key().to_owned();
+            return self.metric.key().to_owned();
         }
-        format!("{}.{}", self.subject, self.what.key())
+        format!("{}.{}", self.subject, self.metric.key())
     }
 
     /// Returns the value of this column in a run.
-    pub(super) fn of(&self, run: &Summary) -> Option<MeasuredValue> {
+    pub(super) fn value_in(&self, run: &Summary) -> Option<MeasuredValue> {
         use MeasuredValue::{Count, Took as Time};
         let service = || entry(&run.services, &self.subject);
         let client = || entry(&run.clients, &self.subject);
-        Some(match self.what {
+
+        Some(match self.metric {
             Metric::Unplaced => Count(entry(&run.unplaced, &self.subject).unwrap_or(0)),
             Metric::Short => Time(Took::Ns(service()?.short_ns)),
-            Metric::Lowest => Count(service()?.lowest?.0),
+            Metric::Lowest => {
+                let (running, _desired) = service()?.lowest?;
+                Count(running)
+            }
             Metric::Update => Time(entry(&run.updates, &self.subject)?),
             Metric::Sent => Count(client()?.sent),
             Metric::Failed => Count(client()?.failed),
@@ -173,7 +187,7 @@ impl Measure {
 
 impl MeasuredValue {
     /// Formats the value for the CSV. A duration is in seconds, or empty if it has not ended.
-    fn number(self) -> String {
+    fn to_csv(self) -> String {
         match self {
             Self::Count(count) => count.to_string(),
             Self::Took(Took::Ns(ns)) => seconds(ns),
@@ -191,7 +205,7 @@ pub(super) fn seconds(ns: u64) -> String {
 fn entry<T: Copy>(entries: &[(String, T)], name: &str) -> Option<T> {
     entries
         .iter()
-        .find_map(|(own, value)| (own == name).then_some(*value))
+        .find_map(|(key, value)| (key == name).then_some(*value))
 }
 
 fn names<T>(entries: &[(String, T)]) -> impl Iterator<Item = &String> {

@@ -45,7 +45,8 @@ impl Sweep {
                 ));
             }
         }
-        let counts = variations.iter().map(|one| one.values.len() as u128);
+
+        let counts = variations.iter().map(|it| it.values.len() as u128);
         let count = counts.fold(seeds.unwrap_or(1).into(), u128::saturating_mul);
         if count == 0 {
             return Err(
@@ -54,8 +55,8 @@ impl Sweep {
         }
         if count > u128::from(RUN_COUNT_MAX) {
             return Err(format!(
-                "that makes {count} runs, and the limit is {RUN_COUNT_MAX}: vary less, or in larger \
-                 steps (10..100..10)"
+                "that makes {count} runs, and the limit is {RUN_COUNT_MAX}: vary less, or in \
+                 larger steps (10..100..10)"
             ));
         }
         Ok(Self { variations, seeds })
@@ -67,7 +68,7 @@ impl Sweep {
     }
 
     fn run_count(&self) -> usize {
-        let counts = self.variations.iter().map(|one| one.values.len());
+        let counts = self.variations.iter().map(|it| it.values.len());
         counts.product::<usize>() * self.runs_per_variant()
     }
 
@@ -80,17 +81,17 @@ impl Sweep {
     /// parameter varies fastest.
     fn choices(&self, number: usize) -> impl Iterator<Item = (&Variation, usize)> {
         let mut stride = self.run_count();
-        self.variations.iter().map(move |one| {
-            stride /= one.values.len();
-            (one, number / stride % one.values.len())
+        self.variations.iter().map(move |variation| {
+            stride /= variation.values.len();
+            (variation, number / stride % variation.values.len())
         })
     }
 
     /// The values of the parameters in a run, in the order of the variations.
     pub fn settings(&self, number: usize) -> Vec<Setting> {
-        let settings = self.choices(number).map(|(one, index)| Setting {
-            name: one.name.clone(),
-            value: one.values[index].clone(),
+        let settings = self.choices(number).map(|(variation, index)| Setting {
+            name: variation.name.clone(),
+            value: variation.values[index].clone(),
         });
         settings.collect()
     }

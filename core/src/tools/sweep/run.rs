@@ -4,8 +4,7 @@ use super::{Summary, Sweep};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::outcome::Outcome;
-use crate::run::scenario::ScenarioText;
-use crate::run::scenario::{ParsedScenario, Setting};
+use crate::run::scenario::{ParsedScenario, ScenarioText, Setting};
 use crate::run::simulation::Options;
 
 /// The parameter values and the seed for one run of a sweep.
@@ -63,18 +62,19 @@ impl Run {
         text: &str,
         given: &[Setting],
         files: &BTreeMap<String, String>,
-        options: Options,
+        mut options: Options,
     ) -> Result<Played, Diagnostics> {
         let settings = [given, &self.settings].concat();
         let (mut scenario, _) =
             ParsedScenario::parse(ScenarioText::new(text, &settings).beside(files))?;
-        let mut options = options;
+
         let mut seed = options.seed.unwrap_or(scenario.seed);
         if let Some(offset) = self.seed_offset {
             seed = seed.wrapping_add(offset.into());
             scenario.set_tie_rule(scenario.tie_rule_for_odds());
         }
         options.seed = Some(seed);
+
         let outcome = Outcome::of_run(&scenario, &options.into())?;
         Ok(Played { seed, outcome })
     }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::facts::KeptFact;
 use super::measure::distinct;
+use crate::base::collections::FlatMap;
 use crate::run::report::finding::{FindingKind, FindingSeverity};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::StallKind;
@@ -84,71 +85,38 @@ pub(super) struct RequestTotals {
 }
 
 impl Summary {
-    pub(super) fn answered(self, variant: &VariantOutcome) -> Self {
-        let worst = variant.worst();
-        let cause = worst.map(|it| it.cause.as_ref().map(ToString::to_string));
-        Self {
-            answer: cause.map(|cause| (variant.answer.to_string(), cause)),
-            ..self
-        }
+    /// Adds the variant's answer, with the cause of its worst outcome, if it has one.
+    pub(super) fn with_answer(self, variant: &VariantOutcome) -> Self {
+        let answer = variant.worst().map(|worst| {
+            let cause = worst.cause.as_ref().map(ToString::to_string);
+            (variant.answer.to_string(), cause)
+        });
+        Self { answer, ..self }
     }
 
     pub(super) fn of(seed: u64, outcome: &Outcome) -> Self {
-        let mistakes = outcome.problems.iter().filter(|one| one.is_mistake());
-        let mistakes = mistakes.map(|problem| Mistake {
-            text: problem.to_string(),
-            remedy: problem.remedy().map(|remedy| remedy.to_string()),
-        });
-        let services = outcome.services.iter().map(|one| {
-            let shortage = ShortageTotals {
-                short_ns: one.short_ns,
-                lowest: one.lowest.map(|lowest| (lowest.running, lowest.of)),
-            };
-            (one.service.clone(), shortage)
-        });
-        let clients = outcome.traffic.iter().map(|one| {
-            let requests = RequestTotals {
-                sent: one.counts.sent,
-                failed: one.counts.failed(),
-                p99_ns: one.latency.p99_ns,
-            };
-            (one.client.clone(), requests)
-        });
-        let updates = outcome.updates.iter().map(|one| {
-            let took = one.took_ns.map_or(Took::Forever, Took::Ns);
-            (one.service.clone(), took)
-        });
-        let aborted = outcome
-            .verdict
-            .cut_short
-            .first()
-            .filter(|_| outcome.verdict.is_aborted())
-            .map(|text| Mistake {
-                text: text.clone(),
-                remedy: None,
-            });
         // Leave out failed expectations, which have columns of their own.
-        let findings = outcome.verdict.findings.iter();
-        let findings = findings.filter(|it| it.kind != FindingKind::Expected);
-        let quorum = findings.clone().find(|it| it.kind == FindingKind::Quorum);
+        let findings = outcome
+            .verdict
+            .findings
+            .iter()
+            .filter(|it| it.kind != FindingKind::Expected)
+            .map(|it| (it.kind, it.subject.name.clone(), it.severity));
+        let failed = outcome.failed().map(|it| (it.line, it.claim.clone()));
+        let unplaced = outcome
+            .unplaced
+            .iter()
+            .map(|it| (it.service.clone(), it.count));
         let ended_at_ns = outcome.ended_at_ns.as_nanos();
+
         Self {
             seed,
             answer: None,
             facts: Vec::new(),
-            quorum_lost: quorum.map(|it| {
-                if it.is_over {
-                    Took::Ns(it.lasting_ns)
-                } else {
-                    Took::Forever
-                }
-            }),
-            mistakes: mistakes.chain(aborted).collect(),
+            quorum_lost: time_without_quorum(outcome),
+            mistakes: mistakes_of_run(outcome),
             assumed: outcome.verdict.assumed.clone(),
-            failed: outcome
-                .failed()
-                .map(|one| (one.line, one.claim.clone()))
-                .collect(),
+            failed: failed.collect(),
             expectation_count: outcome.expectations.len(),
             fingerprint: outcome.fingerprint.to_string(),
             ended_at_ns,
@@ -158,32 +126,90 @@ impl Summary {
                 End::Overtime | End::TooManyEvents => Some(Took::Forever),
             },
             failed_lines: outcome.failed_lines,
-            services: services.collect(),
-            unplaced: outcome
-                .unplaced
-                .iter()
-                .map(|one| (one.service.clone(), one.count))
-                .collect(),
-            updates: updates.collect(),
-            clients: clients.collect(),
+            services: shortage_totals(outcome),
+            unplaced: unplaced.collect(),
+            updates: update_durations(outcome),
+            clients: request_totals(outcome),
             stuck: stuck(outcome),
-            findings: findings
-                .map(|it| (it.kind, it.subject.name.clone(), it.severity))
-                .collect(),
+            findings: findings.collect(),
         }
     }
 }
 
+fn mistakes_of_run(outcome: &Outcome) -> Vec<Mistake> {
+    let mut mistakes: Vec<Mistake> = outcome
+        .problems
+        .iter()
+        .filter(|problem| problem.is_mistake())
+        .map(|problem| Mistake {
+            text: problem.to_string(),
+            remedy: problem.remedy().map(|remedy| remedy.to_string()),
+        })
+        .collect();
+
+    if let Some(reason) = outcome.verdict.cut_short.first()
+        && outcome.verdict.is_aborted()
+    {
+        mistakes.push(Mistake {
+            text: reason.clone(),
+            remedy: None,
+        });
+    }
+    mistakes
+}
+
+fn time_without_quorum(outcome: &Outcome) -> Option<Took> {
+    let findings = &outcome.verdict.findings;
+    let loss = findings.iter().find(|it| it.kind == FindingKind::Quorum)?;
+    Some(if loss.is_over {
+        Took::Ns(loss.lasting_ns)
+    } else {
+        Took::Forever
+    })
+}
+
+fn shortage_totals(outcome: &Outcome) -> Vec<(String, ShortageTotals)> {
+    let services = outcome.services.iter().map(|availability| {
+        let totals = ShortageTotals {
+            short_ns: availability.short_ns,
+            lowest: availability.lowest.map(|it| (it.running, it.of)),
+        };
+        (availability.service.clone(), totals)
+    });
+    services.collect()
+}
+
+fn request_totals(outcome: &Outcome) -> Vec<(String, RequestTotals)> {
+    let clients = outcome.traffic.iter().map(|traffic| {
+        let totals = RequestTotals {
+            sent: traffic.counts.sent,
+            failed: traffic.counts.failed(),
+            p99_ns: traffic.latency.p99_ns,
+        };
+        (traffic.client.clone(), totals)
+    });
+    clients.collect()
+}
+
+fn update_durations(outcome: &Outcome) -> Vec<(String, Took)> {
+    let updates = outcome.updates.iter().map(|update| {
+        let took = update.took_ns.map_or(Took::Forever, Took::Ns);
+        (update.service.clone(), took)
+    });
+    updates.collect()
+}
+
 /// Returns each distinct [`Mistake`] in order of appearance, with how often the runs have it.
 pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
-    let mut indexes = crate::base::collections::FlatMap::new();
+    let mut indexes = FlatMap::new();
     let mut counts = Vec::new();
     for mistake in runs.iter().flat_map(|run| &run.mistakes) {
         let index = *indexes.entry(mistake).or_insert_with(|| {
             counts.push((mistake, 0));
             counts.len() - 1
         });
-        counts[index].1 += 1;
+        let (_, count) = &mut counts[index];
+        *count += 1;
     }
     counts
 }
@@ -191,7 +217,7 @@ pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
 /// Describes the stalls that never resolve, such as a task without an address. Leaves out what
 /// other columns cover: tasks without a node, updates, and the commands that wait for them.
 fn stuck(outcome: &Outcome) -> Vec<String> {
-    let told = outcome.stalls.iter().filter_map(|stall| {
+    let descriptions = outcome.stalls.iter().filter_map(|stall| {
         let why = match stall.kind {
             StallKind::NoAddress => "has no address",
             StallKind::GivenUp => "is given up",
@@ -205,5 +231,5 @@ fn stuck(outcome: &Outcome) -> Vec<String> {
         };
         Some(format!("{} {why}", stall.subject))
     });
-    distinct(told)
+    distinct(descriptions)
 }

@@ -21,71 +21,80 @@ impl Sweep {
     pub fn table(&self, played: &[Summary], width: usize) -> String {
         let variants: Vec<&[Summary]> = played.chunks(self.runs_per_variant()).collect();
         let is_complete = played.len() == self.run_count();
-        let compares = is_complete && variants.len() > 1;
-        let rows = self.rows(played);
-        let summary = OutcomeRow::summary(&rows);
-        let is_equal = |row: &OutcomeRow| {
-            row.gap == OutcomeGap::None
-                && row
-                    .cells
-                    .iter()
-                    .all(|it| it.lines() == row.cells[0].lines())
-        };
-        let (equal, varying): (Vec<_>, Vec<_>) =
-            rows.into_iter().partition(|it| compares && is_equal(it));
-        let values = (0..variants.len()).map(|index| {
-            self.settings(index * self.runs_per_variant())
-                .iter()
-                .map(|it| shown(&it.value))
-                .collect()
-        });
-        let names = self.variations.iter().map(|it| it.name.clone()).collect();
-        let mut parts = table::by_line(&varying, once(names).chain(values).collect(), width);
-        parts.extend(compares.then(|| DocumentPart::Paragraph(format!("{summary}."))));
-        let equal = equal
-            .iter()
-            .map(|it| ListItem::new(format!("{}: {}", it.title, it.cells[0].lines().join(" "))));
-        parts.extend(titled("Equal in all variants", equal.collect()));
-        parts.extend(titled(
-            "Findings",
-            self.findings(played)
-                .into_iter()
-                .map(ListItem::new)
-                .collect(),
-        ));
+
+        let mut parts = self.outcome_parts(played, variants.len(), width);
+        let findings = self.findings(played).into_iter().map(ListItem::new);
+        parts.extend(titled("Findings", findings.collect()));
         parts.extend(titled("For example", self.answers(&variants)));
         if is_complete {
             parts.extend(self.verdict(&variants).unwrap_or_default());
         } else {
-            let (done, all) = (played.len(), self.run_count());
             parts.push(DocumentPart::Paragraph(format!(
-                "Incomplete: these are the first {done} of {all} runs."
+                "Incomplete: these are the first {} of {} runs.",
+                played.len(),
+                self.run_count()
             )));
         }
+
         let mut text = String::new();
         write_parts(&mut text, &mut parts.iter(), "", width);
         text.trim_start_matches('\n').to_owned()
     }
 
-    fn rows(&self, played: &[Summary]) -> Vec<OutcomeRow> {
-        let totals = played
+    /// Returns the table of outcomes. If all runs of several variants have finished, the outcomes
+    /// that do not differ are listed below it instead.
+    fn outcome_parts(
+        &self,
+        played: &[Summary],
+        variant_count: usize,
+        width: usize,
+    ) -> Vec<DocumentPart> {
+        let compares = played.len() == self.run_count() && variant_count > 1;
+        let rows = self.rows(played);
+        let summary = OutcomeRow::summary(&rows);
+        let (equal, varying): (Vec<_>, Vec<_>) = rows
+            .into_iter()
+            .partition(|row| compares && is_equal_in_all_variants(row));
+
+        let names = self.variations.iter().map(|it| it.name.clone()).collect();
+        let values = (0..variant_count).map(|index| {
+            let settings = self.settings(index * self.runs_per_variant());
+            settings.iter().map(|it| shown(&it.value)).collect()
+        });
+        let mut parts = table::by_line(&varying, once(names).chain(values).collect(), width);
+        if compares {
+            parts.push(DocumentPart::Paragraph(format!("{summary}.")));
+        }
+
+        let equal_items = equal
             .iter()
-            .any(|it| it.facts.is_empty())
-            .then(|| facts::of_totals(played));
+            .map(|row| ListItem::new(format!("{}: {}", row.title, row.cells[0].lines().join(" "))));
+        parts.extend(titled("Equal in all variants", equal_items.collect()));
+        parts
+    }
+
+    fn rows(&self, played: &[Summary]) -> Vec<OutcomeRow> {
+        // If one run has no stored facts, all runs use their totals, so that they can be compared.
+        let lacks_facts = played.iter().any(|run| run.facts.is_empty());
+        let totals = lacks_facts.then(|| facts::from_totals(played));
         let facts = |number: usize| {
-            let kept: &[KeptFact] = totals
-                .as_ref()
-                .map_or(&played[number].facts, |it| &it[number]);
+            let kept: &[KeptFact] = match &totals {
+                Some(totals) => &totals[number],
+                None => &played[number].facts,
+            };
             kept.iter().map(|it| &*it.0).collect()
         };
-        let count = self.runs_per_variant();
-        let variants = (0..played.len()).step_by(count).map(|first| VariantRuns {
-            name: "",
-            own: facts(first),
-            sampled: (first..played.len().min(first + count))
-                .map(|it| (played[it].seed, facts(it)))
-                .collect(),
-        });
+
+        let per_variant = self.runs_per_variant();
+        let variants = (0..played.len())
+            .step_by(per_variant)
+            .map(|first| VariantRuns {
+                name: "",
+                own: facts(first),
+                sampled: (first..played.len().min(first + per_variant))
+                    .map(|number| (played[number].seed, facts(number)))
+                    .collect(),
+            });
         OutcomeRow::all(&variants.collect::<Vec<_>>(), totals.is_some())
     }
 
@@ -101,6 +110,7 @@ impl Sweep {
         });
         let mut answers: Vec<_> = answers.collect();
         answers.dedup_by_key(|(_, answer)| *answer);
+
         let items = answers
             .into_iter()
             .take(ANSWER_COUNT_MAX)
@@ -108,9 +118,14 @@ impl Sweep {
                 let settings = self.settings(index * self.runs_per_variant());
                 let name = settings
                     .iter()
-                    .fold(String::new(), |all, it| format!("{all}{it}, "));
+                    .fold(String::new(), |name, setting| format!("{name}{setting}, "));
                 ListItem::new(format!("{name}{answer}")).with(cause.clone())
             });
         items.collect()
     }
+}
+
+fn is_equal_in_all_variants(row: &OutcomeRow) -> bool {
+    let cells = &row.cells;
+    row.gap == OutcomeGap::None && cells.iter().all(|cell| cell.lines() == cells[0].lines())
 }

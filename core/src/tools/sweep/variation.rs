@@ -33,26 +33,25 @@ impl FromStr for Variation {
             Some((name, list)) if !name.trim().is_empty() => (name.trim(), list),
             _ => return Err("write a name and its values, such as REPLICAS=2..6".to_owned()),
         };
+
         let mut values: Vec<String> = Vec::new();
-        let mut left = VALUE_COUNT_MAX;
+        let mut values_left = VALUE_COUNT_MAX;
         let parts = split(list);
         let may_repeat = parts.len() > 1;
         for part in parts {
-            let ends: Vec<&str> = part.split("..").collect();
-            let is_number = part
+            let starts_with_number = part
                 .trim_start_matches('-')
                 .starts_with(|it: char| it.is_ascii_digit());
-            let more = match ends.as_slice() {
-                [first, last @ ..] if is_number && !last.is_empty() => {
-                    range(&part, first, last, &mut left)?
-                }
-                _ => vec![part],
-            };
-            values.extend(more);
+            if starts_with_number && part.contains("..") {
+                values.extend(expand_range(&part, &mut values_left)?);
+            } else {
+                values.push(part);
+            }
         }
         if may_repeat {
             values = distinct(values.iter());
         }
+
         let name = name.to_owned();
         Ok(Self { name, values })
     }
@@ -90,36 +89,37 @@ impl Variation {
     /// Returns the values as JSON. They are strings unless all are numbers and stay distinct,
     /// unlike the tags 1.1 and 1.10.
     pub fn json_values(&self) -> Vec<Value> {
-        let values = self.values.iter();
-        let numbers = values
-            .clone()
-            .map(|value| value.parse().ok().map(Value::Number));
-        let numbers: Option<Vec<Value>> = numbers.collect();
-        numbers
-            .filter(|all| distinct(all.iter().map(Value::to_string)).len() == all.len())
-            .unwrap_or_else(|| values.cloned().map(Value::String).collect())
+        let numbers: Option<Vec<Value>> = self
+            .values
+            .iter()
+            .map(|value| value.parse().ok().map(Value::Number))
+            .collect();
+        if let Some(numbers) = numbers
+            && distinct(numbers.iter().map(Value::to_string)).len() == numbers.len()
+        {
+            return numbers;
+        }
+        self.values.iter().cloned().map(Value::String).collect()
     }
 }
 
 /// Splits a list at its commas. A comma after a backslash belongs to the value.
 fn split(list: &str) -> Vec<String> {
-    let mut parts = vec![String::new()];
-    let mut rest = list;
-    while let Some(at) = rest.find(',') {
-        let part = parts.last_mut().expect("there is always one");
-        match rest[..at].strip_suffix('\\') {
-            Some(before) => part.extend([before, ","]),
-            None => {
-                part.push_str(&rest[..at]);
-                parts.push(String::new());
-            }
+    let mut parts = Vec::new();
+    let mut part = String::new();
+    let mut unread = list;
+    while let Some((before, after)) = unread.split_once(',') {
+        if let Some(unescaped) = before.strip_suffix('\\') {
+            part.extend([unescaped, ","]);
+        } else {
+            part.push_str(before);
+            parts.push(std::mem::take(&mut part));
         }
-        rest = &rest[at + 1..];
+        unread = after;
     }
-    parts
-        .last_mut()
-        .expect("there is always one")
-        .push_str(rest);
+
+    part.push_str(unread);
+    parts.push(part);
     parts
 }
 
@@ -136,17 +136,26 @@ struct Quantity<'t> {
 }
 
 impl<'t> Quantity<'t> {
+    const ONE: Self = Self {
+        digits: 1,
+        decimals: 0,
+        unit: "",
+    };
+
     fn parse(text: &'t str) -> Option<Self> {
-        let is_of_number = |letter: char| letter.is_ascii_digit() || letter == '.';
-        let start = usize::from(text.starts_with('-'));
-        let end = text[start..].find(|letter| !is_of_number(letter));
-        let (number, unit) = text.split_at(end.map_or(text.len(), |end| start + end));
+        let unsigned = text.strip_prefix('-').unwrap_or(text);
+        let unit = unsigned.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
+        let number = &text[..text.len() - unit.len()];
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+
         // `1m30s` is not a number with a unit.
-        let has_digits = unit.contains(|letter: char| letter.is_ascii_digit());
-        let is_whole = number.ends_with(|letter: char| letter.is_ascii_digit());
-        let is_exact = fraction.len() <= DECIMALS_MAX;
-        (is_whole && is_exact && !has_digits).then_some(Self {
+        let unit_has_digits = unit.contains(|letter: char| letter.is_ascii_digit());
+        let ends_with_digit = number.ends_with(|letter: char| letter.is_ascii_digit());
+        if unit_has_digits || !ends_with_digit || fraction.len() > DECIMALS_MAX {
+            return None;
+        }
+
+        Some(Self {
             digits: format!("{whole}{fraction}").parse().ok()?,
             decimals: u32::try_from(fraction.len()).ok()?,
             unit,
@@ -160,76 +169,103 @@ impl<'t> Quantity<'t> {
     }
 }
 
-/// The values of a range. `others` are its end and an optional step. `left` is how many values
-/// there may still be.
-fn range(text: &str, first: &str, others: &[&str], left: &mut u64) -> Result<Vec<String>, String> {
-    let unreadable = || {
-        format!(
-            "`{text}` is not a range: expected FIRST..LAST or FIRST..LAST..STEP, such as 10..50 or \
-             10..50..10"
-        )
-    };
-    let read = |text| Quantity::parse(text).ok_or_else(unreadable);
-    let (last, step) = match others {
-        [last] => (read(last)?, None),
-        [last, step] => (read(last)?, Some(read(step)?)),
-        _ => return Err(unreadable()),
-    };
-    let first = read(first)?;
-    let has_decimals = first.decimals + last.decimals > 0;
-    let step = match step {
-        Some(step) => step,
-        None if has_decimals => {
-            return Err(format!(
-                "a range with decimals needs a step, such as {text}..0.5"
-            ));
-        }
-        None => Quantity {
-            digits: 1,
-            decimals: 0,
-            unit: "",
-        },
-    };
-    let amounts = [first, last, step];
-    let unit = amounts
-        .iter()
-        .map(|amount| amount.unit)
-        .max_by_key(|unit| unit.len());
-    let unit = unit.unwrap_or_default();
-    if let Some(other) = amounts.iter().find(|one| !["", unit].contains(&one.unit)) {
-        return Err(format!(
-            "a range has one unit, and `{}` is not `{unit}`",
-            other.unit
-        ));
+/// A range whose ends and step are integers, after scaling them to the same number of decimals.
+struct ScaledRange<'t> {
+    first: i64,
+    last: i64,
+    step: u64,
+    decimals: u32,
+    unit: &'t str,
+}
+
+impl<'t> ScaledRange<'t> {
+    /// Parses `FIRST..LAST` or `FIRST..LAST..STEP`.
+    fn parse(text: &'t str) -> Result<Self, String> {
+        let unreadable = || {
+            format!(
+                "`{text}` is not a range: expected FIRST..LAST or FIRST..LAST..STEP, such as \
+                 10..50 or 10..50..10"
+            )
+        };
+
+        let quantities: Option<Vec<_>> = text.split("..").map(Quantity::parse).collect();
+        let (first, last, step) = match quantities.as_deref() {
+            Some(&[first, last, step]) => (first, last, step),
+            Some(&[first, last]) if first.decimals + last.decimals == 0 => {
+                (first, last, Quantity::ONE)
+            }
+            Some([_, _]) => {
+                return Err(format!(
+                    "a range with decimals needs a step, such as {text}..0.5"
+                ));
+            }
+            _ => return Err(unreadable()),
+        };
+
+        let unit = common_unit([first.unit, last.unit, step.unit])?;
+        let decimals = first.decimals.max(last.decimals).max(step.decimals);
+        let scaled = |quantity: Quantity<'_>| quantity.scaled(decimals).ok_or_else(unreadable);
+        Ok(Self {
+            first: scaled(first)?,
+            last: scaled(last)?,
+            step: scaled(step)?.unsigned_abs(),
+            decimals,
+            unit,
+        })
     }
-    let decimals = amounts
-        .iter()
-        .map(|amount| amount.decimals)
-        .max()
-        .unwrap_or(0);
-    let scaled = |amount: Quantity<'_>| amount.scaled(decimals).ok_or_else(unreadable);
-    let (from, to, step) = (scaled(first)?, scaled(last)?, scaled(step)?.unsigned_abs());
-    if step == 0 {
+
+    /// Formats the value that is `index` steps from the first one towards the last.
+    fn value(&self, index: u64) -> String {
+        let distance = i128::from(index * self.step);
+        let scaled = if self.first <= self.last {
+            i128::from(self.first) + distance
+        } else {
+            i128::from(self.first) - distance
+        };
+
+        let sign = if scaled < 0 { "-" } else { "" };
+        // The conversion cannot overflow, because the value lies between the two ends of the range.
+        let magnitude = u64::try_from(scaled.unsigned_abs()).unwrap_or(u64::MAX);
+        format!(
+            "{sign}{}{}",
+            decimal_text(magnitude, self.decimals),
+            self.unit
+        )
+    }
+}
+
+/// Returns the unit of a range. Its ends and its step may each leave the unit out.
+fn common_unit(units: [&str; 3]) -> Result<&str, String> {
+    let unit = units
+        .into_iter()
+        .max_by_key(|it| it.len())
+        .unwrap_or_default();
+    match units.into_iter().find(|it| !it.is_empty() && *it != unit) {
+        Some(other) => Err(format!(
+            "a range has one unit, and `{other}` is not `{unit}`"
+        )),
+        None => Ok(unit),
+    }
+}
+
+/// Returns the values of a range, and subtracts their number from `values_left`.
+fn expand_range(text: &str, values_left: &mut u64) -> Result<Vec<String>, String> {
+    let range = ScaledRange::parse(text)?;
+    if range.step == 0 {
         return Err("a range with a step of 0 never ends".to_owned());
     }
-    let step_count = from.abs_diff(to) / step;
+
+    let step_count = range.first.abs_diff(range.last) / range.step;
     if step_count >= VALUE_COUNT_MAX {
         return Err(format!(
             "`{text}` has more than {VALUE_COUNT_MAX} values: use a larger step"
         ));
     }
-    *left = left.checked_sub(step_count + 1).ok_or_else(|| {
+    *values_left = values_left.checked_sub(step_count + 1).ok_or_else(|| {
         format!(
             "with `{text}`, the ranges have more than {VALUE_COUNT_MAX} values: use larger steps"
         )
     })?;
-    let value = |index: u64| {
-        let way = i128::from(index * step);
-        let parts = i128::from(from) + if from <= to { way } else { -way };
-        let sign = if parts < 0 { "-" } else { "" };
-        // The conversion cannot overflow, because the value lies between the two ends of the range.
-        let parts = u64::try_from(parts.unsigned_abs()).unwrap_or(u64::MAX);
-        format!("{sign}{}{unit}", decimal_text(parts, decimals))
-    };
-    Ok((0..=step_count).map(value).collect())
+
+    Ok((0..=step_count).map(|index| range.value(index)).collect())
 }

@@ -6,12 +6,12 @@ use std::fmt::Write as _;
 use super::{Summary, Sweep, Variation};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::report::document::{DocumentPart, ListItem};
-use crate::run::report::finding::FindingKind;
+use crate::run::report::finding::{FindingKind, FindingSeverity};
 use crate::tools::variants::titled;
 
 /// States a finding as a sentence. It has no details, because a [`Summary`] keeps only the
 /// finding's kind, its severity and the name of what it is about.
-fn stated(kind: FindingKind, subject: &str) -> String {
+fn finding_sentence(kind: FindingKind, subject: &str) -> String {
     let predicate = match kind {
         FindingKind::Quorum => return "the managers lose their quorum".to_owned(),
         FindingKind::Expected => return format!("the expectation `{subject}` does not hold"),
@@ -33,55 +33,82 @@ fn stated(kind: FindingKind, subject: &str) -> String {
     format!("{subject} {predicate}")
 }
 
+/// The runs of a sweep that have one finding.
+struct FindingOccurrences {
+    lowest: FindingSeverity,
+    highest: FindingSeverity,
+    run_numbers: Vec<usize>,
+}
+
 impl Sweep {
     /// Returns a line for each finding, the worst first, such as
     /// `web goes down (low to high) for REPLICAS 1`. The variants are named only if all runs have
     /// finished.
     pub(super) fn findings(&self, played: &[Summary]) -> Vec<String> {
-        let mut found = FlatMap::new();
+        let mut by_finding = FlatMap::new();
         for (number, run) in played.iter().enumerate() {
             for (kind, subject, severity) in &run.findings {
-                let (least, most, runs) = found
-                    .entry((*kind, subject))
-                    .or_insert_with(|| (*severity, *severity, Vec::new()));
-                (*least, *most) = (*severity.min(least), *severity.max(most));
-                runs.push(number);
+                let occurrences =
+                    by_finding
+                        .entry((*kind, subject))
+                        .or_insert_with(|| FindingOccurrences {
+                            lowest: *severity,
+                            highest: *severity,
+                            run_numbers: Vec::new(),
+                        });
+                occurrences.lowest = occurrences.lowest.min(*severity);
+                occurrences.highest = occurrences.highest.max(*severity);
+                occurrences.run_numbers.push(number);
             }
         }
-        let mut found: Vec<_> = found.into_iter().collect();
-        found.order_by_key(|(_, (_, most, _))| std::cmp::Reverse(*most));
-        let per_variant = self.runs_per_variant();
-        let lines = found
+
+        let mut findings: Vec<_> = by_finding.into_iter().collect();
+        findings.order_by_key(|(_, occurrences)| std::cmp::Reverse(occurrences.highest));
+        findings
             .into_iter()
-            .map(|((kind, subject), (least, most, runs))| {
-                let mut has_it = vec![false; self.run_count() / per_variant];
-                for run in &runs {
-                    has_it[run / per_variant] = true;
-                }
-                let from = if least == most {
-                    String::new()
-                } else {
-                    format!("{least} to ")
-                };
-                let mut line = format!("{} ({from}{most})", stated(kind, subject));
-                if played.len() == self.run_count() && has_it.contains(&false) {
-                    let _ = write!(
-                        line,
-                        " for {}",
-                        described(&self.variations, &has_it).join("; ")
-                    );
-                }
-                let _ = write!(line, ", in {} of {} runs", runs.len(), played.len());
-                line
-            });
-        lines.collect()
+            .map(|((kind, subject), occurrences)| {
+                self.finding_line(&finding_sentence(kind, subject), &occurrences, played.len())
+            })
+            .collect()
+    }
+
+    /// Adds the severities, the variants and the number of runs to the sentence of a finding.
+    fn finding_line(
+        &self,
+        sentence: &str,
+        occurrences: &FindingOccurrences,
+        played_count: usize,
+    ) -> String {
+        let FindingOccurrences {
+            lowest,
+            highest,
+            run_numbers,
+        } = occurrences;
+        let mut line = if lowest == highest {
+            format!("{sentence} ({highest})")
+        } else {
+            format!("{sentence} ({lowest} to {highest})")
+        };
+
+        let per_variant = self.runs_per_variant();
+        let mut is_affected = vec![false; self.run_count() / per_variant];
+        for number in run_numbers {
+            is_affected[number / per_variant] = true;
+        }
+        if played_count == self.run_count() && is_affected.contains(&false) {
+            let variants = describe_variants(&self.variations, &is_affected);
+            let _ = write!(line, " for {}", variants.join("; "));
+        }
+
+        let _ = write!(line, ", in {} of {played_count} runs", run_numbers.len());
+        line
     }
 
     /// Returns a conclusion such as `Both expectations hold for REPLICAS 2 to 4.` Returns `None` if
     /// there are no expectations, or if the sweep has one variant and that fails.
     pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<Vec<DocumentPart>> {
         let first = variants.first()?.first()?;
-        let (all, hold) = match first.expectation_count {
+        let (expectations, hold) = match first.expectation_count {
             0 => return None,
             1 => ("the expectation".to_owned(), "holds"),
             2 => ("both expectations".to_owned(), "hold"),
@@ -92,49 +119,51 @@ impl Sweep {
         } else {
             ""
         };
-        let holds = |runs: &&[Summary]| {
-            runs.iter()
-                .all(|run| run.failed.is_empty() && run.mistakes.is_empty())
-        };
-        let good: Vec<bool> = variants.iter().map(holds).collect();
-        let described = described(&self.variations, &good);
-        let (initial, rest) = all.split_at(1);
-        let start = format!("{}{rest} {hold}{seeds}", initial.to_uppercase());
-        let values = match described.as_slice() {
+        let (initial, remainder) = expectations.split_at(1);
+        let start = format!("{}{remainder} {hold}{seeds}", initial.to_uppercase());
+
+        let run_passes = |run: &Summary| run.failed.is_empty() && run.mistakes.is_empty();
+        let passes: Vec<bool> = variants
+            .iter()
+            .map(|runs| runs.iter().all(run_passes))
+            .collect();
+
+        let sentence = match describe_variants(&self.variations, &passes).as_slice() {
             // A single variant that fails needs no conclusion, because its row already shows which
             // expectations fail.
-            [] if good.len() == 1 => return None,
-            [] => {
-                return Some(vec![DocumentPart::Paragraph(format!(
-                    "No variant meets {all}{seeds}."
-                ))]);
-            }
-            _ if good.len() == 1 => ".".to_owned(),
-            _ if !good.contains(&false) => " in every variant.".to_owned(),
-            [only] => format!(" for {only}."),
+            [] if variants.len() == 1 => return None,
+            [] => format!("No variant meets {expectations}{seeds}."),
+            _ if variants.len() == 1 => format!("{start}."),
+            _ if !passes.contains(&false) => format!("{start} in every variant."),
+            [only] => format!("{start} for {only}."),
             lines => {
-                return Some(titled(
-                    &format!("{start} for"),
-                    lines.iter().map(ListItem::new).collect(),
-                ));
+                let items = lines.iter().map(ListItem::new).collect();
+                return Some(titled(&format!("{start} for"), items));
             }
         };
-        Some(vec![DocumentPart::Paragraph(format!("{start}{values}"))])
+        Some(vec![DocumentPart::Paragraph(sentence)])
     }
 }
 
-/// Describes the combinations of values that `is_meant` marks in few lines, such as
+/// Describes the combinations of values that `is_selected` marks in few lines, such as
 /// `cluster.workers 3 to 6 with any REPLICAS`.
-fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
+fn describe_variants(variations: &[Variation], is_selected: &[bool]) -> Vec<String> {
     let Some((first, others)) = variations.split_first() else {
-        return is_meant
+        // No parameter is left, so a selected combination needs no more words.
+        return is_selected
             .iter()
             .filter(|&&it| it)
             .map(|_| String::new())
             .collect();
     };
-    let parts = is_meant.chunks(is_meant.len() / first.values.len());
-    let parts: Vec<Vec<String>> = parts.map(|part| described(others, part)).collect();
+
+    // For each value of the first parameter, describe the selected values of the others.
+    let parts: Vec<Vec<String>> = is_selected
+        .chunks(is_selected.len() / first.values.len())
+        .map(|part| describe_variants(others, part))
+        .collect();
+
+    // The values with the same description share their lines.
     let mut lines = Vec::new();
     let mut seen = FlatSet::new();
     for part in &parts {
@@ -142,10 +171,10 @@ fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
             continue;
         }
         let alike: Vec<bool> = parts.iter().map(|other| other == part).collect();
-        let values = listed(first, &alike);
-        lines.extend(part.iter().map(|rest| match rest.as_str() {
+        let values = describe_values(first, &alike);
+        lines.extend(part.iter().map(|other_values| match other_values.as_str() {
             "" => values.clone(),
-            rest => format!("{values} with {rest}"),
+            other_values => format!("{values} with {other_values}"),
         }));
     }
     lines
@@ -153,22 +182,26 @@ fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
 
 /// The selected values of a parameter, with three or more in a row as a range:
 /// `REPLICAS 2 to 4 or 6`.
-fn listed(variation: &Variation, is_meant: &[bool]) -> String {
+fn describe_values(variation: &Variation, is_selected: &[bool]) -> String {
     let Variation { name, values } = variation;
-    if values.len() > 1 && is_meant.iter().all(|&is_meant| is_meant) {
+    if values.len() > 1 && !is_selected.contains(&false) {
         return format!("any {name}");
     }
+
     let mut parts = Vec::new();
     let mut at = 0;
-    for row in is_meant.chunk_by(|one, next| one == next) {
-        let values = &values[at..at + row.len()];
-        at += row.len();
+    for stretch in is_selected.chunk_by(|a, b| a == b) {
+        let values = &values[at..at + stretch.len()];
+        at += stretch.len();
+        if !stretch[0] {
+            continue;
+        }
         match values {
-            _ if !row[0] => {}
             [first, _, .., last] => parts.push(format!("{} to {}", shown(first), shown(last))),
             few => parts.extend(few.iter().map(|value| shown(value))),
         }
     }
+
     match parts.split_last() {
         Some((last, others)) if !others.is_empty() => {
             format!("{name} {} or {last}", others.join(", "))
