@@ -343,7 +343,7 @@ impl<'p> StackReview<'p> {
             .iter()
             .filter(|it| it.is_of_variables())
             .flat_map(|it| &it.subjects);
-        unset.any(|name| text.contains(&format!("${name}")) || text.contains(&format!("${{{it}")))
+        unset.any(|name| text.contains(&format!("${name}")) || text.contains(&format!("${{{name}")))
     }
 
     /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off
