@@ -4,15 +4,26 @@
 //! Upstream: moby `daemon/cluster/convert/service.go`; SwarmKit `api/defaults/service.go`,
 //! `InterpolateService`.
 
-use super::{ServiceSpec, TaskSpec, UpdateConfig, is_default};
+use super::{ServiceSpec, TaskSpec, UpdateConfig, drop_default};
 use crate::state::model::{SpecForm, SpecPart};
 
+/// The parts of a task spec that the engine adds when it inserts defaults.
+const PARTS_WITH_DEFAULTS: [SpecPart; 4] = [
+    SpecPart::Resources,
+    SpecPart::Placement,
+    SpecPart::Dns,
+    SpecPart::RestartDelay,
+];
+
 impl ServiceSpec {
-    /// The optional parts that it has.
+    /// The optional parts that the spec has.
     pub(crate) fn form(&self) -> SpecForm {
         let task = &self.task_template;
-        let (resources, restart) = (task.resources.as_ref(), task.restart_policy.as_ref());
-        let has_monitor = |it: Option<&UpdateConfig>| it.is_some_and(|it| it.monitor.is_some());
+        let resources = task.resources.as_ref();
+        let restart = task.restart_policy.as_ref();
+        let has_monitor =
+            |config: Option<&UpdateConfig>| config.is_some_and(|it| it.monitor.is_some());
+
         SpecForm::of(&|part| match part {
             SpecPart::Resources => resources.is_some(),
             SpecPart::Limits => resources.is_some_and(|it| it.limits.is_some()),
@@ -27,32 +38,28 @@ impl ServiceSpec {
         })
     }
 
-    /// The same spec in a form. `insert_defaults` adds the parts that the engine has a default for.
+    /// Returns the spec with the optional parts that `form` has, and without empty ones that it
+    /// lacks. `insert_defaults` adds the parts that the engine has a default for.
     #[must_use]
     pub(crate) fn in_form(mut self, mut form: SpecForm, insert_defaults: bool) -> Self {
+        let default_monitor = UpdateConfig::default().monitor;
         let configs = [
             (SpecPart::UpdateMonitor, &mut self.update_config),
             (SpecPart::RollbackMonitor, &mut self.rollback_config),
         ];
         for (part, config) in configs {
-            let default_ns = UpdateConfig::default().monitor;
             let Some(config) = config else { continue };
             if insert_defaults {
-                config.monitor = config.monitor.or(default_ns);
-            } else if form.has(part) == Some(false) {
-                config.monitor.take_if(|it| Some(*it) == default_ns);
+                config.monitor = config.monitor.or(default_monitor);
+            } else if form.has(part) == Some(false) && config.monitor == default_monitor {
+                config.monitor = None;
             }
         }
+
         if insert_defaults {
-            let filled = [
-                SpecPart::Resources,
-                SpecPart::Placement,
-                SpecPart::Dns,
-                SpecPart::RestartDelay,
-            ];
-            form = filled
-                .into_iter()
-                .fold(form, |form, part| form.with(part, true));
+            for part in PARTS_WITH_DEFAULTS {
+                form = form.with(part, true);
+            }
         }
         self.task_template = self.task_template.in_form(form);
         self
@@ -60,24 +67,28 @@ impl ServiceSpec {
 }
 
 impl TaskSpec {
-    /// The same spec in a form. Parts of which nothing is known stay as they are.
+    /// Returns the spec with the optional parts that `form` has, and without empty ones that it
+    /// lacks. Parts of which nothing is known stay as they are.
     #[must_use]
     pub(super) fn in_form(mut self, form: SpecForm) -> Self {
+        // The resources are added before their own parts, and dropped after them.
         if form.has(SpecPart::Resources) == Some(true) {
             self.resources.get_or_insert_default();
         }
         if let Some(resources) = &mut self.resources {
-            show(&mut resources.limits, form.has(SpecPart::Limits));
-            show(
+            set_presence(&mut resources.limits, form.has(SpecPart::Limits));
+            set_presence(
                 &mut resources.reservations,
                 form.has(SpecPart::Reservations),
             );
         }
-        show(&mut self.resources, form.has(SpecPart::Resources));
-        show(&mut self.placement, form.has(SpecPart::Placement));
+        set_presence(&mut self.resources, form.has(SpecPart::Resources));
+
+        set_presence(&mut self.placement, form.has(SpecPart::Placement));
         let container = &mut self.container_spec;
-        show(&mut container.dns_config, form.has(SpecPart::Dns));
-        show(&mut container.privileges, form.has(SpecPart::Privileges));
+        set_presence(&mut container.dns_config, form.has(SpecPart::Dns));
+        set_presence(&mut container.privileges, form.has(SpecPart::Privileges));
+
         if let Some(policy) = &mut self.restart_policy {
             policy.has_delay = form.has(SpecPart::RestartDelay).unwrap_or(policy.has_delay);
             policy.has_window = form
@@ -88,11 +99,13 @@ impl TaskSpec {
     }
 }
 
-/// Adds an empty part, or takes one away.
-fn show<T: Default + PartialEq>(part: &mut Option<T>, is_set: Option<bool>) {
-    match is_set {
-        Some(true) => _ = part.get_or_insert_default(),
-        Some(false) => _ = part.take_if(|it| is_default(it)),
+/// Adds an empty part if it was sent, and drops one if it was not. `None` means unknown.
+fn set_presence<T: Default + PartialEq>(part: &mut Option<T>, was_sent: Option<bool>) {
+    match was_sent {
+        Some(true) => {
+            part.get_or_insert_default();
+        }
+        Some(false) => drop_default(part),
         None => {}
     }
 }

@@ -26,7 +26,7 @@ pub enum BodyError {
 impl fmt::Display for BodyError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Json(why) => write!(f, "invalid JSON: {why}"),
+            Self::Json(reason) => write!(f, "invalid JSON: {reason}"),
             Self::Word(message) => f.write_str(message),
         }
     }
@@ -61,12 +61,14 @@ pub(crate) fn from_exact_value<T: DeserializeOwned>(value: Value) -> Result<T, S
         value,
         rules: Rules::Exact,
     })
-    .map_err(|(BodyError::Json(why) | BodyError::Word(why))| why)
+    .map_err(|(BodyError::Json(reason) | BodyError::Word(reason))| reason)
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Rules {
+    /// The lenient rules of the engine, for [`from_body`].
     Go,
+    /// The rules of serde, for [`from_exact_value`].
     Exact,
 }
 
@@ -86,16 +88,16 @@ impl Decoder {
     fn fields(
         self,
         name: &str,
-        known: &[&str],
+        field_names: &[&str],
         expected: &dyn de::Expected,
     ) -> Result<Entries, BodyError> {
         let fields = match (self.value, self.rules) {
             (Value::Object(given), Rules::Exact) => given,
-            (Value::Object(given), Rules::Go) => known_fields(name, known, given),
-            (Value::Null, Rules::Go) => known_fields(name, known, Map::new()),
+            (Value::Object(given), Rules::Go) => known_fields(name, field_names, given),
+            (Value::Null, Rules::Go) => known_fields(name, field_names, Map::new()),
             (other, _) => return Err(wrong_type(&other, expected)),
         };
-        Ok(Entries::of(fields, self.rules))
+        Ok(Entries::new(fields, self.rules))
     }
 }
 
@@ -113,7 +115,7 @@ impl<'de> Deserializer<'de> for Decoder {
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, BodyError> {
         match self.value {
             Value::Array(items) => visitor.visit_seq(&mut elements(items, self.rules)),
-            Value::Object(fields) => visitor.visit_map(&mut Entries::of(fields, self.rules)),
+            Value::Object(fields) => visitor.visit_map(&mut Entries::new(fields, self.rules)),
             Value::Null => visitor.visit_unit(),
             Value::Bool(value) => visitor.visit_bool(value),
             Value::String(text) => visitor.visit_string(text),
@@ -142,10 +144,10 @@ impl<'de> Deserializer<'de> for Decoder {
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         name: &'static str,
-        known: &'static [&'static str],
+        field_names: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, BodyError> {
-        let mut fields = self.fields(name, known, &visitor)?;
+        let mut fields = self.fields(name, field_names, &visitor)?;
         visitor.visit_map(&mut fields)
     }
 
@@ -157,12 +159,11 @@ impl<'de> Deserializer<'de> for Decoder {
     ) -> Result<V::Value, BodyError> {
         match (self.value, self.rules) {
             (Value::String(word), Rules::Go) => {
-                visitor.visit_enum(meant_variant(name, variants, &word)?.into_deserializer())
+                visitor.visit_enum(variant_for_word(name, variants, &word)?.into_deserializer())
             }
-            (value, _) => {
-                let read = value.deserialize_enum(name, variants, visitor);
-                read.map_err(de::Error::custom)
-            }
+            (value, _) => value
+                .deserialize_enum(name, variants, visitor)
+                .map_err(de::Error::custom),
         }
     }
 
@@ -178,16 +179,18 @@ fn elements<'de>(items: Vec<Value>, rules: Rules) -> impl de::SeqAccess<'de, Err
 
 /// Iterates over the entries of an object.
 struct Entries {
-    rest: serde_json::map::IntoIter,
-    current: (String, Value),
+    remaining: serde_json::map::IntoIter,
+    current_key: String,
+    current_value: Value,
     rules: Rules,
 }
 
 impl Entries {
-    fn of(fields: Map<String, Value>, rules: Rules) -> Self {
+    fn new(fields: Map<String, Value>, rules: Rules) -> Self {
         Self {
-            rest: fields.into_iter(),
-            current: Default::default(),
+            remaining: fields.into_iter(),
+            current_key: String::new(),
+            current_value: Value::Null,
             rules,
         }
     }
@@ -195,8 +198,8 @@ impl Entries {
     /// Goes to the next entry, and returns its key.
     #[inline(never)]
     fn advance(&mut self) -> Option<&str> {
-        self.current = self.rest.next()?;
-        Some(&self.current.0)
+        (self.current_key, self.current_value) = self.remaining.next()?;
+        Some(&self.current_key)
     }
 }
 
@@ -215,38 +218,52 @@ impl<'de> de::MapAccess<'de> for Entries {
 
     #[inline(never)]
     fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, BodyError> {
-        let (value, rules) = (self.current.1.take(), self.rules);
-        seed.deserialize(Decoder { value, rules })
+        seed.deserialize(Decoder {
+            value: self.current_value.take(),
+            rules: self.rules,
+        })
     }
 }
 
 /// The variant of an enum that the engine takes a word for.
 #[inline(never)]
-fn meant_variant<'v>(name: &str, variants: &[&'v str], word: &str) -> Result<&'v str, BodyError> {
-    let is_exact = matches!(name, "FailureAction" | "UpdateOrder");
-    let is_meant =
-        |variant: &&&str| **variant == word || !is_exact && variant.eq_ignore_ascii_case(word);
-    match (variants.iter().find(is_meant), name) {
+fn variant_for_word<'v>(
+    enum_name: &str,
+    variants: &[&'v str],
+    word: &str,
+) -> Result<&'v str, BodyError> {
+    let is_case_sensitive = matches!(enum_name, "FailureAction" | "UpdateOrder");
+    let variant = if is_case_sensitive {
+        variants.iter().find(|it| **it == word)
+    } else {
+        variants.iter().find(|it| it.eq_ignore_ascii_case(word))
+    };
+
+    match (variant, enum_name) {
         (Some(variant), _) => Ok(variant),
         // The engine treats unknown words as the first variant.
         (None, "PortProtocol" | "PublishMode") => Ok(variants[0]),
-        (None, _) => Err(BodyError::Word(unknown_word(name, word))),
+        (None, _) => Err(BodyError::Word(unknown_word(enum_name, word))),
     }
 }
 
 /// The given values of the fields of a struct, under their exact names.
-fn known_fields(name: &str, known: &[&str], given: Map<String, Value>) -> Map<String, Value> {
+fn known_fields(
+    struct_name: &str,
+    field_names: &[&str],
+    given: Map<String, Value>,
+) -> Map<String, Value> {
     let mut fields = Map::new();
     for (key, value) in given {
-        let is_meant = |field: &&&str| field.eq_ignore_ascii_case(&key);
         let is_zero = value.is_null() || value == "";
-        if let Some(field) = known.iter().find(is_meant)
+        if let Some(field) = field_names.iter().find(|it| it.eq_ignore_ascii_case(&key))
             && !is_zero
         {
             fields.insert((*field).to_owned(), value);
         }
     }
-    if name == "UpdateConfig" {
+
+    if struct_name == "UpdateConfig" {
         // Without `Parallelism`, all tasks are updated at once. `Monitor: 0` means the default.
         fields.entry("Parallelism").or_insert(Value::from(0));
         if fields.get("Monitor").and_then(Value::as_u64) == Some(0) {
@@ -257,7 +274,7 @@ fn known_fields(name: &str, known: &[&str], given: Map<String, Value>) -> Map<St
 }
 
 fn wrong_type(value: &Value, expected: &dyn de::Expected) -> BodyError {
-    let found = match value {
+    let unexpected = match value {
         Value::Null => Unexpected::Unit,
         Value::Bool(value) => Unexpected::Bool(*value),
         Value::Number(number) => number
@@ -267,7 +284,7 @@ fn wrong_type(value: &Value, expected: &dyn de::Expected) -> BodyError {
         Value::Array(_) => Unexpected::Seq,
         Value::Object(_) => Unexpected::Map,
     };
-    de::Error::invalid_type(found, expected)
+    de::Error::invalid_type(unexpected, expected)
 }
 
 /// The engine's error message for an unknown word.

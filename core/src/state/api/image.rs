@@ -124,8 +124,12 @@ pub struct AuthConfig {
 impl AuthConfig {
     /// Decodes the header `X-Registry-Auth`. As upstream, an invalid one counts as empty.
     pub fn of_header(value: &str) -> Self {
+        // The header has the URL-safe alphabet of base64, and may lack the padding.
         let mut text = value.trim().replace('-', "+").replace('_', "/");
-        text.extend(std::iter::repeat_n('=', (4 - text.len() % 4) % 4));
+        while !text.len().is_multiple_of(4) {
+            text.push('=');
+        }
+
         let json = from_base64(&text).unwrap_or_default();
         super::from_body(&String::from_utf8_lossy(&json)).unwrap_or_default()
     }

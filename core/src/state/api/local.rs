@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{ContainerSummary, EndpointSettings, Volume};
+use super::{ContainerSummary, EndpointSettings, Volume, ZERO_TIME};
 use crate::base::time::SimTime;
 use crate::state::model::Labels;
 
@@ -133,34 +133,40 @@ pub struct Stats {
 impl Stats {
     /// `GET /containers/{id}/stats`. The counters that are not modelled are zero.
     pub fn to_json(&self) -> Value {
-        let cpu = |total_ns: u64| {
-            json!({
-                "cpu_usage": {"total_usage": 0, "usage_in_kernelmode": 0, "usage_in_usermode": 0},
-                "system_cpu_usage": total_ns,
-                "online_cpus": self.cpus,
-                "throttling_data": {"periods": 0, "throttled_periods": 0, "throttled_time": 0},
-            })
-        };
         json!({
             "name": format!("/{}", self.name),
             "id": self.id,
             "read": self.read.to_rfc3339(),
-            "preread": "0001-01-01T00:00:00Z",
+            "preread": ZERO_TIME,
             "pids_stats": {"current": self.pids},
             "blkio_stats": {
-                "io_service_bytes_recursive": [], "io_serviced_recursive": null, "io_queue_recursive": null,
-                "io_service_time_recursive": null, "io_wait_time_recursive": null, "io_merged_recursive": null,
-                "io_time_recursive": null, "sectors_recursive": null,
+                "io_service_bytes_recursive": [],
+                "io_serviced_recursive": null,
+                "io_queue_recursive": null,
+                "io_service_time_recursive": null,
+                "io_wait_time_recursive": null,
+                "io_merged_recursive": null,
+                "io_time_recursive": null,
+                "sectors_recursive": null,
             },
             "num_procs": 0,
             "storage_stats": {},
-            "cpu_stats": cpu(self.read.0.saturating_mul(self.cpus)),
-            "precpu_stats": cpu(0),
+            "cpu_stats": self.cpu_stats(self.read.as_nanos().saturating_mul(self.cpus)),
+            "precpu_stats": self.cpu_stats(0),
             "memory_stats": {"usage": self.memory_bytes, "limit": self.limit_bytes},
             "networks": {"eth0": {
                 "rx_bytes": 0, "rx_packets": 0, "rx_errors": 0, "rx_dropped": 0,
                 "tx_bytes": 0, "tx_packets": 0, "tx_errors": 0, "tx_dropped": 0,
             }},
+        })
+    }
+
+    fn cpu_stats(&self, system_usage_ns: u64) -> Value {
+        json!({
+            "cpu_usage": {"total_usage": 0, "usage_in_kernelmode": 0, "usage_in_usermode": 0},
+            "system_cpu_usage": system_usage_ns,
+            "online_cpus": self.cpus,
+            "throttling_data": {"periods": 0, "throttled_periods": 0, "throttled_time": 0},
         })
     }
 }

@@ -74,9 +74,17 @@ use serde::Serializer;
 
 use crate::base::time::SimTime;
 
+/// How Go writes a time that was never set.
+const ZERO_TIME: &str = "0001-01-01T00:00:00Z";
+
 /// Whether a value equals its default.
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
+}
+
+/// Returns a value, or `None` if it equals its default.
+fn unless_default<T: Default + PartialEq>(value: T) -> Option<T> {
+    (!is_default(&value)).then_some(value)
 }
 
 /// Replaces a default value with `None`.
@@ -93,15 +101,18 @@ fn rfc3339<S: Serializer, T: Copy + Into<Option<SimTime>>>(
 ) -> Result<S::Ok, S::Error> {
     match (*time).into() {
         Some(time) => serializer.serialize_str(&time.to_rfc3339()),
-        None => serializer.serialize_str("0001-01-01T00:00:00Z"),
+        None => serializer.serialize_str(ZERO_TIME),
     }
 }
 
 /// The fields of a response that the engine always sends, and that the model has no value for.
 pub(crate) fn constant_fields(response: &str) -> serde_json::Map<String, serde_json::Value> {
-    let all: serde_json::Value =
+    let by_response: serde_json::Value =
         serde_json::from_str(include_str!("constants.json")).unwrap_or_default();
-    all[response].as_object().cloned().unwrap_or_default()
+    by_response[response]
+        .as_object()
+        .cloned()
+        .unwrap_or_default()
 }
 
 pub use crate::compat::in_state_api::*;

@@ -8,9 +8,9 @@
 pub struct Signed {
     /// The flag of `docker service create`.
     pub flag: &'static str,
-    /// Its path below a service in a stack file.
+    /// The path of the value below a service in a stack file.
     pub key: &'static str,
-    /// Its path in a request body.
+    /// The path of the value in a request body.
     pub pointer: &'static str,
     /// The manager's error for a negative value; empty if it accepts one.
     message: &'static str,
@@ -23,7 +23,7 @@ macro_rules! signed {
 }
 
 impl Signed {
-    /// All of them, in the order in which a manager checks.
+    /// All signed values, in the order in which a manager checks them.
     pub const ALL: &[Self] = signed! {
         "restart-delay" "deploy.restart_policy.delay" "/TaskTemplate/RestartPolicy/Delay"
             "TaskSpec: restart-delay cannot be negative"

@@ -46,8 +46,8 @@ fn swarm_scope<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::
         // Clients may omit the scope.
         "" | "swarm" => Ok(scope),
         scope => Err(D::Error::custom(format!(
-            "a network with the scope `{scope}` is one of a single node, not of the swarm\nleave it \
-             out; every node has its own `bridge` and `host`"
+            "a network with the scope `{scope}` is one of a single node, not of the swarm\nleave \
+             it out; every node has its own `bridge` and `host`"
         ))),
     }
 }
@@ -81,12 +81,14 @@ pub struct IpamRange {
 impl Network {
     /// Decodes the body of `POST /networks/create`. Unlike a scenario file, it may have any scope.
     pub fn from_body(body: &str) -> Result<Self, super::BodyError> {
+        // The scope is taken out before decoding, so that `swarm_scope` does not refuse it.
         let mut fields: serde_json::Map<_, _> = super::from_body(body)?;
         let key = fields
             .keys()
             .find(|key| key.eq_ignore_ascii_case("scope"))
             .cloned();
         let scope = key.and_then(|key| fields.remove(&key)).unwrap_or_default();
+
         Ok(Self {
             scope: scope.as_str().unwrap_or_default().to_owned(),
             ..super::from_body(&serde_json::Value::Object(fields).to_string())?

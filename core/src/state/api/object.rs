@@ -7,7 +7,9 @@
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::service::Nothing;
-use super::{DataSpec, EndpointSpec, Port, ServiceSpec, TaskSpec, is_default, rfc3339};
+use super::{
+    DataSpec, EndpointSpec, Port, ServiceSpec, TaskSpec, is_default, rfc3339, unless_default,
+};
 use crate::base::ids::IdTexts;
 use crate::base::time::SimTime;
 use crate::state::model::{
@@ -133,25 +135,19 @@ pub struct JobIteration {
 impl Service {
     /// A service. `insert_defaults` adds the defaults of fields that its spec omits.
     pub fn of(service: &model::Service, ids: &IdTexts, insert_defaults: bool) -> Self {
-        let spec = |spec: &model::ServiceSpec, form, insert_defaults| {
-            ServiceSpec::of(spec, ids, insert_defaults).in_form(form, insert_defaults)
-        };
-        let endpoint = service.endpoint.as_ref().map(|endpoint| {
-            let addresses = endpoint.virtual_ips.iter().map(|vip| VirtualIp {
-                network_id: ids.text(vip.network),
-                address: vip.address.map_or_else(String::new, |it| it.to_string()),
-            });
-            Endpoint {
-                spec: Some(EndpointSpec::from(&*endpoint.spec)),
-                ports: endpoint.ports.iter().map(Port::from).collect(),
-                virtual_ips: addresses.collect(),
-            }
-        });
+        let spec = ServiceSpec::of(&service.spec, ids, insert_defaults)
+            .in_form(service.form, insert_defaults);
+        // Defaults are never inserted into the previous spec.
+        let previous_spec = service
+            .previous_spec
+            .as_deref()
+            .map(|spec| ServiceSpec::of(spec, ids, false).in_form(service.previous_form, false));
+        let endpoint = service.endpoint.as_deref().map(|it| Endpoint::of(it, ids));
+
         Self {
             head: Head::of(ids.text(service.id), &service.meta),
-            spec: spec(&service.spec, service.form, insert_defaults),
-            previous_spec: (service.previous_spec.as_deref())
-                .map(|it| spec(it, service.previous_form, false)),
+            spec,
+            previous_spec,
             endpoint: endpoint.unwrap_or_default(),
             update_status: service.update_status.as_ref().map(|status| UpdateStatus {
                 state: status.state,
@@ -166,6 +162,20 @@ impl Service {
                 },
                 last_execution: status.last_execution,
             }),
+        }
+    }
+}
+
+impl Endpoint {
+    fn of(endpoint: &model::Endpoint, ids: &IdTexts) -> Self {
+        let virtual_ips = endpoint.virtual_ips.iter().map(|vip| VirtualIp {
+            network_id: ids.text(vip.network),
+            address: vip.address.map_or_else(String::new, |it| it.to_string()),
+        });
+        Self {
+            spec: Some(EndpointSpec::from(&*endpoint.spec)),
+            ports: endpoint.ports.iter().map(Port::from).collect(),
+            virtual_ips: virtual_ips.collect(),
         }
     }
 }
@@ -284,11 +294,12 @@ pub struct IpamOption {
 impl Task {
     /// A task. `container_id` is shown once the agent has reported the container.
     pub fn of(task: &model::Task, ids: &IdTexts, container_id: &str) -> Self {
-        let status = &task.status;
-        // The agent reports host-mode ports while the task runs.
-        let ports = task
-            .host_ports()
-            .filter(|_| status.state == TaskState::Running);
+        let attachments = task.networks.iter().map(|attachment| NetworkAttachment {
+            network: AttachedNetwork::of(&attachment.network, ids),
+            aliases: attachment.aliases.clone(),
+            addresses: attachment.address.iter().map(ToString::to_string).collect(),
+        });
+
         Self {
             head: Head::of(ids.text(task.id), &task.meta),
             labels: Labels::new(),
@@ -296,34 +307,38 @@ impl Task {
             service_id: task.service_id.map_or_else(String::new, |id| ids.text(id)),
             slot: task.slot,
             node_id: task.node_id.map_or_else(String::new, |id| ids.text(id)),
-            status: TaskStatus {
-                timestamp: status.timestamp,
-                state: status.state,
-                message: status.message.to_string(),
-                err: status.err.to_string(),
-                container_status: status.container.as_ref().map(|container| ContainerStatus {
-                    container_id: container_id.to_owned(),
-                    pid: container.pid,
-                    exit_code: container.exit_code,
-                }),
-                port_status: PortStatus {
-                    ports: ports.map(Port::from).collect(),
-                },
-            },
+            status: TaskStatus::of(task, container_id),
             desired_state: task.desired_state,
-            networks_attachments: task
-                .networks
-                .iter()
-                .map(|attachment| NetworkAttachment {
-                    network: AttachedNetwork::of(&attachment.network, ids),
-                    aliases: attachment.aliases.clone(),
-                    addresses: attachment.address.iter().map(ToString::to_string).collect(),
-                })
-                .collect(),
+            networks_attachments: attachments.collect(),
             job_iteration: task
                 .job_iteration
                 .map(|iteration| JobIteration { index: iteration.0 }),
             volumes: None,
+        }
+    }
+}
+
+impl TaskStatus {
+    fn of(task: &model::Task, container_id: &str) -> Self {
+        let status = &task.status;
+        // The agent reports host-mode ports while the task runs.
+        let ports = if status.state == TaskState::Running {
+            task.host_ports().map(Port::from).collect()
+        } else {
+            Vec::new()
+        };
+
+        Self {
+            timestamp: status.timestamp,
+            state: status.state,
+            message: status.message.to_string(),
+            err: status.err.to_string(),
+            container_status: status.container.as_ref().map(|container| ContainerStatus {
+                container_id: container_id.to_owned(),
+                pid: container.pid,
+                exit_code: container.exit_code,
+            }),
+            port_status: PortStatus { ports },
         }
     }
 }
@@ -340,6 +355,7 @@ impl AttachedNetwork {
             range: range.range.clone(),
             gateway: range.gateway.clone(),
         });
+
         Self {
             head: Head::of(ids.text(network.id), &network.meta),
             spec: AttachedNetworkSpec {
@@ -492,20 +508,6 @@ impl Node {
         tls_info: Option<TlsInfo>,
     ) -> Self {
         let description = node.description.as_deref().cloned().unwrap_or_default();
-        let platform = description.platform.unwrap_or_default();
-        let resources = description.resources.unwrap_or_default();
-        let engine = description.engine.unwrap_or_default();
-        let plugins = engine.plugins.into_iter().map(|plugin| Plugin {
-            kind: plugin.kind,
-            name: plugin.name,
-        });
-        let storage = description.csi_info.into_iter().map(|(name, info)| {
-            let segments = info.accessible_topology.unwrap_or_default();
-            NodeCsiInfo {
-                plugin_name: name,
-                accessible_topology: Topology { segments },
-            }
-        });
         Self {
             head: Head::of(id, &node.meta),
             spec: NodeSpec {
@@ -514,31 +516,57 @@ impl Node {
                 role: node.spec.desired_role,
                 availability: node.spec.availability,
             },
-            description: NodeDescription {
-                hostname: description.hostname,
-                platform: super::PlatformSpec {
-                    architecture: platform.architecture,
-                    os: platform.os,
-                },
-                resources: NodeResources {
-                    nano_cpus: resources.cpu_nano,
-                    memory_bytes: resources.memory_bytes,
-                    generic_resources: resources.generic,
-                },
-                engine: Engine {
-                    engine_version: engine.engine_version,
-                    labels: engine.labels,
-                    plugins: plugins.collect(),
-                },
-                tls_info,
-                csi_info: storage.collect(),
-            },
+            description: NodeDescription::of(description, tls_info),
             status: NodeStatus {
                 state: node.status.state,
                 message: node.status.message.to_string(),
                 addr: node.status.addr.clone(),
             },
             manager_status,
+        }
+    }
+}
+
+impl NodeDescription {
+    fn of(description: model::NodeDescription, tls_info: Option<TlsInfo>) -> Self {
+        let platform = description.platform.unwrap_or_default();
+        let resources = description.resources.unwrap_or_default();
+        let csi_info = description.csi_info.into_iter().map(|(plugin_name, info)| {
+            let segments = info.accessible_topology.unwrap_or_default();
+            NodeCsiInfo {
+                plugin_name,
+                accessible_topology: Topology { segments },
+            }
+        });
+
+        Self {
+            hostname: description.hostname,
+            platform: super::PlatformSpec {
+                architecture: platform.architecture,
+                os: platform.os,
+            },
+            resources: NodeResources {
+                nano_cpus: resources.cpu_nano,
+                memory_bytes: resources.memory_bytes,
+                generic_resources: resources.generic,
+            },
+            engine: Engine::of(description.engine.unwrap_or_default()),
+            tls_info,
+            csi_info: csi_info.collect(),
+        }
+    }
+}
+
+impl Engine {
+    fn of(engine: model::Engine) -> Self {
+        let plugins = engine.plugins.into_iter().map(|plugin| Plugin {
+            kind: plugin.kind,
+            name: plugin.name,
+        });
+        Self {
+            engine_version: engine.engine_version,
+            labels: engine.labels,
+            plugins: plugins.collect(),
         }
     }
 }
@@ -576,14 +604,13 @@ impl Cluster {
         tls_info: TlsInfo,
         join_tokens: Option<JoinTokens>,
     ) -> Self {
-        let pools = cluster.founding.address_pools.iter();
-        let pools: Vec<String> = pools.map(ToString::to_string).collect();
+        let pools = &cluster.founding.address_pools;
         Self {
             head: Head::of(id, &cluster.meta),
             spec: super::SwarmSpec::from(&cluster.spec),
             tls_info,
             root_rotation_in_progress: cluster.root_ca.rotation.is_some(),
-            default_addr_pool: (!pools.is_empty()).then_some(pools),
+            default_addr_pool: unless_default(pools.iter().map(ToString::to_string).collect()),
             subnet_size: cluster.founding.subnet_bits,
             data_path_port: cluster.founding.data_path_port,
             join_tokens,

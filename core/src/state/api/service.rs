@@ -163,34 +163,37 @@ impl Serialize for Ratio {
 
 impl<'de> Deserialize<'de> for Ratio {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Visitor;
-        impl de::Visitor<'_> for Visitor {
-            type Value = Ratio;
+        deserializer.deserialize_any(RatioVisitor)
+    }
+}
 
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a number")
-            }
+/// Reads a finite number of any type, or a text with one.
+struct RatioVisitor;
 
-            fn visit_u64<E: de::Error>(self, number: u64) -> Result<Ratio, E> {
-                self.visit_str(&number.to_string())
-            }
+impl de::Visitor<'_> for RatioVisitor {
+    type Value = Ratio;
 
-            fn visit_i64<E: de::Error>(self, number: i64) -> Result<Ratio, E> {
-                self.visit_str(&number.to_string())
-            }
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a number")
+    }
 
-            fn visit_f64<E: de::Error>(self, number: f64) -> Result<Ratio, E> {
-                self.visit_str(&number.to_string())
-            }
+    fn visit_u64<E: de::Error>(self, number: u64) -> Result<Ratio, E> {
+        self.visit_str(&number.to_string())
+    }
 
-            fn visit_str<E: de::Error>(self, text: &str) -> Result<Ratio, E> {
-                match text.parse::<f32>() {
-                    Ok(ratio) if ratio.is_finite() => Ok(Ratio(ratio)),
-                    _ => Err(E::invalid_value(de::Unexpected::Str(text), &self)),
-                }
-            }
+    fn visit_i64<E: de::Error>(self, number: i64) -> Result<Ratio, E> {
+        self.visit_str(&number.to_string())
+    }
+
+    fn visit_f64<E: de::Error>(self, number: f64) -> Result<Ratio, E> {
+        self.visit_str(&number.to_string())
+    }
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<Ratio, E> {
+        match text.parse::<f32>() {
+            Ok(ratio) if ratio.is_finite() => Ok(Ratio(ratio)),
+            _ => Err(E::invalid_value(de::Unexpected::Str(text), &self)),
         }
-        deserializer.deserialize_any(Visitor)
     }
 }
 
@@ -313,17 +316,18 @@ impl ServiceSpec {
     /// The spec as the engine shows it. `insert_defaults` adds the defaults of fields that the spec
     /// omits.
     pub fn of(spec: &model::ServiceSpec, ids: &IdTexts, insert_defaults: bool) -> Self {
-        let default = insert_defaults.then(model::UpdateConfig::default);
+        let default_config = insert_defaults.then(model::UpdateConfig::default);
         let endpoint = spec.endpoint.as_deref().map(EndpointSpec::from);
         let mut task = TaskSpec::of(&spec.task, ids, insert_defaults);
         "container".clone_into(&mut task.runtime);
+
         Self {
             name: spec.annotations.name.clone(),
             labels: Some(spec.annotations.labels.clone()),
             task_template: task,
             mode: spec.mode.into(),
-            update_config: spec.update.or(default).map(UpdateConfig::from),
-            rollback_config: spec.rollback.or(default).map(UpdateConfig::from),
+            update_config: spec.update.or(default_config).map(UpdateConfig::from),
+            rollback_config: spec.rollback.or(default_config).map(UpdateConfig::from),
             endpoint_spec: endpoint.or(insert_defaults.then(EndpointSpec::default)),
             networks: Vec::new(),
         }
@@ -338,17 +342,18 @@ impl ServiceSpec {
     /// Converts the spec to the model. Networks, secrets and configs are referred to by name.
     pub fn to_model(&self) -> model::ServiceSpec {
         // A missing endpoint spec means the default: a virtual IP and no ports.
-        let endpoint = self.endpoint_spec.clone().unwrap_or_default();
-        let endpoint = {
-            model::EndpointSpec {
-                mode: endpoint.mode,
-                ports: endpoint.ports.iter().map(Port::to_model).collect(),
-            }
+        let EndpointSpec { mode, ports } = self.endpoint_spec.clone().unwrap_or_default();
+        let endpoint = model::EndpointSpec {
+            mode,
+            ports: ports.iter().map(Port::to_model).collect(),
         };
+
+        // Networks in their deprecated place count only if the task has none.
         let mut task = self.task_template.clone();
         if task.networks.is_empty() {
             task.networks.clone_from(&self.networks);
         }
+
         model::ServiceSpec {
             annotations: Annotations {
                 name: self.name.clone(),

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::{Driver, is_default};
-use crate::state::model::{Availability, ClusterSpec, ExternalCa, Labels};
+use crate::state::model::{self, Availability, ClusterSpec, ExternalCa, Labels, RaftConfig};
 
 /// The settings of a swarm.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,7 +69,10 @@ pub struct CaConfig {
 }
 
 /// The engine always sends the certificate of an external CA, which the model does not keep.
-fn with_certificates<S: serde::Serializer>(all: &[ExternalCa], to: S) -> Result<S::Ok, S::Error> {
+fn with_certificates<S: serde::Serializer>(
+    external_cas: &[ExternalCa],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     #[derive(Serialize)]
     struct WithCertificate<'c> {
         #[serde(flatten)]
@@ -77,7 +80,8 @@ fn with_certificates<S: serde::Serializer>(all: &[ExternalCa], to: S) -> Result<
         #[serde(rename = "CACert")]
         certificate: &'c str,
     }
-    to.collect_seq(all.iter().map(|ca| WithCertificate {
+
+    serializer.collect_seq(external_cas.iter().map(|ca| WithCertificate {
         ca,
         certificate: "",
     }))
@@ -133,41 +137,53 @@ impl SwarmSpec {
     /// Updates a cluster spec. Fields that are absent, empty or zero keep the current value, unless
     /// zero is a valid setting.
     pub fn apply(&self, spec: &mut ClusterSpec) {
-        fn set<T: Default + PartialEq + Clone>(field: &mut T, value: &T) {
-            if !is_default(value) {
-                field.clone_from(value);
-            }
-        }
-        let (raft, ca) = (&mut spec.raft, &mut spec.ca_config);
-        set(&mut spec.annotations.name, &self.name);
-        set(&mut spec.annotations.labels, &self.labels);
+        set_if_given(&mut spec.annotations.name, &self.name);
+        set_if_given(&mut spec.annotations.labels, &self.labels);
         if let Some(limit) = self.orchestration.task_history_retention_limit {
             spec.orchestration.task_history_retention_limit = limit;
         }
-        set(&mut raft.snapshot_interval, &self.raft.snapshot_interval);
-        if let Some(count) = self.raft.keep_old_snapshots {
-            raft.keep_old_snapshots = count;
-        }
-        set(
-            &mut raft.log_entries_for_slow_followers,
-            &self.raft.log_entries_for_slow_followers,
-        );
-        set(&mut raft.election_tick, &self.raft.election_tick);
-        set(&mut raft.heartbeat_tick, &self.raft.heartbeat_tick);
-        set(
+
+        self.raft.apply(&mut spec.raft);
+        set_if_given(
             &mut spec.dispatcher.heartbeat_period_ns,
             &self.dispatcher.heartbeat_period,
         );
-        set(
-            &mut ca.node_cert_expiry_ns,
-            &self.ca_config.node_cert_expiry,
-        );
-        set(&mut ca.external_cas, &self.ca_config.external_cas);
-        ca.force_rotate = self.ca_config.force_rotate;
+        self.ca_config.apply(&mut spec.ca_config);
+
         if let Some(driver) = &self.task_defaults.log_driver {
             spec.task_log_driver = Some(Arc::new(driver.to_model()));
         }
         spec.encryption_config.auto_lock_managers = self.encryption_config.auto_lock_managers;
+    }
+}
+
+impl Raft {
+    fn apply(&self, config: &mut RaftConfig) {
+        set_if_given(&mut config.snapshot_interval, &self.snapshot_interval);
+        if let Some(count) = self.keep_old_snapshots {
+            config.keep_old_snapshots = count;
+        }
+        set_if_given(
+            &mut config.log_entries_for_slow_followers,
+            &self.log_entries_for_slow_followers,
+        );
+        set_if_given(&mut config.election_tick, &self.election_tick);
+        set_if_given(&mut config.heartbeat_tick, &self.heartbeat_tick);
+    }
+}
+
+impl CaConfig {
+    fn apply(&self, config: &mut model::CaConfig) {
+        set_if_given(&mut config.node_cert_expiry_ns, &self.node_cert_expiry);
+        set_if_given(&mut config.external_cas, &self.external_cas);
+        config.force_rotate = self.force_rotate;
+    }
+}
+
+/// Sets a field, unless the value is empty or zero.
+fn set_if_given<T: Default + PartialEq + Clone>(field: &mut T, value: &T) {
+    if !is_default(value) {
+        field.clone_from(value);
     }
 }
 

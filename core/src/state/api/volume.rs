@@ -157,47 +157,59 @@ impl Volume {
 
 impl ClusterVolume {
     fn of(volume: &model::Volume, ids: &IdTexts) -> Self {
-        let request = &volume.request;
-        let topologies = |places: &[Labels]| -> Vec<Topology> {
-            let segments = places.iter().cloned();
-            segments.map(|segments| Topology { segments }).collect()
-        };
-        let secrets = request.secrets.iter().map(|(key, secret)| VolumeSecret {
-            key: key.clone(),
-            secret: secret.clone(),
-        });
-        let published = volume.publish_status.iter().map(|status| PublishStatus {
+        let publish_status = volume.publish_status.iter().map(|status| PublishStatus {
             node_id: ids.text(status.node_id),
             state: status.state,
         });
-        let is_made = !volume.plugin_volume_id.is_empty();
+        let is_created = !volume.plugin_volume_id.is_empty();
+
         Self {
             head: Head::of(ids.text(volume.id), &volume.meta),
-            spec: ClusterVolumeSpec {
-                group: volume.group.clone(),
-                access_mode: AccessMode {
-                    scope: volume.access.scope,
-                    sharing: volume.access.sharing,
-                    mount_volume: (!request.is_block).then_some(Nothing {}),
-                    block_volume: request.is_block.then_some(Nothing {}),
-                },
-                accessibility_requirements: TopologyRequirement {
-                    requisite: topologies(&request.requisite),
-                    preferred: topologies(&request.preferred),
-                },
-                capacity_range: CapacityRange {
-                    required_bytes: request.required_bytes,
-                    limit_bytes: request.limit_bytes,
-                },
-                secrets: secrets.collect(),
-                availability: volume.availability,
-            },
-            publish_status: published.collect(),
-            info: is_made.then(|| VolumeInfo {
-                capacity_bytes: request.required_bytes,
+            spec: ClusterVolumeSpec::of(volume),
+            publish_status: publish_status.collect(),
+            info: is_created.then(|| VolumeInfo {
+                capacity_bytes: volume.request.required_bytes,
                 volume_id: volume.plugin_volume_id.clone(),
                 accessible_topology: topologies(&volume.accessible_topology),
             }),
         }
     }
+}
+
+impl ClusterVolumeSpec {
+    fn of(volume: &model::Volume) -> Self {
+        let request = &volume.request;
+        let secrets = request.secrets.iter().map(|(key, secret)| VolumeSecret {
+            key: key.clone(),
+            secret: secret.clone(),
+        });
+
+        Self {
+            group: volume.group.clone(),
+            access_mode: AccessMode {
+                scope: volume.access.scope,
+                sharing: volume.access.sharing,
+                mount_volume: (!request.is_block).then_some(Nothing {}),
+                block_volume: request.is_block.then_some(Nothing {}),
+            },
+            accessibility_requirements: TopologyRequirement {
+                requisite: topologies(&request.requisite),
+                preferred: topologies(&request.preferred),
+            },
+            capacity_range: CapacityRange {
+                required_bytes: request.required_bytes,
+                limit_bytes: request.limit_bytes,
+            },
+            secrets: secrets.collect(),
+            availability: volume.availability,
+        }
+    }
+}
+
+fn topologies(segment_sets: &[Labels]) -> Vec<Topology> {
+    segment_sets
+        .iter()
+        .cloned()
+        .map(|segments| Topology { segments })
+        .collect()
 }

@@ -9,7 +9,9 @@ use serde_json::{Map, Value};
 
 use super::Networks;
 use crate::base::collections::BTreeMap;
-use crate::state::api::{BodyError, Healthcheck, Limit, Mount, Nothing, from_body};
+use crate::state::api::{
+    BodyError, ContainerSpec, Healthcheck, Limit, Mount, Nothing, TaskSpec, from_body,
+};
 use crate::state::model::{self, Labels, PortConfig, PortProtocol, PublishMode};
 
 /// Settings of the kernel that are stored and shown but have no effect: the key in `HostConfig`,
@@ -55,11 +57,11 @@ pub const INERT_SETTINGS: &[(&str, &str, &str)] = &[
     ("UsernsMode", "userns", "\"\""),
 ];
 
-/// What an engine hides from containers, and what it does not let them write (moby
-/// `oci/defaults.go`).
+/// What an engine hides from containers (moby `oci/defaults.go`).
 const MASKED_PATHS: &str = r#"["/proc/asound", "/proc/acpi", "/proc/interrupts", "/proc/kcore", "/proc/keys",
     "/proc/latency_stats", "/proc/timer_list", "/proc/timer_stats", "/proc/sched_debug", "/proc/scsi", "/sys/firmware",
     "/sys/devices/virtual/powercap"]"#;
+/// What an engine does not let containers write.
 const READONLY_PATHS: &str =
     r#"["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"]"#;
 
@@ -189,13 +191,16 @@ pub struct LogConfig {
 }
 
 /// Go writes a list that was never set as `null`.
-pub(super) fn or_null<S: serde::Serializer>(list: &[String], to: S) -> Result<S::Ok, S::Error> {
-    (!list.is_empty()).then_some(list).serialize(to)
+pub(super) fn or_null<S: serde::Serializer>(
+    list: &[String],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    (!list.is_empty()).then_some(list).serialize(serializer)
 }
 
 /// A list of words, or a single one (`strslice.StrSlice`).
-fn words<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
-    match Value::deserialize(from)? {
+fn words<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    match Value::deserialize(deserializer)? {
         Value::String(word) => Ok(vec![word]),
         list => serde_json::from_value(list).map_err(serde::de::Error::custom),
     }
@@ -209,24 +214,26 @@ pub fn port_key(port: u32, protocol: PortProtocol) -> String {
 /// Parses the key of a [`PortMap`]. The protocol is optional.
 pub fn parse_port_key(key: &str) -> Option<(u32, PortProtocol)> {
     let (port, protocol) = key.split_once('/').unwrap_or((key, "tcp"));
-    Some((
-        port.parse::<u16>().ok()?.into(),
-        PortProtocol::parse(protocol)?,
-    ))
+    let port: u16 = port.parse().ok()?;
+    Some((port.into(), PortProtocol::parse(protocol)?))
 }
 
 impl HostConfig {
     /// Decodes the object, which is also the body of `POST /containers/{id}/update`.
     pub fn from_body(body: &str) -> Result<Self, BodyError> {
         let mut host: Self = from_body(body)?;
-        let all: Option<Map<String, Value>> = from_body(body)?;
-        for (key, value) in all.unwrap_or_default() {
-            let known = INERT_SETTINGS
-                .iter()
-                .find(|row| row.0.eq_ignore_ascii_case(&key));
+
+        let fields: Option<Map<String, Value>> = from_body(body)?;
+        for (sent_key, value) in fields.unwrap_or_default() {
             let is_unset = value.is_null() || value == "" || value == 0;
-            if let Some((key, ..)) = known.filter(|_| !is_unset) {
-                host.inert.insert((*key).to_owned(), value);
+            if is_unset {
+                continue;
+            }
+            let setting = INERT_SETTINGS
+                .iter()
+                .find(|(key, ..)| key.eq_ignore_ascii_case(&sent_key));
+            if let Some(&(key, ..)) = setting {
+                host.inert.insert(key.to_owned(), value);
             }
         }
         Ok(host)
@@ -234,25 +241,26 @@ impl HostConfig {
 
     /// Sets what is unset to the engine's default.
     pub fn fill_in_defaults(&mut self) {
-        for (field, default) in [
-            (&mut self.log_config.driver, "json-file"),
-            (&mut self.restart_policy.name, "no"),
-        ] {
-            if field.is_empty() {
-                default.clone_into(field);
-            }
+        if self.log_config.driver.is_empty() {
+            "json-file".clone_into(&mut self.log_config.driver);
+        }
+        if self.restart_policy.name.is_empty() {
+            "no".clone_into(&mut self.restart_policy.name);
         }
         if matches!(self.network_mode.as_str(), "" | "default") {
             "bridge".clone_into(&mut self.network_mode);
         }
+
+        // A privileged container may use all paths.
         if self.inert.get("Privileged") == Some(&Value::Bool(true)) {
             for key in ["MaskedPaths", "ReadonlyPaths"] {
                 self.inert.entry(key).or_insert(Value::Null);
             }
         }
-        for (key, _, default) in INERT_SETTINGS {
-            let default = || serde_json::from_str(default).unwrap_or_default();
-            self.inert.entry(*key).or_insert_with(default);
+        for &(key, _, default_json) in INERT_SETTINGS {
+            self.inert
+                .entry(key)
+                .or_insert_with(|| serde_json::from_str(default_json).unwrap_or_default());
         }
     }
 }
@@ -266,11 +274,13 @@ impl ContainerSettings {
             host_config: Value,
             networking_config: Networking,
         }
+
         #[derive(Default, Deserialize)]
         #[serde(rename_all = "PascalCase", default)]
         struct Networking {
             endpoints_config: Networks,
         }
+
         let parts: Parts = from_body(body)?;
         Ok(Self {
             config: from_body(body)?,
@@ -282,120 +292,22 @@ impl ContainerSettings {
     /// The settings with which an agent creates the container of a task (moby
     /// `daemon/cluster/executor/container/container.go`). The grace period is not among them.
     pub fn of_task(task: &model::TaskSpec, ports: &[PortConfig]) -> Self {
-        let (spec, runtime) = (&task.container, &task.container.runtime);
-        let mut port_bindings = PortMap::new();
-        for port in ports
-            .iter()
-            .filter(|it| it.publish_mode == PublishMode::Host)
-        {
-            let bindings = port_bindings.entry(port_key(port.target_port, port.protocol));
-            bindings
-                .or_default()
-                .get_or_insert_default()
-                .push(PortBinding {
-                    host_ip: String::new(),
-                    host_port: port.published_port.to_string(),
-                });
-        }
-        let extra_host = |line: &String| {
-            let mut words = line.split_whitespace();
-            let address = words.next()?;
-            Some(format!("{}:{address}", words.next()?))
-        };
-        let log_config = task.log_driver.as_ref().map(|driver| LogConfig {
-            driver: driver.name.clone(),
-            config: driver.options.clone(),
-        });
-        let ulimits = runtime.ulimits.iter().map(Limit::of_ulimit);
-        let mut host = HostConfig {
-            log_config: log_config.unwrap_or_default(),
-            port_bindings,
-            cap_add: runtime.capability_add.clone(),
-            cap_drop: runtime.capability_drop.clone(),
-            dns: runtime.dns.nameservers.clone(),
-            dns_options: runtime.dns.options.clone(),
-            dns_search: runtime.dns.search.clone(),
-            extra_hosts: runtime.hosts.iter().filter_map(extra_host).collect(),
-            group_add: runtime.groups.clone(),
-            oom_score_adj: runtime.oom_score_adj,
-            readonly_rootfs: runtime.read_only,
-            sysctls: runtime.sysctls.clone(),
-            isolation: runtime.isolation.clone(),
-            memory: task.resources.limits.memory_bytes,
-            nano_cpus: task.resources.limits.cpu_nano,
-            memory_reservation: task.resources.reservations.memory_bytes,
-            pids_limit: (runtime.pids_limit > 0).then_some(runtime.pids_limit),
-            ulimits: ulimits.collect(),
-            mounts: spec.mounts.iter().map(Mount::from).collect(),
-            init: runtime.init,
-            ..HostConfig::default()
-        };
-        host.fill_in_defaults();
-        let config = ContainerConfig {
-            hostname: spec.hostname.clone(),
-            user: runtime.user.clone(),
-            tty: runtime.tty,
-            open_stdin: runtime.open_stdin,
-            env: spec.env.clone(),
-            cmd: spec.args.clone(),
-            healthcheck: spec.healthcheck.as_ref().map(Healthcheck::from),
-            image: spec.reference(),
-            working_dir: runtime.dir.clone(),
-            entrypoint: spec.command.clone(),
-            labels: spec.labels.clone(),
-            stop_signal: spec.stop_signal.clone(),
-            ..ContainerConfig::default()
-        };
         Self {
-            config,
-            host,
+            config: container_config_of_task(&task.container),
+            host: host_config_of_task(task, ports),
             networks: Networks::new(),
         }
     }
 
     /// The spec that describes the same process. Of the mounts, it has only `HostConfig.Mounts`.
     pub fn to_model(&self) -> model::TaskSpec {
-        let (config, host) = (&self.config, &self.host);
-        let hosts = host.extra_hosts.iter().filter_map(|it| it.split_once(':'));
-        let container = crate::state::api::ContainerSpec {
-            image: config.image.clone(),
-            labels: config.labels.clone(),
-            // `--entrypoint ""` only resets that of the image.
-            command: config
-                .entrypoint
-                .iter()
-                .skip_while(|it| it.is_empty())
-                .cloned()
-                .collect(),
-            args: config.cmd.clone(),
-            hostname: config.hostname.clone(),
-            env: config.env.clone(),
-            dir: config.working_dir.clone(),
-            user: config.user.clone(),
-            groups: host.group_add.clone(),
-            init: host.init,
-            stop_signal: config.stop_signal.clone(),
-            tty: config.tty,
-            open_stdin: config.open_stdin,
-            read_only: host.readonly_rootfs,
-            mounts: host.mounts.clone(),
-            healthcheck: config.healthcheck.clone(),
-            hosts: hosts
-                .map(|(name, address)| format!("{address} {name}"))
-                .collect(),
-            isolation: host.isolation.clone(),
-            sysctls: host.sysctls.clone(),
-            capability_add: host.cap_add.clone(),
-            capability_drop: host.cap_drop.clone(),
-            ulimits: host.ulimits.clone(),
-            oom_score_adj: host.oom_score_adj,
-            ..Default::default()
-        };
-        let task = crate::state::api::TaskSpec {
-            container_spec: container,
-            ..Default::default()
+        let task = TaskSpec {
+            container_spec: self.container_spec(),
+            ..TaskSpec::default()
         };
         let mut spec = task.to_model();
+
+        let host = &self.host;
         spec.container.runtime.dns = model::DnsConfig {
             nameservers: host.dns.clone(),
             search: host.dns_search.clone(),
@@ -410,10 +322,129 @@ impl ContainerSettings {
         }));
         spec
     }
+
+    fn container_spec(&self) -> ContainerSpec {
+        let Self { config, host, .. } = self;
+        // `--entrypoint ""` only resets the entrypoint of the image.
+        let command = config.entrypoint.iter().skip_while(|it| it.is_empty());
+        let hosts = host.extra_hosts.iter().filter_map(|it| to_hosts_line(it));
+
+        ContainerSpec {
+            image: config.image.clone(),
+            labels: config.labels.clone(),
+            command: command.cloned().collect(),
+            args: config.cmd.clone(),
+            hostname: config.hostname.clone(),
+            env: config.env.clone(),
+            dir: config.working_dir.clone(),
+            user: config.user.clone(),
+            groups: host.group_add.clone(),
+            init: host.init,
+            stop_signal: config.stop_signal.clone(),
+            tty: config.tty,
+            open_stdin: config.open_stdin,
+            read_only: host.readonly_rootfs,
+            mounts: host.mounts.clone(),
+            healthcheck: config.healthcheck.clone(),
+            hosts: hosts.collect(),
+            isolation: host.isolation.clone(),
+            sysctls: host.sysctls.clone(),
+            capability_add: host.cap_add.clone(),
+            capability_drop: host.cap_drop.clone(),
+            ulimits: host.ulimits.clone(),
+            oom_score_adj: host.oom_score_adj,
+            ..ContainerSpec::default()
+        }
+    }
+}
+
+fn container_config_of_task(spec: &model::ContainerSpec) -> ContainerConfig {
+    let runtime = &spec.runtime;
+    ContainerConfig {
+        hostname: spec.hostname.clone(),
+        user: runtime.user.clone(),
+        tty: runtime.tty,
+        open_stdin: runtime.open_stdin,
+        env: spec.env.clone(),
+        cmd: spec.args.clone(),
+        healthcheck: spec.healthcheck.as_ref().map(Healthcheck::from),
+        image: spec.reference(),
+        working_dir: runtime.dir.clone(),
+        entrypoint: spec.command.clone(),
+        labels: spec.labels.clone(),
+        stop_signal: spec.stop_signal.clone(),
+        ..ContainerConfig::default()
+    }
+}
+
+fn host_config_of_task(task: &model::TaskSpec, ports: &[PortConfig]) -> HostConfig {
+    let runtime = &task.container.runtime;
+    let extra_hosts = runtime.hosts.iter().filter_map(|line| to_extra_host(line));
+    let log_config = task.log_driver.as_ref().map(|driver| LogConfig {
+        driver: driver.name.clone(),
+        config: driver.options.clone(),
+    });
+
+    let mut host = HostConfig {
+        log_config: log_config.unwrap_or_default(),
+        port_bindings: host_mode_bindings(ports),
+        cap_add: runtime.capability_add.clone(),
+        cap_drop: runtime.capability_drop.clone(),
+        dns: runtime.dns.nameservers.clone(),
+        dns_options: runtime.dns.options.clone(),
+        dns_search: runtime.dns.search.clone(),
+        extra_hosts: extra_hosts.collect(),
+        group_add: runtime.groups.clone(),
+        oom_score_adj: runtime.oom_score_adj,
+        readonly_rootfs: runtime.read_only,
+        sysctls: runtime.sysctls.clone(),
+        isolation: runtime.isolation.clone(),
+        memory: task.resources.limits.memory_bytes,
+        nano_cpus: task.resources.limits.cpu_nano,
+        memory_reservation: task.resources.reservations.memory_bytes,
+        pids_limit: (runtime.pids_limit > 0).then_some(runtime.pids_limit),
+        ulimits: runtime.ulimits.iter().map(Limit::of_ulimit).collect(),
+        mounts: task.container.mounts.iter().map(Mount::from).collect(),
+        init: runtime.init,
+        ..HostConfig::default()
+    };
+    host.fill_in_defaults();
+    host
+}
+
+/// The bindings of the ports in host mode. The others belong to the routing mesh.
+fn host_mode_bindings(ports: &[PortConfig]) -> PortMap {
+    let mut port_map = PortMap::new();
+    for port in ports {
+        if port.publish_mode != PublishMode::Host {
+            continue;
+        }
+        let key = port_key(port.target_port, port.protocol);
+        let bindings = port_map.entry(key).or_default().get_or_insert_default();
+        bindings.push(PortBinding {
+            host_ip: String::new(),
+            host_port: port.published_port.to_string(),
+        });
+    }
+    port_map
+}
+
+/// Converts `ADDRESS NAME`, as a service has it, to the `NAME:ADDRESS` of a container.
+fn to_extra_host(hosts_line: &str) -> Option<String> {
+    let mut words = hosts_line.split_whitespace();
+    let address = words.next()?;
+    let name = words.next()?;
+    Some(format!("{name}:{address}"))
+}
+
+/// Converts `NAME:ADDRESS`, as a container has it, to the `ADDRESS NAME` of a service.
+fn to_hosts_line(extra_host: &str) -> Option<String> {
+    let (name, address) = extra_host.split_once(':')?;
+    Some(format!("{address} {name}"))
 }
 
 impl Limit {
-    /// The same limit in the form of the API.
+    /// Converts a ulimit of the model to the form of the API.
     pub fn of_ulimit(limit: &model::Ulimit) -> Self {
         Self {
             name: limit.name.clone(),

@@ -57,7 +57,8 @@ pub struct PortSummary {
 impl PortSummary {
     /// `ADDRESS:PORT` on the machine, if the port is published.
     pub fn host_address(&self) -> Option<String> {
-        let (ip, port) = (self.ip.as_ref()?, self.public_port);
+        let ip = self.ip.as_ref()?;
+        let port = self.public_port;
         Some(if ip.contains(':') {
             format!("[{ip}]:{port}")
         } else {
@@ -138,7 +139,7 @@ impl EndpointSettings {
         endpoint
     }
 
-    /// Sets its address, and the MAC address that follows from it unless it has one.
+    /// Sets the IP address of the endpoint, and derives a MAC address from it unless there is one.
     pub fn set_address(&mut self, address: Cidr) {
         self.ip_address = address.address.to_string();
         self.ip_prefix_len = address.prefix_bits;
@@ -215,7 +216,7 @@ pub struct ContainerState {
 #[serde(rename_all = "PascalCase")]
 pub struct Health {
     pub status: &'static str,
-    /// The number of retries if it is unhealthy, and 0 otherwise.
+    /// The number of retries if the container is unhealthy, and 0 otherwise.
     pub failing_streak: u64,
     /// The probes are not kept.
     pub log: [(); 0],
@@ -224,7 +225,7 @@ pub struct Health {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NetworkSettings {
-    /// Its network namespace, while it runs.
+    /// The network namespace of the container, while it runs.
     #[serde(rename = "SandboxID")]
     pub sandbox_id: String,
     pub sandbox_key: String,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::super::{drop_default, is_default};
+use super::super::{drop_default, is_default, unless_default};
 use super::{
     Amounts, BindOptions, ConfigReference, ContainerSpec, Discrete, Dns, Driver, Generic,
     Healthcheck, Limit, Mount, Networking, Placement, PlatformSpec, Preference, Reference,
@@ -16,6 +16,8 @@ use crate::state::model::{
     MountOptions, NetworkAttachmentConfig, Platform, Privileges, ResourceAmounts,
     ResourceRequirements, RuntimeOptions, Ulimit,
 };
+
+const DEFAULT_STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
 
 impl Default for RestartPolicy {
     fn default() -> Self {
@@ -153,8 +155,9 @@ impl From<&model::Mount> for Mount {
             no_copy: options.no_copy,
             labels: options.volume_labels.clone(),
             subpath: options.subpath.clone(),
-            driver_config: (!is_default(&driver)).then_some(driver),
+            driver_config: unless_default(driver),
         };
+
         let bind = BindOptions {
             propagation: options.propagation.clone(),
             non_recursive: options.non_recursive,
@@ -167,15 +170,16 @@ impl From<&model::Mount> for Mount {
             mode: options.tmpfs_mode,
             options: options.tmpfs_options.clone(),
         };
+
         Self {
             kind: mount.kind,
             source: mount.source.clone(),
             target: mount.target.clone(),
             read_only: mount.read_only,
             consistency: String::new(),
-            bind_options: (!is_default(&bind)).then_some(bind),
-            volume_options: (!is_default(&volume)).then_some(volume),
-            tmpfs_options: (!is_default(&tmpfs)).then_some(tmpfs),
+            bind_options: unless_default(bind),
+            volume_options: unless_default(volume),
+            tmpfs_options: unless_default(tmpfs),
         }
     }
 }
@@ -188,18 +192,19 @@ impl TaskSpec {
         ids: &IdTexts,
         insert_defaults: bool,
     ) -> Self {
-        let default = insert_defaults.then(model::RestartPolicy::default);
+        let default_restart = insert_defaults.then(model::RestartPolicy::default);
         let limits = Amounts {
             pids: task.container.runtime.pids_limit,
             ..Amounts::from(&task.resources.limits)
         };
+
         Self {
             container_spec: ContainerSpec::of(&task.container, ids, insert_defaults),
             resources: Some(Resources {
                 limits: Some(limits),
                 reservations: Some(Amounts::from(&task.resources.reservations)),
             }),
-            restart_policy: task.restart.or(default).map(RestartPolicy::from),
+            restart_policy: task.restart.or(default_restart).map(RestartPolicy::from),
             placement: Some(Placement::from(&task.placement)),
             networks: task.networks.iter().map(Networking::from).collect(),
             log_driver: task.log_driver.as_deref().map(Driver::from),
@@ -223,31 +228,38 @@ impl TaskSpec {
 
     /// Converts the spec to the model.
     pub(crate) fn to_model(&self) -> model::TaskSpec {
-        let networks = self.networks.iter().map(|one| NetworkAttachmentConfig {
-            target: one.target.clone(),
-            aliases: one.aliases.clone(),
-            driver_opts: one.driver_opts.clone(),
-        });
-        let restart = self.restart_policy.as_ref().map(RestartPolicy::to_model);
-        let mut container = self.container_spec.to_model();
         let resources = self.resources.clone().unwrap_or_default();
         let limits = resources.limits.unwrap_or_default();
         let reservations = resources.reservations.unwrap_or_default();
+
+        // The model keeps the limit of processes with the container.
+        let mut container = self.container_spec.to_model();
         container.runtime.pids_limit = limits.pids;
+
         model::TaskSpec {
             container,
             resources: ResourceRequirements {
                 limits: limits.to_model(),
                 reservations: reservations.to_model(),
             },
-            restart,
+            restart: self.restart_policy.as_ref().map(RestartPolicy::to_model),
             placement: self.placement.clone().unwrap_or_default().to_model(),
             log_driver: self
                 .log_driver
                 .as_ref()
                 .map(|driver| Arc::new(driver.to_model())),
-            networks: networks.collect(),
+            networks: self.networks.iter().map(Networking::to_model).collect(),
             force_update: self.force_update.unwrap_or_default(),
+        }
+    }
+}
+
+impl Networking {
+    fn to_model(&self) -> NetworkAttachmentConfig {
+        NetworkAttachmentConfig {
+            target: self.target.clone(),
+            aliases: self.aliases.clone(),
+            driver_opts: self.driver_opts.clone(),
         }
     }
 }
@@ -263,10 +275,13 @@ impl Driver {
 
 impl Amounts {
     fn to_model(&self) -> ResourceAmounts {
-        let generic = self.generic_resources.iter().map(|one| GenericRequest {
-            kind: one.discrete.kind.clone(),
-            value: one.discrete.value,
-        });
+        let generic = self
+            .generic_resources
+            .iter()
+            .map(|resource| GenericRequest {
+                kind: resource.discrete.kind.clone(),
+                value: resource.discrete.value,
+            });
         ResourceAmounts {
             cpu_nano: self.nano_cpus,
             memory_bytes: self.memory_bytes,
@@ -277,16 +292,18 @@ impl Amounts {
 
 impl Placement {
     fn to_model(&self) -> model::Placement {
-        let spreads = self.preferences.iter();
+        let preferences = self
+            .preferences
+            .iter()
+            .map(|preference| preference.spread.spread_descriptor.clone());
         let platforms = self.platforms.iter().map(|platform| Platform {
             architecture: platform.architecture.clone(),
             os: platform.os.clone(),
         });
+
         model::Placement {
             constraints: self.constraints.clone(),
-            preferences: spreads
-                .map(|one| one.spread.spread_descriptor.clone())
-                .collect(),
+            preferences: preferences.collect(),
             platforms: platforms.collect(),
             max_replicas: self.max_replicas,
         }
@@ -300,25 +317,16 @@ impl ContainerSpec {
             "" => "default",
             word => word,
         };
-        let id_of = |reference: &FileReference| {
-            let id = reference.id.map(|id| ids.text(id));
-            id.unwrap_or_default()
-        };
-        let secrets = runtime.secrets.iter().map(|reference| SecretReference {
-            file: Reference::from(reference),
-            id: id_of(reference),
-            secret_name: reference.source.clone(),
-        });
-        let configs = runtime.configs.iter().map(|reference| ConfigReference {
-            file: Reference::from(reference),
-            id: id_of(reference),
-            config_name: reference.source.clone(),
-        });
-        let ulimits = runtime.ulimits.iter().map(|ulimit| Limit {
-            name: ulimit.name.clone(),
-            hard: ulimit.hard,
-            soft: ulimit.soft,
-        });
+        let default_grace_period = insert_defaults.then_some(DEFAULT_STOP_GRACE_PERIOD_NS);
+        let secrets = runtime
+            .secrets
+            .iter()
+            .map(|secret| SecretReference::of(secret, ids));
+        let configs = runtime
+            .configs
+            .iter()
+            .map(|config| ConfigReference::of(config, ids));
+
         Self {
             image: container.reference(),
             labels: container.labels.clone(),
@@ -336,9 +344,7 @@ impl ContainerSpec {
             open_stdin: runtime.open_stdin,
             read_only: runtime.read_only,
             mounts: container.mounts.iter().map(Mount::from).collect(),
-            stop_grace_period: container
-                .stop_grace_period_ns
-                .or(insert_defaults.then_some(10 * SECOND)),
+            stop_grace_period: container.stop_grace_period_ns.or(default_grace_period),
             healthcheck: container.healthcheck.as_ref().map(Healthcheck::from),
             hosts: runtime.hosts.clone(),
             dns_config: Some(Dns {
@@ -352,7 +358,7 @@ impl ContainerSpec {
             sysctls: runtime.sysctls.clone(),
             capability_add: runtime.capability_add.clone(),
             capability_drop: runtime.capability_drop.clone(),
-            ulimits: ulimits.collect(),
+            ulimits: runtime.ulimits.iter().map(Limit::of_ulimit).collect(),
             oom_score_adj: runtime.oom_score_adj,
         }
     }
@@ -366,6 +372,7 @@ impl ContainerSpec {
             start_period_ns: health.start_period,
             start_interval_ns: health.start_interval,
         });
+
         model::ContainerSpec {
             pull: model::PullOptions::default(),
             image: self.image.clone(),
@@ -378,13 +385,11 @@ impl ContainerSpec {
             healthcheck: health,
             stop_grace_period_ns: self.stop_grace_period,
             stop_signal: self.stop_signal.clone(),
-            runtime: self.runtime(),
+            runtime: self.runtime_options(),
         }
     }
 
-    fn runtime(&self) -> RuntimeOptions {
-        let secrets = self.secrets.iter();
-        let configs = self.configs.iter();
+    fn runtime_options(&self) -> RuntimeOptions {
         let ulimits = self.ulimits.iter().map(|limit| Ulimit {
             name: limit.name.clone(),
             soft: limit.soft,
@@ -392,6 +397,7 @@ impl ContainerSpec {
         });
         let dns = self.dns_config.clone().unwrap_or_default();
         let (credential_spec, privileges) = split_privileges(self.privileges.as_ref());
+
         RuntimeOptions {
             dir: self.dir.clone(),
             user: self.user.clone(),
@@ -407,12 +413,8 @@ impl ContainerSpec {
                 search: dns.search,
                 options: dns.options,
             },
-            secrets: secrets
-                .map(|one| one.file.to_model(&one.secret_name))
-                .collect(),
-            configs: configs
-                .map(|one| one.file.to_model(&one.config_name))
-                .collect(),
+            secrets: self.secrets.iter().map(SecretReference::to_model).collect(),
+            configs: self.configs.iter().map(ConfigReference::to_model).collect(),
             sysctls: self.sysctls.clone(),
             capability_add: self.capability_add.clone(),
             capability_drop: self.capability_drop.clone(),
@@ -432,19 +434,11 @@ fn privileges_of(container: &model::ContainerSpec) -> Option<Privileges> {
     if let Some(privileges) = &runtime.privileges {
         return Some((**privileges).clone());
     }
-    // A credential spec alone is stored as `kind://name`.
-    let credential_spec = runtime.credential_spec.split_once("://");
+
+    let credential_spec = parse_credential_spec(&runtime.credential_spec);
     if credential_spec.is_none() && !container.labels.contains_key(LABEL_NAMESPACE) {
         return None;
     }
-    let credential_spec = credential_spec.map(|(kind, name)| {
-        let given = |wanted: &str| if kind == wanted { name } else { "" }.to_owned();
-        CredentialSpec {
-            config: given("config"),
-            file: given("file"),
-            registry: given("registry"),
-        }
-    });
     Some(Privileges {
         credential_spec,
         ..Privileges::default()
@@ -457,23 +451,71 @@ fn split_privileges(privileges: Option<&Privileges>) -> (String, Option<Box<Priv
     let Some(privileges) = privileges else {
         return (String::new(), None);
     };
-    let rest = Privileges {
+    let other_privileges = Privileges {
         credential_spec: None,
         ..privileges.clone()
     };
-    if !is_default(&rest) {
+    if !is_default(&other_privileges) {
         return (String::new(), Some(Box::new(privileges.clone())));
     }
-    let spec = privileges.credential_spec.iter().flat_map(|spec| {
-        [
-            ("config", &spec.config),
-            ("file", &spec.file),
-            ("registry", &spec.registry),
-        ]
-    });
-    let mut given = spec.filter(|(_, name)| !name.is_empty());
-    let text = given.next().map(|(kind, name)| format!("{kind}://{name}"));
-    (text.unwrap_or_default(), None)
+
+    let credential_spec = privileges
+        .credential_spec
+        .as_ref()
+        .and_then(format_credential_spec);
+    (credential_spec.unwrap_or_default(), None)
+}
+
+/// Parses `kind://name`, the form in which the model stores a credential spec that comes alone.
+fn parse_credential_spec(text: &str) -> Option<CredentialSpec> {
+    let (kind, name) = text.split_once("://")?;
+    let mut spec = CredentialSpec::default();
+    match kind {
+        "config" => name.clone_into(&mut spec.config),
+        "file" => name.clone_into(&mut spec.file),
+        "registry" => name.clone_into(&mut spec.registry),
+        _ => {}
+    }
+    Some(spec)
+}
+
+/// Formats the first source that a credential spec has as `kind://name`.
+fn format_credential_spec(spec: &CredentialSpec) -> Option<String> {
+    let sources = [
+        ("config", &spec.config),
+        ("file", &spec.file),
+        ("registry", &spec.registry),
+    ];
+    let (kind, name) = sources.into_iter().find(|(_, name)| !name.is_empty())?;
+    Some(format!("{kind}://{name}"))
+}
+
+impl SecretReference {
+    fn of(reference: &FileReference, ids: &IdTexts) -> Self {
+        Self {
+            file: Reference::from(reference),
+            id: reference.id.map(|id| ids.text(id)).unwrap_or_default(),
+            secret_name: reference.source.clone(),
+        }
+    }
+
+    fn to_model(&self) -> FileReference {
+        self.file.to_model(&self.secret_name)
+    }
+}
+
+impl ConfigReference {
+    fn of(reference: &FileReference, ids: &IdTexts) -> Self {
+        Self {
+            file: Reference::from(reference),
+            id: reference.id.map(|id| ids.text(id)).unwrap_or_default(),
+            config_name: reference.source.clone(),
+        }
+    }
+
+    fn to_model(&self) -> FileReference {
+        self.file.to_model(&self.config_name)
+    }
 }
 
 impl From<&FileReference> for Reference {
@@ -506,6 +548,7 @@ impl Mount {
         let driver = volume.driver_config.unwrap_or_default();
         let bind = self.bind_options.clone().unwrap_or_default();
         let tmpfs = self.tmpfs_options.clone().unwrap_or_default();
+
         model::Mount {
             kind: self.kind,
             source: self.source.clone(),

@@ -381,7 +381,7 @@ pub struct RestartPolicy {
     pub window: u64,
     /// Whether the delay is written even if it is the default.
     pub has_delay: bool,
-    /// The same for the window.
+    /// Whether the window is written even if it is 0.
     pub has_window: bool,
 }
 
