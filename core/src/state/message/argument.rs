@@ -76,7 +76,9 @@ impl fmt::Display for Argument {
             Self::Message(message) => message.fmt(f),
             Self::Messages(messages) => {
                 for (index, message) in messages.iter().enumerate() {
-                    f.write_str(if index == 0 { "" } else { ", " })?;
+                    if index > 0 {
+                        f.write_str(", ")?;
+                    }
                     message.fmt(f)?;
                 }
                 Ok(())
@@ -100,9 +102,9 @@ impl Serialize for Argument {
 
 /// A type that messages take as an argument.
 pub trait Parameter {
-    /// Its type in TypeScript.
+    /// The type of the argument in TypeScript.
     const TYPESCRIPT: &'static str;
-    /// How it is read from JSON.
+    /// How the argument is read from JSON.
     const SHAPE: Shape;
 
     /// Converts the value to the argument that the message stores.

@@ -40,22 +40,24 @@ macro_rules! messages {
         )*
 
         /// The messages of this file.
-        pub(super) const CATALOG: &[$crate::state::message::CatalogueEntry] = &[$($crate::state::message::CatalogueEntry {
-            code: concat!($part, ".", stringify!($code)),
-            about: concat!($($about),+),
-            english: $english,
-            parameters: &[$((
-                stringify!($name),
-                <$kind as $crate::state::message::Parameter>::TYPESCRIPT,
-            )),*],
-            wording: &$crate::state::message::Wording {
+        pub(super) const CATALOG: &[$crate::state::message::CatalogueEntry] = &[$(
+            $crate::state::message::CatalogueEntry {
                 code: concat!($part, ".", stringify!($code)),
+                about: concat!($($about),+),
                 english: $english,
-                names: &[$(stringify!($name)),*],
-                are_quoted: &[$(!stringify!($($quoted)?).is_empty()),*],
-            },
-            shapes: &[$(<$kind as $crate::state::message::Parameter>::SHAPE),*],
-        }),*];
+                parameters: &[$((
+                    stringify!($name),
+                    <$kind as $crate::state::message::Parameter>::TYPESCRIPT,
+                )),*],
+                wording: &$crate::state::message::Wording {
+                    code: concat!($part, ".", stringify!($code)),
+                    english: $english,
+                    names: &[$(stringify!($name)),*],
+                    are_quoted: &[$(!stringify!($($quoted)?).is_empty()),*],
+                },
+                shapes: &[$(<$kind as $crate::state::message::Parameter>::SHAPE),*],
+            }
+        ),*];
     };
 }
 

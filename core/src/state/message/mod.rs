@@ -79,20 +79,25 @@ impl Message {
         self.wording.names.iter().copied().zip(&self.args)
     }
 
-    /// Changes all texts among its arguments.
+    /// Changes all texts among the arguments.
     pub(crate) fn edit_texts(&mut self, edit: &dyn Fn(&mut String)) {
         for argument in &mut self.args {
             match argument {
                 Argument::Text(text) | Argument::CommandLine(text) => edit(text),
                 Argument::Names(names) | Argument::AnyOf(names) => names.iter_mut().for_each(edit),
                 Argument::Message(message) => message.edit_texts(edit),
-                Argument::Messages(all) => all.iter_mut().for_each(|it| it.edit_texts(edit)),
+                Argument::Messages(messages) => {
+                    for message in messages {
+                        message.edit_texts(edit);
+                    }
+                }
                 Argument::Word(_) | Argument::Count(_) | Argument::Duration(_) => {}
             }
         }
     }
 
-    /// Returns it with the values hidden in the arguments that quote the user or a program.
+    /// Returns the message with the values hidden in the arguments that quote the user or a
+    /// program.
     #[must_use]
     pub(crate) fn masked(&self, mask: &ValueMask) -> Self {
         let args = self
@@ -105,8 +110,8 @@ impl Message {
                     Argument::CommandLine(mask.text(line).into_owned())
                 }
                 Argument::Message(inner) => Argument::Message(Box::new(inner.masked(mask))),
-                Argument::Messages(all) => {
-                    Argument::Messages(all.iter().map(|it| it.masked(mask)).collect())
+                Argument::Messages(messages) => {
+                    Argument::Messages(messages.iter().map(|it| it.masked(mask)).collect())
                 }
                 other => other.clone(),
             });
@@ -119,7 +124,7 @@ impl Message {
     /// The argument with this name.
     pub fn arg(&self, name: &str) -> Option<&Argument> {
         self.args()
-            .find_map(|(own, value)| (own == name).then_some(value))
+            .find_map(|(declared, value)| (declared == name).then_some(value))
     }
 }
 
@@ -141,6 +146,7 @@ impl Serialize for Message {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         /// The arguments as an object.
         struct Args<'m>(&'m Message);
+
         impl Serialize for Args<'_> {
             fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
                 let mut map = serializer.serialize_map(Some(self.0.args.len()))?;
@@ -150,6 +156,7 @@ impl Serialize for Message {
                 map.end()
             }
         }
+
         let mut object = serializer.serialize_struct("Message", 3)?;
         object.serialize_field("code", self.code())?;
         object.serialize_field("args", &Args(self))?;
@@ -194,11 +201,10 @@ pub fn joined(
 ) -> Option<Message> {
     let mut messages: Vec<Message> = messages.into_iter().collect();
     let last = messages.pop()?;
-    Some(
-        messages
-            .into_iter()
-            .rfold(last, |rest, one| join(one, rest)),
-    )
+    let combined = messages
+        .into_iter()
+        .rfold(last, |later, message| join(message, later));
+    Some(combined)
 }
 
 /// All messages.
