@@ -88,11 +88,13 @@ pub fn check() -> anyhow::Result<String> {
         );
         notes.push(format!("{} items of {release}", released.items.len()));
     }
+
     let current = rustdoc::listing(&core, &Listing::default())?;
     let count = current.items.values().filter(|it| !it.is_hidden).count();
     anyhow::ensure!(
         count <= DOCUMENTED_COUNT_MAX,
-        "the core documents {count} items, and {DOCUMENTED_COUNT_MAX} are enough. Hide what users do not need in core/src/lib.rs."
+        "the core documents {count} items, and {DOCUMENTED_COUNT_MAX} are enough. Hide what users \
+         do not need in core/src/lib.rs."
     );
     notes.push(format!("{count} documented"));
     Ok(notes.join(", "))
@@ -114,6 +116,7 @@ fn document(rustdoc: &mut Command, output: &Path) -> anyhow::Result<Value> {
     rustdoc.env("RUSTC_BOOTSTRAP", "1");
     rustdoc.args(["-Zunstable-options", "--output-format=json"]);
     process::run(rustdoc.arg("--document-hidden-items"))?;
+
     let text = std::fs::read_to_string(output).with_context(|| output.display().to_string())?;
     Ok(serde_json::from_str(&text)?)
 }

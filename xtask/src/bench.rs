@@ -22,6 +22,10 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         command.args(["--bench", name]);
     }
     command.arg("--").args(&arguments.rest);
-    let status = command.status()?;
-    Ok(ExitCode::from(u8::from(!status.success())))
+
+    if command.status()?.success() {
+        Ok(ExitCode::SUCCESS)
+    } else {
+        Ok(ExitCode::FAILURE)
+    }
 }

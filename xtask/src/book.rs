@@ -10,17 +10,19 @@ use crate::{dist, playground, process, system};
 /// The version that is installed if there is none.
 const MDBOOK_VERSION: &str = "0.5.2";
 
-/// Builds the site. It has the playground if that has been built.
+/// Builds the site. The playground is included if it has been built.
 pub fn main() -> anyhow::Result<ExitCode> {
     let mut out = std::io::stdout().lock();
     let site = process::target_dir().join("site");
     if site.exists() {
         std::fs::remove_dir_all(&site)?;
     }
+
     let mut build = process::program(mdbook()?);
     build.args(["build", "docs", "--dest-dir"]);
     process::run(build.arg(site.join("manual")))?;
     writeln!(out, "{}: the manual", site.join("manual").display())?;
+
     let page = playground::directory().join("dist");
     if page.join("index.html").exists() {
         dist::copy(&page, &site)?;
@@ -36,9 +38,10 @@ pub fn main() -> anyhow::Result<ExitCode> {
 
 /// mdBook from `PATH`, or else compiled into the build directory.
 fn mdbook() -> anyhow::Result<PathBuf> {
-    if let Some(found) = system::find("mdbook") {
-        return Ok(found);
+    if let Some(installed) = system::find("mdbook") {
+        return Ok(installed);
     }
+
     let root = process::target_dir().join("mdbook");
     let mut install = process::cargo();
     install.args([

@@ -16,49 +16,62 @@ const DOCKER_VERSION: &str = "28.2.2";
 /// seed and extent.
 pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<String> {
     system::install(&[system::PYTHON, system::NODE, system::SHELLCHECK])?;
+
     let program = process::executable("debug", "swarmlab");
     let work = process::target_dir().join("clients");
     let promtool = system::promtool(&work.join("prometheus"))?;
-    let python = |line: &str| {
-        let mut python = command(work.join("venv/bin/python"), "", &format!("-m {line}"));
+    let venv = work.join("venv");
+    let interpreter = venv.join("bin/python");
+    let run_module = |line: &str| {
+        let mut python = command(&interpreter, "", &format!("-m {line}"));
         python.envs(variables.iter().copied());
         process::run(python.env("SWARMLAB", &program).env("PROMTOOL", &promtool))
     };
+
     // The docker client waits five seconds after each change of a service; the builds use that
     // time.
-    let first = std::thread::scope(|scope| {
+    let main_output = std::thread::scope(|scope| {
         let builds = scope.spawn(|| build_libraries(&work));
-        if !work.join("venv/bin/pip").exists() {
-            process::run(command("python3", "", "-m venv").arg(work.join("venv")))?;
+
+        if !venv.join("bin/pip").exists() {
+            process::run(command("python3", "", "-m venv").arg(&venv))?;
         }
-        python("pip install --no-compile -r requirements.txt")?;
+        run_module("pip install --no-compile -r requirements.txt")?;
         let tests = scope.spawn(move || {
             build.program("swarmlab")?;
-            python("pytest --ignore test_libraries.py")
+            run_module("pytest --ignore test_libraries.py")
         });
-        for line in ["ruff format --check", "ruff check", "mypy"] {
-            python(line)?;
+
+        for lint in ["ruff format --check", "ruff check", "mypy"] {
+            run_module(lint)?;
             // The recorder of random runs has no environment of its own.
-            let interpreter = work.join("venv/bin/python");
-            process::run(&mut command(
-                interpreter,
-                "../conformance/lab",
-                &format!("-m {line}"),
-            ))?;
+            let arguments = format!("-m {lint}");
+            process::run(&mut command(&interpreter, "../conformance/lab", &arguments))?;
         }
+
         builds.join().ok().context("the builds panicked")??;
         tests.join().ok().context("the tests panicked")?
     })?;
-    let printed = format!("{first}\n{}", python("pytest test_libraries.py")?);
-    let counts = printed
+
+    let libraries_output = run_module("pytest test_libraries.py")?;
+    Ok(summarize_pytest(&format!(
+        "{main_output}\n{libraries_output}"
+    )))
+}
+
+/// Adds up the tests that passed in the output of one or more runs of pytest.
+fn summarize_pytest(printed: &str) -> String {
+    let passed_count: u32 = printed
         .lines()
-        .filter_map(|line| line.split_once(" passed")?.0.parse::<u32>().ok());
+        .filter_map(|line| line.split_once(" passed"))
+        .filter_map(|(count, _)| count.parse::<u32>().ok())
+        .sum();
     let note = if printed.contains("SKIPPED") {
         "; left out those that need docker and curl"
     } else {
         ""
     };
-    Ok(format!("{} tests{note}", counts.sum::<u32>()))
+    format!("{passed_count} tests{note}")
 }
 
 fn build_libraries(work: &Path) -> anyhow::Result<()> {
@@ -66,6 +79,7 @@ fn build_libraries(work: &Path) -> anyhow::Result<()> {
         let mut cargo = command(process::cargo().get_program(), "bollard", line);
         process::run(cargo.env("CARGO_TARGET_DIR", work))?;
     }
+
     for line in [
         "ci --ignore-scripts --omit=optional --no-audit",
         "run build",
@@ -77,13 +91,14 @@ fn build_libraries(work: &Path) -> anyhow::Result<()> {
 
 /// Compares random stack files with the real docker client, if it is installed.
 pub fn compare_stack_files(build: &TestBuild) -> anyhow::Result<String> {
-    let found = process::version(&mut process::program("docker"))?;
-    let found = found.unwrap_or_else(|| "none".to_owned());
-    if !found.contains(&format!(" {DOCKER_VERSION},")) {
+    let version = process::version(&mut process::program("docker"))?;
+    let version = version.unwrap_or_else(|| "none".to_owned());
+    if !version.contains(&format!(" {DOCKER_VERSION},")) {
         return Ok(format!(
-            "left out: needs the docker client {DOCKER_VERSION}, found {found}"
+            "left out: needs the docker client {DOCKER_VERSION}, found {version}"
         ));
     }
+
     system::install(&[system::PYTHON])?;
     process::run(command("python3", "", "-m stacks").arg(build.program("swarmlab")?))
 }

@@ -49,6 +49,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         std::fs::remove_dir_all(&out)?;
     }
     std::fs::create_dir_all(&out)?;
+
     if arguments.only != Some(Part::Native) {
         system::install_node()?;
         wasm::build(Toolchain::set_up()?)?;
@@ -57,6 +58,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         pack_page(&out)?;
         npm::pack(&out)?;
     }
+
     if arguments.only != Some(Part::Web) {
         built_page()?;
         native::build(process::cargo(), "--profile=dist")?;
@@ -64,6 +66,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         native::archive(&program, &out)?;
         native::deb(&program, &out)?;
     }
+
     let sums = write_checksums(&out)?;
     write!(std::io::stdout(), "{}:\n{sums}", out.display())?;
     Ok(ExitCode::SUCCESS)
@@ -94,6 +97,7 @@ fn pack(
     let root = staging.path().join(name);
     copy_from_project(&LICENSES, &root)?;
     fill(&root)?;
+
     let file = format!("{name}.tar.gz");
     let mut tar = Command::new("tar");
     tar.current_dir(out).args(["-czf", &file, "-C"]);
@@ -102,7 +106,10 @@ fn pack(
 }
 
 fn copy_from_project(names: &[&str], to: &Path) -> anyhow::Result<()> {
-    (names.iter()).try_for_each(|name| copy(&process::root().join(name), &to.join(name)))
+    for name in names {
+        copy(&process::root().join(name), &to.join(name))?;
+    }
+    Ok(())
 }
 
 /// Copies a file or a directory, and creates the directories above it.
@@ -123,6 +130,7 @@ pub(crate) fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
 fn write_checksums(out: &Path) -> anyhow::Result<String> {
     let mut files = out.read_dir()?.collect::<Result<Vec<_>, _>>()?;
     files.sort_by_key(std::fs::DirEntry::file_name);
+
     let mut sums = String::new();
     for file in files {
         let sum = Sha256::digest(std::fs::read(file.path())?);

@@ -29,9 +29,10 @@ pub struct Arguments {
 
 /// Runs rounds until the time is over or a test fails.
 pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
-    let until = Instant::now() + Duration::from_secs(arguments.minutes.saturating_mul(60));
+    let deadline = Instant::now() + Duration::from_secs(arguments.minutes.saturating_mul(60));
     let mut out = std::io::stdout();
     let mut rounds = 0_u64;
+
     loop {
         let mut cargo = process::cargo();
         cargo.args(["test", "--package", "swarmlab-core", "--test", "properties"]);
@@ -41,13 +42,14 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
             writeln!(out, "round {}:\n{error}", rounds + 1)?;
             return Ok(ExitCode::FAILURE);
         }
+
         rounds += 1;
         writeln!(
             out,
             "round {rounds}: {} texts of each kind",
             arguments.cases
         )?;
-        if Instant::now() >= until {
+        if Instant::now() >= deadline {
             return Ok(ExitCode::SUCCESS);
         }
     }

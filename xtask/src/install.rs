@@ -12,12 +12,13 @@ const PACKAGES: [&str; 2] = ["swarmlab-core", "swarmlab"];
 /// Installs the program from the checkout, and packages the crates.
 pub fn check_path(build: &TestBuild) -> anyhow::Result<String> {
     let outside = tempfile::tempdir()?;
-    let mut shared = build.configure(process::cargo());
-    shared.current_dir(&outside);
-    shared.env("CARGO_TARGET_DIR", process::target_dir());
+    let mut test_cargo = build.configure(process::cargo());
+    test_cargo.current_dir(&outside);
+    test_cargo.env("CARGO_TARGET_DIR", process::target_dir());
     let cli = process::root().join("cli");
     let source = ["--path", &cli.to_string_lossy(), FEATURES];
-    install(shared, &outside.path().join("path"), &source)?;
+    install(test_cargo, &outside.path().join("path"), &source)?;
+
     // `check_each_way` verifies the packages by installing them.
     let options = ["package", "--no-verify", "--allow-dirty", "--locked"];
     let selected = PACKAGES.map(|name| format!("--package={name}"));
@@ -25,11 +26,12 @@ pub fn check_path(build: &TestBuild) -> anyhow::Result<String> {
     Ok("--path; --thorough adds --git, .crate files and cargo add".to_owned())
 }
 
-/// Also installs the program from git and from the packaged crates, and uses the core from another
-/// project. Each compiles the core again, with the default features. The git sources are the last
-/// commit.
+/// Runs [`check_path`], installs the program from git and from the packaged crates, and uses the
+/// core from another project. Each way compiles the core again, with the default features. The git
+/// sources are the last commit.
 pub fn check_each_way(build: &TestBuild) -> anyhow::Result<String> {
     check_path(build)?;
+
     let outside = tempfile::tempdir()?;
     let outside = outside.path();
     let url = format!("file://{}", process::root().display());
@@ -50,6 +52,7 @@ pub fn run_main_job(program: &Path) -> anyhow::Result<()> {
         let mut command = Command::new(program);
         process::expect(command.current_dir(&empty).args(arguments), expected)
     };
+
     let scenario = swarmlab(&["example", "first-cluster"], "steps:")?;
     std::fs::write(empty.path().join("first.yaml"), scenario)?;
     swarmlab(&["run", "first.yaml"], "fingerprint")?;
@@ -57,7 +60,7 @@ pub fn run_main_job(program: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Cargo in a directory. These installs share a build directory, and so their dependencies.
+/// Cargo in a directory. All its calls share a build directory, and so the compiled dependencies.
 fn cargo(directory: &Path) -> Command {
     let mut cargo = process::cargo();
     cargo.current_dir(directory);
@@ -87,6 +90,7 @@ fn install_crates(outside: &Path) -> anyhow::Result<()> {
                 .arg(file),
         )?;
     }
+
     let core = outside.join(format!("swarmlab-core-{VERSION}"));
     let patch = format!("patch.crates-io.swarmlab-core.path='{}'", core.display());
     let program = format!("swarmlab-{VERSION}");
@@ -108,6 +112,7 @@ fn add_dependency(outside: &Path, url: &str) -> anyhow::Result<()> {
     ] {
         std::fs::copy(process::root().join(from), project.join(to))?;
     }
+
     process::run(cargo(&project).args(["add", "swarmlab-core", "--git", url]))?;
     process::run(cargo(&project).arg("run"))?;
     Ok(())

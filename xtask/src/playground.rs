@@ -43,6 +43,7 @@ pub fn install() -> anyhow::Result<()> {
     if std::fs::read(&stamp).is_ok_and(|installed| installed == wanted) {
         return Ok(());
     }
+
     npm(&["ci", "--ignore-scripts", "--no-audit", "--no-fund"])?;
     std::fs::write(stamp, wanted)?;
     Ok(())
@@ -71,27 +72,29 @@ const KOREAN_FILES: [&str; 3] = ["ko-", "words.ko-", "first-minute.ko-"];
 pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
     install()?;
     npm(&["run", "build"])?;
-    let core = package.first_gzip_bytes;
-    let first = core + first_bytes()?;
+
+    let core_bytes = package.first_gzip_bytes;
+    let total_bytes = core_bytes + first_bytes()?;
     let kib = |bytes: u64| bytes.div_ceil(1024);
     anyhow::ensure!(
-        first <= FIRST_GZIP_BYTES_MAX,
+        total_bytes <= FIRST_GZIP_BYTES_MAX,
         "the page has grown: the core {} KiB, with all that comes first {} KiB",
-        kib(core),
-        kib(first)
+        kib(core_bytes),
+        kib(total_bytes)
     );
-    Ok(first)
+    Ok(total_bytes)
 }
 
-/// Lints the page, and tests it in a browser. It has to be built.
+/// Lints the page, and tests it in a browser. The page has to be built.
 pub fn check() -> anyhow::Result<String> {
     npm(&["run", "lint"])?;
     npm(&["run", "check"])?;
     npm(&["run", "unit"])?;
+
     let browser = system::install_chromium()?;
     let printed = npm_with(&["run", "e2e"], &[("CHROMIUM", &browser.to_string_lossy())])?;
-    let sum = printed.lines().rfind(|line| line.contains(" passed"));
-    let count = sum.and_then(|line| line.split(" passed").next()?.rsplit(' ').next());
+    let summary = printed.lines().rfind(|line| line.contains(" passed"));
+    let count = summary.and_then(|line| line.split(" passed").next()?.rsplit(' ').next());
     Ok(format!("{} tests", count.unwrap_or_default()))
 }
 
@@ -100,7 +103,8 @@ pub fn check() -> anyhow::Result<String> {
 fn first_bytes() -> anyhow::Result<u64> {
     let dist = directory().join("dist");
     let index = std::fs::read_to_string(dist.join("index.html"))?;
-    let mut sum = wasm::gzip_bytes(index.as_bytes())?;
+    let mut total_bytes = wasm::gzip_bytes(index.as_bytes())?;
+
     let mut has_worker = false;
     for entry in std::fs::read_dir(dist.join("assets"))? {
         let path = entry?.path();
@@ -111,12 +115,14 @@ fn first_bytes() -> anyhow::Result<u64> {
             .extension()
             .is_some_and(|extension| extension == "wasm");
         let is_korean = KOREAN_FILES.iter().any(|it| name.starts_with(it));
+
         if is_worker || is_korean || (index.contains(&*name) && !is_core) {
-            sum += wasm::gzip_bytes(&std::fs::read(&path)?)?;
+            total_bytes += wasm::gzip_bytes(&std::fs::read(&path)?)?;
         }
     }
+
     anyhow::ensure!(has_worker, "the page has no worker");
-    Ok(sum)
+    Ok(total_bytes)
 }
 
 /// Builds the page and optionally serves it.
@@ -128,20 +134,30 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     if arguments.core_only {
         return Ok(ExitCode::SUCCESS);
     }
+
     install()?;
     dist::npm::complete()?;
     npm(&["run", "build"])?;
     writeln!(out, "wasm/playground/dist: the page")?;
+
     if arguments.serve || arguments.open {
-        let port = arguments.port.to_string();
-        writeln!(out, "http://127.0.0.1:{port}/ (Ctrl-C ends)")?;
+        writeln!(out, "http://127.0.0.1:{}/ (Ctrl-C ends)", arguments.port)?;
         out.flush()?;
-        let mut npm = process::program("npm");
-        npm.current_dir(directory());
-        npm.args(["run", "preview", "--", "--strictPort", "--port", &port]);
-        npm.args(arguments.open.then_some("--open"));
-        let status = npm.status().context("npm serves the page")?;
-        anyhow::ensure!(status.success(), "serving the page: {status}");
+        serve(arguments)?;
     }
     Ok(ExitCode::SUCCESS)
+}
+
+fn serve(arguments: &Arguments) -> anyhow::Result<()> {
+    let port = arguments.port.to_string();
+    let mut npm = process::program("npm");
+    npm.current_dir(directory());
+    npm.args(["run", "preview", "--", "--strictPort", "--port", &port]);
+    if arguments.open {
+        npm.arg("--open");
+    }
+
+    let status = npm.status().context("npm serves the page")?;
+    anyhow::ensure!(status.success(), "serving the page: {status}");
+    Ok(())
 }

@@ -29,8 +29,10 @@ pub fn root() -> &'static Path {
 
 /// The build directory.
 pub fn target_dir() -> PathBuf {
-    let named = std::env::var_os("CARGO_TARGET_DIR");
-    named.map_or_else(|| root().join("target"), |named| root().join(named))
+    match std::env::var_os("CARGO_TARGET_DIR") {
+        Some(directory) => root().join(directory),
+        None => root().join("target"),
+    }
 }
 
 /// A program that runs in the root directory.
@@ -42,8 +44,8 @@ pub fn program(name: impl AsRef<OsStr>) -> Command {
 
 /// The cargo that runs this program.
 pub fn cargo() -> Command {
-    let named = std::env::var("CARGO");
-    program(named.as_deref().unwrap_or("cargo"))
+    let path = std::env::var("CARGO");
+    program(path.as_deref().unwrap_or("cargo"))
 }
 
 /// Where cargo puts a program that it builds with a profile.
@@ -80,8 +82,9 @@ pub(crate) fn exit_code(status: ExitStatus) -> ExitCode {
 pub fn run(command: &mut Command) -> anyhow::Result<String> {
     let line = describe(command);
     LastLine::of_thread().note(&line);
+
     let output = output_of(command).with_context(|| format!("`{line}`"))?;
-    let printed = printed(&output);
+    let printed = combined_output(&output);
     anyhow::ensure!(
         output.status.success(),
         "{}\n`{line}`: {}",
@@ -104,8 +107,8 @@ pub fn checkout_files() -> anyhow::Result<Vec<String>> {
 
 /// The output of cargo or nextest without the lines that only show that it is at work.
 fn without_progress(printed: &str) -> String {
-    let starts = ["Checking ", "Compiling ", "Downloaded ", "PASS ["];
-    let is_progress = |line: &str| starts.iter().any(|it| line.trim_start().starts_with(it));
+    let prefixes = ["Checking ", "Compiling ", "Downloaded ", "PASS ["];
+    let is_progress = |line: &str| prefixes.iter().any(|it| line.trim_start().starts_with(it));
     let lines: Vec<&str> = printed.lines().filter(|it| !is_progress(it)).collect();
     lines.join("\n")
 }
@@ -115,15 +118,16 @@ fn without_progress(printed: &str) -> String {
 pub struct LastLine(Arc<Mutex<String>>);
 
 impl LastLine {
-    /// That of the programs that this thread runs.
+    /// Returns the handle that the programs of the current thread write to.
     pub fn of_thread() -> Self {
-        thread_local!(static OWN: LastLine = LastLine::default());
-        OWN.with(Self::clone)
+        thread_local!(static LAST_LINE: LastLine = LastLine::default());
+        LAST_LINE.with(Self::clone)
     }
 
-    /// The line.
+    /// Returns a copy of the line.
     pub fn get(&self) -> String {
-        (self.0.lock().unwrap_or_else(PoisonError::into_inner)).clone()
+        let line = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        line.clone()
     }
 
     fn note(&self, line: &str) {
@@ -134,18 +138,22 @@ impl LastLine {
     }
 }
 
-/// Like [`Command::output`], and notes each line as it comes.
+/// Like [`Command::output`], but keeps the thread's [`LastLine`] and CPU time up to date.
 fn output_of(command: &mut Command) -> io::Result<Output> {
     command
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
     let mut child = command.spawn()?;
-    let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
-    let last = LastLine::of_thread();
+    let stdout = child.stdout.take().expect("stdout is piped");
+    let stderr = child.stderr.take().expect("stderr is piped");
+
+    let last_line = LastLine::of_thread();
     std::thread::scope(|scope| {
-        let stderr = scope.spawn(|| stderr.map_or(Ok(Vec::new()), |it| read_lines(it, &last)));
-        let stdout = stdout.map_or(Ok(Vec::new()), |it| read_lines(it, &last));
+        // Read both pipes at once, since the program blocks when either is full.
+        let stderr = scope.spawn(|| read_lines(stderr, &last_line));
+        let stdout = read_lines(stdout, &last_line);
+
         let ended = child.wait4()?;
         CHILDREN_CPU_TIME.set(CHILDREN_CPU_TIME.get() + ended.rusage.utime + ended.rusage.stime);
         Ok(Output {
@@ -156,14 +164,15 @@ fn output_of(command: &mut Command) -> io::Result<Output> {
     })
 }
 
-fn read_lines(stream: impl Read, last: &LastLine) -> io::Result<Vec<u8>> {
-    let (mut stream, mut all) = (BufReader::new(stream), Vec::new());
+fn read_lines(stream: impl Read, last_line: &LastLine) -> io::Result<Vec<u8>> {
+    let mut stream = BufReader::new(stream);
+    let mut bytes = Vec::new();
     loop {
-        let start = all.len();
-        if stream.read_until(b'\n', &mut all)? == 0 {
-            return Ok(all);
+        let start = bytes.len();
+        if stream.read_until(b'\n', &mut bytes)? == 0 {
+            return Ok(bytes);
         }
-        last.note(&String::from_utf8_lossy(&all[start..]));
+        last_line.note(&String::from_utf8_lossy(&bytes[start..]));
     }
 }
 
@@ -184,19 +193,25 @@ pub fn version(command: &mut Command) -> anyhow::Result<Option<String>> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         output => output.with_context(|| describe(command))?,
     };
+    if !output.status.success() {
+        return Ok(None);
+    }
+
     let text = String::from_utf8_lossy(&output.stdout);
-    let first = text.lines().next().map(str::to_owned);
-    Ok(first.filter(|_| output.status.success()))
+    Ok(text.lines().next().map(str::to_owned))
 }
 
-fn printed(output: &Output) -> String {
-    let texts = [&output.stdout, &output.stderr];
-    let texts = texts.map(|bytes| String::from_utf8_lossy(bytes).trim().to_owned());
-    texts.join("\n").trim().to_owned()
+fn combined_output(output: &Output) -> String {
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    let text = format!("{}\n{}", stdout.trim(), stderr.trim());
+    text.trim().to_owned()
 }
 
 fn describe(command: &Command) -> String {
-    let words = std::iter::once(command.get_program()).chain(command.get_args());
-    let words: Vec<_> = words.map(|word| word.to_string_lossy()).collect();
+    let words: Vec<_> = std::iter::once(command.get_program())
+        .chain(command.get_args())
+        .map(|word| word.to_string_lossy())
+        .collect();
     words.join(" ")
 }

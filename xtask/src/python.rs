@@ -1,6 +1,6 @@
 //! Builds the wheel of the Python package, installs it, and lints and tests it.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::Context as _;
@@ -11,37 +11,49 @@ use crate::{install, process, system};
 /// Runs the stage. `extent` is the variable that shortens the tests.
 pub fn check(build: &TestBuild, extent: Option<(&str, &str)>) -> anyhow::Result<String> {
     system::install(&[system::PYTHON])?;
-    let work = process::target_dir().join("python");
-    let venv = work.join("venv");
+    let venv = process::target_dir().join("python/venv");
     if !venv.join("bin/pip").exists() {
         process::run(process::program("python3").args(["-m", "venv"]).arg(&venv))?;
     }
-    let tool = |line: &str| tool(&venv, line);
-    process::run(&mut tool(
-        "pip install --no-compile -r requirements-dev.txt",
-    ))?;
-    let outside = tempfile::tempdir()?;
+    let requirements = "pip install --no-compile -r requirements-dev.txt";
+    process::run(&mut tool(&venv, requirements))?;
+
+    let wheel_directory = tempfile::tempdir()?;
     std::thread::scope(|scope| {
-        let mut lines = ["ruff format --check", "ruff check", "mypy"].into_iter();
-        let lints =
-            scope.spawn(move || lines.try_for_each(|line| process::run(&mut tool(line)).map(drop)));
-        let mut maturin = build.configure(tool(
-            "maturin build --profile dev --locked --compression-method stored --out",
-        ));
-        process::run(maturin.arg(outside.path()).arg(FEATURES))?;
+        let lints = scope.spawn(|| lint(&venv));
+        build_wheel(build, &venv, wheel_directory.path())?;
         lints.join().ok().context("the lints panicked")?
     })?;
-    let wheel = outside
-        .path()
+
+    let wheel = find_wheel(wheel_directory.path())?;
+    process::run(tool(&venv, "pip install --no-index --force-reinstall").arg(wheel))?;
+    install::run_main_job(&venv.join("bin/swarmlab"))?;
+
+    let printed = process::run(tool(&venv, "pytest --quiet").envs(extent))?;
+    let summary = printed.lines().rfind(|line| line.contains(" passed"));
+    Ok(summary.unwrap_or_default().to_owned())
+}
+
+fn lint(venv: &Path) -> anyhow::Result<()> {
+    for line in ["ruff format --check", "ruff check", "mypy"] {
+        process::run(&mut tool(venv, line))?;
+    }
+    Ok(())
+}
+
+fn build_wheel(build: &TestBuild, venv: &Path, out: &Path) -> anyhow::Result<()> {
+    let line = "maturin build --profile dev --locked --compression-method stored --out";
+    let mut maturin = build.configure(tool(venv, line));
+    process::run(maturin.arg(out).arg(FEATURES))?;
+    Ok(())
+}
+
+fn find_wheel(directory: &Path) -> anyhow::Result<PathBuf> {
+    let entry = directory
         .read_dir()?
         .next()
-        .context("maturin wrote no wheel")??
-        .path();
-    process::run(tool("pip install --no-index --force-reinstall").arg(wheel))?;
-    install::run_main_job(&venv.join("bin/swarmlab"))?;
-    let printed = process::run(tool("pytest --quiet").envs(extent))?;
-    let sum = printed.lines().rfind(|line| line.contains(" passed"));
-    Ok(sum.unwrap_or_default().to_owned())
+        .context("maturin wrote no wheel")?;
+    Ok(entry?.path())
 }
 
 /// A command line of a program in the virtual environment, run in the directory of the package.

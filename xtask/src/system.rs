@@ -12,20 +12,37 @@ use crate::process;
 pub struct Tool {
     name: &'static str,
     is_installed: fn() -> bool,
-    /// Its packages for each of [`MANAGERS`].
+    /// The names of the tool's packages, in the order of [`MANAGERS`].
     packages: [&'static str; MANAGERS.len()],
 }
 
-/// Package managers, and the arguments of the commands that install packages.
-const MANAGERS: [(&str, &[&str]); 5] = [
-    (
-        "apt-get",
-        &["update", "install --yes --no-install-recommends"],
-    ),
-    ("dnf", &["install --assumeyes"]),
-    ("pacman", &["--sync --needed --noconfirm"]),
-    ("apk", &["add"]),
-    ("brew", &["install"]),
+struct PackageManager {
+    program: &'static str,
+    /// The arguments of each call that an installation needs. The last call gets the packages.
+    calls: &'static [&'static str],
+}
+
+const MANAGERS: [PackageManager; 5] = [
+    PackageManager {
+        program: "apt-get",
+        calls: &["update", "install --yes --no-install-recommends"],
+    },
+    PackageManager {
+        program: "dnf",
+        calls: &["install --assumeyes"],
+    },
+    PackageManager {
+        program: "pacman",
+        calls: &["--sync --needed --noconfirm"],
+    },
+    PackageManager {
+        program: "apk",
+        calls: &["add"],
+    },
+    PackageManager {
+        program: "brew",
+        calls: &["install"],
+    },
 ];
 
 /// Lists the files that the tidy rules check.
@@ -34,10 +51,11 @@ pub const GIT: Tool = Tool {
     is_installed: || find("git").is_some(),
     packages: ["git"; 5],
 };
+
 /// Runs WebAssembly and builds the page.
 pub const NODE: Tool = Tool {
     name: "node with npm",
-    is_installed: || find("node").and(find("npm")).is_some(),
+    is_installed: || find("node").is_some() && find("npm").is_some(),
     packages: [
         "nodejs npm",
         "nodejs npm",
@@ -46,13 +64,15 @@ pub const NODE: Tool = Tool {
         "node",
     ],
 };
+
 /// Runs the browser tests.
 const CHROMIUM: Tool = Tool {
     name: "Chromium",
     is_installed: || chromium().is_some(),
     packages: ["chromium"; 5],
 };
-/// The same without a window, which needs less time for them. Only Debian has a package.
+
+/// Chromium without a window, which runs the browser tests faster. Only Debian has a package.
 const HEADLESS_CHROMIUM: Tool = Tool {
     is_installed: || find("chromium-headless-shell").is_some(),
     packages: [
@@ -64,6 +84,7 @@ const HEADLESS_CHROMIUM: Tool = Tool {
     ],
     ..CHROMIUM
 };
+
 /// Runs the tests of the Python package and of Python clients.
 pub const PYTHON: Tool = Tool {
     name: "python3 with venv",
@@ -91,6 +112,7 @@ pub const SHELLCHECK: Tool = Tool {
         "shellcheck",
     ],
 };
+
 /// Checks metrics and alert rules.
 const PROMTOOL: Tool = Tool {
     name: "promtool",
@@ -116,33 +138,41 @@ fn chromium() -> Option<PathBuf> {
         "chromium-browser",
         "google-chrome",
     ];
-    let named = std::env::var_os("CHROMIUM").map(PathBuf::from);
-    named.or_else(|| names.into_iter().find_map(find))
+    std::env::var_os("CHROMIUM")
+        .map(PathBuf::from)
+        .or_else(|| names.into_iter().find_map(find))
 }
 
 /// Installs those of `tools` that are missing. Never asks for a password.
 pub fn install(tools: &[Tool]) -> anyhow::Result<()> {
     // A package manager refuses to run twice at a time.
-    static TURN: Mutex<()> = Mutex::new(());
-    let _turn = TURN.lock();
-    let missing: Vec<Tool> = (tools.iter().copied())
+    static INSTALLING: Mutex<()> = Mutex::new(());
+    let _guard = INSTALLING.lock();
+
+    let missing: Vec<Tool> = tools
+        .iter()
+        .copied()
         .filter(|tool| !(tool.is_installed)())
         .collect();
     if missing.is_empty() {
         return Ok(());
     }
+
     let names: Vec<&str> = missing.iter().map(|tool| tool.name).collect();
     let names = names.join(", ");
-    let manager = (MANAGERS.iter())
-        .position(|(name, _)| find(name).is_some())
+    let manager_index = MANAGERS
+        .iter()
+        .position(|manager| find(manager.program).is_some())
         .with_context(|| format!("missing: {names}. Install them and run this command again"))?;
-    let user = process::run(process::program("id").arg("-u"))?;
-    let needs_sudo = user.trim() != "0" && MANAGERS[manager].0 != "brew";
-    let line = install_line(manager, &missing, needs_sudo);
+
+    let is_root = process::run(process::program("id").arg("-u"))?.trim() == "0";
+    let needs_sudo = !is_root && MANAGERS[manager_index].program != "brew";
+    let line = install_line(manager_index, &missing, needs_sudo);
     let advice = format!("missing: {names}. Install them with\n\n    {line}\n\nand run this again");
     if needs_sudo && process::run(process::program("sudo").args(["-n", "true"])).is_err() {
         anyhow::bail!(advice);
     }
+
     let mut shell = process::program("sh");
     shell.env("DEBIAN_FRONTEND", "noninteractive");
     process::run(shell.args(["-c", &line])).context(advice)?;
@@ -163,10 +193,14 @@ pub fn install_chromium() -> anyhow::Result<PathBuf> {
 pub fn install_node() -> anyhow::Result<String> {
     install(&[NODE])?;
     let version = process::version(&mut process::program("node"))?.unwrap_or_default();
-    let numbers = version.trim_start_matches('v').split('.');
+
+    let numbers = version
+        .trim_start_matches('v')
+        .split('.')
+        .filter_map(|number| number.parse::<u32>().ok());
     let [major, minor] = NODE_VERSION_MIN;
     anyhow::ensure!(
-        (numbers.filter_map(|number| number.parse::<u32>().ok())).ge(NODE_VERSION_MIN),
+        numbers.ge(NODE_VERSION_MIN),
         "node {version} is too old for the page: install {major}.{minor} or newer \
          (https://nodejs.org)"
     );
@@ -176,15 +210,17 @@ pub fn install_node() -> anyhow::Result<String> {
 /// The path of promtool. Debian's package would start a server, so it is only unpacked into
 /// `folder`.
 pub fn promtool(folder: &Path) -> anyhow::Result<PathBuf> {
-    let unpacked = folder.join("usr/bin/promtool");
     if find("promtool").is_some() || find("apt-get").is_none() {
         install(&[PROMTOOL])?;
         return find("promtool").context("the package prometheus has no promtool");
     }
+
+    let unpacked = folder.join("usr/bin/promtool");
     if !unpacked.exists() {
         std::fs::create_dir_all(folder)?;
         let line = "get() { apt-get download promtool || apt-get download prometheus; }; \
-                    { get || { apt-get update && get; }; } && dpkg-deb -x prom*.deb . && rm prom*.deb";
+                    { get || { apt-get update && get; }; } \
+                    && dpkg-deb -x prom*.deb . && rm prom*.deb";
         process::run(
             process::program("sh")
                 .args(["-c", line])
@@ -194,13 +230,18 @@ pub fn promtool(folder: &Path) -> anyhow::Result<PathBuf> {
     Ok(unpacked)
 }
 
-fn install_line(manager: usize, tools: &[Tool], needs_sudo: bool) -> String {
-    let (name, commands) = MANAGERS[manager];
+fn install_line(manager_index: usize, tools: &[Tool], needs_sudo: bool) -> String {
+    let manager = &MANAGERS[manager_index];
     let sudo = if needs_sudo { "sudo " } else { "" };
-    let commands: Vec<String> = (commands.iter())
-        .map(|arguments| format!("{sudo}{name} {arguments}"))
+    let commands: Vec<String> = manager
+        .calls
+        .iter()
+        .map(|arguments| format!("{sudo}{} {arguments}", manager.program))
         .collect();
-    let packages: Vec<&str> = tools.iter().map(|tool| tool.packages[manager]).collect();
+    let packages: Vec<&str> = tools
+        .iter()
+        .map(|tool| tool.packages[manager_index])
+        .collect();
     format!("{} {}", commands.join(" && "), packages.join(" "))
 }
 

@@ -21,6 +21,7 @@ use crate::{playground, process};
 
 use changes::SourceHashes;
 use progress::StageProgress;
+use schedule::StageResult;
 use stages::{QUICK, STAGES, Stage, UPDATING};
 
 /// Set up everything that the tests need, and run all of them
@@ -28,7 +29,7 @@ use stages::{QUICK, STAGES, Stage, UPDATING};
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct Arguments {
     /// Run only these stages
-    #[arg(long, value_name = "STAGE", value_delimiter = ',', value_parser = stage)]
+    #[arg(long, value_name = "STAGE", value_delimiter = ',', value_parser = parse_stage)]
     only: Vec<&'static Stage>,
     /// Run only the rules for the sources and the fast Rust tests
     #[arg(long, conflicts_with = "only")]
@@ -56,15 +57,27 @@ impl Arguments {
             QUICK.contains(&stage.name)
         } else if self.update {
             UPDATING.contains(&stage.name)
+        } else if self.changed {
+            !sources.is_some_and(|it| it.has_passed(stage))
         } else {
-            !self.changed || !sources.is_some_and(|it| it.has_passed(stage))
+            true
+        }
+    }
+
+    fn extent(&self) -> Extent {
+        if self.quick {
+            Extent::Quick
+        } else if self.thorough {
+            Extent::Thorough
+        } else {
+            Extent::Usual
         }
     }
 }
 
-fn stage(name: &str) -> Result<&'static Stage, String> {
-    let found = STAGES.iter().find(|stage| stage.name == name);
-    found.ok_or_else(|| "there is no such stage; `cargo xtask test --list` names them".to_owned())
+fn parse_stage(name: &str) -> Result<&'static Stage, String> {
+    let stage = STAGES.iter().find(|stage| stage.name == name);
+    stage.ok_or_else(|| "there is no such stage; `cargo xtask test --list` names them".to_owned())
 }
 
 /// The environment variable with proptest's seed.
@@ -89,7 +102,8 @@ impl Extent {
         }
     }
 
-    /// What tells the tests about it. Without it, they are thorough.
+    /// The environment variable that shortens the tests, with its value. Tests are thorough by
+    /// default.
     const fn environment(self) -> Option<(&'static str, &'static str)> {
         match self {
             Self::Quick | Self::Usual => Some(("SWARMLAB_SHORT_TESTS", "1")),
@@ -98,7 +112,8 @@ impl Extent {
     }
 }
 
-/// Results that several stages need; created by the first one.
+/// The settings of a run, and results that several stages need. The first stage that asks for a
+/// result creates it.
 #[derive(Debug, Default)]
 struct Shared {
     extent: Extent,
@@ -113,28 +128,47 @@ struct Shared {
 }
 
 impl Shared {
+    fn new(arguments: &Arguments) -> anyhow::Result<Self> {
+        let extent = arguments.extent();
+        let build = if arguments.quick {
+            TestBuild::default()
+        } else {
+            TestBuild::optimised()?
+        };
+        Ok(Self {
+            extent,
+            seed: std::env::var(SEED_VARIABLE).unwrap_or_else(|_| extent.seed().to_string()),
+            updates: arguments.update,
+            build,
+            ..Self::default()
+        })
+    }
+
     fn toolchain(&self) -> anyhow::Result<Toolchain> {
-        once(&self.toolchain, Toolchain::set_up)
+        get_or_try_init(&self.toolchain, Toolchain::set_up)
     }
 
     fn package(&self) -> anyhow::Result<wasm::Package> {
-        once(&self.package, || wasm::build(self.toolchain()?))
+        get_or_try_init(&self.package, || wasm::build(self.toolchain()?))
     }
 
     /// Builds the page, and returns the size of what it loads before the first picture.
     fn page_bytes(&self) -> anyhow::Result<u64> {
-        once(&self.page_bytes, || {
+        get_or_try_init(&self.page_bytes, || {
             playground::build_small(&self.package()?)
         })
     }
 }
 
-fn once<T: Clone>(
+fn get_or_try_init<T: Clone>(
     cell: &Mutex<Option<T>>,
     make: impl FnOnce() -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
     let mut cell = cell.lock().unwrap_or_else(PoisonError::into_inner);
-    let value = cell.take().map_or_else(make, Ok)?;
+    let value = match cell.take() {
+        Some(value) => value,
+        None => make()?,
+    };
     Ok(cell.insert(value).clone())
 }
 
@@ -147,87 +181,137 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
+
     // Without git, which the first stage may yet install, no result is recorded.
     let sources = match SourceHashes::of_checkout() {
         Err(error) if arguments.changed => return Err(error),
         sources => sources.ok(),
     };
-    let (stages, left_out): (Vec<&Stage>, Vec<&Stage>) =
-        (STAGES.iter()).partition(|it| arguments.wants(it, sources.as_ref()));
-    if arguments.changed && !left_out.is_empty() {
-        let names: Vec<&str> = left_out.iter().map(|it| it.name).collect();
-        let names = names.join(", ");
-        writeln!(out, "left out, because no change affects them: {names}")?;
-    }
+    let stages = select_stages(arguments, sources.as_ref())?;
     if stages.is_empty() {
         writeln!(out, "nothing has changed since all stages passed")?;
         return Ok(ExitCode::SUCCESS);
     }
-    // A quick run leaves out tests, and an update passes whatever the files were.
-    let sources = sources.filter(|_| !arguments.quick && !arguments.update);
-    let extent = match (arguments.quick, arguments.thorough) {
-        (true, _) => Extent::Quick,
-        (_, true) => Extent::Thorough,
-        _ => Extent::Usual,
+
+    // A quick run leaves out tests, and an update passes whatever the files were, so neither is
+    // recorded.
+    let sources = if arguments.quick || arguments.update {
+        None
+    } else {
+        sources
     };
-    let seed = std::env::var(SEED_VARIABLE).unwrap_or_else(|_| extent.seed().to_string());
+    let shared = Shared::new(arguments)?;
     if arguments.thorough {
-        writeln!(out, "random cases: {SEED_VARIABLE}={seed}")?;
+        writeln!(out, "random cases: {SEED_VARIABLE}={}", shared.seed)?;
     }
-    let shared = Shared {
-        extent,
-        seed,
-        updates: arguments.update,
-        build: if arguments.quick {
-            TestBuild::default()
-        } else {
-            TestBuild::optimised()?
-        },
-        ..Shared::default()
-    };
-    let (start, progress) = (Instant::now(), StageProgress::default());
+
+    let start = Instant::now();
+    let progress = StageProgress::default();
     let results = schedule::run(&stages, |stage| {
-        let start = Instant::now();
-        let result = progress.during(stage.name, || (stage.run)(&shared));
-        if let Some(Err(error)) = sources.as_ref().map(|it| it.record(stage, result.is_ok())) {
-            progress.print(&format!(
-                "the result of {} is not recorded: {error}",
-                stage.name
-            ));
-        }
-        let (name, time) = (stage.name, seconds(start.elapsed()));
-        // Each stage has a thread of its own.
-        let cpu_time = seconds(process::cpu_time());
-        progress.print(&match &result {
-            Ok(note) => format!("{name:<12} ok {time:>8}, CPU {cpu_time:>8}  {note}"),
-            Err(error) => format!("{name:<12} FAILED {time:>4}\n\n{error:#}\n"),
-        });
-        result.ok()
+        run_stage(stage, &shared, sources.as_ref(), &progress)
     });
-    let failed = results.iter().filter(|(_, note)| note.is_none());
-    let failed: Vec<&str> = failed.map(|(stage, _)| stage.name).collect();
-    let count = stages.len();
-    if !failed.is_empty() {
-        let (names, passed) = (failed.join(" and "), results.len() - failed.len());
-        writeln!(out, "{names} failed; {passed} of {count} stages passed")?;
-        let again = match extent {
-            Extent::Quick => "--quick".to_owned(),
-            Extent::Usual => format!("--only {}", failed.join(",")),
-            Extent::Thorough => format!("--thorough --only {}", failed.join(",")),
-        };
-        writeln!(out, "again: cargo xtask test {again}")?;
+
+    if results.iter().any(StageResult::has_failed) {
+        print_failure(&results, stages.len(), shared.extent)?;
         return Ok(ExitCode::FAILURE);
     }
-    let time = seconds(start.elapsed());
-    writeln!(out, "\nall {count} stages passed in {time}")?;
-    // A stage only passes if all of its tests do.
-    let notes = results.iter().filter_map(|(_, note)| note.as_deref());
-    let counts = notes.filter_map(|it| it.strip_suffix(" tests")?.parse::<u32>().ok());
-    let tests: u32 = counts.sum();
-    if tests > 0 {
-        writeln!(out, "{tests} passed, 0 failed")?;
-    }
+    print_success(&results, stages.len(), start.elapsed())?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Returns the stages to run, and prints those that `--changed` leaves out.
+fn select_stages(
+    arguments: &Arguments,
+    sources: Option<&SourceHashes>,
+) -> io::Result<Vec<&'static Stage>> {
+    let (stages, left_out): (Vec<&Stage>, Vec<&Stage>) = STAGES
+        .iter()
+        .partition(|stage| arguments.wants(stage, sources));
+
+    if arguments.changed && !left_out.is_empty() {
+        let names: Vec<&str> = left_out.iter().map(|stage| stage.name).collect();
+        let names = names.join(", ");
+        writeln!(
+            io::stdout(),
+            "left out, because no change affects them: {names}"
+        )?;
+    }
+    Ok(stages)
+}
+
+/// Runs a stage, and records and prints its result. Returns its note if it passes.
+fn run_stage(
+    stage: &Stage,
+    shared: &Shared,
+    sources: Option<&SourceHashes>,
+    progress: &StageProgress,
+) -> Option<String> {
+    let name = stage.name;
+    let start = Instant::now();
+    let result = progress.during(name, || (stage.run)(shared));
+
+    if let Some(sources) = sources
+        && let Err(error) = sources.record(stage, result.is_ok())
+    {
+        progress.print(&format!("the result of {name} is not recorded: {error}"));
+    }
+
+    let time = seconds(start.elapsed());
+    // Each stage has a thread of its own, so the thread's CPU time is the stage's.
+    let cpu_time = seconds(process::cpu_time());
+    progress.print(&match &result {
+        Ok(note) => format!("{name:<12} ok {time:>8}, CPU {cpu_time:>8}  {note}"),
+        Err(error) => format!("{name:<12} FAILED {time:>4}\n\n{error:#}\n"),
+    });
+    result.ok()
+}
+
+/// Names the stages that failed, and the command that repeats them.
+fn print_failure(
+    results: &[StageResult<String>],
+    stage_count: usize,
+    extent: Extent,
+) -> io::Result<()> {
+    let mut out = io::stdout();
+    let failed: Vec<&str> = results
+        .iter()
+        .filter(|result| result.has_failed())
+        .map(|result| result.name)
+        .collect();
+    let names = failed.join(" and ");
+    let passed_count = results.len() - failed.len();
+    writeln!(
+        out,
+        "{names} failed; {passed_count} of {stage_count} stages passed"
+    )?;
+
+    let flags = match extent {
+        Extent::Quick => "--quick".to_owned(),
+        Extent::Usual => format!("--only {}", failed.join(",")),
+        Extent::Thorough => format!("--thorough --only {}", failed.join(",")),
+    };
+    writeln!(out, "again: cargo xtask test {flags}")
+}
+
+fn print_success(
+    results: &[StageResult<String>],
+    stage_count: usize,
+    time: Duration,
+) -> io::Result<()> {
+    let mut out = io::stdout();
+    let time = seconds(time);
+    writeln!(out, "\nall {stage_count} stages passed in {time}")?;
+
+    // A stage only passes if all of its tests do.
+    let test_count: u32 = results
+        .iter()
+        .filter_map(|result| result.note.as_deref())
+        .filter_map(|note| note.strip_suffix(" tests")?.parse::<u32>().ok())
+        .sum();
+    if test_count > 0 {
+        writeln!(out, "{test_count} passed, 0 failed")?;
+    }
+    Ok(())
 }
 
 fn seconds(time: Duration) -> String {

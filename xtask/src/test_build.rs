@@ -21,7 +21,7 @@ const EXCLUDED: [&str; 4] = [
     "xtask",
 ];
 
-/// Turns on the features of those tests in a build of the program or the wheel alone.
+/// Turns on the features that the tests use, in a build of the program or the wheel alone.
 pub(crate) const FEATURES: &str = "--features=swarmlab/as-tested";
 
 /// Set where cargo calls this program in place of rustc.
@@ -73,12 +73,15 @@ impl TestBuild {
 pub(crate) fn test_programs() -> anyhow::Result<BTreeSet<String>> {
     let arguments = ["metadata", "--format-version=1", "--no-deps", "--quiet"];
     let metadata: Value = serde_json::from_str(&process::run(process::cargo().args(arguments))?)?;
+
     let packages = metadata["packages"].as_array().into_iter().flatten();
-    let packages = packages.filter(|it| !EXCLUDED.iter().any(|name| it["name"] == *name));
-    let targets = packages.filter_map(|it| it["targets"].as_array()).flatten();
-    let tests = targets.filter(|it| it["kind"][0] == "test");
-    Ok(tests
-        .filter_map(|it| Some(it["name"].as_str()?.to_owned()))
+    Ok(packages
+        .filter(|package| !EXCLUDED.iter().any(|name| package["name"] == *name))
+        .filter_map(|package| package["targets"].as_array())
+        .flatten()
+        .filter(|target| target["kind"][0] == "test")
+        .filter_map(|target| target["name"].as_str())
+        .map(str::to_owned)
         .collect())
 }
 
@@ -88,6 +91,7 @@ pub(crate) fn test_programs() -> anyhow::Result<BTreeSet<String>> {
 /// time and run for seconds.
 pub fn wrap_rustc() -> Option<anyhow::Result<ExitCode>> {
     std::env::var_os(AS_WRAPPER)?;
+
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
     let (rustc, arguments) = arguments.split_first()?;
     let status = Command::new(rustc)
@@ -101,7 +105,7 @@ pub fn wrap_rustc() -> Option<anyhow::Result<ExitCode>> {
 fn optimisations(arguments: &[OsString]) -> &'static [&'static str] {
     let is_core = arguments
         .windows(2)
-        .any(|it| it == ["--crate-name", "swarmlab_core"]);
+        .any(|pair| pair == ["--crate-name", "swarmlab_core"]);
     if is_core && arguments.iter().all(|it| it != "--test") {
         &[
             // Lower levels call the unoptimised copies of generic functions that the dependencies

@@ -30,6 +30,8 @@ const TOP_FILES: [&str; 12] = [
     "scenario.schema.json",
 ];
 
+// The forbidden words below are written in two parts, so that this file does not contain them.
+
 /// Code that would make the core depend on more than its inputs. Clippy checks types and methods;
 /// this check also covers macros and code that is not compiled.
 const NOT_IN_CORE: [&str; 7] = [
@@ -71,61 +73,83 @@ const PLACES_ALLOWED: [&str; 1] = [concat!("\"/ho", "me/\")")];
 
 /// Checks all tracked files. Returns their number, or an error with all violations.
 pub fn check() -> anyhow::Result<usize> {
-    let list = process::checkout_files().context("the rules are about the files that git knows")?;
-    let mut wrong = Vec::new();
-    let mut count = 0;
+    let files =
+        process::checkout_files().context("the rules are about the files that git knows")?;
     let layers = layers::Layers::read(|name| std::fs::read_to_string(process::root().join(name)))?;
     let mut type_names = type_names::TypeNames::default();
-    for name in &list {
+
+    let mut violations = Vec::new();
+    let mut count = 0;
+    for name in &files {
         let path = process::root().join(name);
-        wrong.extend(stray(name).filter(|_| path.exists()));
+        if path.exists() {
+            violations.extend(stray(name));
+        }
         // Skip binary files, and files that are deleted but not committed yet.
         if let Ok(text) = std::fs::read_to_string(path) {
             count += 1;
-            wrong.extend(findings(name, &text));
-            wrong.extend(layers.findings(name, &text));
-            wrong.extend(type_names.findings(name, &text));
+            violations.extend(findings(name, &text));
+            violations.extend(layers.findings(name, &text));
+            violations.extend(type_names.findings(name, &text));
         }
     }
-    anyhow::ensure!(wrong.is_empty(), "{}", wrong.join("\n"));
+
+    anyhow::ensure!(violations.is_empty(), "{}", violations.join("\n"));
     anyhow::ensure!(count > 0, "git knows no files here");
     Ok(count)
 }
 
 /// The violation of a file that lies at the top without being listed.
 fn stray(name: &str) -> Option<String> {
-    (!name.contains('/') && !TOP_FILES.contains(&name)).then(|| format!("{name}: remove it, move it into a folder, or list it in `TOP_FILES` of xtask/src/tidy.rs"))
+    if name.contains('/') || TOP_FILES.contains(&name) {
+        return None;
+    }
+    Some(format!(
+        "{name}: remove it, move it into a folder, or list it in `TOP_FILES` of xtask/src/tidy.rs"
+    ))
 }
 
 /// The violations in a file.
 fn findings(name: &str, text: &str) -> Vec<String> {
-    let mut wrong = Vec::new();
-    let is_rust = Path::new(name).extension() == Some("rs".as_ref());
+    let mut violations = Vec::new();
+    let is_rust = is_rust_file(name);
     if is_rust && !text.starts_with("//!") {
-        wrong.push(format!(
+        violations.push(format!(
             "{name}: does not say what it is about: begin with //!"
         ));
     }
+
     let line_count = text.lines().filter(|line| is_code(line)).count();
     let may_be_long = LONG_FILES.iter().any(|(file, _)| *file == name);
     if is_rust && line_count > LINE_COUNT_MAX && !may_be_long {
-        wrong.push(format!(
+        violations.push(format!(
             "{name}: {line_count} lines of code; {LINE_COUNT_MAX} are enough"
         ));
     }
+
+    violations.extend(forbidden_words(name, text));
+    violations
+}
+
+/// The violations of the lists of words that a file must not contain.
+fn forbidden_words(name: &str, text: &str) -> Vec<String> {
+    let is_rust = is_rust_file(name);
+    let is_core = is_rust && name.starts_with("core/src/");
+    let may_be_large = LARGE_ALLOWED.iter().any(|place| name.starts_with(place));
+
+    let mut violations = Vec::new();
     for (index, line) in text.lines().enumerate() {
-        let place = format!("{name}:{}", index + 1);
         let mut forbid = |words: &[&str], why: &str| {
             if let Some(word) = words.iter().find(|word| line.contains(*word)) {
-                wrong.push(format!("{place}: {word}: {why}"));
+                violations.push(format!("{name}:{}: {word}: {why}", index + 1));
             }
         };
-        // Whether a test is failing already says nothing about the host.
-        if is_rust && name.starts_with("core/src/") && !line.contains("std::thread::panicking()") {
+
+        // `panicking` only tells whether a test is failing, which does not depend on the host.
+        if is_core && !line.contains("std::thread::panicking()") {
             forbid(&NOT_IN_CORE, "core does not know its host");
         }
-        let may_be_large = LARGE_ALLOWED.iter().any(|place| name.starts_with(place));
-        if is_rust && name.starts_with("core/src/") && !may_be_large {
+        if is_core && !may_be_large {
             forbid(&LARGE, "take it from crate::base::collections");
         }
         if is_rust {
@@ -135,7 +159,11 @@ fn findings(name: &str, text: &str) -> Vec<String> {
             forbid(&PLACES, "a path of one machine");
         }
     }
-    wrong
+    violations
+}
+
+fn is_rust_file(name: &str) -> bool {
+    Path::new(name).extension() == Some("rs".as_ref())
 }
 
 fn is_code(line: &str) -> bool {

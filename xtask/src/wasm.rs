@@ -33,7 +33,7 @@ pub use toolchain::Toolchain;
 /// The name of the module, derived by cargo from the crate's name.
 const MODULE: &str = "swarmlab_wasm";
 /// Crates that would give access to entropy or clocks.
-const UNWELCOME: [&str; 5] = ["getrandom", "instant", "web-time", "js-sys", "web-sys"];
+const FORBIDDEN_CRATES: [&str; 5] = ["getrandom", "instant", "web-time", "js-sys", "web-sys"];
 /// The expected imports: errors, strings (the casts) and the value table of wasm-bindgen, and the
 /// function that loads the rest of the core.
 const IMPORTS: [&str; 7] = [
@@ -59,17 +59,18 @@ pub struct Package {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Played {
-    /// It ran to its end.
+    /// The scenario ran to its end.
     Ended {
         /// The fingerprint of the whole run.
         fingerprint: String,
         /// The timeline.
         timeline: String,
     },
-    /// It was rejected.
+    /// The scenario was rejected with this message.
     Refused(String),
 }
 
+/// What `play.mjs` prints.
 #[derive(Deserialize)]
 struct Answer {
     imports: Vec<String>,
@@ -81,14 +82,17 @@ pub fn build(toolchain: Toolchain) -> anyhow::Result<Package> {
     check_dependencies()?;
     let directory = process::root().join("wasm/pkg");
     std::fs::create_dir_all(&directory)?;
+
     let linked = toolchain.build(MODULE)?;
-    let constants = constants::Constants::of(&std::fs::read(&linked)?)?;
+    let constants = constants::Constants::parse(&std::fs::read(&linked)?)?;
     let module = bind(&linked, &directory)?;
+
     let marked = directory.join("marked.wasm");
     std::fs::write(&marked, split::with_marks(&module)?)?;
-    let seen = visit(&marked)?;
+    let called = visit(&marked)?;
     std::fs::remove_file(marked)?;
-    let halves = split::split(&module, &seen, &constants)?;
+
+    let halves = split::split(&module, &called, &constants)?;
     let write = |name: &str, half: &[u8]| {
         std::fs::write(directory.join(name), half)?;
         gzip_bytes(half)
@@ -105,16 +109,22 @@ fn bind(built: &Path, directory: &Path) -> anyhow::Result<Vec<u8>> {
     bindgen.input_path(built).bundler(true)?.typescript(true);
     bindgen.remove_producers_section(true);
     let mut bound = bindgen.generate_output()?;
+
     let glue = bound.start().context("there is no glue")?;
     let types = bound.ts().context("there are no types")?;
-    let start = "export function __wbg_set_wasm(core: WebAssembly.Exports): void;";
+    let set_wasm = "export function __wbg_set_wasm(core: WebAssembly.Exports): void;";
     for (name, content) in [
         ("package.json".to_owned(), r#"{"type": "module"}"#),
         (format!("{MODULE}_bg.js"), glue),
-        (format!("{MODULE}_bg.d.ts"), &format!("{types}\n{start}\n")),
+        (
+            format!("{MODULE}_bg.d.ts"),
+            &format!("{types}\n{set_wasm}\n"),
+        ),
     ] {
         std::fs::write(directory.join(name), content)?;
     }
+
+    // The linker's sections were only needed to find the constants.
     let module = bound.wasm_mut();
     for section in ["linking", "reloc.CODE", "reloc.DATA"] {
         module.customs.remove_raw(section);
@@ -152,17 +162,18 @@ fn check_dependencies() -> anyhow::Result<()> {
         "--target=wasm32-unknown-unknown",
         "--prefix=none",
     ]))?;
+
     let mut crates = tree.lines().filter_map(|line| line.split(' ').next());
-    if let Some(found) = crates.find(|name| UNWELCOME.contains(name)) {
-        anyhow::bail!("{found} has come into the core for browsers: cargo tree -i {found}");
+    if let Some(name) = crates.find(|name| FORBIDDEN_CRATES.contains(name)) {
+        anyhow::bail!("{name} has come into the core for browsers: cargo tree -i {name}");
     }
     Ok(())
 }
 
 impl fmt::Display for Package {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kib = |bytes: u64| bytes.div_ceil(1024);
-        let (first, rest) = (kib(self.first_gzip_bytes), kib(self.rest_gzip_bytes));
+        let first = self.first_gzip_bytes.div_ceil(1024);
+        let rest = self.rest_gzip_bytes.div_ceil(1024);
         write!(f, "{first} KiB with gzip, and {rest} KiB that come later")
     }
 }
@@ -175,13 +186,14 @@ fn play_natively(build: &TestBuild, input: &Path) -> anyhow::Result<BTreeMap<Str
 }
 
 /// Runs scenarios in WebAssembly under node, and checks the imports of the module.
-fn play(input: &Path) -> anyhow::Result<BTreeMap<String, Played>> {
+fn play_in_wasm(input: &Path) -> anyhow::Result<BTreeMap<String, Played>> {
     let mut node = process::program("node");
     node.arg(script("play.mjs")).arg(input);
     let printed = process::run(&mut node)?;
     let answer: Answer = serde_json::from_str(&printed).context(printed)?;
-    let is_known = |name: &&String| !IMPORTS.iter().any(|known| name.starts_with(known));
-    if let Some(name) = answer.imports.iter().find(is_known) {
+
+    let is_expected = |name: &str| IMPORTS.iter().any(|prefix| name.starts_with(prefix));
+    if let Some(name) = answer.imports.iter().find(|name| !is_expected(name)) {
         anyhow::bail!("the module imports {name}: where does it come from?");
     }
     Ok(answer.played)
@@ -194,11 +206,15 @@ pub fn compare(build: &TestBuild) -> anyhow::Result<usize> {
     anyhow::ensure!(!texts.is_empty(), "there are no scenarios");
     // Errors have to be the same, too.
     texts.insert("(a typing error)".to_owned(), "clutser: 1\n".to_owned());
+
     let input = process::target_dir().join("scenarios.json");
     std::fs::write(&input, serde_json::to_vec(&texts)?)?;
-    let (wasm, native) = (play(&input)?, play_natively(build, &input)?);
+    let wasm_results = play_in_wasm(&input)?;
+    let native_results = play_natively(build, &input)?;
+
     for name in texts.keys() {
-        let (wasm, native) = (wasm.get(name), native.get(name));
+        let wasm = wasm_results.get(name);
+        let native = native_results.get(name);
         anyhow::ensure!(
             wasm.is_some() && wasm == native,
             "{name} differs\nnative: {native:#?}\nwasm: {wasm:#?}"

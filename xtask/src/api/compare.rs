@@ -23,23 +23,27 @@ const BUILT_BY_CALLERS: [&str; 11] = [
 pub(super) fn breaks(released: &Listing, current: &Listing, releases: &[Listing]) -> Vec<String> {
     let mut breaks = Vec::new();
     for (path, before) in &released.items {
-        let found = match current.items.get(path) {
-            Some(after) => changes(path, before, after, releases),
+        let item_breaks = match current.items.get(path) {
+            Some(after) => {
+                let mut item_breaks = losses(path, before, after);
+                item_breaks.extend(exhaustiveness_breaks(path, before, after, releases));
+                item_breaks
+            }
             None => vec!["is gone".to_owned()],
         };
-        breaks.extend(found.iter().map(|what| format!("`{path}` {what}")));
+        breaks.extend(item_breaks.iter().map(|what| format!("`{path}` {what}")));
     }
     breaks
 }
 
-/// The types that `released` lacks and that could never grow, one line each. It has to list hidden
-/// items too.
+/// The types that `released` lacks and that could never grow, one line each. `released` has to list
+/// hidden items too.
 pub(super) fn closed_types(released: &Listing, current: &Listing) -> Vec<String> {
     let mut breaks = Vec::new();
     for (path, item) in &current.items {
         // Callers cannot write a literal of a type that has no path.
         let is_new = !released.items.contains_key(path) && !path.starts_with("_::");
-        if is_new && item.exhaustive.is_some() && !is(item, "trait") {
+        if is_new && item.exhaustive.is_some() && !is_trait(item) {
             breaks.push(format!(
                 "`{path}` is new: make it private or `#[non_exhaustive]`"
             ));
@@ -48,62 +52,76 @@ pub(super) fn closed_types(released: &Listing, current: &Listing) -> Vec<String>
     breaks
 }
 
-fn changes(path: &str, before: &Item, after: &Item, releases: &[Listing]) -> Vec<String> {
+/// Reports the facts and traits that an item has lost.
+fn losses(path: &str, before: &Item, after: &Item) -> Vec<String> {
     // A constant of the enum's type stands in for a renamed variant, in patterns too.
     let has_alias = |fact: &str| {
         let variant = fact.strip_prefix("variant ");
         variant.is_some_and(|name| after.facts.contains(&format!("const {name}: {path}")))
     };
-    let lost = before.facts.difference(&after.facts);
-    let lost = lost.filter(|fact| !has_alias(fact));
-    let mut found: Vec<String> = lost.map(|fact| format!("no longer has `{fact}`")).collect();
-    let lost = before.traits.difference(&after.traits);
-    found.extend(lost.map(|name| format!("no longer implements `{name}`")));
 
-    let Some(names) = &before.exhaustive else {
-        return found;
+    let lost_facts = before
+        .facts
+        .difference(&after.facts)
+        .filter(|fact| !has_alias(fact))
+        .map(|fact| format!("no longer has `{fact}`"));
+    let lost_traits = before
+        .traits
+        .difference(&after.traits)
+        .map(|name| format!("no longer implements `{name}`"));
+    lost_facts.chain(lost_traits).collect()
+}
+
+/// Reports what breaks a literal, a `match` or an `impl` that lists all members of an item.
+fn exhaustiveness_breaks(
+    path: &str,
+    before: &Item,
+    after: &Item,
+    releases: &[Listing],
+) -> Vec<String> {
+    let Some(old_members) = &before.exhaustive else {
+        return Vec::new();
     };
-    let Some(now) = &after.exhaustive else {
-        found.push("can no longer be built or matched exhaustively".to_owned());
-        return found;
+    let Some(new_members) = &after.exhaustive else {
+        return vec!["can no longer be built or matched exhaustively".to_owned()];
     };
+
     // Some types grew between releases, and taking that back would break the programs of the later
     // one. The type may have another path there, so it is found by its members.
-    let mut released = releases.iter().flat_map(|it| it.items.values());
-    if now == names || released.any(|it| it.exhaustive.as_ref() == Some(now)) {
-        return found;
+    let mut released_items = releases.iter().flat_map(|it| it.items.values());
+    if new_members == old_members
+        || released_items.any(|item| item.exhaustive.as_ref() == Some(new_members))
+    {
+        return Vec::new();
     }
 
-    // Other types have a fact for each member, and the loss of those is reported above.
+    let mut breaks = Vec::new();
+    // Other types have a fact for each member, so `losses` reports the members that they lose.
     if before.is_named_by_signature() {
-        found.extend(
-            names
-                .difference(now)
-                .map(|name| format!("no longer has `{name}`")),
-        );
+        for name in old_members.difference(new_members) {
+            breaks.push(format!("no longer has `{name}`"));
+        }
     }
-    for name in now.difference(names) {
+
+    let is_used_by_callers =
+        !before.is_hidden || before.is_named_by_signature() || BUILT_BY_CALLERS.contains(&path);
+    for name in new_members.difference(old_members) {
         // The fields of a new variant need no entry of their own.
-        if name
-            .split_once("::")
-            .is_some_and(|(variant, _)| !names.contains(variant))
+        if let Some((variant, _)) = name.split_once("::")
+            && !old_members.contains(variant)
         {
             continue;
         }
 
-        if is(before, "trait") {
-            found.push(format!("requires `{name}`, which implementations lack"));
-        } else if !before.is_hidden
-            || before.is_named_by_signature()
-            || BUILT_BY_CALLERS.contains(&path)
-        {
-            found.push(format!("has grown, so literals and matches lack `{name}`"));
+        if is_trait(before) {
+            breaks.push(format!("requires `{name}`, which implementations lack"));
+        } else if is_used_by_callers {
+            breaks.push(format!("has grown, so literals and matches lack `{name}`"));
         }
     }
-    found
+    breaks
 }
 
-/// Whether an item is declared with a keyword.
-fn is(item: &Item, keyword: &str) -> bool {
-    item.facts.iter().any(|fact| fact.starts_with(keyword))
+fn is_trait(item: &Item) -> bool {
+    item.facts.iter().any(|fact| fact.starts_with("trait"))
 }

@@ -16,9 +16,9 @@ pub(super) struct Listing {
 pub(super) struct Item {
     /// Whether all its paths are hidden from the documentation.
     pub(super) is_hidden: bool,
-    /// Its declaration, other paths, fields, variants and methods.
+    /// The item's declaration, other paths, fields, variants and methods.
     pub(super) facts: BTreeSet<String>,
-    /// Those of the facts that name a hidden path. The text form does not have them.
+    /// The facts that name a hidden path. The text form does not mark them.
     pub(super) hidden_paths: BTreeSet<String>,
     /// The traits that it implements.
     pub(super) traits: BTreeSet<String>,
@@ -70,7 +70,7 @@ impl Listing {
             .values()
             .filter(|item| !item.is_hidden)
             .flat_map(|item| item.facts.iter().chain(&item.traits))
-            .flat_map(|text| text.split(|letter| !is_of_path(letter)))
+            .flat_map(|text| text.split(|letter| !is_path_character(letter)))
             .map(|word| word.trim_end_matches(':'))
             .filter(|&path| self.items.get(path).is_some_and(|item| item.is_hidden))
             .map(str::to_owned)
@@ -88,6 +88,7 @@ impl Listing {
                 items.push((line.trim_end_matches(HIDDEN).to_owned(), item));
                 continue;
             }
+
             let (_, item) = items.last_mut().context("a listing starts with a path")?;
             if let Some(traits) = line.strip_prefix(TRAITS) {
                 item.traits = traits.split(" | ").map(str::to_owned).collect();
@@ -97,6 +98,7 @@ impl Listing {
                 item.facts.insert(line.trim_start().to_owned());
             }
         }
+
         let items = items.into_iter().collect();
         Ok(Self { items })
     }
@@ -123,6 +125,6 @@ impl fmt::Display for Listing {
     }
 }
 
-fn is_of_path(letter: char) -> bool {
+fn is_path_character(letter: char) -> bool {
     letter.is_alphanumeric() || "_:".contains(letter)
 }

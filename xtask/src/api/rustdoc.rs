@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::listing::{Item, Listing};
-use super::signature::{Signatures, list, tagged, text, unexported_name};
+use super::signature::{Signatures, list, payload, tag, tagged, text, unexported_name};
 
 /// Traits that the compiler implements and that stable programs cannot name.
 const UNSTABLE_TRAITS: [&str; 4] = [
@@ -28,44 +28,31 @@ pub(super) fn listing(json: &Value, released: &Listing) -> anyhow::Result<Listin
     let mut paths = BTreeMap::new();
     krate.walk(&json["root"], "", false, &mut paths, &mut listing);
     anyhow::ensure!(!paths.is_empty(), "rustdoc's JSON has no public item");
-    let mut names = BTreeMap::new();
-    for (&id, paths) in &paths {
-        let best = paths.iter().min_by_key(|&(path, is_hidden)| {
-            let is_new = !released.items.contains_key(path);
-            (is_new, is_hidden, path.matches("::").count())
-        });
-        let Some((best, _)) = best else { continue };
-        let unexported = unexported_name(krate.item(&id.into()));
-        let was_unexported =
-            !released.items.contains_key(best) && released.items.contains_key(&unexported);
-        names.insert(
-            id,
-            if was_unexported {
-                unexported
-            } else {
-                best.clone()
-            },
-        );
-    }
+
+    let names: BTreeMap<u64, String> = paths
+        .iter()
+        .filter_map(|(&id, item_paths)| {
+            let name = listed_name(krate.item(&id.into()), item_paths, released)?;
+            Some((id, name))
+        })
+        .collect();
     let mut signatures = Signatures::new(json, names.clone());
+
+    // The queue grows by the types without a public path that the signatures name.
     let mut queue: Vec<(u64, String)> = names.into_iter().collect();
     while let Some((id, name)) = queue.pop() {
-        signatures.own_name.clone_from(&name);
+        signatures.self_name.clone_from(&name);
         let mut item = krate.describe(krate.item(&id.into()), &mut signatures);
-        let paths = paths.remove(&id).unwrap_or_default();
-        item.is_hidden = paths.values().all(|&is_hidden| is_hidden);
-        for (path, &is_hidden) in paths.iter().filter(|(path, _)| **path != name) {
-            let fact = format!("path {path}");
-            item.hidden_paths.extend(is_hidden.then(|| fact.clone()));
-            item.facts.insert(fact);
-        }
+        add_paths(&mut item, &name, &paths.remove(&id).unwrap_or_default());
+
         // A module and a function can share a name, and so can types without a path.
-        let other = listing.items.remove(&name).unwrap_or_default();
-        item.facts.extend(other.facts);
-        item.traits.extend(other.traits);
+        let namesake = listing.items.remove(&name).unwrap_or_default();
+        item.facts.extend(namesake.facts);
+        item.traits.extend(namesake.traits);
         listing.items.insert(name, item);
         queue.append(&mut signatures.unexported);
     }
+
     anyhow::ensure!(
         signatures.unknown.is_empty(),
         "format {} of rustdoc's JSON has parts that this check cannot read: {:?}",
@@ -75,11 +62,55 @@ pub(super) fn listing(json: &Value, released: &Listing) -> anyhow::Result<Listin
     Ok(listing)
 }
 
+/// Chooses the name under which an item is listed: a released path before a new one, a documented
+/// path before a hidden one, and then the shortest.
+fn listed_name(source: &Value, paths: &Paths, released: &Listing) -> Option<String> {
+    let (best, _) = paths.iter().min_by_key(|&(path, is_hidden)| {
+        let is_new = !released.items.contains_key(path);
+        (is_new, is_hidden, path.matches("::").count())
+    })?;
+
+    // A type that got its first path after the release keeps the name that it had there.
+    let unexported = unexported_name(source);
+    if !released.items.contains_key(best) && released.items.contains_key(&unexported) {
+        return Some(unexported);
+    }
+    Some(best.clone())
+}
+
+/// Records whether an item is hidden, and adds a fact for each path other than its listed `name`.
+fn add_paths(item: &mut Item, name: &str, paths: &Paths) {
+    item.is_hidden = paths.values().all(|&is_hidden| is_hidden);
+    for (path, &is_hidden) in paths {
+        if path == name {
+            continue;
+        }
+        let fact = format!("path {path}");
+        if is_hidden {
+            item.hidden_paths.insert(fact.clone());
+        }
+        item.facts.insert(fact);
+    }
+}
+
+/// A name that a module exports. Values have a namespace apart from types and modules.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct ExportedName<'j> {
+    name: &'j str,
+    is_value: bool,
+}
+
+struct ExportedItem<'j> {
+    id: &'j Value,
+    is_hidden: bool,
+}
+
+/// rustdoc's JSON for one crate.
 #[derive(Clone, Copy)]
 struct Crate<'j>(&'j Value);
 
 impl<'j> Crate<'j> {
-    /// Null for items of other crates.
+    /// Looks up an item. Returns null for items of other crates.
     fn item(self, id: &Value) -> &'j Value {
         &self.0["index"][id.to_string()]
     }
@@ -98,11 +129,14 @@ impl<'j> Crate<'j> {
         paths: &mut BTreeMap<u64, Paths>,
         listing: &mut Listing,
     ) {
-        for ((name, _), (id, hides)) in self.exports(module, &mut Vec::new()) {
-            let (path, is_hidden) = (format!("{prefix}{name}"), is_hidden || hides);
-            let fact = match (tagged(&self.item(id)["inner"]).0, id.as_u64()) {
+        for (key, export) in self.exports(module, &mut Vec::new()) {
+            let path = format!("{prefix}{}", key.name);
+            let is_hidden = is_hidden || export.is_hidden;
+            let kind = tag(&self.item(export.id)["inner"]);
+
+            let fact = match (kind, export.id.as_u64()) {
                 ("module", _) => {
-                    self.walk(id, &format!("{path}::"), is_hidden, paths, listing);
+                    self.walk(export.id, &format!("{path}::"), is_hidden, paths, listing);
                     "mod"
                 }
                 ("", _) | (_, None) => "re-export",
@@ -111,35 +145,44 @@ impl<'j> Crate<'j> {
                     continue;
                 }
             };
+
             let item = listing.items.entry(path).or_default();
             item.is_hidden = is_hidden;
             item.facts.insert(fact.to_owned());
         }
     }
 
-    /// What a module exports, by name and by whether it is a value: the item, and whether it is
-    /// hidden.
+    /// Returns what a module exports. `visited` ends cycles of glob imports.
     fn exports(
         self,
         module: &Value,
-        seen: &mut Vec<Value>,
-    ) -> BTreeMap<(&'j str, bool), (&'j Value, bool)> {
+        visited: &mut Vec<Value>,
+    ) -> BTreeMap<ExportedName<'j>, ExportedItem<'j>> {
         let mut exports = BTreeMap::new();
-        if seen.contains(module) {
+        if visited.contains(module) {
             return exports;
         }
-        seen.push(module.clone());
+        visited.push(module.clone());
+
         for item in self.items(&self.item(module)["inner"]["module"]["items"]) {
             let is_hidden = has_attribute(item, "doc(hidden)");
-            let named = item["inner"].get("use").unwrap_or(item);
-            if named["is_glob"] == true {
-                for (key, (id, hides)) in self.exports(&named["id"], seen) {
-                    exports.entry(key).or_insert((id, is_hidden || hides));
+            // A `use` has the ID of the item that it imports.
+            let target = item["inner"].get("use").unwrap_or(item);
+            let id = &target["id"];
+
+            if target["is_glob"] == true {
+                for (key, mut export) in self.exports(id, visited) {
+                    export.is_hidden |= is_hidden;
+                    // An explicit name shadows one from a glob.
+                    exports.entry(key).or_insert(export);
                 }
             } else if item["visibility"] == "public" {
-                let kind = tagged(&self.item(&named["id"])["inner"]).0;
-                let is_value = matches!(kind, "function" | "constant" | "static");
-                exports.insert((text(&named["name"]), is_value), (&named["id"], is_hidden));
+                let kind = tag(&self.item(id)["inner"]);
+                let key = ExportedName {
+                    name: text(&target["name"]),
+                    is_value: matches!(kind, "function" | "constant" | "static"),
+                };
+                exports.insert(key, ExportedItem { id, is_hidden });
             }
         }
         exports
@@ -149,63 +192,90 @@ impl<'j> Crate<'j> {
         let (kind, inner) = tagged(&source["inner"]);
         let mut item = Item::default();
         item.facts.extend(signatures.declaration(source, ""));
-        match kind {
-            "struct" => item.exhaustive = self.fields(source, "", &mut item, signatures),
-            "enum" => {
-                let mut names = BTreeSet::new();
-                for variant in self.items(&inner["variants"]) {
-                    let name = text(&variant["name"]);
-                    let prefix = format!("{name}::");
-                    let fields = self.fields(variant, &prefix, &mut item, signatures);
-                    let shape = match tagged(&variant["inner"]["variant"]["kind"]).0 {
-                        _ if fields.is_none() => " { .. }",
-                        "tuple" => "()",
-                        "struct" => " {}",
-                        _ => "",
-                    };
-                    item.facts.insert(format!("variant {name}{shape}"));
-                    names.insert(name.to_owned());
-                    names.extend(fields.unwrap_or_default());
-                }
-                item.exhaustive = (!has_attribute(source, "non_exhaustive")).then_some(names);
-            }
-            "trait" => {
-                let mut required = BTreeSet::new();
-                for member in self.items(&inner["items"]) {
-                    let name = text(&member["name"]);
-                    item.facts.extend(signatures.declaration(member, name));
-                    let has_default = match tagged(&member["inner"]) {
-                        ("function", it) => it["has_body"] == true,
-                        ("assoc_const", it) => !it["value"].is_null(),
-                        (_, it) => !it["type"].is_null(),
-                    };
-                    required.extend((!has_default).then(|| name.to_owned()));
-                }
-                item.exhaustive = Some(required);
-            }
-            _ => {}
-        }
-        let blocks = self.items(&inner["impls"]);
-        for block in blocks.chain(self.items(&inner["implementations"])) {
-            self.implementation(&block["inner"]["impl"], &mut item, signatures);
+        item.exhaustive = match kind {
+            "struct" => self.add_fields(source, "", &mut item, signatures),
+            "enum" => self.add_variants(source, &mut item, signatures),
+            "trait" => Some(self.add_trait_members(source, &mut item, signatures)),
+            _ => None,
+        };
+
+        // A type has `impls`, and a trait `implementations`.
+        let blocks = self
+            .items(&inner["impls"])
+            .chain(self.items(&inner["implementations"]));
+        for block in blocks {
+            self.add_impl(&block["inner"]["impl"], &mut item, signatures);
         }
         item
     }
 
+    /// Adds the variants of an enum. Returns their names and those of their fields if programs can
+    /// match the enum exhaustively.
+    fn add_variants(
+        self,
+        source: &'j Value,
+        item: &mut Item,
+        signatures: &mut Signatures<'_>,
+    ) -> Option<BTreeSet<String>> {
+        let mut names = BTreeSet::new();
+        for variant in self.items(&source["inner"]["enum"]["variants"]) {
+            let name = text(&variant["name"]);
+            let fields = self.add_fields(variant, &format!("{name}::"), item, signatures);
+            let shape = match tag(&variant["inner"]["variant"]["kind"]) {
+                _ if fields.is_none() => " { .. }",
+                "tuple" => "()",
+                "struct" => " {}",
+                _ => "",
+            };
+            item.facts.insert(format!("variant {name}{shape}"));
+
+            names.insert(name.to_owned());
+            names.extend(fields.unwrap_or_default());
+        }
+        (!has_attribute(source, "non_exhaustive")).then_some(names)
+    }
+
+    /// Adds the members of a trait. Returns the names of those that an `impl` has to define.
+    fn add_trait_members(
+        self,
+        source: &'j Value,
+        item: &mut Item,
+        signatures: &mut Signatures<'_>,
+    ) -> BTreeSet<String> {
+        let mut required = BTreeSet::new();
+        for member in self.items(&source["inner"]["trait"]["items"]) {
+            let name = text(&member["name"]);
+            item.facts.extend(signatures.declaration(member, name));
+
+            let has_default = match tagged(&member["inner"]) {
+                ("function", function) => function["has_body"] == true,
+                ("assoc_const", constant) => !constant["value"].is_null(),
+                (_, associated_type) => !associated_type["type"].is_null(),
+            };
+            if !has_default {
+                required.insert(name.to_owned());
+            }
+        }
+        required
+    }
+
     /// Adds the fields of a struct or a variant. Returns their names if programs can write a
     /// literal.
-    fn fields(
+    fn add_fields(
         self,
         source: &'j Value,
         prefix: &str,
         item: &mut Item,
         signatures: &mut Signatures<'_>,
     ) -> Option<BTreeSet<String>> {
-        let shape = tagged(&tagged(&source["inner"]).1["kind"]).1;
+        let kind = &payload(&source["inner"])["kind"];
+        let shape = payload(kind);
         let mut is_open =
             shape["has_stripped_fields"] == true || has_attribute(source, "non_exhaustive");
+
         let mut names = BTreeSet::new();
         for field in self.items(shape.get("fields").unwrap_or(shape)) {
+            // A private field of a tuple is null.
             if field.is_null() {
                 is_open = true;
                 continue;
@@ -217,10 +287,11 @@ impl<'j> Crate<'j> {
         (!is_open).then_some(names)
     }
 
-    fn implementation(self, block: &'j Value, item: &mut Item, signatures: &mut Signatures<'_>) {
+    fn add_impl(self, block: &'j Value, item: &mut Item, signatures: &mut Signatures<'_>) {
         if !block["blanket_impl"].is_null() || block["is_negative"] == true {
             return;
         }
+
         let is_inherent = block["trait"].is_null();
         if !is_inherent {
             if UNSTABLE_TRAITS.contains(&text(&block["trait"]["path"])) {
@@ -228,8 +299,9 @@ impl<'j> Crate<'j> {
             }
             item.traits.insert(signatures.implementation(block));
         }
+
         for member in self.items(&block["items"]) {
-            if is_inherent || tagged(&member["inner"]).0 == "assoc_type" {
+            if is_inherent || tag(&member["inner"]) == "assoc_type" {
                 let facts = signatures.declaration(member, text(&member["name"]));
                 item.facts.extend(facts);
             }
@@ -238,6 +310,8 @@ impl<'j> Crate<'j> {
 }
 
 fn has_attribute(item: &Value, name: &str) -> bool {
-    let mut attributes = list(&item["attrs"]).iter();
-    attributes.any(|it| text(it.get("other").unwrap_or(it)).trim_matches(['#', '[', ']']) == name)
+    list(&item["attrs"]).iter().any(|attribute| {
+        let source = text(attribute.get("other").unwrap_or(attribute));
+        source.trim_matches(['#', '[', ']']) == name
+    })
 }

@@ -9,17 +9,32 @@ pub(super) struct Signatures<'j> {
     json: &'j Value,
     names: BTreeMap<u64, String>,
     /// What `Self` stands for.
-    pub(super) own_name: String,
+    pub(super) self_name: String,
     /// Types that were found in signatures and have no public path. Programs can use their members.
     pub(super) unexported: Vec<(u64, String)>,
     /// The tags that were not understood.
     pub(super) unknown: BTreeSet<String>,
 }
 
-/// The variant of an enum, and its data.
+/// Splits an enum of rustdoc's JSON into the name of its variant and its data. The name is empty
+/// for null.
 pub(super) fn tagged(value: &Value) -> (&str, &Value) {
-    let entry = value.as_object().and_then(|object| object.iter().next());
-    entry.map_or((text(value), &Value::Null), |(tag, data)| (tag, data))
+    match value.as_object().and_then(|object| object.iter().next()) {
+        Some((tag, data)) => (tag.as_str(), data),
+        None => (text(value), &Value::Null),
+    }
+}
+
+/// The name of an enum's variant.
+pub(super) fn tag(value: &Value) -> &str {
+    let (tag, _) = tagged(value);
+    tag
+}
+
+/// The data of an enum's variant.
+pub(super) fn payload(value: &Value) -> &Value {
+    let (_, data) = tagged(value);
+    data
 }
 
 pub(super) fn list(value: &Value) -> &[Value] {
@@ -48,7 +63,7 @@ impl<'j> Signatures<'j> {
         Self {
             json,
             names,
-            own_name: String::new(),
+            self_name: String::new(),
             unexported: Vec::new(),
             unknown: BTreeSet::new(),
         }
@@ -56,42 +71,51 @@ impl<'j> Signatures<'j> {
 
     /// The facts that the declaration of an item or a member states.
     pub(super) fn declaration(&mut self, item: &Value, name: &str) -> Vec<String> {
-        let (kind, it) = tagged(&item["inner"]);
+        let (kind, inner) = tagged(&item["inner"]);
         let name = around(" ", name, "");
-        let generics = self.generics(&it["generics"]);
-        let bounds = around(": ", &self.bounds(&it["bounds"]), "");
+        let generics = self.generics(&inner["generics"]);
+        let bounds = around(": ", &self.bounds(&inner["bounds"]), "");
+
         let declaration = match kind {
             "struct" | "enum" | "trait" | "macro" => format!("{kind}{generics}{bounds}"),
-            "struct_field" => format!("field{name}: {}", self.of(it)),
-            "function" => format!("fn{name}{generics}{}", self.function(&it["sig"])),
-            "constant" | "assoc_const" => format!("const{name}: {}", self.of(&it["type"])),
-            "static" => format!("static: {}", self.of(&it["type"])),
+            "struct_field" => format!("field{name}: {}", self.ty(inner)),
+            "function" => format!("fn{name}{generics}{}", self.function(&inner["sig"])),
+            "constant" | "assoc_const" => format!("const{name}: {}", self.ty(&inner["type"])),
+            "static" => format!("static: {}", self.ty(&inner["type"])),
             "type_alias" | "assoc_type" => {
-                let value = around(" = ", &self.of(&it["type"]), "");
+                let value = around(" = ", &self.ty(&inner["type"]), "");
                 format!("type{name}{generics}{bounds}{value}")
             }
             _ => self.skip(kind),
         };
+
+        let mut facts = vec![declaration];
         // A fact of its own, because a function may become `const`.
-        let constant = (it["header"]["is_const"] == true).then(|| format!("const fn{name}"));
-        [declaration].into_iter().chain(constant).collect()
+        if inner["header"]["is_const"] == true {
+            facts.push(format!("const fn{name}"));
+        }
+        facts
     }
 
     /// The trait of an `impl` block, and its type unless that is the current item.
     pub(super) fn implementation(&mut self, block: &Value) -> String {
-        let (name, target) = (self.path(&block["trait"]), self.of(&block["for"]));
-        if target == self.own_name || block["is_synthetic"] == true {
+        let name = self.path(&block["trait"]);
+        let target = self.ty(&block["for"]);
+        if target == self.self_name || block["is_synthetic"] == true {
             return name;
         }
+
         let generics = around("", &self.generics(&block["generics"]), " ");
         format!("{generics}{name} for {target}")
     }
 
+    /// Notes a tag that is not understood, and writes nothing for it.
     fn skip(&mut self, tag: &str) -> String {
         self.unknown.insert(tag.to_owned());
         String::new()
     }
 
+    /// Writes each element of a JSON array, and joins the texts that are not empty.
     fn join(
         &mut self,
         values: &Value,
@@ -103,45 +127,53 @@ impl<'j> Signatures<'j> {
         texts.join(separator)
     }
 
-    /// A type, or an argument of one.
-    fn of(&mut self, value: &Value) -> String {
-        match tagged(value) {
-            ("", _) => String::new(),
-            ("generic", it) if it == "Self" => self.own_name.clone(),
-            ("generic" | "primitive" | "lifetime", it) => text(it).to_owned(),
-            ("type" | "equality", it) => self.of(it),
-            ("const", it) => text(&it["expr"]).to_owned(),
-            ("resolved_path", it) => self.path(it),
-            ("tuple", it) => format!("({})", self.join(it, ", ", Self::of)),
-            ("slice", it) => format!("[{}]", self.of(it)),
-            ("array", it) => format!("[{}; {}]", self.of(&it["type"]), text(&it["len"])),
-            ("impl_trait" | "constraint", it) => format!("impl {}", self.bounds(it)),
-            ("function_pointer", it) => format!("fn{}", self.function(&it["sig"])),
-            ("borrowed_ref", it) => {
-                let lifetime = around("", text(&it["lifetime"]), " ");
-                let access = if it["is_mutable"] == true { "mut " } else { "" };
-                format!("&{lifetime}{access}{}", self.of(&it["type"]))
+    /// Writes a type, or an argument of one.
+    fn ty(&mut self, value: &Value) -> String {
+        let (kind, data) = tagged(value);
+        match kind {
+            "" => String::new(),
+            "generic" if data == "Self" => self.self_name.clone(),
+            "generic" | "primitive" | "lifetime" => text(data).to_owned(),
+            "type" | "equality" => self.ty(data),
+            "const" => text(&data["expr"]).to_owned(),
+            "resolved_path" => self.path(data),
+            "tuple" => format!("({})", self.join(data, ", ", Self::ty)),
+            "slice" => format!("[{}]", self.ty(data)),
+            "array" => format!("[{}; {}]", self.ty(&data["type"]), text(&data["len"])),
+            "impl_trait" | "constraint" => format!("impl {}", self.bounds(data)),
+            "function_pointer" => format!("fn{}", self.function(&data["sig"])),
+            "borrowed_ref" => {
+                let lifetime = around("", text(&data["lifetime"]), " ");
+                let access = if data["is_mutable"] == true {
+                    "mut "
+                } else {
+                    ""
+                };
+                format!("&{lifetime}{access}{}", self.ty(&data["type"]))
             }
-            ("dyn_trait", it) => {
-                let traits = self.join(&it["traits"], " + ", |own, it| own.path(&it["trait"]));
+            "dyn_trait" => {
+                let traits = self.join(&data["traits"], " + ", |this, bound| {
+                    this.path(&bound["trait"])
+                });
                 format!("dyn {traits}")
             }
-            ("qualified_path", it) => {
-                format!("{}::{}", self.of(&it["self_type"]), text(&it["name"]))
+            "qualified_path" => {
+                format!("{}::{}", self.ty(&data["self_type"]), text(&data["name"]))
             }
-            (tag, _) => self.skip(tag),
+            _ => self.skip(kind),
         }
     }
 
     fn path(&mut self, path: &Value) -> String {
         let arguments = match tagged(&path["args"]) {
             ("", _) => String::new(),
-            ("parenthesized", it) => self.function(it),
-            ("angle_bracketed", it) => {
-                let bindings = self.join(&it["constraints"], ", ", |own, it| {
-                    format!("{} = {}", text(&it["name"]), own.of(&it["binding"]))
+            ("parenthesized", signature) => self.function(signature),
+            ("angle_bracketed", generics) => {
+                let bindings = self.join(&generics["constraints"], ", ", |this, constraint| {
+                    let name = text(&constraint["name"]);
+                    format!("{name} = {}", this.ty(&constraint["binding"]))
                 });
-                let arguments = self.join(&it["args"], ", ", Self::of);
+                let arguments = self.join(&generics["args"], ", ", Self::ty);
                 around("<", &arguments, ">") + &around("<", &bindings, ">")
             }
             (tag, _) => self.skip(tag),
@@ -154,13 +186,16 @@ impl<'j> Signatures<'j> {
         if let Some(name) = self.names.get(&id) {
             return name.clone();
         }
+
         let item = &self.json["index"][id.to_string()];
-        if item["crate_id"] == 0 {
+        let is_local = item["crate_id"] == 0;
+        if is_local {
             let name = unexported_name(item);
             self.names.insert(id, name.clone());
             self.unexported.push((id, name.clone()));
             return name;
         }
+
         // Other crates move their items between private modules, so only the last name counts.
         let defined = list(&self.json["paths"][id.to_string()]["path"]).last();
         let name = text(defined.unwrap_or(&path["path"]));
@@ -168,45 +203,57 @@ impl<'j> Signatures<'j> {
     }
 
     fn function(&mut self, signature: &Value) -> String {
-        let inputs = self.join(&signature["inputs"], ", ", |own, input| match list(input) {
-            [name, input] if name == "self" => own.of(input).replace(&own.own_name, "self"),
-            [_, input] => own.of(input),
-            _ => own.of(input),
-        });
-        let output = around(" -> ", &self.of(&signature["output"]), "");
+        let inputs = self.join(&signature["inputs"], ", ", Self::parameter);
+        let output = around(" -> ", &self.ty(&signature["output"]), "");
         format!("({inputs}){output}")
     }
 
+    fn parameter(&mut self, parameter: &Value) -> String {
+        match list(parameter) {
+            [name, ty] if name == "self" => self.ty(ty).replace(&self.self_name, "self"),
+            [_, ty] => self.ty(ty),
+            // The parameters of `Fn(..)` are bare types.
+            _ => self.ty(parameter),
+        }
+    }
+
     fn bounds(&mut self, bounds: &Value) -> String {
-        self.join(bounds, " + ", |own, bound| match tagged(bound) {
-            ("trait_bound", it) if it["modifier"] == "maybe" => "?Sized".to_owned(),
-            ("trait_bound", it) => own.path(&it["trait"]),
-            ("outlives", it) => text(it).to_owned(),
-            ("use", it) => {
-                let captured = own.join(it, ", ", |_, it| text(tagged(it).1).to_owned());
+        self.join(bounds, " + ", Self::bound)
+    }
+
+    fn bound(&mut self, bound: &Value) -> String {
+        let (kind, data) = tagged(bound);
+        match kind {
+            "trait_bound" if data["modifier"] == "maybe" => "?Sized".to_owned(),
+            "trait_bound" => self.path(&data["trait"]),
+            "outlives" => text(data).to_owned(),
+            "use" => {
+                let captured =
+                    self.join(data, ", ", |_, capture| text(payload(capture)).to_owned());
                 format!("use<{captured}>")
             }
-            (tag, _) => own.skip(tag),
-        })
+            _ => self.skip(kind),
+        }
     }
 
     fn generics(&mut self, generics: &Value) -> String {
-        let parameters = self.join(&generics["params"], ", ", |own, parameter| {
-            let it = tagged(&parameter["kind"]).1;
-            if it["is_synthetic"] == true {
+        let parameters = self.join(&generics["params"], ", ", |this, parameter| {
+            let data = payload(&parameter["kind"]);
+            // `impl Trait` as the type of an argument adds a synthetic parameter.
+            if data["is_synthetic"] == true {
                 return String::new();
             }
-            let bounds = around(": ", &own.bounds(&it["bounds"]), "");
+            let bounds = around(": ", &this.bounds(&data["bounds"]), "");
             format!("{}{bounds}", text(&parameter["name"]))
         });
-        let predicates = self.join(&generics["where_predicates"], ", ", |own, predicate| {
-            let it = tagged(predicate).1;
-            format!("{}: {}", own.of(&it["type"]), own.bounds(&it["bounds"]))
+
+        let predicates = self.join(&generics["where_predicates"], ", ", |this, predicate| {
+            let data = payload(predicate);
+            let ty = this.ty(&data["type"]);
+            format!("{ty}: {}", this.bounds(&data["bounds"]))
         });
-        around(
-            "<",
-            &(parameters + &around(" where ", &predicates, "")),
-            ">",
-        )
+
+        let where_clause = around(" where ", &predicates, "");
+        around("<", &(parameters + &where_clause), ">")
     }
 }

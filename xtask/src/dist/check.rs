@@ -17,36 +17,24 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
     lint()?;
     native::build(build.configure(process::cargo()), FEATURES)?;
     let program = process::executable("debug", "swarmlab");
-    let (out, outside) = (tempfile::tempdir()?, tempfile::tempdir()?);
-    let (out, outside) = (out.path(), outside.path());
+
+    let out_directory = tempfile::tempdir()?;
+    let outside_directory = tempfile::tempdir()?;
+    let out = out_directory.path();
+    let outside = outside_directory.path();
     let mut note = "archive, page, npm".to_owned();
 
     let prefix = unpack(&native::archive(&program, out)?, &outside.join("archive"))?;
     let installed = prefix.join("bin/swarmlab");
     run_main_job(&installed)?;
     if std::env::consts::OS == "linux" {
-        let elf = process::expect(Command::new("readelf").arg("-ldW").arg(&installed), "LOAD")?;
-        let is_static = !elf.contains("INTERP") && !elf.contains("NEEDED");
-        anyhow::ensure!(is_static, "the program needs shared libraries:\n{elf}");
+        check_static_linking(&installed)?;
         note = format!("static {note}");
     }
-    for file in [
-        "man/man1/swarmlab-plan.1",
-        "bash-completion/completions/swarmlab",
-    ] {
-        let text = std::fs::read_to_string(prefix.join("share").join(file)).context(file)?;
-        anyhow::ensure!(text.contains("swarmlab"), "{file}: {text}");
-    }
+    check_man_page_and_completions(&prefix)?;
 
     let page = unpack(&pack_page(out)?, &outside.join("page"))?;
-    let exported = outside.join("exported");
-    process::run(
-        Command::new(&installed)
-            .args(["playground", "--export"])
-            .arg(&exported),
-    )?;
-    let options = ["-r", "--exclude=LICENSE-*"];
-    process::run(Command::new("diff").args(options).args([page, exported]))?;
+    check_embedded_page(&installed, &page, &outside.join("exported"))?;
 
     use_npm_package(&npm::pack(out)?, &outside.join("npm"))?;
 
@@ -64,6 +52,41 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
         note += "; .deb and plugin left out: no dpkg-deb";
     }
 
+    check_checksums(out)?;
+    Ok(note)
+}
+
+fn check_static_linking(program: &Path) -> anyhow::Result<()> {
+    let elf = process::expect(Command::new("readelf").arg("-ldW").arg(program), "LOAD")?;
+    let is_static = !elf.contains("INTERP") && !elf.contains("NEEDED");
+    anyhow::ensure!(is_static, "the program needs shared libraries:\n{elf}");
+    Ok(())
+}
+
+fn check_man_page_and_completions(prefix: &Path) -> anyhow::Result<()> {
+    for file in [
+        "man/man1/swarmlab-plan.1",
+        "bash-completion/completions/swarmlab",
+    ] {
+        let text = std::fs::read_to_string(prefix.join("share").join(file)).context(file)?;
+        anyhow::ensure!(text.contains("swarmlab"), "{file}: {text}");
+    }
+    Ok(())
+}
+
+/// Lets the program write the page that it embeds to `exported`, and compares that with `page`.
+fn check_embedded_page(program: &Path, page: &Path, exported: &Path) -> anyhow::Result<()> {
+    process::run(
+        Command::new(program)
+            .args(["playground", "--export"])
+            .arg(exported),
+    )?;
+    let options = ["-r", "--exclude=LICENSE-*"];
+    process::run(Command::new("diff").args(options).args([page, exported]))?;
+    Ok(())
+}
+
+fn check_checksums(out: &Path) -> anyhow::Result<()> {
     write_checksums(out)?;
     let checker = system::find("sha256sum").unwrap_or("shasum".into());
     process::run(
@@ -71,7 +94,7 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
             .current_dir(out)
             .args(["-c", CHECKSUMS]),
     )?;
-    Ok(note)
+    Ok(())
 }
 
 fn unpack(archive: &Path, to: &Path) -> anyhow::Result<PathBuf> {
@@ -92,6 +115,7 @@ fn use_npm_package(tarball: &Path, project: &Path) -> anyhow::Result<()> {
         &project.join("test.ts"),
     )?;
     std::fs::write(project.join("package.json"), r#"{"type": "module"}"#)?;
+
     let options = ["install", "--no-audit", "--no-fund"];
     process::run(
         Command::new("npm")
@@ -99,16 +123,19 @@ fn use_npm_package(tarball: &Path, project: &Path) -> anyhow::Result<()> {
             .args(options)
             .arg(tarball),
     )?;
+
     process::run(npm::tsc(project).arg("test.ts"))?;
     process::run(Command::new("node").current_dir(project).arg("test.js"))?;
     Ok(())
 }
 
-/// Lets the real docker client call the plugin in `config/cli-plugins`.
+/// Lets the real docker client call the plugin in `config/cli-plugins`. Returns the end of the
+/// stage's note.
 fn use_plugin(config: &Path) -> anyhow::Result<&'static str> {
     if system::find("docker").is_none() {
         return Ok("; plugin left out: no docker client");
     }
+
     std::fs::write(config.join("shop.yml"), "services: {web: {image: nginx}}")?;
     let mut docker = Command::new("docker");
     docker.current_dir(config).env("DOCKER_CONFIG", config);
@@ -124,6 +151,7 @@ fn lint() -> anyhow::Result<()> {
     process::run(npm::tool("prettier", &wasm).args(prettier))?;
     let eslint = ["--config", "playground/eslint.config.js", "npm"];
     process::run(npm::tool("eslint", &wasm).args(eslint))?;
+
     let packaging = process::root().join("packaging");
     for arguments in [
         &["ci", "--ignore-scripts", "--no-audit"][..],

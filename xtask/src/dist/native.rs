@@ -44,15 +44,19 @@ pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>>
     if system::find("dpkg-deb").is_none() {
         return Ok(None);
     }
+
     let staging = tempfile::tempdir()?;
     let run = |name: &str, arguments: &[&str]| {
         process::run(Command::new(name).current_dir(&staging).args(arguments))
     };
+
     let root = staging.path().join("root");
     install(program, &root.join("usr"))?;
     let license = process::root().join("LICENSE-MIT");
     copy(&license, &root.join("usr/share/doc/swarmlab/copyright"))?;
     run("gzip", &["-9nr", "root/usr/share/man"])?;
+
+    // The docker client finds the program as a plugin through this link.
     std::fs::create_dir_all(root.join("usr/libexec/docker/cli-plugins"))?;
     let plugin = "root/usr/libexec/docker/cli-plugins/docker-swarmlab";
     run("ln", &["-s", "../../../bin/swarmlab", plugin])?;
@@ -60,11 +64,13 @@ pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>>
     let architecture = run("dpkg", &["--print-architecture"])?.trim().to_owned();
     let usage = run("du", &["-sk", "root"])?;
     let size_kib = usage.split_whitespace().next().unwrap_or_default();
-    let fixed = std::fs::read_to_string(process::root().join("packaging/control"))?;
+    let fixed_fields = std::fs::read_to_string(process::root().join("packaging/control"))?;
     let control = format!(
-        "{fixed}Version: {VERSION}\nArchitecture: {architecture}\nInstalled-Size: {size_kib}\n"
+        "{fixed_fields}Version: {VERSION}\nArchitecture: {architecture}\n\
+         Installed-Size: {size_kib}\n"
     );
     write(&root.join("DEBIAN/control"), &control)?;
+
     let file = out.join(format!("swarmlab_{VERSION}_{architecture}.deb"));
     let name = file.to_string_lossy();
     run(
@@ -84,11 +90,13 @@ pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>>
 /// Puts the program and its documentation below a prefix such as `/usr`.
 fn install(program: &Path, prefix: &Path) -> anyhow::Result<()> {
     copy(program, &prefix.join(format!("bin/swarmlab{EXE_SUFFIX}")))?;
+
     let share = prefix.join("share");
     let documents = ["README.md", "CHANGELOG.md", "docs"];
     copy_from_project(&documents, &share.join("doc/swarmlab"))?;
     let pages = share.join("man/man1");
     process::run(Command::new(program).args(["man", "--out-dir"]).arg(pages))?;
+
     for (shell, file) in COMPLETIONS {
         let script = process::run(Command::new(program).args(["completions", shell]))?;
         write(&share.join(file), &script)?;

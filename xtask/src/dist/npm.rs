@@ -26,31 +26,46 @@ pub(super) fn tsc(directory: &Path) -> Command {
 pub fn complete() -> anyhow::Result<PathBuf> {
     let wasm = process::root().join("wasm");
     let package = wasm.join("pkg");
+
     copy_from_project(&LICENSES, &package)?;
     for name in ["README.md", "index.ts"] {
         copy(&wasm.join("npm").join(name), &package.join(name))?;
     }
-    let manifest = std::fs::read(wasm.join("npm/package.json"))?;
-    let mut manifest: serde_json::Value = serde_json::from_slice(&manifest)?;
-    manifest["version"] = VERSION.into();
-    std::fs::write(package.join("package.json"), format!("{manifest:#}\n"))?;
+    write_manifest(&wasm, &package)?;
     let loader = std::fs::read_to_string(wasm.join("load.mjs"))?;
     std::fs::write(package.join("load.mjs"), loader.replace("./pkg/", "./"))?;
+
     // The shapes of the JSON that methods return.
     copy(
         &wasm.join("playground/src/core.ts"),
         &package.join("json.ts"),
     )?;
+    compile_typescript(&package)?;
+    Ok(package)
+}
+
+/// Copies `package.json` into the package, with the version of the workspace.
+fn write_manifest(wasm: &Path, package: &Path) -> anyhow::Result<()> {
+    let template = std::fs::read(wasm.join("npm/package.json"))?;
+    let mut manifest: serde_json::Value = serde_json::from_slice(&template)?;
+    manifest["version"] = VERSION.into();
+    std::fs::write(package.join("package.json"), format!("{manifest:#}\n"))?;
+    Ok(())
+}
+
+/// Replaces the TypeScript sources of the package by JavaScript and declarations.
+fn compile_typescript(package: &Path) -> anyhow::Result<()> {
     let compiled = tempfile::tempdir()?;
     let options = ["index.ts", "--allowJs", "--declaration", "--outDir"];
-    process::run(tsc(&package).args(options).arg(compiled.path()))?;
+    process::run(tsc(package).args(options).arg(compiled.path()))?;
+
     for name in ["index.js", "index.d.ts", "json.d.ts"] {
         copy(&compiled.path().join(name), &package.join(name))?;
     }
     for name in ["index.ts", "json.ts"] {
         std::fs::remove_file(package.join(name))?;
     }
-    Ok(package)
+    Ok(())
 }
 
 /// Writes the tarball that `npm install` and `npm publish` take.

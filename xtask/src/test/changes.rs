@@ -1,7 +1,6 @@
 //! Remembers with which files each stage has last passed, so that `--changed` can leave out those
 //! that nothing affects.
 
-use std::fmt::Write as _;
 use std::io;
 use std::path::PathBuf;
 
@@ -34,17 +33,14 @@ impl SourceHashes {
     /// Returns one hash of all files that can affect a stage.
     fn of_stage(&self, stage: &Stage) -> String {
         let ignored = stage.ignores.concat();
-        let mut all = Sha256::new();
+        let mut hasher = Sha256::new();
         for (name, hash) in &self.files {
             if !ignored.iter().any(|it| name.starts_with(it)) {
-                all.update(name);
-                all.update(hash);
+                hasher.update(name);
+                hasher.update(hash);
             }
         }
-        all.finalize().iter().fold(String::new(), |mut text, byte| {
-            let _ = write!(text, "{byte:02x}");
-            text
-        })
+        format!("{:x}", hasher.finalize())
     }
 
     /// Whether the last run of a stage has passed, with the same files.
@@ -56,8 +52,12 @@ impl SourceHashes {
     /// Records the result of a stage that has run with these files.
     pub(super) fn record(&self, stage: &Stage, has_passed: bool) -> io::Result<()> {
         std::fs::create_dir_all(&self.records)?;
-        let record = has_passed.then(|| self.of_stage(stage));
-        std::fs::write(self.records.join(stage.name), record.unwrap_or_default())
+        let record = if has_passed {
+            self.of_stage(stage)
+        } else {
+            String::new()
+        };
+        std::fs::write(self.records.join(stage.name), record)
     }
 }
 

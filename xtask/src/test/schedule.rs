@@ -8,36 +8,67 @@ use super::stages::Stage;
 /// How many stages run at a time.
 const LANE_COUNT: usize = 3;
 
+pub(super) struct StageResult<T> {
+    pub(super) name: &'static str,
+    /// What the stage has returned. `None` if it has failed.
+    pub(super) note: Option<T>,
+}
+
+impl<T> StageResult<T> {
+    pub(super) fn has_failed(&self) -> bool {
+        self.note.is_none()
+    }
+}
+
 /// Runs the stages, the earliest that is ready first. Returns their results in the order in which
-/// they ended. `None` is a failure, after which no further stage starts.
-pub(super) fn run<'s, T: Send>(
-    stages: &[&'s Stage],
+/// they ended. `work` returns `None` for a failure, after which no further stage starts.
+pub(super) fn run<T: Send>(
+    stages: &[&Stage],
     work: impl Fn(&Stage) -> Option<T> + Sync,
-) -> Vec<(&'s Stage, Option<T>)> {
-    let (mut waiting, mut running) = (stages.to_vec(), Vec::<&Stage>::new());
-    let mut results: Vec<(&Stage, Option<T>)> = Vec::new();
-    let (sender, ended) = mpsc::channel();
+) -> Vec<StageResult<T>> {
+    let mut waiting = stages.to_vec();
+    let mut running: Vec<&Stage> = Vec::new();
+    let mut results: Vec<StageResult<T>> = Vec::new();
+    let (sender, receiver) = mpsc::channel::<StageResult<T>>();
+    let work = &work;
+
     std::thread::scope(|scope| {
         loop {
-            let is_open = |name: &&str| waiting.iter().chain(&running).any(|it| it.name == *name);
-            let ready = waiting.iter().position(|it| !it.after.iter().any(is_open));
-            let may_start = running.len() < LANE_COUNT && results.iter().all(|it| it.1.is_some());
-            if let Some(index) = ready.filter(|_| may_start) {
-                let (stage, sender, work) = (waiting.remove(index), sender.clone(), &work);
+            let may_start =
+                running.len() < LANE_COUNT && !results.iter().any(StageResult::has_failed);
+            if may_start && let Some(index) = first_ready(&waiting, &running) {
+                let stage = waiting.remove(index);
                 running.push(stage);
+
+                let sender = sender.clone();
                 scope.spawn(move || {
-                    // A stage that panics has failed, and nothing must wait for it.
-                    let result = catch_unwind(AssertUnwindSafe(|| work(stage)));
-                    let _ = sender.send((stage, result.ok().flatten()));
+                    let _ = sender.send(run_catching_panics(stage, work));
                 });
             } else if running.is_empty() {
                 return results;
-            } else if let Ok((stage, result)) = ended.recv() {
-                running.retain(|it| it.name != stage.name);
-                results.push((stage, result));
+            } else if let Ok(result) = receiver.recv() {
+                running.retain(|stage| stage.name != result.name);
+                results.push(result);
             }
         }
     })
+}
+
+/// Returns the index of the first waiting stage that no unfinished stage holds back.
+fn first_ready(waiting: &[&Stage], running: &[&Stage]) -> Option<usize> {
+    waiting.iter().position(|stage| {
+        let mut unfinished = waiting.iter().chain(running);
+        !unfinished.any(|other| stage.after.contains(&other.name))
+    })
+}
+
+/// Counts a panic as a failure, so that [`run`] does not wait for the stage forever.
+fn run_catching_panics<T>(stage: &Stage, work: impl Fn(&Stage) -> Option<T>) -> StageResult<T> {
+    let outcome = catch_unwind(AssertUnwindSafe(|| work(stage)));
+    StageResult {
+        name: stage.name,
+        note: outcome.ok().flatten(),
+    }
 }
 
 #[cfg(test)]
@@ -57,7 +88,7 @@ mod tests {
             is_ready.then_some(())
         });
         assert_eq!(results.len(), STAGES.len());
-        assert!(results.iter().all(|(_, result)| result.is_some()));
+        assert!(!results.iter().any(StageResult::has_failed));
     }
 
     #[test]

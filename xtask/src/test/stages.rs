@@ -8,21 +8,19 @@
 
 use std::process::Command;
 
-use super::SEED_VARIABLE;
-use super::{Extent, Shared};
+use super::{Extent, SEED_VARIABLE, Shared};
 use crate::{
     api, clients, dist, install, playground, process, python, system, test_build, tidy, wasm,
 };
 
-/// A stage.
 #[derive(Debug)]
 pub(super) struct Stage {
     pub(super) name: &'static str,
     pub(super) about: &'static str,
-    /// The stages that end before it starts, if they run at all.
+    /// The stages that end before this one starts, if they run at all.
     pub(super) after: &'static [&'static str],
-    /// The beginnings of the paths that cannot affect it. Any other file can, also one in a new
-    /// folder.
+    /// The prefixes of the paths that cannot affect the stage. Any other file can, also one in a
+    /// new folder.
     pub(super) ignores: &'static [&'static [&'static str]],
     /// Runs the stage and returns a note for its line.
     pub(super) run: fn(&Shared) -> anyhow::Result<String>,
@@ -38,7 +36,8 @@ const CORE_TESTS: &[&str] = &["core/tests/"];
 pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "setup",
-        about: "installs what is missing: the wasm32 target, rustfmt, clippy, git, node, Chromium, Python",
+        about: "installs what is missing: the wasm32 target, rustfmt, clippy, git, node, Chromium, \
+                Python",
         after: &[],
         ignores: &[],
         run: set_up,
@@ -186,6 +185,7 @@ fn set_up(shared: &Shared) -> anyhow::Result<String> {
             process::run(process::program("rustup").args(["component", "add", component]))?;
         }
     }
+
     system::install(&[system::GIT, system::NODE, system::PYTHON])?;
     system::install_chromium()?;
     let node = system::install_node()?;
@@ -195,8 +195,12 @@ fn set_up(shared: &Shared) -> anyhow::Result<String> {
 }
 
 fn check_format(shared: &Shared) -> anyhow::Result<String> {
-    let check = (!shared.updates).then_some("--check");
-    process::run(process::cargo().args(["fmt", "--all"]).args(check))
+    let mut cargo = process::cargo();
+    cargo.args(["fmt", "--all"]);
+    if !shared.updates {
+        cargo.arg("--check");
+    }
+    process::run(&mut cargo)
 }
 
 fn clippy(_: &Shared) -> anyhow::Result<String> {
@@ -210,38 +214,42 @@ fn clippy(_: &Shared) -> anyhow::Result<String> {
 
 /// Returns the command of cargo that runs tests: that of cargo-nextest if it is installed.
 fn runner(shared: &Shared) -> anyhow::Result<&'static [&'static str]> {
+    let has_nextest = process::version(process::cargo().arg("nextest"))?.is_some();
     // nextest has a process for each test, and several of them cannot rewrite the expected texts of
     // one file.
-    let nextest = process::version(process::cargo().arg("nextest"))?.filter(|_| !shared.updates);
-    Ok(match nextest {
-        Some(_) => &[
+    if has_nextest && !shared.updates {
+        Ok(&[
             "nextest",
             "run",
             "--status-level=pass",
             "--hide-progress-bar",
-        ],
-        None => &["test", "--quiet"],
-    })
+        ])
+    } else {
+        Ok(&["test", "--quiet"])
+    }
 }
 
 fn tests(shared: &Shared) -> anyhow::Result<String> {
     let runner = runner(shared)?;
+
     // By itself, xtask needs only the libraries that it was just built with.
-    let mut own = process::cargo();
-    own.args(runner).args(["--package=xtask", "--locked"]);
-    let own = run_tests(shared, own.args(["--lib", "--tests"]))?;
-    let mut others = shared.build.cargo(runner);
+    let mut xtask = process::cargo();
+    xtask.args(runner).args(["--package=xtask", "--locked"]);
+    let xtask_output = run_tests(shared, xtask.args(["--lib", "--tests"]))?;
+
+    let mut workspace = shared.build.cargo(runner);
     if matches!(shared.extent, Extent::Quick) {
-        others.args(["--lib", "--test=simulation", "--test=docs"]);
+        workspace.args(["--lib", "--test=simulation", "--test=docs"]);
     } else {
         let programs = test_build::test_programs()?
             .into_iter()
-            .filter(|it| it != LAWS);
-        others.args(["--lib", "--bins"]);
-        others.args(programs.map(|it| format!("--test={it}")));
+            .filter(|name| name != LAWS);
+        workspace.args(["--lib", "--bins"]);
+        workspace.args(programs.map(|name| format!("--test={name}")));
     }
-    let others = run_tests(shared, &mut others)?;
-    Ok(passed(&format!("{own}\n{others}")))
+    let workspace_output = run_tests(shared, &mut workspace)?;
+
+    Ok(passed(&format!("{xtask_output}\n{workspace_output}")))
 }
 
 fn laws(shared: &Shared) -> anyhow::Result<String> {
@@ -261,8 +269,9 @@ fn run_tests(shared: &Shared, cargo: &mut Command) -> anyhow::Result<String> {
     if shared.updates {
         cargo.envs([("UPDATE_EXPECT", "1"), ("TRYCMD", "overwrite")]);
     }
+
     cargo.arg("--no-fail-fast");
-    // It takes minutes, and the stage `conformance` makes the same comparison.
+    // This test takes minutes, and the stage `conformance` makes the same comparison.
     cargo.args(["--", "--skip", "the_counts_and_the_page_are_current"]);
     process::run(cargo)
 }
@@ -303,10 +312,15 @@ fn compare_fingerprints(shared: &Shared) -> anyhow::Result<String> {
 
 fn compare_with_swarmkit(shared: &Shared) -> anyhow::Result<String> {
     let mut conformance = process::program(shared.build.program("swarmlab-conformance")?);
-    let page = if shared.updates { "--write" } else { "--check" };
-    let printed = process::run(conformance.args(["--strict", page]))?;
-    let sum = printed.lines().find(|line| line.starts_with("| all "));
-    let cells: Vec<&str> = sum.unwrap_or_default().split('|').map(str::trim).collect();
+    let page_flag = if shared.updates { "--write" } else { "--check" };
+    let printed = process::run(conformance.args(["--strict", page_flag]))?;
+
+    let total_row = printed.lines().find(|line| line.starts_with("| all "));
+    let cells: Vec<&str> = total_row
+        .unwrap_or_default()
+        .split('|')
+        .map(str::trim)
+        .collect();
     Ok(match cells[..] {
         [_, _, agree, known, ..] => format!("{agree} agree, {known} known differences"),
         _ => String::new(),
@@ -325,7 +339,11 @@ fn check_playground(shared: &Shared) -> anyhow::Result<String> {
 
 fn check_generated(shared: &Shared) -> anyhow::Result<String> {
     let mut generate = process::program(shared.build.program("swarmlab-generate")?);
-    process::run(generate.args((!shared.updates).then_some("--check"))).map(|_| String::new())
+    if !shared.updates {
+        generate.arg("--check");
+    }
+    process::run(&mut generate)?;
+    Ok(String::new())
 }
 
 #[cfg(test)]

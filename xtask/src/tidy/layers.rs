@@ -19,6 +19,9 @@ const COMPAT: &str = "compat";
 /// The texts before the two lists of a header.
 const MAY_USE: &str = "May use:";
 const MODULES: &str = "Modules, each using only those before it:";
+/// The beginnings of the paths that stay in the crate.
+const CRATE: &str = "crate::";
+const SUPER: &str = "super::";
 
 /// The rules of the folders, by name.
 pub(super) struct Layers {
@@ -40,16 +43,17 @@ impl Layers {
         for folder in FOLDERS {
             let name = format!("{CORE}{folder}/mod.rs");
             let header = read(&name).with_context(|| name.clone())?;
-            let may_use = list(&header, MAY_USE)
+            let may_use = names_after(&header, MAY_USE)
                 .with_context(|| format!("{name}: the header lacks \"{MAY_USE}\""))?;
             if let Some(above) = may_use.iter().find(|it| !layers.contains_key(it.as_str())) {
                 anyhow::bail!("{name}: `{above}` is not a layer below `{folder}`");
             }
-            let modules = list(&header, MODULES);
+            let modules = names_after(&header, MODULES);
             layers.insert(folder, Layer { may_use, modules });
         }
+
         let name = format!("{CORE}{}/mod.rs", NESTED.join("/"));
-        let nested = list(&read(&name).context(name)?, MODULES).unwrap_or_default();
+        let nested = names_after(&read(&name).context(name)?, MODULES).unwrap_or_default();
         Ok(Self {
             folders: layers,
             nested,
@@ -58,69 +62,92 @@ impl Layers {
 
     /// The imports of a file that break the layering.
     pub(super) fn findings(&self, name: &str, text: &str) -> Vec<String> {
-        let Some(path) = name
-            .strip_prefix(CORE)
-            .and_then(|it| it.strip_suffix(".rs"))
-        else {
+        let Some(module) = module_path(name) else {
             return Vec::new();
         };
-        let own: Vec<&str> = path.split('/').filter(|part| *part != "mod").collect();
-        if own.contains(&"tests") || matches!(own[0], "lib" | COMPAT) {
+        let folder = module[0];
+        if module.contains(&"tests") || matches!(folder, "lib" | COMPAT) {
             return Vec::new();
         }
-        let Some(layer) = self.folders.get(own[0]) else {
-            return vec![format!(
-                "{name}: move it into one of {}",
-                FOLDERS.join(", ")
-            )];
+
+        let Some(layer) = self.folders.get(folder) else {
+            let folders = FOLDERS.join(", ");
+            return vec![format!("{name}: move it into one of {folders}")];
         };
-        let header = format!("{CORE}{}/mod.rs", own[0]);
-        let position = |module: &str| layer.modules.as_ref()?.iter().position(|it| it == module);
-        let own_position = own.get(1).and_then(|module| position(module));
-        if own.len() > 1 && layer.modules.is_some() && own_position.is_none() {
-            return vec![format!("{name}: {header} does not list `{}`", own[1])];
+        let header = format!("{CORE}{folder}/mod.rs");
+        if let Some(listed) = &layer.modules
+            && let Some(&top_module) = module.get(1)
+            && !listed.iter().any(|it| it == top_module)
+        {
+            return vec![format!("{name}: {header} does not list `{top_module}`")];
         }
-        let is_allowed = |import: &Import| match &import.path[..] {
-            // A module exports its own aliases and those of its inline modules, and no others.
-            [folder, aliases, _] if folder == COMPAT => {
-                format!("{aliases}_").starts_with(&format!("in_{}_", own.join("_")))
-            }
-            [folder, module, used, ..]
-                if [folder, module] == NESTED && own.len() > 2 && own.starts_with(&NESTED) =>
-            {
-                let position = |name: &str| self.nested.iter().position(|it| it == name);
-                position(used).is_some_and(|used| Some(used) <= position(own[2]))
-            }
-            [folder, module, ..] if folder == own[0] => {
-                own_position.is_none_or(|own| position(module).is_some_and(|used| used <= own))
-            }
-            [folder, ..] => folder == own[0] || layer.may_use.contains(folder),
-            [] => true,
-        };
-        let code = text
-            .split("#[cfg(test)]\nmod tests {")
-            .next()
-            .unwrap_or(text);
-        let wrong = imports(code, &own).into_iter().filter(|it| !is_allowed(it));
-        wrong
+
+        imports(without_tests(text), &module)
+            .into_iter()
+            .filter(|import| !self.allows(layer, &module, &import.path))
             .map(|Import { line, path }| {
-                format!(
-                    "{name}:{line}: {header} does not allow `{}` here",
-                    path.join("::")
-                )
+                let path = path.join("::");
+                format!("{name}:{line}: {header} does not allow `{path}` here")
             })
             .collect()
     }
+
+    /// Whether the module `importer`, which belongs to `layer`, may use a path.
+    fn allows(&self, layer: &Layer, importer: &[&str], path: &[String]) -> bool {
+        let is_in_nested = importer.len() > NESTED.len() && importer.starts_with(&NESTED);
+        match path {
+            // A module exports its own aliases and those of its inline modules, and no others.
+            [folder, aliases, _] if folder == COMPAT => {
+                format!("{aliases}_").starts_with(&format!("in_{}_", importer.join("_")))
+            }
+            [folder, module, used, ..] if is_in_nested && [folder, module] == NESTED => {
+                is_in_order(&self.nested, used, importer[NESTED.len()])
+            }
+            [folder, used, ..] if folder == importer[0] => {
+                match (&layer.modules, importer.get(1)) {
+                    (Some(order), Some(top_module)) => is_in_order(order, used, top_module),
+                    // The layer has no order, or the importer is its `mod.rs`.
+                    _ => true,
+                }
+            }
+            [folder, ..] => folder == importer[0] || layer.may_use.contains(folder),
+            [] => true,
+        }
+    }
 }
 
-/// The names in backticks between a text and the end of its sentence.
-fn list(header: &str, before: &str) -> Option<Vec<String>> {
-    let (sentence, _) = header.split_once(before)?.1.split_once('.')?;
+/// Whether `order` lists both modules, and `used` does not come after `importer`.
+fn is_in_order(order: &[String], used: &str, importer: &str) -> bool {
+    let position = |name: &str| order.iter().position(|it| it == name);
+    match (position(used), position(importer)) {
+        (Some(used), Some(importer)) => used <= importer,
+        _ => false,
+    }
+}
+
+/// The path of a file's module, such as `["base", "time"]`. `None` unless it is a source file of
+/// the core.
+fn module_path(file: &str) -> Option<Vec<&str>> {
+    let path = file.strip_prefix(CORE)?.strip_suffix(".rs")?;
+    Some(path.split('/').filter(|part| *part != "mod").collect())
+}
+
+/// The text of a file before its inline module of tests.
+fn without_tests(text: &str) -> &str {
+    match text.split_once("#[cfg(test)]\nmod tests {") {
+        Some((code, _)) => code,
+        None => text,
+    }
+}
+
+/// The names in backticks between a label and the end of its sentence.
+fn names_after(header: &str, label: &str) -> Option<Vec<String>> {
+    let (_, after_label) = header.split_once(label)?;
+    let (sentence, _) = after_label.split_once('.')?;
     let names = sentence.split('`').skip(1).step_by(2);
     Some(names.map(str::to_owned).collect())
 }
 
-/// An import path.
 struct Import {
     line: usize,
     /// The path segments after `crate`; `*` for all items.
@@ -135,71 +162,101 @@ fn imports(text: &str, module: &[&str]) -> Vec<Import> {
         .map(|line| if is_comment(line) { "" } else { line })
         .collect();
     let code = lines.join("\n");
-    let mut found = Vec::new();
+
+    let mut imports = Vec::new();
     // The closing lines of the inline modules around the current line.
-    let mut ends: Vec<String> = Vec::new();
-    let mut line_at = 0;
+    let mut module_ends: Vec<String> = Vec::new();
+    let mut line_offset = 0;
     for (line, number) in lines.into_iter().zip(1..) {
-        if ends.last().is_some_and(|end| end == line) {
-            ends.pop();
+        if module_ends.last().is_some_and(|end| end == line) {
+            module_ends.pop();
         }
-        for start in ["crate::", "super::"] {
-            for (at, _) in line
-                .match_indices(start)
-                .filter(|(at, _)| !line[..*at].ends_with(':'))
-            {
-                let path = &code[line_at + at..];
-                let tree = path.trim_start_matches(start);
-                let levels = (path.len() - tree.len()) / start.len();
-                let depth = match start {
-                    "crate::" => 0,
-                    _ => (module.len() + ends.len()).saturating_sub(levels),
-                };
-                let mut prefix = module.iter().take(depth).map(|&it| it.to_owned()).collect();
-                let mut paths = Vec::new();
-                read_tree(tree, &mut prefix, &mut paths);
-                let paths = paths.into_iter();
-                found.extend(paths.map(|path| Import { line: number, path }));
-            }
+
+        for column in path_starts(line) {
+            // A tree of paths can go on in the next lines.
+            let paths = resolve_paths(&code[line_offset + column..], module, module_ends.len());
+            imports.extend(paths.into_iter().map(|path| Import { line: number, path }));
         }
-        let item = line.trim_start();
-        let indent = &line[..line.len() - item.len()];
-        let is_module = item.starts_with("mod ") || item.starts_with("pub mod ");
-        if is_module && item.ends_with('{') {
-            ends.push(format!("{indent}}}"));
+
+        if let Some(end) = inline_module_end(line) {
+            module_ends.push(end);
         }
-        line_at += line.len() + 1;
+        line_offset += line.len() + 1;
     }
-    found
+    imports
 }
 
-/// Parses a path or a tree of paths (`a::{b, c::d}`) and returns the rest of the code.
+/// The offsets in a line at which a path begins with `crate::` or `super::`.
+fn path_starts(line: &str) -> impl Iterator<Item = usize> {
+    line.match_indices(CRATE)
+        .chain(line.match_indices(SUPER))
+        .map(|(column, _)| column)
+        .filter(move |&column| !line[..column].ends_with(':'))
+}
+
+/// If a line opens an inline module, returns the line that closes it.
+fn inline_module_end(line: &str) -> Option<String> {
+    let item = line.trim_start();
+    let indent = &line[..line.len() - item.len()];
+    let is_module = item.starts_with("mod ") || item.starts_with("pub mod ");
+    (is_module && item.ends_with('{')).then(|| format!("{indent}}}"))
+}
+
+/// Reads the path or tree at the start of `code`, and returns its paths from the root of the crate.
+/// The code stands in the file of `module`, inside of `inline_depth` inline modules.
+fn resolve_paths(code: &str, module: &[&str], inline_depth: usize) -> Vec<Vec<String>> {
+    let mut paths = Vec::new();
+    if let Some(tree) = code.strip_prefix(CRATE) {
+        read_tree(tree, &mut Vec::new(), &mut paths);
+        return paths;
+    }
+
+    let tree = code.trim_start_matches(SUPER);
+    let levels_up = (code.len() - tree.len()) / SUPER.len();
+    let depth = (module.len() + inline_depth).saturating_sub(levels_up);
+    let mut prefix = module.iter().take(depth).map(|&it| it.to_owned()).collect();
+    read_tree(tree, &mut prefix, &mut paths);
+    paths
+}
+
+/// Parses a path or a tree of paths (`a::{b, c::d}`) and returns the code after it.
 fn read_tree<'c>(code: &'c str, prefix: &mut Vec<String>, paths: &mut Vec<Vec<String>>) -> &'c str {
     let code = code.trim_start();
-    if let Some(mut rest) = code.strip_prefix('{') {
-        while !rest.trim_start().starts_with('}') && !rest.is_empty() {
-            rest = read_tree(rest, prefix, paths).trim_start();
-            if rest.starts_with("as ") {
-                rest = rest.trim_start_matches(|letter| !matches!(letter, ',' | '}'));
-            }
-            rest = rest.strip_prefix(',').unwrap_or(rest);
-        }
-        return rest.trim_start().strip_prefix('}').unwrap_or(rest);
+    if let Some(group) = code.strip_prefix('{') {
+        return read_group(group, prefix, paths);
     }
+
     let is_in_name = |c: char| c.is_alphanumeric() || c == '_' || c == '*';
     let end = code.find(|c| !is_in_name(c)).unwrap_or(code.len());
-    if end == 0 {
+    let (segment, mut unread) = code.split_at(end);
+    if segment.is_empty() {
         return "";
     }
-    prefix.push(code[..end].to_owned());
-    let mut rest = &code[end..];
-    if let Some(inner) = rest.strip_prefix("::") {
-        rest = read_tree(inner, prefix, paths);
+
+    prefix.push(segment.to_owned());
+    if let Some(subtree) = unread.strip_prefix("::") {
+        unread = read_tree(subtree, prefix, paths);
     } else {
         paths.push(prefix.clone());
     }
     prefix.pop();
-    rest
+    unread
+}
+
+/// Parses the trees after an opening brace, and returns the code after the closing one.
+fn read_group<'c>(
+    mut code: &'c str,
+    prefix: &mut Vec<String>,
+    paths: &mut Vec<Vec<String>>,
+) -> &'c str {
+    while !code.trim_start().starts_with('}') && !code.is_empty() {
+        code = read_tree(code, prefix, paths).trim_start();
+        if code.starts_with("as ") {
+            code = code.trim_start_matches(|letter| !matches!(letter, ',' | '}'));
+        }
+        code = code.strip_prefix(',').unwrap_or(code);
+    }
+    code.trim_start().strip_prefix('}').unwrap_or(code)
 }
 
 #[cfg(test)]

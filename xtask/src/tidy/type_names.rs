@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 
 /// Folders whose types have given names: those of Docker's JSON and of the standard library.
 const NAMED_ELSEWHERE: [&str; 2] = ["core/src/base/collections/", "core/src/state/api/"];
-/// Names with several definitions for one meaning.
-const SHARED: [&str; 4] = [
-    // The error of its module, as in `io::Error`.
-    "Error", // Generic in the kernel, and with the swarm's records filled in.
-    "Record", "Trace", // `lab` has a summary of the model's type.
-    "Task",
-];
+/// Names with several definitions for one meaning:
+///
+/// - `Error` is the error of its module, as in `io::Error`.
+/// - `Record` and `Trace` are generic in the kernel, and exist with the swarm's records filled in.
+/// - `Task` in `lab` is a summary of the model's type.
+const SHARED: [&str; 4] = ["Error", "Record", "Trace", "Task"];
 
 /// The file that defines each type seen so far.
 #[derive(Default)]
@@ -23,25 +22,36 @@ impl TypeNames {
         if !file.starts_with("core/src/") || file.contains("/tests") || is_exempt {
             return Vec::new();
         }
-        let names = text.lines().filter_map(defined_type);
-        let taken = names
-            .filter(|name| !SHARED.contains(name))
-            .filter_map(|name| {
-                let other = self.0.insert(name.to_owned(), file.to_owned())?;
-                Some(format!("{file}: {other} already has a type `{name}`"))
-            });
-        taken.collect()
+
+        let mut violations = Vec::new();
+        for name in text.lines().filter_map(defined_type) {
+            if SHARED.contains(&name) {
+                continue;
+            }
+            if let Some(other_file) = self.0.insert(name.to_owned(), file.to_owned()) {
+                violations.push(format!("{file}: {other_file} already has a type `{name}`"));
+            }
+        }
+        violations
     }
 }
 
+/// Returns the name of the type whose definition begins at the start of a line.
 fn defined_type(line: &str) -> Option<&str> {
-    let item = match line.strip_prefix("pub(") {
-        Some(rest) => rest.split_once(") ")?.1,
-        None => line.strip_prefix("pub ").unwrap_or(line),
+    let item = if line.starts_with("pub(") {
+        let (_visibility, item) = line.split_once(") ")?;
+        item
+    } else {
+        line.strip_prefix("pub ").unwrap_or(line)
     };
-    let (keyword, rest) = item.split_once(' ')?;
-    let name = rest.split(|letter: char| !letter.is_alphanumeric()).next();
-    name.filter(|_| matches!(keyword, "struct" | "enum" | "trait" | "type"))
+
+    let (keyword, definition) = item.split_once(' ')?;
+    if !matches!(keyword, "struct" | "enum" | "trait" | "type") {
+        return None;
+    }
+    definition
+        .split(|letter: char| !letter.is_alphanumeric())
+        .next()
 }
 
 #[cfg(test)]

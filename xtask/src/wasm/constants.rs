@@ -12,12 +12,16 @@ use std::ops::Range;
 use anyhow::Context as _;
 use walrus::ir::{Instr, InstrLocId, Value, Visitor, dfs_in_order};
 use walrus::{ConstExpr, DataKind, GlobalKind, Module};
-use wasmparser::{KnownCustom, Linking, Operator, Parser, Payload, RelocationType, SymbolInfo};
+use wasmparser::{
+    KnownCustom, Linking, Operator, Parser, Payload, RelocationEntry, RelocationType, SymbolInfo,
+};
 
 /// For each address in the module, the memory of the constants that it stands for. An address can
 /// lie outside of its constant, as for a table whose first index is not zero.
 #[derive(Debug, Default)]
-pub(super) struct Constants(BTreeMap<u32, Vec<Range<usize>>>);
+pub(super) struct Constants {
+    extents: BTreeMap<u32, Vec<Range<usize>>>,
+}
 
 /// Initial contents of memory.
 #[derive(Debug, PartialEq, Eq)]
@@ -26,58 +30,93 @@ pub(super) struct Segment {
     pub(super) bytes: Vec<u8>,
 }
 
-impl Constants {
-    /// Reads a module that was linked with `--emit-relocs`.
-    pub(super) fn of(linked: &[u8]) -> anyhow::Result<Self> {
-        let (mut starts, mut symbols, mut relocations) = (Vec::new(), Vec::new(), Vec::new());
+/// What the linker has recorded about the data of a module.
+#[derive(Default)]
+struct LinkerTables<'m> {
+    /// The address of each data segment.
+    segment_starts: Vec<u32>,
+    symbols: Vec<SymbolInfo<'m>>,
+    relocations: Vec<RelocationEntry>,
+}
+
+impl<'m> LinkerTables<'m> {
+    fn parse(linked: &'m [u8]) -> anyhow::Result<Self> {
+        let mut tables = Self::default();
         for payload in Parser::new(0).parse_all(linked) {
             match payload? {
                 Payload::DataSection(segments) => {
                     for segment in segments {
-                        starts.push(start_of(&segment?)?);
+                        tables.segment_starts.push(start_of(&segment?)?);
                     }
                 }
-                Payload::CustomSection(section) => match section.as_known() {
-                    KnownCustom::Linking(parts) => {
-                        for part in parts {
-                            if let Linking::SymbolTable(table) = part? {
-                                symbols = table.into_iter().collect::<Result<_, _>>()?;
-                            }
-                        }
-                    }
-                    KnownCustom::Reloc(section) => relocations.extend(section.entries()),
-                    _ => {}
-                },
+                Payload::CustomSection(section) => tables.read_section(section.as_known())?,
                 _ => {}
             }
         }
+        Ok(tables)
+    }
+
+    fn read_section(&mut self, section: KnownCustom<'m>) -> anyhow::Result<()> {
+        match section {
+            KnownCustom::Linking(parts) => {
+                for part in parts {
+                    if let Linking::SymbolTable(table) = part? {
+                        self.symbols = table.into_iter().collect::<Result<_, _>>()?;
+                    }
+                }
+            }
+            KnownCustom::Reloc(section) => {
+                for relocation in section.entries() {
+                    self.relocations.push(relocation?);
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+impl Constants {
+    /// Reads a module that was linked with `--emit-relocs`.
+    pub(super) fn parse(linked: &[u8]) -> anyhow::Result<Self> {
+        let tables = LinkerTables::parse(linked)?;
+
         let mut constants = Self::default();
-        for relocation in relocations {
-            let relocation = relocation?;
+        for relocation in &tables.relocations {
             // The index of this kind is not that of a symbol.
             if relocation.ty == RelocationType::TypeIndexLeb {
                 continue;
             }
-            let symbol = symbols.get(relocation.index as usize);
+
+            let symbol = tables
+                .symbols
+                .get(relocation.index as usize)
+                .context("a relocation without a symbol")?;
             if let SymbolInfo::Data {
                 symbol: Some(data), ..
-            } = symbol.context("a relocation without a symbol")?
-                && let Some(segment) = starts.get(data.index as usize)
+            } = symbol
+                && let Some(segment_start) = tables.segment_starts.get(data.index as usize)
             {
-                let start = segment + data.offset;
+                let start = segment_start + data.offset;
                 let address = start.wrapping_add_signed(i32::try_from(relocation.addend)?);
                 let extent = start as usize..(start + data.size) as usize;
-                constants.0.entry(address).or_default().push(extent);
+                constants.extents.entry(address).or_default().push(extent);
             }
         }
-        anyhow::ensure!(!constants.0.is_empty(), "the module has no relocations");
+
+        anyhow::ensure!(
+            !constants.extents.is_empty(),
+            "the module has no relocations"
+        );
         Ok(constants)
     }
 
     /// Takes the constants out of the first file that its code cannot reach. Zeros take their
     /// place, which compress better than many small segments.
     pub(super) fn take_unreachable(&self, first: &mut Module) -> anyhow::Result<Vec<Segment>> {
-        let (mut memory, mut places) = (Vec::new(), Vec::new());
+        // Lay out the data segments as they will be in memory.
+        let mut memory = Vec::new();
+        let mut segment_extents = Vec::new();
         for data in first.data.iter() {
             let DataKind::Active {
                 offset: ConstExpr::Value(Value::I32(start)),
@@ -90,41 +129,29 @@ impl Constants {
             let extent = start..start + data.value.len();
             memory.resize(memory.len().max(extent.end), 0);
             memory[extent.clone()].copy_from_slice(&data.value);
-            places.push((data.id(), extent));
+            segment_extents.push((data.id(), extent));
         }
+
         super::paths::blank(&mut memory);
         let taken = self.take(&mut memory, numbers_in(first));
-        for (id, extent) in places {
+
+        for (id, extent) in segment_extents {
             first.data.get_mut(id).value = memory[extent].to_vec();
         }
         Ok(taken)
     }
 
     /// Takes the constants out of memory to which none of the numbers leads.
-    fn take(&self, memory: &mut [u8], mut numbers: Vec<u32>) -> Vec<Segment> {
-        let length = memory.len();
-        let within = |extent: &Range<usize>| extent.start.min(length)..extent.end.min(length);
-        let mut is_late = vec![false; length];
-        for extent in self.0.values().flatten() {
-            is_late[within(extent)].fill(true);
-        }
-        let mut unvisited = self.0.clone();
-        while let Some(number) = numbers.pop() {
-            for extent in unvisited.remove(&number).unwrap_or_default() {
-                is_late[within(&extent)].fill(false);
-                let words = memory[within(&extent)].windows(4);
-                numbers.extend(
-                    words
-                        .filter_map(|word| word.try_into().ok())
-                        .map(u32::from_le_bytes),
-                );
-            }
-        }
-        let (mut taken, mut address) = (Vec::new(), 0);
-        for run in is_late.chunk_by(|a, b| a == b) {
+    fn take(&self, memory: &mut [u8], numbers: Vec<u32>) -> Vec<Segment> {
+        let is_unreachable = self.unreachable_bytes(memory, numbers);
+
+        let mut taken = Vec::new();
+        let mut address = 0;
+        for run in is_unreachable.chunk_by(|a, b| a == b) {
+            let is_run_unreachable = run[0];
             let bytes = &mut memory[address..address + run.len()];
-            // Memory starts as zeros.
-            if run[0] && bytes.iter().any(|&byte| byte != 0) {
+            // Memory starts as zeros, so zeros need no segment.
+            if is_run_unreachable && bytes.iter().any(|&byte| byte != 0) {
                 taken.push(Segment {
                     address,
                     bytes: bytes.to_vec(),
@@ -134,6 +161,33 @@ impl Constants {
             address += run.len();
         }
         taken
+    }
+
+    /// Marks each byte of memory that belongs to a constant, unless one of the numbers leads to it,
+    /// directly or through other constants.
+    fn unreachable_bytes(&self, memory: &[u8], mut numbers: Vec<u32>) -> Vec<bool> {
+        let length = memory.len();
+        let clamp = |extent: &Range<usize>| extent.start.min(length)..extent.end.min(length);
+
+        let mut is_unreachable = vec![false; length];
+        for extent in self.extents.values().flatten() {
+            is_unreachable[clamp(extent)].fill(true);
+        }
+
+        let mut unvisited = self.extents.clone();
+        while let Some(number) = numbers.pop() {
+            for extent in unvisited.remove(&number).unwrap_or_default() {
+                is_unreachable[clamp(&extent)].fill(false);
+
+                // Any four bytes of the constant can be the address of another one.
+                let words = memory[clamp(&extent)]
+                    .windows(size_of::<u32>())
+                    .filter_map(|word| word.try_into().ok())
+                    .map(u32::from_le_bytes);
+                numbers.extend(words);
+            }
+        }
+        is_unreachable
     }
 }
 
@@ -191,11 +245,11 @@ mod tests {
         // of it.
         let mut memory = *b"\x04\0\0\0nearfar-endtable";
         let extents = [(0, 0..4), (4, 4..8), (8, 8..15), (12, 12..15), (99, 15..20)];
-        let constants = Constants(
-            extents
+        let constants = Constants {
+            extents: extents
                 .map(|(address, extent)| (address, vec![extent]))
                 .into(),
-        );
+        };
         let taken = constants.take(&mut memory, vec![0, 12, 99, 7]);
         assert_eq!(&memory, b"\x04\0\0\0near\0\0\0\0endtable");
         assert_eq!(

@@ -12,17 +12,21 @@ const LENGTH_MAX: usize = 300;
 pub(super) fn blank(module: &mut [u8]) {
     let mut at = 0;
     while at < module.len() {
-        let rest = &module[at..];
-        if ROOTS.iter().any(|root| rest.starts_with(root)) {
-            let window = &rest[..rest.len().min(LENGTH_MAX)];
-            let end = window.windows(3).position(|part| part == b".rs");
-            if let Some(end) = end {
-                module[at..at + end].fill(b'?');
-                at += end;
-            }
+        if let Some(length) = dependency_path_length(&module[at..]) {
+            module[at..at + length].fill(b'?');
+            at += length;
         }
         at += 1;
     }
+}
+
+/// If `bytes` begin with the path of a dependency, returns its length without the extension.
+fn dependency_path_length(bytes: &[u8]) -> Option<usize> {
+    if !ROOTS.iter().any(|root| bytes.starts_with(root)) {
+        return None;
+    }
+    let window = &bytes[..bytes.len().min(LENGTH_MAX)];
+    window.windows(3).position(|part| part == b".rs")
 }
 
 #[cfg(test)]

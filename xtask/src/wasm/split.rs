@@ -33,6 +33,8 @@ pub(super) const FETCH: &str = "fetch";
 const FAR: &str = "far";
 /// Whether the second file is loaded.
 const IS_WHOLE: &str = "isWhole";
+/// The initial value of the globals that the split adds.
+const ZERO: ConstExpr = ConstExpr::Value(Value::I32(0));
 
 /// The two files.
 pub(super) struct Halves {
@@ -44,38 +46,41 @@ pub(super) struct Halves {
 /// the function is called.
 pub(super) fn with_marks(module: &[u8]) -> anyhow::Result<Vec<u8>> {
     let mut module = Module::from_buffer(module)?;
-    for (place, id) in functions(&module).into_iter().enumerate() {
+    for (index, id) in functions(&module).into_iter().enumerate() {
         let FunctionKind::Local(function) = &mut module.funcs.get_mut(id).kind else {
             continue;
         };
-        let zero = ConstExpr::Value(Value::I32(0));
-        let mark = module.globals.add_local(ValType::I32, true, false, zero);
-        module.exports.add(&format!("seen{place}"), mark);
+
+        let mark = module.globals.add_local(ValType::I32, true, false, ZERO);
+        module.exports.add(&format!("seen{index}"), mark);
         let mut body = function.builder_mut().func_body();
         body.const_at(0, Value::I32(1)).global_set_at(1, mark);
     }
     Ok(module.emit_wasm())
 }
 
-/// Splits a module into the functions that were called, and all others.
+/// Splits a module into the functions whose indices are in `called`, and all others.
 pub(super) fn split(
     module: &[u8],
-    seen: &BTreeSet<usize>,
+    called: &BTreeSet<usize>,
     constants: &Constants,
 ) -> anyhow::Result<Halves> {
     let mut config = walrus::ModuleConfig::new();
     config.generate_name_section(false);
     let mut first = config.parse(module)?;
     let mut rest = config.parse(module)?;
-    let border = Border::of(&mut first, seen)?;
-    border.close_first(&mut first)?;
-    border.close_rest(&mut rest)?;
+
+    let border = Border::new(&mut first, called)?;
+    border.reduce_to_first(&mut first)?;
+    border.reduce_to_rest(&mut rest)?;
+
     let memory = rest.get_memory_id()?;
     for segment in constants.take_unreachable(&mut first)? {
         let offset = ConstExpr::Value(Value::I32(i32::try_from(segment.address)?));
         rest.data
             .add(DataKind::Active { memory, offset }, segment.bytes);
     }
+
     Ok(Halves {
         first: first.emit_wasm(),
         rest: rest.emit_wasm(),
@@ -87,23 +92,36 @@ fn functions(module: &Module) -> Vec<FunctionId> {
     module.funcs.iter().map(walrus::Function::id).collect()
 }
 
-/// The functions that are called from the other file. The table contains the first list, then the
-/// second.
+/// The indices of the functions that are called from the other file. The table [`FAR`] contains
+/// `from_first`, then `from_rest`.
 struct Border {
     /// Functions in the second file that the first one calls.
     from_first: Vec<usize>,
     /// Functions in the first file, and imported ones, that the second one calls.
     from_rest: Vec<usize>,
-    /// The slots in the table of pointers whose functions are in the second file, with these.
-    late_slots: Vec<(usize, usize)>,
+    late_slots: Vec<LateSlot>,
 }
 
-/// The table of function pointers, the slot of its first function, and its functions.
-fn pointers(module: &mut Module) -> anyhow::Result<(TableId, usize, &mut Vec<FunctionId>)> {
+/// A slot in the table of pointers whose function is in the second file.
+struct LateSlot {
+    slot: usize,
+    function_index: usize,
+}
+
+/// The table of function pointers, with its initial contents.
+struct PointerTable<'m> {
+    id: TableId,
+    /// The slot of `functions[0]`.
+    first_slot: usize,
+    functions: &'m mut Vec<FunctionId>,
+}
+
+fn pointer_table(module: &mut Module) -> anyhow::Result<PointerTable<'_>> {
     let mut elements = module.elements.iter_mut();
     let (Some(element), None) = (elements.next(), elements.next()) else {
         anyhow::bail!("the module should have one list of function pointers");
     };
+
     match (&element.kind, &mut element.items) {
         (
             &ElementKind::Active {
@@ -111,7 +129,11 @@ fn pointers(module: &mut Module) -> anyhow::Result<(TableId, usize, &mut Vec<Fun
                 offset: ConstExpr::Value(Value::I32(start)),
             },
             ElementItems::Functions(functions),
-        ) => Ok((table, usize::try_from(start)?, functions)),
+        ) => Ok(PointerTable {
+            id: table,
+            first_slot: usize::try_from(start)?,
+            functions,
+        }),
         _ => anyhow::bail!("the function pointers have no fixed slots"),
     }
 }
@@ -122,12 +144,17 @@ struct SlotKeeper(GlobalId);
 impl VisitorMut for SlotKeeper {
     fn start_instr_seq_mut(&mut self, sequence: &mut InstrSeq) {
         let global = self.0;
-        for (instruction, place) in std::mem::take(&mut sequence.instrs) {
+        for (instruction, location) in std::mem::take(&mut sequence.instrs) {
             if matches!(instruction, Instr::CallIndirect(_)) {
-                let keep: [Instr; 2] = [GlobalSet { global }.into(), GlobalGet { global }.into()];
-                sequence.instrs.extend(keep.map(|it| (it, place)));
+                // The slot is on top of the stack, and has to stay there for the call.
+                sequence
+                    .instrs
+                    .push((GlobalSet { global }.into(), location));
+                sequence
+                    .instrs
+                    .push((GlobalGet { global }.into(), location));
             }
-            sequence.instrs.push((instruction, place));
+            sequence.instrs.push((instruction, location));
         }
     }
 }
@@ -142,44 +169,69 @@ impl Visitor<'_> for Callees {
     }
 }
 
-impl Border {
-    fn of(module: &mut Module, seen: &BTreeSet<usize>) -> anyhow::Result<Self> {
-        let (mut by_first, mut by_rest) = (Callees::default(), Callees::default());
+impl Callees {
+    /// The functions that the host calls: the exported ones and the start function.
+    fn of_host(module: &Module) -> Self {
+        let mut callees = BTreeSet::new();
         for export in module.exports.iter() {
             if let ExportItem::Function(function) = export.item {
-                by_first.0.insert(function);
+                callees.insert(function);
             }
         }
-        by_first.0.extend(module.start);
-        let mut is_first = Vec::new();
-        for (place, function) in module.funcs.iter().enumerate() {
+        callees.extend(module.start);
+        Self(callees)
+    }
+
+    fn contains(&self, function: FunctionId) -> bool {
+        self.0.contains(&function)
+    }
+}
+
+impl Border {
+    /// Finds the calls between the files, if the first has the `called` functions and the imports.
+    fn new(module: &mut Module, called: &BTreeSet<usize>) -> anyhow::Result<Self> {
+        let mut first_callees = Callees::of_host(module);
+        let mut rest_callees = Callees::default();
+        // The functions of the second file, with their indices.
+        let mut in_rest = BTreeMap::new();
+        for (index, function) in module.funcs.iter().enumerate() {
             let FunctionKind::Local(body) = &function.kind else {
-                is_first.push(true);
                 continue;
             };
-            is_first.push(seen.contains(&place));
-            let callees = if seen.contains(&place) {
-                &mut by_first
+            if called.contains(&index) {
+                dfs_in_order(&mut first_callees, body, body.entry_block());
             } else {
-                &mut by_rest
-            };
-            dfs_in_order(callees, body, body.entry_block());
+                in_rest.insert(function.id(), index);
+                dfs_in_order(&mut rest_callees, body, body.entry_block());
+            }
         }
-        let called = |callees: &Callees, first: bool| {
-            let places = functions(module).into_iter().enumerate();
-            places
-                .filter(|(place, id)| is_first[*place] == first && callees.0.contains(id))
-                .map(|(place, _)| place)
-                .collect()
-        };
-        let (from_first, from_rest) = (called(&by_first, false), called(&by_rest, true));
-        let places: BTreeMap<FunctionId, usize> = functions(module).into_iter().zip(0..).collect();
-        let (_, start, pointed) = pointers(module)?;
-        let slots = (start..).zip(pointed.iter().map(|id| places[id]));
+
+        let mut from_first = Vec::new();
+        let mut from_rest = Vec::new();
+        for (index, id) in functions(module).into_iter().enumerate() {
+            let is_in_rest = in_rest.contains_key(&id);
+            if is_in_rest && first_callees.contains(id) {
+                from_first.push(index);
+            } else if !is_in_rest && rest_callees.contains(id) {
+                from_rest.push(index);
+            }
+        }
+
+        let pointers = pointer_table(module)?;
+        let mut late_slots = Vec::new();
+        for (id, slot) in pointers.functions.iter().zip(pointers.first_slot..) {
+            if let Some(&function_index) = in_rest.get(id) {
+                late_slots.push(LateSlot {
+                    slot,
+                    function_index,
+                });
+            }
+        }
+
         Ok(Self {
             from_first,
             from_rest,
-            late_slots: slots.filter(|&(_, place)| !is_first[place]).collect(),
+            late_slots,
         })
     }
 
@@ -188,17 +240,18 @@ impl Border {
     }
 
     /// Reduces the module to the first file and exports what the second one needs.
-    fn close_first(&self, module: &mut Module) -> anyhow::Result<()> {
+    fn reduce_to_first(&self, module: &mut Module) -> anyhow::Result<()> {
         let functions = functions(module);
-        for (name, item) in shared(module) {
+        for (name, item) in shared_items(module) {
             module.exports.add(&name, item);
         }
-        let zero = ConstExpr::Value(Value::I32(0));
-        let is_whole = module.globals.add_local(ValType::I32, true, false, zero);
-        module.exports.add(IS_WHOLE, is_whole);
-        let door = door(module, is_whole);
-        self.share_stubs(module, door, &functions)?;
 
+        let is_whole = module.globals.add_local(ValType::I32, true, false, ZERO);
+        module.exports.add(IS_WHOLE, is_whole);
+        let loader = add_loader(module, is_whole);
+        self.share_stubs(module, loader, &functions)?;
+
+        // Offer the functions that the second file calls.
         let size = self.far_count();
         let far = module
             .tables
@@ -211,95 +264,88 @@ impl Border {
             &self.from_rest,
             &functions,
         )?;
-        for (slot, &place) in self.from_first.iter().enumerate() {
-            call_far(module, functions[place], far, slot, Some(door))?;
+
+        // Once the calls into the second file are stubs, its code is unused and can be collected.
+        for (slot, &index) in self.from_first.iter().enumerate() {
+            call_far(module, functions[index], far, slot, Some(loader))?;
         }
         walrus::passes::gc::run(module);
         Ok(())
     }
 
-    /// Puts stubs into the late slots. One loads the second file, which fills its slot, and repeats
-    /// the call.
+    /// Puts stubs into the late slots, one for each signature. A stub loads the second file, which
+    /// fills the slot, and repeats the call.
     fn share_stubs(
         &self,
         module: &mut Module,
-        door: FunctionId,
+        loader: FunctionId,
         functions: &[FunctionId],
     ) -> anyhow::Result<()> {
-        let zero = ConstExpr::Value(Value::I32(0));
-        let called = module.globals.add_local(ValType::I32, true, false, zero);
+        let called_slot = module.globals.add_local(ValType::I32, true, false, ZERO);
         for (_, function) in module.funcs.iter_local_mut() {
             let entry = function.entry_block();
-            dfs_pre_order_mut(&mut SlotKeeper(called), function, entry);
+            dfs_pre_order_mut(&mut SlotKeeper(called_slot), function, entry);
         }
-        let (table, start, _) = pointers(module)?;
+
+        let table = pointer_table(module)?.id;
         let mut stubs = BTreeMap::new();
-        for &(slot, place) in &self.late_slots {
-            let ty = module.funcs.get(functions[place]).ty();
+        for late in &self.late_slots {
+            let ty = module.funcs.get(functions[late.function_index]).ty();
             let stub = *stubs.entry(ty).or_insert_with(|| {
-                let slot = GlobalGet { global: called }.into();
-                let stub = stub(module, ty, table, slot, Some(door));
+                let slot = GlobalGet {
+                    global: called_slot,
+                };
+                let stub = stub(module, ty, table, slot.into(), Some(loader));
                 module.funcs.add_local(stub)
             });
-            pointers(module)?.2[slot - start] = stub;
+
+            let pointers = pointer_table(module)?;
+            pointers.functions[late.slot - pointers.first_slot] = stub;
         }
         Ok(())
     }
 
     /// Reduces the module to the second file, which imports all shared items.
-    fn close_rest(&self, module: &mut Module) -> anyhow::Result<()> {
+    fn reduce_to_rest(&self, module: &mut Module) -> anyhow::Result<()> {
         let functions = functions(module);
-        let (table, ..) = pointers(module)?;
-        empty(module);
-        for (name, item) in shared(module) {
-            match item {
-                ExportItem::Memory(id) => {
-                    let import = module.imports.add(FIRST, &name, ImportKind::Memory(id));
-                    let memory = module.memories.get_mut(id);
-                    memory.import = Some(import);
-                    memory.data_segments.clear();
-                }
-                ExportItem::Table(id) => {
-                    let import = module.imports.add(FIRST, &name, ImportKind::Table(id));
-                    let table = module.tables.get_mut(id);
-                    table.import = Some(import);
-                    table.elem_segments.clear();
-                }
-                ExportItem::Global(id) => {
-                    let import = module.imports.add(FIRST, &name, ImportKind::Global(id));
-                    module.globals.get_mut(id).kind = GlobalKind::Import(import);
-                }
-                ExportItem::Function(_) | ExportItem::Tag(_) => {}
-            }
-        }
+        let pointers = pointer_table(module)?.id;
+        remove_exports_and_segments(module);
+        import_shared_items(module);
+
+        // Offer the functions that the first file calls, directly or through pointers.
         let size = self.far_count();
         let (far, _) =
             module.add_import_table(FIRST, FAR, false, size, Some(size), RefType::FUNCREF);
         fill(module, far, 0, &self.from_first, &functions)?;
-        for run in self.late_slots.chunk_by(|a, b| a.0 + 1 == b.0) {
-            let places: Vec<usize> = run.iter().map(|it| it.1).collect();
-            fill(module, table, run[0].0, &places, &functions)?;
-        }
-        for (index, &place) in self.from_rest.iter().enumerate() {
-            let slot = self.from_first.len() + index;
-            call_far(module, functions[place], far, slot, None)?;
+        for run in self.late_slots.chunk_by(|a, b| a.slot + 1 == b.slot) {
+            let indices: Vec<usize> = run.iter().map(|late| late.function_index).collect();
+            fill(module, pointers, run[0].slot, &indices, &functions)?;
         }
 
+        // Turn the calls into the first file into stubs.
+        for (offset, &index) in self.from_rest.iter().enumerate() {
+            let slot = self.from_first.len() + offset;
+            call_far(module, functions[index], far, slot, None)?;
+        }
+
+        // The start function tells the first file that the second is loaded.
         let (is_whole, _) = module.add_import_global(FIRST, IS_WHOLE, ValType::I32, true, false);
         let mut start = FunctionBuilder::new(&mut module.types, &[], &[]);
         start.func_body().i32_const(1).global_set(is_whole);
         module.start = Some(start.finish(Vec::new(), &mut module.funcs));
+
         walrus::passes::gc::run(module);
         Ok(())
     }
 }
 
-/// Adds the function that loads the second file, unless it is there.
-fn door(module: &mut Module, is_whole: GlobalId) -> FunctionId {
-    let nothing = module.types.add(&[], &[]);
-    let (fetch, _) = module.add_import_func(REST, FETCH, nothing);
-    let mut door = FunctionBuilder::new(&mut module.types, &[], &[]);
-    let mut body = door.func_body();
+/// Adds a function that loads the second file unless it is loaded already.
+fn add_loader(module: &mut Module, is_whole: GlobalId) -> FunctionId {
+    let fetch_type = module.types.add(&[], &[]);
+    let (fetch, _) = module.add_import_func(REST, FETCH, fetch_type);
+
+    let mut loader = FunctionBuilder::new(&mut module.types, &[], &[]);
+    let mut body = loader.func_body();
     body.global_get(is_whole);
     body.if_else(
         None,
@@ -308,11 +354,11 @@ fn door(module: &mut Module, is_whole: GlobalId) -> FunctionId {
             missing.call(fetch);
         },
     );
-    door.finish(Vec::new(), &mut module.funcs)
+    loader.finish(Vec::new(), &mut module.funcs)
 }
 
 /// Removes all exports, and the initial contents of memory and tables.
-fn empty(module: &mut Module) {
+fn remove_exports_and_segments(module: &mut Module) {
     let exports: Vec<_> = module.exports.iter().map(walrus::Export::id).collect();
     for id in exports {
         module.exports.delete(id);
@@ -327,44 +373,73 @@ fn empty(module: &mut Module) {
     }
 }
 
+/// Makes the module import its memories, tables and globals from the first file.
+fn import_shared_items(module: &mut Module) {
+    for (name, item) in shared_items(module) {
+        match item {
+            ExportItem::Memory(id) => {
+                let import = module.imports.add(FIRST, &name, ImportKind::Memory(id));
+                let memory = module.memories.get_mut(id);
+                memory.import = Some(import);
+                memory.data_segments.clear();
+            }
+            ExportItem::Table(id) => {
+                let import = module.imports.add(FIRST, &name, ImportKind::Table(id));
+                let table = module.tables.get_mut(id);
+                table.import = Some(import);
+                table.elem_segments.clear();
+            }
+            ExportItem::Global(id) => {
+                let import = module.imports.add(FIRST, &name, ImportKind::Global(id));
+                module.globals.get_mut(id).kind = GlobalKind::Import(import);
+            }
+            ExportItem::Function(_) | ExportItem::Tag(_) => {}
+        }
+    }
+}
+
 /// The items that both files use, with common names.
-fn shared(module: &Module) -> Vec<(String, ExportItem)> {
-    let memories = module.memories.iter().map(|one| one.id().into());
-    let tables = module.tables.iter().map(|one| one.id().into());
-    let globals = module.globals.iter().map(|one| one.id().into());
-    let all = memories.chain(tables).chain(globals).enumerate();
-    all.map(|(index, item)| (format!("shared{index}"), item))
+fn shared_items(module: &Module) -> Vec<(String, ExportItem)> {
+    let memories = module.memories.iter().map(|memory| memory.id().into());
+    let tables = module.tables.iter().map(|table| table.id().into());
+    let globals = module.globals.iter().map(|global| global.id().into());
+    memories
+        .chain(tables)
+        .chain(globals)
+        .enumerate()
+        .map(|(index, item)| (format!("shared{index}"), item))
         .collect()
 }
 
-/// Fills a table with functions, starting at a slot.
+/// Fills a table with the functions at `indices`, starting at a slot.
 fn fill(
     module: &mut Module,
     table: TableId,
     slot: usize,
-    places: &[usize],
+    indices: &[usize],
     functions: &[FunctionId],
 ) -> anyhow::Result<()> {
     let offset = ConstExpr::Value(Value::I32(i32::try_from(slot)?));
-    let items = places.iter().map(|&place| functions[place]).collect();
+    let items = indices.iter().map(|&index| functions[index]).collect();
     let kind = ElementKind::Active { table, offset };
     let element = module.elements.add(kind, ElementItems::Functions(items));
     module.tables.get_mut(table).elem_segments.insert(element);
     Ok(())
 }
 
-/// Replaces a function by a call through the table, after `door` has made sure that the other file
-/// is loaded.
+/// Replaces a function by a call through the table, after `loader` has made sure that the other
+/// file is loaded.
 fn call_far(
     module: &mut Module,
     id: FunctionId,
     table: TableId,
     slot: usize,
-    door: Option<FunctionId>,
+    loader: Option<FunctionId>,
 ) -> anyhow::Result<()> {
     let ty = module.funcs.get(id).ty();
     let value = Value::I32(i32::try_from(slot).context("too many functions")?);
-    let stub = stub(module, ty, table, Const { value }.into(), door);
+    let stub = stub(module, ty, table, Const { value }.into(), loader);
+
     let function = module.funcs.get_mut(id);
     if let FunctionKind::Import(import) = &function.kind {
         module.imports.delete(import.import);
@@ -379,15 +454,17 @@ fn stub(
     ty: TypeId,
     table: TableId,
     slot: Instr,
-    door: Option<FunctionId>,
+    loader: Option<FunctionId>,
 ) -> LocalFunction {
     let (params, results) = module.types.params_results(ty);
-    let (params, results) = (params.to_vec(), results.to_vec());
+    let params = params.to_vec();
+    let results = results.to_vec();
     let arguments: Vec<_> = params.iter().map(|ty| module.locals.add(*ty)).collect();
+
     let mut stub = FunctionBuilder::new(&mut module.types, &params, &results);
     let mut body = stub.func_body();
-    if let Some(door) = door {
-        body.call(door);
+    if let Some(loader) = loader {
+        body.call(loader);
     }
     for &argument in &arguments {
         body.local_get(argument);

@@ -29,10 +29,12 @@ impl Toolchain {
         if has_target() {
             return Ok(Self::Ordinary);
         }
+
         let added = process::run(process::program("rustup").args(["target", "add", TARGET]));
         if has_target() {
             return Ok(Self::Ordinary);
         }
+
         let why = match added {
             Ok(_) => "it did not help".to_owned(),
             Err(error) => format!("{error:#}"),
@@ -60,12 +62,14 @@ impl Toolchain {
                 (cargo, target_dir.join("wasm-debian"))
             }
         };
+
         cargo.args(["rustc", "--package=swarmlab-wasm", "--lib", "--locked"]);
         cargo.args(["--target", TARGET, "--profile", PROFILE]);
         cargo.arg("--target-dir").arg(&target_dir);
         // Relocations say which code uses which constant.
         cargo.args(["--", "-Clink-arg=--emit-relocs"]);
         process::run(&mut cargo)?;
+
         let built = target_dir.join(TARGET).join(PROFILE);
         Ok(built.join(module).with_extension("wasm"))
     }
@@ -73,19 +77,20 @@ impl Toolchain {
 
 /// Whether the compiler has a standard library for the target.
 fn has_target() -> bool {
-    let named = std::env::var("RUSTC");
-    let mut rustc = process::program(named.as_deref().unwrap_or("rustc"));
+    let path = std::env::var("RUSTC");
+    let mut rustc = process::program(path.as_deref().unwrap_or("rustc"));
     let printed = process::run(rustc.args(["--print", "target-libdir", "--target", TARGET]));
     printed.is_ok_and(|directory| Path::new(directory.trim()).is_dir())
 }
 
 fn set_up_debian() -> anyhow::Result<()> {
-    let is_there = ["/usr/bin/cargo", "/usr/bin/rustc", DEBIAN_LINKER]
+    let is_installed = ["/usr/bin/cargo", "/usr/bin/rustc", DEBIAN_LINKER]
         .iter()
         .all(|file| Path::new(file).exists());
-    if is_there {
+    if is_installed {
         return Ok(());
     }
+
     let apt_get = || {
         let mut apt_get = process::program("apt-get");
         apt_get.env("DEBIAN_FRONTEND", "noninteractive");
@@ -94,8 +99,9 @@ fn set_up_debian() -> anyhow::Result<()> {
     process::run(apt_get().arg("update"))?;
     let options = ["install", "--yes", "--no-install-recommends"];
     process::run(apt_get().args(options).args(DEBIAN_PACKAGES))?;
-    // A link to a program named after the version of LLVM, such as lld-22, which is its own
-    // package.
+
+    // The linker is a link to a program named after the version of LLVM, such as lld-22, which is
+    // in a package of that name.
     if !Path::new(DEBIAN_LINKER).exists()
         && let Ok(linker) = std::fs::read_link(DEBIAN_LINKER)
     {

@@ -16,14 +16,14 @@ const swarm = new Console(yaml);
 
 /** Returns the properties of a result, and frees it. */
 function read(answer) {
-  const all = properties(answer);
+  const values = properties(answer);
   answer.free();
-  return all;
+  return values;
 }
 
-function properties(thing) {
-  const members = Object.entries(Object.getOwnPropertyDescriptors(Object.getPrototypeOf(thing)));
-  return Object.fromEntries(members.filter(([, member]) => member.get).map(([name]) => [name, thing[name]]));
+function properties(object) {
+  const members = Object.entries(Object.getOwnPropertyDescriptors(Object.getPrototypeOf(object)));
+  return Object.fromEntries(members.filter(([, member]) => member.get).map(([name]) => [name, object[name]]));
 }
 
 /** Calls everything that the page calls to show a point in time. */
