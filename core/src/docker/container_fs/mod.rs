@@ -36,11 +36,13 @@ pub(super) fn first_files(swarm: &Swarm, task: TaskId) -> Files {
     if image_of(swarm, task) == "nginx" {
         files.write(format!("{NGINX_ROOT}/index.html"), NGINX_WELCOME);
     }
+
     if let Some(stored) = swarm.kernel.store.task(task) {
         for file in payload::files_of(&swarm.kernel, stored) {
             files.write(file.path, file.text);
         }
     }
+
     // The engine creates the working directory.
     if let Some(directory) = swarm
         .task_of(task)
@@ -81,8 +83,12 @@ pub(super) fn hostname(swarm: &Swarm, task: TaskId) -> String {
 pub(super) fn image_of(swarm: &Swarm, task: TaskId) -> String {
     let task = swarm.task_of(task);
     let image = task.map_or("", |task| task.spec.container.image.as_str());
-    let name = familiar(image);
-    let name = name.split('@').next().unwrap_or_default();
-    let (bare, tag) = name.rsplit_once(':').unwrap_or((name, ""));
-    if tag.contains('/') { name } else { bare }.to_owned()
+    let reference = familiar(image);
+    let without_digest = reference.split('@').next().unwrap_or_default();
+
+    match without_digest.rsplit_once(':') {
+        // A colon before a slash begins the port of a registry, not a tag.
+        Some((name, tag)) if !tag.contains('/') => name.to_owned(),
+        _ => without_digest.to_owned(),
+    }
 }

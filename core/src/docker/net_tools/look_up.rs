@@ -3,6 +3,8 @@
 //! Upstream: busybox `networking/nslookup.c`, glibc `nss/getent.c`. Left out: `nslookup` of
 //! addresses and with options, and IPv6 (the answer is empty).
 
+use std::fmt::Write as _;
+
 use crate::base::ids::TaskId;
 use crate::docker::cli::CommandOutput;
 use crate::swarm::Swarm;
@@ -21,19 +23,20 @@ pub(in crate::docker) fn nslookup(
             "usage: nslookup NAME; other servers and options are not simulated",
         );
     };
+
     let head = format!("Server:\t\t{RESOLVER}\nAddress:\t{RESOLVER}:53\n\n");
     match swarm.data_plane().resolve(task, name) {
         Some(addresses) => {
             let answer = "Non-authoritative answer:\n";
-            let names = addresses
-                .iter()
-                .map(|address| format!("Name:\t{name}\nAddress: {address}\n"));
-            let names: String = names.collect();
+            let mut names = String::new();
+            for address in addresses {
+                let _ = writeln!(names, "Name:\t{name}\nAddress: {address}");
+            }
             CommandOutput::printed(format!("{head}{answer}{names}\n{answer}\n"))
         }
         None => {
-            let nothing = format!("** server can't find {name}: NXDOMAIN\n\n");
-            CommandOutput::printed(format!("{head}{nothing}{nothing}")).with_exit_code(1)
+            let not_found = format!("** server can't find {name}: NXDOMAIN\n\n");
+            CommandOutput::printed(format!("{head}{not_found}{not_found}")).with_exit_code(1)
         }
     }
 }
@@ -48,11 +51,14 @@ pub(in crate::docker) fn getent(
             "usage: getent hosts NAME; other databases are not simulated",
         );
     };
+
     match swarm.data_plane().resolve_host(task, name) {
         Some(addresses) => {
-            let lines = addresses.iter();
-            let lines = lines.map(|address| format!("{:<15} {name}\n", address.to_string()));
-            CommandOutput::printed(lines.collect::<String>())
+            let mut lines = String::new();
+            for address in addresses {
+                let _ = writeln!(lines, "{:<15} {name}", address.to_string());
+            }
+            CommandOutput::printed(lines)
         }
         None => CommandOutput::default().with_exit_code(2),
     }

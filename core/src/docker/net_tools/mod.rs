@@ -11,11 +11,9 @@ use crate::shell::{Call, OptionError, Outside, ParsedOptions, name_of};
 
 /// The options and operands of one of these programs, or what it prints instead.
 pub(super) fn options_of(call: &Call) -> Result<ParsedOptions, CommandOutput> {
-    let name = call.words.first().map(|it| name_of(it));
-    let (name, is_curl) = (
-        name.unwrap_or_default(),
-        call.program == Some(Outside::Curl),
-    );
+    let name = call.words.first().map_or("", |word| name_of(word));
+    let is_curl = call.program == Some(Outside::Curl);
+
     call.options().map_err(|error| {
         let output = match &error {
             OptionError::Unknown(_) => {
@@ -26,6 +24,6 @@ pub(super) fn options_of(call: &Call) -> Result<ParsedOptions, CommandOutput> {
             }
             OptionError::NoValue(_) => CommandOutput::refused(format!("{name}: {}", error.text())),
         };
-        output.with_exit_code(1 + u8::from(is_curl))
+        output.with_exit_code(if is_curl { fetch::curl::EXIT_USAGE } else { 1 })
     })
 }

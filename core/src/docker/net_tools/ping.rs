@@ -15,8 +15,8 @@ use crate::node::mesh::{Asker, Owner};
 use crate::shell::ParsedOptions;
 use crate::swarm::Swarm;
 
-/// How long it waits for replies after the last request.
-const PATIENCE_NS: u64 = 10 * SECOND;
+/// How long `ping` waits for replies after the last request, unless `-W` says otherwise.
+const REPLY_TIMEOUT_NS: u64 = 10 * SECOND;
 
 /// A running `ping` command.
 #[derive(Clone, Debug)]
@@ -27,16 +27,26 @@ pub(in crate::docker) struct Ping {
     owner: Owner,
     /// The number of requests to send; `None` for no limit.
     count: Option<u64>,
-    patience_ns: u64,
+    reply_timeout_ns: u64,
     is_quiet: bool,
     next_at: SimTime,
     sent: u64,
     received: u64,
-    /// The shortest round trip, the sum of all, and the longest.
-    round_trips_ns: [u64; 3],
+    round_trip_min_ns: u64,
+    round_trip_sum_ns: u64,
+    round_trip_max_ns: u64,
     /// The output since the last call of `take_fresh`.
     fresh: String,
     is_interrupted: bool,
+}
+
+fn number_option(options: &ParsedOptions, name: &str) -> Result<Option<u64>, CommandOutput> {
+    let Some(text) = options.value(name) else {
+        return Ok(None);
+    };
+    text.parse()
+        .map(Some)
+        .map_err(|_| CommandOutput::refused(format!("ping: invalid number '{text}'")))
 }
 
 /// Starts a `ping` command.
@@ -45,15 +55,12 @@ pub(in crate::docker) fn start(
     asker: Asker,
     options: &ParsedOptions,
 ) -> Result<Ping, CommandOutput> {
-    let number = |name| {
-        let number = options.value(name).map(|text| {
-            text.parse::<u64>()
-                .map_err(|_| CommandOutput::refused(format!("ping: invalid number '{text}'")))
-        });
-        number.transpose()
+    let count = number_option(options, "-c")?;
+    let reply_timeout_ns = match number_option(options, "-W")? {
+        Some(seconds) => seconds.saturating_mul(SECOND),
+        None => REPLY_TIMEOUT_NS,
     };
-    let count = number("-c")?;
-    let patience_ns = number("-W")?.map_or(PATIENCE_NS, |it| it.saturating_mul(SECOND));
+
     let Some(host) = options.operands.last() else {
         return Err(CommandOutput::refused(
             "ping: no host is given; usage: ping [-c COUNT] HOST",
@@ -64,22 +71,24 @@ pub(in crate::docker) fn start(
             "ping: bad address '{host}'"
         )));
     };
-    let ping = Ping {
+
+    Ok(Ping {
         asker,
         host: host.clone(),
         address,
         owner,
         count,
-        patience_ns,
+        reply_timeout_ns,
         is_quiet: options.has("-q"),
         next_at: swarm.kernel.now,
         sent: 0,
         received: 0,
-        round_trips_ns: [u64::MAX, 0, 0],
+        round_trip_min_ns: u64::MAX,
+        round_trip_sum_ns: 0,
+        round_trip_max_ns: 0,
         fresh: format!("PING {host} ({address}): 56 data bytes\n"),
         is_interrupted: false,
-    };
-    Ok(ping)
+    })
 }
 
 impl Ping {
@@ -93,73 +102,84 @@ impl Ping {
         let now = swarm.kernel.now;
         while self.next_at <= now {
             if self.count.is_some_and(|count| self.sent >= count) {
-                let (text, exit_code) = self.end();
-                return WaitStep::Answered(
-                    CommandOutput::printed(self.take_fresh() + &text).with_exit_code(exit_code),
-                );
+                let output = CommandOutput::printed(self.take_fresh() + &self.statistics());
+                return WaitStep::Answered(output.with_exit_code(self.exit_code()));
             }
+
             if let Some(round_trip_ns) = swarm.data_plane().echo(self.asker, self.owner) {
-                if !self.is_quiet {
-                    let _ = writeln!(
-                        self.fresh,
-                        "64 bytes from {}: seq={} ttl=64 time={} ms",
-                        self.address,
-                        self.sent,
-                        millis(round_trip_ns)
-                    );
-                }
-                let [least, sum, most] = self.round_trips_ns;
-                self.round_trips_ns = [
-                    least.min(round_trip_ns),
-                    sum.saturating_add(round_trip_ns),
-                    most.max(round_trip_ns),
-                ];
-                self.received += 1;
+                self.record_reply(round_trip_ns);
             }
             self.sent += 1;
-            let has_all = self.received == self.sent;
-            let is_last = self.count == Some(self.sent);
-            self.next_at = match (is_last, has_all) {
-                (false, _) => self.next_at + SECOND,
-                (true, true) => self.next_at,
-                (true, false) => self.next_at + self.patience_ns,
+
+            // After the last request, `ping` waits only if a reply is missing.
+            let pause_ns = if self.count != Some(self.sent) {
+                SECOND
+            } else if self.received < self.sent {
+                self.reply_timeout_ns
+            } else {
+                0
             };
+            self.next_at = self.next_at + pause_ns;
         }
+
         match self.count {
             Some(_) => WaitStep::At(Some(self.next_at)),
             None => WaitStep::Background(Some(self.next_at)),
         }
     }
 
+    fn record_reply(&mut self, round_trip_ns: u64) {
+        if !self.is_quiet {
+            let _ = writeln!(
+                self.fresh,
+                "64 bytes from {}: seq={} ttl=64 time={} ms",
+                self.address,
+                self.sent,
+                millis(round_trip_ns)
+            );
+        }
+
+        self.round_trip_min_ns = self.round_trip_min_ns.min(round_trip_ns);
+        self.round_trip_sum_ns = self.round_trip_sum_ns.saturating_add(round_trip_ns);
+        self.round_trip_max_ns = self.round_trip_max_ns.max(round_trip_ns);
+        self.received += 1;
+    }
+
     /// Handles Ctrl-C. Returns the exit code.
     pub(in crate::docker) fn interrupt(&mut self) -> u8 {
         self.is_interrupted = true;
-        self.end().1
+        self.exit_code()
     }
 
     /// The statistics, if it was interrupted.
     pub(in crate::docker) fn summary(&self) -> String {
         if self.is_interrupted {
-            self.end().0
+            self.statistics()
         } else {
             String::new()
         }
     }
 
-    /// The statistics and the exit code.
-    fn end(&self) -> (String, u8) {
-        let (sent, received, [least, sum, most]) = (self.sent, self.received, self.round_trips_ns);
+    fn exit_code(&self) -> u8 {
+        u8::from(self.received == 0)
+    }
+
+    fn statistics(&self) -> String {
+        let Self { sent, received, .. } = *self;
         let lost = (sent - received) * 100 / sent.max(1);
         let mut text = format!(
             "\n--- {} ping statistics ---\n{sent} packets transmitted, {received} packets \
              received, {lost}% packet loss\n",
             self.host
         );
-        if let Some(mean) = sum.checked_div(received) {
-            let [least, mean, most] = [least, mean, most].map(millis);
-            let _ = writeln!(text, "round-trip min/avg/max = {least}/{mean}/{most} ms");
+
+        if let Some(mean_ns) = self.round_trip_sum_ns.checked_div(received) {
+            let min = millis(self.round_trip_min_ns);
+            let mean = millis(mean_ns);
+            let max = millis(self.round_trip_max_ns);
+            let _ = writeln!(text, "round-trip min/avg/max = {min}/{mean}/{max} ms");
         }
-        (text, u8::from(received == 0))
+        text
     }
 }
 

@@ -13,25 +13,14 @@ use crate::swarm::Swarm;
 
 impl Fetch {
     pub(super) fn log_access(&self, swarm: &mut Swarm, task: TaskId, page: &Page) {
-        if !uses_well_known(&swarm.kernel.settings)
-            || swarm.mesh.contacts.is_probe
-            || image_of(swarm, task) != "nginx"
-        {
+        let is_logged = uses_well_known(&swarm.kernel.settings)
+            && !swarm.mesh.contacts.is_probe
+            && image_of(swarm, task) == "nginx"
+            && !configures_own_log(swarm, task);
+        if !is_logged {
             return;
         }
-        let configuration = container_files(swarm, task).tree("/etc/nginx");
-        let is_elsewhere = |line: &str| {
-            line.contains("access_log")
-                && !["#", "/var/log/nginx/access.log", "/dev/stdout"]
-                    .iter()
-                    .any(|it| line.contains(it))
-        };
-        if configuration
-            .iter()
-            .any(|(_, text)| text.lines().any(is_elsewhere))
-        {
-            return;
-        }
+
         let date = swarm.kernel.now.to_rfc1123();
         let [_, day, month, year, clock, _] = date.split(' ').collect::<Vec<_>>()[..] else {
             return;
@@ -44,10 +33,27 @@ impl Fetch {
             .as_ref()
             .map_or_else(|| "-".to_owned(), Ipv4Addr::to_string);
         let bytes = if method == "HEAD" { 0 } else { page.body.len() };
+
         let line = format!(
-            "{source} - - [{day}/{month}/{year}:{clock} +0000] \"{method} {} HTTP/1.1\" {} {bytes} \"-\" \"{agent}\" \"-\"\n",
+            "{source} - - [{day}/{month}/{year}:{clock} +0000] \"{method} {} HTTP/1.1\" {} {bytes} \
+             \"-\" \"{agent}\" \"-\"\n",
             url.path, page.status
         );
         swarm.log_request(task, &line);
     }
+}
+
+fn configures_own_log(swarm: &Swarm, task: TaskId) -> bool {
+    let configuration = container_files(swarm, task).tree("/etc/nginx");
+    configuration
+        .iter()
+        .any(|(_, text)| text.lines().any(redirects_access_log))
+}
+
+/// Whether a line of nginx's configuration takes the access log away from standard output.
+fn redirects_access_log(line: &str) -> bool {
+    line.contains("access_log")
+        && !line.contains('#')
+        && !line.contains("/var/log/nginx/access.log")
+        && !line.contains("/dev/stdout")
 }

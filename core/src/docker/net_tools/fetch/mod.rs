@@ -17,7 +17,7 @@ pub(in crate::docker) mod wget;
 
 use std::net::Ipv4Addr;
 
-use super::pages::{Page, served};
+use super::pages::{Page, PageRequest, served};
 use crate::base::classified::Classified;
 use crate::base::collections::VecDeque;
 use crate::base::ids::TaskId;
@@ -32,7 +32,10 @@ use crate::state::registry::image_of;
 use crate::swarm::Swarm;
 
 /// How long ARP tries to find the host with an address.
-const SEARCH_NS: u64 = 3 * SECOND;
+const ARP_TIMEOUT_NS: u64 = 3 * SECOND;
+/// A timeout that never passes.
+const NO_TIMEOUT_NS: u64 = u64::MAX;
+const HTTP_PORT: u32 = 80;
 
 const TLS_NOTE: &str =
     "certificates are not simulated; the port is taken to speak TLS with a valid one";
@@ -76,7 +79,7 @@ struct Fetch {
     source: Option<Ipv4Addr>,
     /// The `Host` header, unless it is the host of the URL.
     host: Option<String>,
-    /// The calls that the server makes for it.
+    /// The calls that the server makes to answer the request.
     calls: relay::FetchCalls,
     /// How far its last attempt to connect has come.
     hops: Hops,
@@ -84,20 +87,36 @@ struct Fetch {
 
 #[derive(Clone, Copy, Debug)]
 enum FetchState {
-    Begins,
-    /// Connecting; the next attempt is at `next_at`.
-    Connects {
-        knocks: u32,
-        since: SimTime,
-        next_at: SimTime,
-        /// The backend that did not answer. Retries go to it again.
-        silent: Option<TaskId>,
-    },
+    /// The name has not been resolved yet.
+    New,
+    Connecting(ConnectAttempt),
     /// The task processes the request until `done_at`.
-    Works {
+    Processing {
         task: TaskId,
         done_at: SimTime,
     },
+}
+
+/// The attempt to connect to one address.
+#[derive(Clone, Copy, Debug)]
+struct ConnectAttempt {
+    began_at: SimTime,
+    /// How many SYN packets have had no answer.
+    lost_syn_count: u32,
+    retry_at: SimTime,
+    /// The backend that did not answer. Retries go to it again.
+    silent_task: Option<TaskId>,
+}
+
+impl ConnectAttempt {
+    fn new(now: SimTime) -> Self {
+        Self {
+            began_at: now,
+            lost_syn_count: 0,
+            retry_at: now,
+            silent_task: None,
+        }
+    }
 }
 
 /// How a request ends.
@@ -106,19 +125,19 @@ enum Fetched {
     /// The response of the server.
     Page(Page),
     /// The name does not resolve.
-    Nameless,
+    UnknownHost,
     /// The connection is refused, or the host is unreachable.
     Closed(ConnectResult),
     /// The kernel gave up retransmitting.
-    Silent,
+    SynTimeout,
     /// The connect timeout has passed.
-    NoConnection,
-    /// The timeout of the whole request has passed. `true` if there was a connection.
-    Late(bool),
+    ConnectTimeout,
+    /// The timeout of the whole request has passed.
+    RequestTimeout { was_connected: bool },
     /// The connection was closed without a response.
     Dropped,
     /// The server has answered a TLS handshake in plain HTTP.
-    Plain,
+    NotTls,
 }
 
 impl Url {
@@ -130,16 +149,18 @@ impl Url {
             Some((scheme, _)) => return Err(BadUrl::Scheme(scheme.to_owned())),
             None => (text, false),
         };
-        let (place, path) = match rest.find(['/', '?']) {
+        let (authority, path) = match rest.find(['/', '?']) {
             Some(slash) => rest.split_at(slash),
             None => (rest, "/"),
         };
+
         // No server checks credentials.
-        let place = place.rsplit('@').next().unwrap_or(place);
-        let (host, port) = place
+        let authority = authority.rsplit('@').next().unwrap_or(authority);
+        let (host, port) = authority
             .split_once(':')
-            .unwrap_or((place, if is_tls { "443" } else { "80" }));
+            .unwrap_or((authority, if is_tls { "443" } else { "80" }));
         let number = port.parse().ok().filter(|port: &u32| *port <= 65_535);
+
         Ok(Self {
             host: host.to_owned(),
             port: number.ok_or_else(|| BadUrl::Port(port.to_owned()))?,
@@ -150,18 +171,18 @@ impl Url {
 }
 
 impl Fetch {
-    fn new(swarm: &Swarm, asker: Asker, url: Url, (max_ns, connect_ns): (u64, u64)) -> Self {
+    fn new(swarm: &Swarm, asker: Asker, url: Url, max_ns: u64) -> Self {
         Self {
             asker,
             url,
             max_ns,
-            connect_ns,
+            connect_ns: NO_TIMEOUT_NS,
             tries_all: true,
             method: "GET".to_owned(),
             agent: "Wget",
             began_at: swarm.kernel.now,
             addresses: VecDeque::new(),
-            state: FetchState::Begins,
+            state: FetchState::New,
             source: None,
             host: None,
             calls: relay::FetchCalls::default(),
@@ -171,13 +192,18 @@ impl Fetch {
 
     /// The result of the request, or the time of the next poll.
     fn poll(&mut self, swarm: &mut Swarm) -> Result<Fetched, SimTime> {
+        // The request may enter the swarm of another machine.
         let plane = swarm.plane();
         let mut result = self.advance(swarm);
         swarm.enter(plane);
+
         self.leave_trail(swarm, result.as_ref().ok());
         swarm.mesh.contacts.is_page_unknown |=
             matches!(&result, Ok(Fetched::Page(page)) if !page.note.is_empty());
-        if let (true, Ok(Fetched::Page(page))) = (self.url.is_tls, &mut result) {
+
+        if self.url.is_tls
+            && let Ok(Fetched::Page(page)) = &mut result
+        {
             page.note = format!("{}({TLS_NOTE})\n", page.note);
             let context = &mut swarm.kernel;
             context
@@ -187,196 +213,232 @@ impl Fetch {
         result
     }
 
+    /// Goes through the states of the request until it ends, or has to wait until the returned time.
     fn advance(&mut self, swarm: &mut Swarm) -> Result<Fetched, SimTime> {
-        let now = swarm.kernel.now;
-        if matches!(self.state, FetchState::Begins) {
-            if self.addresses.is_empty() {
-                self.addresses = swarm.find_host(self.asker, &self.url.host).into();
-            }
-            if !self.tries_all {
-                self.addresses.truncate(1);
-            }
-            self.knock_at(now);
+        if matches!(self.state, FetchState::New) {
+            self.resolve(swarm);
         }
-        loop {
-            let Some(&(address, owner)) = self.addresses.front() else {
-                return Ok(Fetched::Nameless);
-            };
+
+        while let Some(&(address, owner)) = self.addresses.front() {
             // A machine publishes the ports of its own swarm.
             if let Owner::Node(node) = owner {
                 swarm.enter_home(node);
             }
-            let (knocks, since, next_at, mut silent) = match self.state {
-                FetchState::Works { task, done_at } => return self.works(swarm, task, done_at),
-                FetchState::Connects {
-                    knocks,
-                    since,
-                    next_at,
-                    silent,
-                } => (knocks, since, next_at, silent),
-                FetchState::Begins => (0, now, now, None),
+
+            let attempt = match self.state {
+                FetchState::New => ConnectAttempt::new(swarm.kernel.now),
+                FetchState::Connecting(attempt) => attempt,
+                FetchState::Processing { task, done_at } => {
+                    return self.poll_response(swarm, task, done_at);
+                }
             };
-            let has_others = self.addresses.len() > 1;
-            let limit_at = self.began_at + self.max_ns.min(self.connect_ns);
-            // While there are other addresses, the current one gets half of the remaining time.
-            let share_ns = limit_at.since(since) / if has_others { 2 } else { 1 };
-            let gives_up_at = since + share_ns.min(SYN_TIMEOUT_NS);
-            if now < next_at.min(gives_up_at) {
-                return Err(next_at.min(gives_up_at));
+
+            let due_at = attempt.retry_at.min(self.gives_up_at(attempt));
+            if swarm.kernel.now < due_at {
+                return Err(due_at);
             }
-            let elapsed_ns = now.since(self.began_at);
-            if elapsed_ns >= self.max_ns {
-                return Ok(Fetched::Late(false));
-            }
-            if elapsed_ns >= self.connect_ns {
-                return Ok(Fetched::NoConnection);
-            }
-            let answer = swarm
-                .data_plane()
-                .knock(self.asker, owner, self.url.port, &mut silent);
-            self.hops = std::mem::take(&mut swarm.mesh.contacts.hops);
-            let answer = match answer {
-                ConnectResult::Refused
-                    if self.url.path.is_empty()
-                        && let Owner::Node(node) = owner
-                        && nc::is_swarm_port(swarm, node, self.url.port) =>
-                {
-                    if nc::is_blocked(swarm, [self.asker.node, node], self.url.port) {
-                        ConnectResult::TimedOut
-                    } else {
-                        return Ok(Fetched::Page(Page::default()));
-                    }
-                }
-                ConnectResult::Served(task) if !self.ask_handling(swarm, task) => {
-                    ConnectResult::Refused
-                }
-                answer => answer,
-            };
-            match answer {
-                ConnectResult::Served(task) => {
-                    if let Some(fetched) = self.send(swarm, (address, owner), task) {
-                        return Ok(fetched);
-                    }
-                }
-                ConnectResult::Unreachable if now < since + SEARCH_NS => {
-                    self.state = FetchState::Connects {
-                        knocks,
-                        since,
-                        next_at: since + SEARCH_NS,
-                        silent,
-                    };
-                }
-                ConnectResult::TimedOut if now < gives_up_at => {
-                    let pause_ns = syn_pause_ns(knocks);
-                    self.state = FetchState::Connects {
-                        knocks: (knocks + 1).min(SYN_RETRIES),
-                        since,
-                        next_at: now + pause_ns,
-                        silent,
-                    };
-                }
-                // Try the next address of the name.
-                _ if has_others => {
-                    self.addresses.pop_front();
-                    self.knock_at(now);
-                }
-                ConnectResult::TimedOut => return Ok(Fetched::Silent),
-                ConnectResult::Refused | ConnectResult::Unreachable => {
-                    return Ok(Fetched::Closed(answer));
-                }
+            if let Some(fetched) = self.connect(swarm, address, owner, attempt) {
+                return Ok(fetched);
             }
         }
+        Ok(Fetched::UnknownHost)
     }
 
-    /// Sends the request over a new connection. Returns the result if that is known at once.
-    fn send(&mut self, swarm: &mut Swarm, to: (Ipv4Addr, Owner), task: TaskId) -> Option<Fetched> {
-        self.source = swarm
+    /// Looks up the addresses of the host, unless they are given, and begins to connect.
+    fn resolve(&mut self, swarm: &mut Swarm) {
+        if self.addresses.is_empty() {
+            self.addresses = swarm.find_host(self.asker, &self.url.host).into();
+        }
+        if !self.tries_all {
+            self.addresses.truncate(1);
+        }
+        self.state = FetchState::Connecting(ConnectAttempt::new(swarm.kernel.now));
+    }
+
+    fn has_other_addresses(&self) -> bool {
+        self.addresses.len() > 1
+    }
+
+    /// When the client or its kernel gives up on the current address.
+    fn gives_up_at(&self, attempt: ConnectAttempt) -> SimTime {
+        let deadline = self.began_at + self.max_ns.min(self.connect_ns);
+        let remaining_ns = deadline.since(attempt.began_at);
+
+        // While there are other addresses, the current one gets half of the remaining time.
+        let share_ns = if self.has_other_addresses() {
+            remaining_ns / 2
+        } else {
+            remaining_ns
+        };
+        attempt.began_at + share_ns.min(SYN_TIMEOUT_NS)
+    }
+
+    /// Sends one SYN. Returns the result if that ends the request, and otherwise sets its next state.
+    fn connect(
+        &mut self,
+        swarm: &mut Swarm,
+        address: Ipv4Addr,
+        owner: Owner,
+        mut attempt: ConnectAttempt,
+    ) -> Option<Fetched> {
+        let now = swarm.kernel.now;
+        let elapsed_ns = now.since(self.began_at);
+        if elapsed_ns >= self.max_ns {
+            return Some(Fetched::RequestTimeout {
+                was_connected: false,
+            });
+        }
+        if elapsed_ns >= self.connect_ns {
+            return Some(Fetched::ConnectTimeout);
+        }
+
+        let port = self.url.port;
+        let answer = swarm
             .data_plane()
-            .source(self.asker, to, self.url.port, task);
-        swarm.mesh.contacts.server = Some(task);
-        if self.url.path.is_empty() {
-            return Some(Fetched::Page(Page::default()));
+            .knock(self.asker, owner, port, &mut attempt.silent_task);
+        self.hops = std::mem::take(&mut swarm.mesh.contacts.hops);
+
+        let failure = match (answer, owner) {
+            (ConnectResult::Served(task), _) => {
+                if self.ask_handling(swarm, task) {
+                    return self.send(swarm, address, owner, task);
+                }
+                ConnectResult::Refused
+            }
+            // No container listens, but `nc -z` also finds the ports of the engine itself.
+            (ConnectResult::Refused, Owner::Node(node))
+                if self.url.path.is_empty() && nc::is_swarm_port(swarm, node, port) =>
+            {
+                if !nc::is_blocked(swarm, self.asker.node, node, port) {
+                    return Some(Fetched::Page(Page::default()));
+                }
+                ConnectResult::TimedOut
+            }
+            _ => answer,
+        };
+        self.retry_or_fail(failure, attempt, now)
+    }
+
+    /// Schedules the next attempt to connect, or returns the result if none is left.
+    fn retry_or_fail(
+        &mut self,
+        failure: ConnectResult,
+        mut attempt: ConnectAttempt,
+        now: SimTime,
+    ) -> Option<Fetched> {
+        let arp_fails_at = attempt.began_at + ARP_TIMEOUT_NS;
+        match failure {
+            ConnectResult::Unreachable if now < arp_fails_at => attempt.retry_at = arp_fails_at,
+            ConnectResult::TimedOut if now < self.gives_up_at(attempt) => {
+                attempt.retry_at = now + syn_pause_ns(attempt.lost_syn_count);
+                attempt.lost_syn_count = (attempt.lost_syn_count + 1).min(SYN_RETRIES);
+            }
+            _ if self.has_other_addresses() => {
+                self.addresses.pop_front();
+                attempt = ConnectAttempt::new(now);
+            }
+            ConnectResult::TimedOut => return Some(Fetched::SynTimeout),
+            _ => return Some(Fetched::Closed(failure)),
         }
-        if self.url.is_tls && swarm.mesh.contacts.server_port == Some(80) {
-            return Some(Fetched::Plain);
-        }
-        let done_at = swarm.kernel.now + service_ns(swarm, task);
-        swarm.note_request(task, done_at);
-        self.state = FetchState::Works { task, done_at };
+
+        self.state = FetchState::Connecting(attempt);
         None
     }
 
-    fn knock_at(&mut self, now: SimTime) {
-        self.state = FetchState::Connects {
-            knocks: 0,
-            since: now,
-            next_at: now,
-            silent: None,
-        };
+    /// Sends the request over a new connection. Returns the result if that is known at once.
+    fn send(
+        &mut self,
+        swarm: &mut Swarm,
+        address: Ipv4Addr,
+        owner: Owner,
+        task: TaskId,
+    ) -> Option<Fetched> {
+        self.source = swarm
+            .data_plane()
+            .source(self.asker, (address, owner), self.url.port, task);
+        swarm.mesh.contacts.server = Some(task);
+
+        if self.url.path.is_empty() {
+            return Some(Fetched::Page(Page::default()));
+        }
+        if self.url.is_tls && swarm.mesh.contacts.server_port == Some(HTTP_PORT) {
+            return Some(Fetched::NotTls);
+        }
+
+        let done_at = swarm.kernel.now + service_ns(swarm, task);
+        swarm.note_request(task, done_at);
+        self.state = FetchState::Processing { task, done_at };
+        None
     }
 
-    /// Polls a request that a task is processing.
-    fn works(
+    /// Polls a request that a task is processing. The task's own work ends at `done_at`.
+    fn poll_response(
         &mut self,
         swarm: &mut Swarm,
         task: TaskId,
-        done_at: SimTime,
+        mut done_at: SimTime,
     ) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
-        let ends_at = self.began_at + self.max_ns;
-        // The task is done when its calls are.
-        let (done_at, relayed) = match (now >= done_at).then(|| self.make_calls(swarm, task)) {
-            None => (done_at, None),
-            Some(Ok(None)) if !self.calls.has_waited => (done_at, None),
-            Some(Ok(page)) => (if self.calls.has_waited { now } else { done_at }, page),
-            Some(Err(next_at)) => {
-                swarm.note_request(task, next_at);
-                (next_at.max(now + 1), None)
+
+        // After its own work, the task makes its calls, and is done when they are.
+        let mut relayed = None;
+        if now >= done_at {
+            match self.make_calls(swarm, task) {
+                Ok(page) => {
+                    relayed = page;
+                    if self.calls.has_waited {
+                        done_at = now;
+                    }
+                }
+                Err(next_at) => {
+                    swarm.note_request(task, next_at);
+                    done_at = next_at.max(now + 1);
+                }
             }
-        };
-        let stored = swarm.task_of(task);
-        let image = stored.and_then(|task| image_of(&swarm.kernel.settings, &task.spec));
-        let container = swarm.cluster().any_container(task);
-        let reception = container.and_then(|it| it.reception(image.map(|image| &image.serving)));
-        let cuts_at = reception.map_or(SimTime::ZERO, |it| it.cuts_at);
-        let node = stored.and_then(|task| task.node_id);
-        let is_up = node.is_some_and(|node| swarm.has_power(node));
+        }
+
+        let cuts_at = cuts_connections_at(swarm, task);
         if now >= done_at && cuts_at >= done_at {
-            if let Some(mut page) = relayed {
-                page.note += &self.calls.note;
-                self.log_access(swarm, task, &page);
-                return Ok(Fetched::Page(page));
-            }
-            let mut page = served(
-                swarm,
-                task,
-                &self.url.path,
-                matches!(self.method.as_str(), "GET" | "HEAD"),
-                self.calls.is_unknown(),
-            );
-            if !self.calls.note.is_empty() {
-                page.note.clone_from(&self.calls.note);
-            }
-            if image.is_some_and(|image| image.serving.answer.is_some()) {
-                let source = self.source.map(|address| address.to_string());
-                page.body = page
-                    .body
-                    .replace("{client}", source.as_deref().unwrap_or("unknown"));
-            }
+            let page = self.response(swarm, task, relayed);
             self.log_access(swarm, task, &page);
             return Ok(Fetched::Page(page));
         }
-        if cuts_at <= now && is_up {
-            return Ok(Fetched::Dropped);
+
+        let node = swarm.task_of(task).and_then(|task| task.node_id);
+        let has_power = node.is_some_and(|node| swarm.has_power(node));
+        let deadline = self.began_at + self.max_ns;
+        if cuts_at <= now && has_power {
+            Ok(Fetched::Dropped)
+        } else if now >= deadline {
+            Ok(Fetched::RequestTimeout {
+                was_connected: true,
+            })
+        } else if has_power {
+            Err(done_at.min(deadline).min(cuts_at.max(now + 1)))
+        } else {
+            // Packets to a host without power are lost: the client waits until it times out.
+            Err(deadline)
         }
-        if now >= ends_at {
-            return Ok(Fetched::Late(true));
+    }
+
+    /// The page that a task sends: the one that its calls have produced, or else its own.
+    fn response(&self, swarm: &Swarm, task: TaskId, relayed: Option<Page>) -> Page {
+        if let Some(mut page) = relayed {
+            page.note += &self.calls.note;
+            return page;
         }
-        if is_up {
-            return Err(done_at.min(ends_at).min(cuts_at.max(now + 1)));
+
+        let request = PageRequest {
+            path: &self.url.path,
+            is_read: matches!(self.method.as_str(), "GET" | "HEAD"),
+            has_unknown_configuration: self.calls.is_unknown(),
+            client: self.source,
+        };
+        let mut page = served(swarm, task, &request);
+        if !self.calls.note.is_empty() {
+            page.note.clone_from(&self.calls.note);
         }
-        // Packets to a host without power are lost: the client waits until it times out.
-        Err(ends_at)
+        page
     }
 
     fn elapsed_ms(&self, now: SimTime) -> u64 {
@@ -384,11 +446,26 @@ impl Fetch {
     }
 }
 
+/// When the container of a task closes its open connections. Zero if it takes none.
+fn cuts_connections_at(swarm: &Swarm, task: TaskId) -> SimTime {
+    let image = swarm
+        .task_of(task)
+        .and_then(|task| image_of(&swarm.kernel.settings, &task.spec));
+    let serving = image.map(|image| &image.serving);
+
+    swarm
+        .cluster()
+        .any_container(task)
+        .and_then(|container| container.reception(serving))
+        .map_or(SimTime::ZERO, |reception| reception.cuts_at)
+}
+
 /// How long a task takes to process a request.
 fn service_ns(swarm: &Swarm, task: TaskId) -> u64 {
     let Some(task) = swarm.task_of(task) else {
         return 0;
     };
+
     let image = image_of(&swarm.kernel.settings, &task.spec);
     let node = task.node_id.and_then(|id| swarm.kernel.store.node(id));
     let hostname = node.map_or("", |node| node.hostname());
@@ -423,13 +500,13 @@ impl HttpClient {
     }
 }
 
-/// Seconds with decimals, in nanoseconds; 0 means no limit.
-fn seconds(text: &str) -> Option<u64> {
+/// Parses seconds with decimals, to the millisecond. 0 means no limit.
+fn parse_timeout_ns(text: &str) -> Option<u64> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let fraction = format!("{fraction:0<3}");
     let millis: u64 = format!("{whole}{}", fraction.get(..3)?).parse().ok()?;
     let ns = millis.checked_mul(MILLISECOND)?;
-    Some(if ns == 0 { u64::MAX } else { ns })
+    Some(if ns == 0 { NO_TIMEOUT_NS } else { ns })
 }
 
 /// Writes a file where the program runs: in its container or on its machine.
@@ -452,6 +529,7 @@ fn write_file(
             swarm.kernel.client.write(name, content);
         }
     }
+
     swarm.kernel.edit_count += 1;
     Ok(())
 }

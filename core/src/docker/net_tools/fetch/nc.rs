@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::{Fetch, Fetched, HttpClient, Url, seconds};
+use super::{Fetch, Fetched, HttpClient, NO_TIMEOUT_NS, Url, parse_timeout_ns};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::CommandOutput;
@@ -28,15 +28,19 @@ pub(in crate::docker) fn start(
             "nc is not simulated, except for nc -z [-v] [-w SEC] HOST PORT",
         )
     };
-    let timeout_ns = options.value("-w").map_or(Some(u64::MAX), seconds);
-    let ([host, port], Some(timeout_ns), true) =
-        (&options.operands[..], timeout_ns, options.has("-z"))
-    else {
-        return Err(usage());
+
+    let timeout_ns = match options.value("-w") {
+        Some(text) => parse_timeout_ns(text).ok_or_else(usage)?,
+        None => NO_TIMEOUT_NS,
+    };
+    let (host, port) = match &options.operands[..] {
+        [host, port] if options.has("-z") => (host, port),
+        _ => return Err(usage()),
     };
     if options.has("-n") && host.parse::<Ipv4Addr>().is_err() {
         return Err(CommandOutput::refused(format!("nc: bad address '{host}'")));
     }
+
     let url = Url {
         host: host.clone(),
         port: port.parse::<u16>().map_err(|_| usage())?.into(),
@@ -45,7 +49,7 @@ pub(in crate::docker) fn start(
     };
     let fetch = Fetch {
         tries_all: false,
-        ..Fetch::new(swarm, asker, url, (timeout_ns, u64::MAX))
+        ..Fetch::new(swarm, asker, url, timeout_ns)
     };
     Ok(HttpClient::Nc(Nc {
         fetch,
@@ -55,15 +59,19 @@ pub(in crate::docker) fn start(
 
 /// Whether the engine of a node listens on a TCP port for other nodes.
 pub(super) fn is_swarm_port(swarm: &Swarm, node: NodeId, port: u32) -> bool {
-    let (raft, known) = (&swarm.kernel.raft, swarm.kernel.store.node(node));
-    known.is_some_and(|known| {
-        port == GOSSIP_PORT && swarm.is_up(node) && raft.awaited_key(node).is_none()
-            || port == u32::from(known.listen_port.unwrap_or(MANAGER_PORT)) && raft.runs_on(node)
-    })
+    let Some(stored) = swarm.kernel.store.node(node) else {
+        return false;
+    };
+    let raft = &swarm.kernel.raft;
+    let manager_port = u32::from(stored.listen_port.unwrap_or(MANAGER_PORT));
+
+    let is_open_gossip_port =
+        port == GOSSIP_PORT && swarm.is_up(node) && raft.awaited_key(node).is_none();
+    is_open_gossip_port || (port == manager_port && raft.runs_on(node))
 }
 
-/// Whether a fault drops what goes to such a port between two hosts.
-pub(super) fn is_blocked(swarm: &Swarm, [from, to]: [NodeId; 2], port: u32) -> bool {
+/// Whether a fault drops the packets from one host to a swarm port of another.
+pub(super) fn is_blocked(swarm: &Swarm, from: NodeId, to: NodeId, port: u32) -> bool {
     let mut cuts = swarm.kernel.network.gossip_cuts(from, to);
     port == GOSSIP_PORT && cuts.any(|(_, until, _)| until > swarm.kernel.now)
 }
@@ -71,10 +79,12 @@ pub(super) fn is_blocked(swarm: &Swarm, [from, to]: [NodeId; 2], port: u32) -> b
 impl Nc {
     /// Returns the outcome, or the time of the next poll.
     pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
-        let (fetched, Url { host, port, .. }) = (self.fetch.poll(swarm)?, &self.fetch.url);
+        let fetched = self.fetch.poll(swarm)?;
+        let Url { host, port, .. } = &self.fetch.url;
         let Some((address, _)) = self.fetch.addresses.front() else {
             return Ok(CommandOutput::refused(format!("nc: bad address '{host}'")));
         };
+
         let is_open = matches!(fetched, Fetched::Page(_));
         let mut output = CommandOutput::default().with_exit_code((!is_open).into());
         if is_open && self.is_verbose {

@@ -4,9 +4,10 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::{Fetch, Fetched, Page, Url};
+use super::{Fetch, Fetched, HTTP_PORT, Page, Url};
+use crate::base::collections::VecDeque;
 use crate::base::credentials::{TextKind, masked};
-use crate::base::ids::TaskId;
+use crate::base::ids::{NetworkId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::Listening;
 use crate::node::mesh::{Asker, Owner, find_service, networks_of};
@@ -18,11 +19,14 @@ use crate::swarm::Swarm;
 /// A request that causes more calls than this is taken for a cycle.
 const CALL_COUNT_MAX: u32 = 1_000;
 
+const BAD_GATEWAY: u16 = 502;
+const GATEWAY_TIMEOUT: u16 = 504;
+
 /// The state of the calls for one request.
 #[derive(Clone, Debug, Default)]
 pub(super) struct FetchCalls {
     handling: Option<Arc<Handling>>,
-    /// What the proxies on its way do not understand about it: whole lines.
+    /// What the proxies on the way do not understand about the request, in whole lines.
     pub(super) note: String,
     /// The number of calls that have succeeded.
     done: usize,
@@ -43,7 +47,7 @@ impl FetchCalls {
     }
 }
 
-fn error(status: u16) -> Page {
+fn error_page(status: u16) -> Page {
     let page = Page {
         status,
         ..Page::default()
@@ -82,6 +86,7 @@ impl Fetch {
         let table = swarm
             .proxies
             .table(swarm.cluster(), swarm.task_of(task)?, false)?;
+
         let doubts = table.doubts_about(&self.target(), port);
         let first = masked(doubts.first()?, TextKind::Setting);
         let more = match doubts.len() - 1 {
@@ -93,8 +98,8 @@ impl Fetch {
         ))
     }
 
-    /// Goes on with the calls. Returns the answer, unless it is the task's own, or else the time of
-    /// the next poll.
+    /// Goes on with the calls. Returns the response, or none if the task sends its own page. The
+    /// error is the time of the next poll.
     pub(super) fn make_calls(
         &mut self,
         swarm: &mut Swarm,
@@ -103,127 +108,155 @@ impl Fetch {
         let Some(handling) = self.calls.handling.clone() else {
             return Ok(None);
         };
-        match &*handling {
-            Handling::Fails(fault) if fault.status == 404 && swarm.proxies.is_traefik(task) => {
-                return Ok(Some(Page {
-                    status: 404,
-                    ..Page::found("404 page not found\n")
-                }));
-            }
-            Handling::Fails(fault) => return Ok(Some(error(fault.status))),
-            &Handling::Fixed(status, ref body) => {
-                return Ok(Some(Page {
-                    status,
-                    ..Page::found(body)
-                }));
-            }
-            _ => {}
+        if let Some(page) = immediate_response(swarm, task, &handling) {
+            return Ok(Some(page));
         }
+
+        let is_proxy = matches!(*handling, Handling::Forwards(_));
         while let Some(call) = handling.calls().get(self.calls.done) {
             if self.calls.hops >= HOP_COUNT_MAX || self.calls.count > CALL_COUNT_MAX {
-                return Ok(Some(error(LOOP_STATUS)));
+                return Ok(Some(error_page(LOOP_STATUS)));
             }
-            let Some(mut fetch) = self
-                .calls
-                .current
-                .take()
-                .or_else(|| self.call(swarm, task, call))
-            else {
-                return Ok(Some(error(502)));
+            let running = self.calls.current.take();
+            let Some(mut fetch) = running.or_else(|| self.start_call(swarm, task, call)) else {
+                return Ok(Some(error_page(BAD_GATEWAY)));
             };
+
             let result = fetch.advance(swarm);
             self.calls.count = fetch.calls.count;
-            let is_passed_on = matches!(*handling, Handling::Forwards(_));
+
             match result {
                 Err(next_at) => {
-                    (self.calls.current, self.calls.has_waited) = (Some(fetch), true);
+                    self.calls.current = Some(fetch);
+                    self.calls.has_waited = true;
                     return Err(next_at);
                 }
-                Ok(Fetched::Page(page)) if is_passed_on || page.status == LOOP_STATUS => {
+                Ok(Fetched::Page(page)) if is_proxy || page.status == LOOP_STATUS => {
                     return Ok(Some(page));
                 }
-                // What a service that is merely called answers is not known, so only its own
-                // failures count.
+                // What a dependency really answers is not known, so only its server errors count.
                 Ok(Fetched::Page(page)) if page.status < 500 => self.calls.done += 1,
-                Ok(Fetched::Silent | Fetched::NoConnection | Fetched::Late(_)) => {
-                    return Ok(Some(error(504)));
+                Ok(
+                    Fetched::SynTimeout | Fetched::ConnectTimeout | Fetched::RequestTimeout { .. },
+                ) => {
+                    return Ok(Some(error_page(GATEWAY_TIMEOUT)));
                 }
-                Ok(_) => return Ok(Some(error(502))),
+                Ok(_) => return Ok(Some(error_page(BAD_GATEWAY))),
             }
         }
         Ok(None)
     }
 
-    /// The request of a task for one of its calls. None if it has no address to connect to.
-    fn call(&self, swarm: &mut Swarm, task: TaskId, call: &UpstreamCall) -> Option<Box<Self>> {
-        let stored = Arc::clone(swarm.task_of(task)?);
+    /// The request of a task for one of its calls. None if the task no longer exists.
+    fn start_call(
+        &self,
+        swarm: &mut Swarm,
+        task: TaskId,
+        call: &UpstreamCall,
+    ) -> Option<Box<Self>> {
+        let stored = swarm.task_of(task)?;
         let asker = Asker {
             node: stored.node_id.unwrap_or(self.asker.node),
             container: Some(task),
         };
-        let networks = networks_of(&stored);
-        // Packets for a foreign network leave through the gateway.
-        let within = |network, owner| {
-            if networks.contains(network) {
-                owner
-            } else {
-                Owner::Elsewhere
-            }
+        let networks = networks_of(stored);
+        let addresses = upstream_addresses(swarm, task, call, &networks);
+
+        let host = match &call.upstream {
+            Upstream::Name(name) => name.clone(),
+            Upstream::VirtualIp(..) | Upstream::Tasks(..) => String::new(),
         };
-        let (host, owners) = match &call.upstream {
-            Upstream::Name(name) => (name.clone(), Vec::new()),
-            Upstream::VirtualIp(service, network) => (
-                String::new(),
-                vec![within(network, Owner::Service(*service, *network))],
-            ),
-            Upstream::Tasks(_, network, tasks) => {
-                let turn = swarm.proxies.next_turn(task);
-                let tasks = tasks.iter().cycle().skip(turn % tasks.len().max(1));
-                let owners = tasks.take(call.retries as usize + 1).map(|&task| {
-                    within(
-                        network,
-                        swarm
-                            .task_of(task)
-                            .map_or(Owner::Nobody, |_| Owner::Task(task)),
-                    )
-                });
-                (String::new(), owners.collect())
-            }
-        };
-        let context = &swarm.kernel;
-        let port = call.port.or_else(|| {
-            let service = find_service(context, &host, Some(&networks))?.service;
-            match Listening::of(
-                &context.settings,
-                &context.store.service(service)?.spec.task,
-                None,
-            ) {
-                Listening::On(port) => Some(port),
-                Listening::Anywhere | Listening::Nowhere => None,
-            }
-        });
-        let HttpTarget { host: header, path } = call.target(&self.target());
+        let port = call
+            .port
+            .or_else(|| listening_port(swarm, &host, &networks));
+        let target = call.target(&self.target());
         let url = Url {
             host,
-            port: port.unwrap_or(80),
-            path,
+            port: port.unwrap_or(HTTP_PORT),
+            path: target.path,
             is_tls: false,
         };
+
         swarm.mesh.contacts.is_remote = true;
         Some(Box::new(Self {
+            connect_ns: call.timeout_ns,
             method: self.method.clone(),
             agent: self.agent,
-            addresses: owners
-                .into_iter()
-                .map(|owner| (Ipv4Addr::UNSPECIFIED, owner))
-                .collect(),
-            host: Some(header),
+            addresses,
+            host: Some(target.host),
             calls: FetchCalls {
                 hops: self.calls.hops + 1,
                 count: self.calls.count + 1,
                 ..FetchCalls::default()
             },
-            ..Self::new(swarm, asker, url, (call.timeout_ns, call.timeout_ns))
+            ..Self::new(swarm, asker, url, call.timeout_ns)
         }))
+    }
+}
+
+/// The response of a proxy that answers without making a call.
+fn immediate_response(swarm: &Swarm, task: TaskId, handling: &Handling) -> Option<Page> {
+    match handling {
+        Handling::Fails(fault) if fault.status == 404 && swarm.proxies.is_traefik(task) => {
+            Some(Page {
+                status: 404,
+                ..Page::found("404 page not found\n")
+            })
+        }
+        Handling::Fails(fault) => Some(error_page(fault.status)),
+        Handling::Fixed(status, body) => Some(Page {
+            status: *status,
+            ..Page::found(body)
+        }),
+        _ => None,
+    }
+}
+
+/// The destinations that a call tries, in order. Empty for a name, which the request resolves.
+fn upstream_addresses(
+    swarm: &mut Swarm,
+    caller: TaskId,
+    call: &UpstreamCall,
+    caller_networks: &[NetworkId],
+) -> VecDeque<(Ipv4Addr, Owner)> {
+    let destination = |network: NetworkId, owner: Owner| {
+        // Packets for a foreign network leave through the gateway.
+        let is_attached = caller_networks.contains(&network);
+        let owner = if is_attached { owner } else { Owner::Elsewhere };
+        (Ipv4Addr::UNSPECIFIED, owner)
+    };
+
+    match &call.upstream {
+        Upstream::Name(_) => VecDeque::new(),
+        &Upstream::VirtualIp(service, network) => {
+            [destination(network, Owner::Service(service, network))].into()
+        }
+        Upstream::Tasks(_, network, tasks) => {
+            // Round robin, where each retry goes to the next task.
+            let first = swarm.proxies.next_turn(caller) % tasks.len().max(1);
+            let attempt_count = call.retries as usize + 1;
+            tasks
+                .iter()
+                .cycle()
+                .skip(first)
+                .take(attempt_count)
+                .map(|&task| match swarm.task_of(task) {
+                    Some(_) => destination(*network, Owner::Task(task)),
+                    None => destination(*network, Owner::Nobody),
+                })
+                .collect()
+        }
+    }
+}
+
+/// The port on which the service with this name listens, if it has a particular one.
+fn listening_port(swarm: &Swarm, name: &str, networks: &[NetworkId]) -> Option<u32> {
+    let context = &swarm.kernel;
+    let id = find_service(context, name, Some(networks))?.service;
+    let service = context.store.service(id)?;
+
+    match Listening::of(&context.settings, &service.spec.task, None) {
+        Listening::On(port) => Some(port),
+        Listening::Anywhere | Listening::Nowhere => None,
     }
 }

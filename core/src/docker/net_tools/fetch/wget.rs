@@ -6,8 +6,9 @@
 //! Left out: all but the common options for checking a service.
 
 use std::fmt::Write as _;
+use std::net::Ipv4Addr;
 
-use super::{BadUrl, Fetch, Fetched, HttpClient, Url, seconds, write_file};
+use super::{BadUrl, Fetch, Fetched, HTTP_PORT, HttpClient, Url, parse_timeout_ns, write_file};
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
 use crate::node::mesh::{Asker, ConnectResult};
@@ -16,6 +17,7 @@ use crate::swarm::Swarm;
 
 /// The default timeout of wget.
 const TIMEOUT_NS: u64 = 900 * SECOND;
+const PROGRESS_BAR_WIDTH: usize = 32;
 
 /// A running `wget` command.
 #[derive(Clone, Debug)]
@@ -41,8 +43,11 @@ pub(in crate::docker) fn start(
     asker: Asker,
     options: &ParsedOptions,
 ) -> Result<HttpClient, CommandOutput> {
-    let timeout_ns = options.value("-T").map_or(Some(TIMEOUT_NS), seconds);
-    let timeout_ns = timeout_ns.ok_or_else(|| failed("invalid number"))?;
+    let timeout_ns = match options.value("-T") {
+        Some(text) => parse_timeout_ns(text).ok_or_else(|| failed("invalid number"))?,
+        None => TIMEOUT_NS,
+    };
+
     let url = match &options.operands[..] {
         [url] => url,
         [] => {
@@ -64,11 +69,11 @@ pub(in crate::docker) fn start(
             )));
         }
     };
-    let fetch = Fetch::new(swarm, asker, url, (timeout_ns, u64::MAX));
+
     let wget = Wget {
         fetch: Fetch {
             tries_all: false,
-            ..fetch
+            ..Fetch::new(swarm, asker, url, timeout_ns)
         },
         is_quiet: options.has("-q"),
         is_spider: options.has("--spider"),
@@ -85,48 +90,54 @@ impl Wget {
     pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
         let fetched = self.fetch.poll(swarm);
         let address = self.fetch.addresses.front().map(|(address, _)| *address);
-        let Url {
-            host, port, path, ..
-        } = self.fetch.url.clone();
         if let Some(address) = address
-            && !std::mem::replace(&mut self.has_begun, true)
+            && !self.has_begun
         {
-            let with_port = if port == 80 {
-                host.clone()
-            } else {
-                format!("{host}:{port}")
-            };
-            self.say(&format!("Connecting to {with_port} ({address}:{port})"));
+            self.has_begun = true;
+            self.say_connecting(address);
         }
+
         let address = address.map_or_else(String::new, |address| address.to_string());
-        let refused = match fetched? {
+        let error = match fetched? {
             Fetched::Page(page) if page.status >= 400 => {
                 self.printed.stderr += &page.note;
                 let status = format!("{} {}", page.status, page.reason());
                 format!("server returned error: HTTP/1.1 {status}")
             }
             Fetched::Page(page) => {
-                self.keep(swarm, &path, &page.body);
+                self.save(swarm, &page.body);
                 self.printed.stderr += &page.note;
                 return Ok(std::mem::take(&mut self.printed));
             }
-            Fetched::Plain => "TLS handshake failed: the port speaks plain HTTP".to_owned(),
-            Fetched::Nameless => format!("bad address '{host}'"),
+            Fetched::NotTls => "TLS handshake failed: the port speaks plain HTTP".to_owned(),
+            Fetched::UnknownHost => format!("bad address '{}'", self.fetch.url.host),
             Fetched::Closed(ConnectResult::Unreachable) => {
                 format!("can't connect to remote host ({address}): Host is unreachable")
             }
             Fetched::Closed(_) => {
                 format!("can't connect to remote host ({address}): Connection refused")
             }
-            Fetched::Silent => {
+            Fetched::SynTimeout => {
                 format!("can't connect to remote host ({address}): Operation timed out")
             }
-            Fetched::NoConnection | Fetched::Late(_) => "download timed out".to_owned(),
+            Fetched::ConnectTimeout | Fetched::RequestTimeout { .. } => {
+                "download timed out".to_owned()
+            }
             Fetched::Dropped => "error getting response".to_owned(),
         };
-        let _ = writeln!(self.printed.stderr, "wget: {refused}");
+
+        let _ = writeln!(self.printed.stderr, "wget: {error}");
         self.printed.exit_code = 1;
         Ok(std::mem::take(&mut self.printed))
+    }
+
+    fn say_connecting(&mut self, address: Ipv4Addr) {
+        let Url { host, port, .. } = &self.fetch.url;
+        let line = match *port {
+            HTTP_PORT => format!("Connecting to {host} ({address}:{port})"),
+            _ => format!("Connecting to {host}:{port} ({address}:{port})"),
+        };
+        self.say(&line);
     }
 
     fn say(&mut self, text: &str) {
@@ -136,36 +147,42 @@ impl Wget {
     }
 
     /// Writes the page to the output file or the terminal.
-    fn keep(&mut self, swarm: &mut Swarm, path: &str, page: &str) {
+    fn save(&mut self, swarm: &mut Swarm, page: &str) {
         if self.is_spider {
             return self.say("remote file exists");
         }
-        let own = path.rsplit('/').next().filter(|name| !name.is_empty());
-        let own = own.unwrap_or("index.html").to_owned();
-        let name = self.output.take().unwrap_or(own);
-        let is_terminal = name == "-";
-        if is_terminal {
+
+        let default_name = match self.fetch.url.path.rsplit('/').next() {
+            None | Some("") => "index.html",
+            Some(name) => name,
+        };
+        let name = self
+            .output
+            .take()
+            .unwrap_or_else(|| default_name.to_owned());
+
+        if name == "-" {
             self.say("writing to stdout");
             self.printed.stdout.push_str(page);
-        } else {
-            self.say(&format!("saving to '{name}'"));
-            if let Err(why) = write_file(swarm, self.fetch.asker, &name, page) {
-                let verb = if self.fetch.asker.container.is_some() {
-                    "can't open "
-                } else {
-                    ""
-                };
-                return self
-                    .printed
-                    .append(&why.map(|why| format!("wget: {verb}{why}")).into());
-            }
+            self.say_progress(&name, page.len());
+            self.say("written to stdout");
+            return;
         }
-        let (bar, count) = ("*".repeat(32), page.len());
-        self.say(&format!("{name:<20} 100% |{bar}| {count:>5}  0:00:00 ETA"));
-        self.say(&if is_terminal {
-            "written to stdout".to_owned()
-        } else {
-            format!("'{name}' saved")
-        });
+
+        self.say(&format!("saving to '{name}'"));
+        if let Err(why) = write_file(swarm, self.fetch.asker, &name, page) {
+            let is_in_container = self.fetch.asker.container.is_some();
+            let verb = if is_in_container { "can't open " } else { "" };
+            let error = why.map(|why| format!("wget: {verb}{why}"));
+            self.printed.append(&error.into());
+            return;
+        }
+        self.say_progress(&name, page.len());
+        self.say(&format!("'{name}' saved"));
+    }
+
+    fn say_progress(&mut self, name: &str, bytes: usize) {
+        let bar = "*".repeat(PROGRESS_BAR_WIDTH);
+        self.say(&format!("{name:<20} 100% |{bar}| {bytes:>5}  0:00:00 ETA"));
     }
 }

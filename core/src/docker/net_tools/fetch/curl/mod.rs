@@ -10,15 +10,17 @@ mod output;
 mod socket;
 
 pub(in crate::docker) use options::misuse;
+pub(in crate::docker) use output::EXIT_USAGE;
 pub(in crate::docker) use socket::SocketCurl;
 
 use options::CurlOptions;
-use output::{Received, Transfer, timed_out};
+use output::{CurlError, CurlErrorCode, Received, Transfer};
 
-use super::{BadUrl, Fetch, Fetched, HttpClient, Url, write_file};
+use super::{BadUrl, Fetch, Fetched, HttpClient, NO_TIMEOUT_NS, Url, write_file};
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::http::Response;
+use crate::docker::net_tools::pages::Page;
 use crate::node::mesh::Asker;
 use crate::shell::ParsedOptions;
 use crate::swarm::Swarm;
@@ -33,7 +35,7 @@ pub(in crate::docker) struct Curl {
     options: CurlOptions,
     printed: CommandOutput,
     fetch: Option<Fetch>,
-    /// The last page, with the note about an unknown one as its text.
+    /// The last page. Its text ends with the simulator's note, if there is one.
     pub(in crate::docker) page: Option<Response>,
 }
 
@@ -42,20 +44,14 @@ pub(in crate::docker) fn start(
     asker: Asker,
     options: &ParsedOptions,
 ) -> Result<HttpClient, CommandOutput> {
-    let options = CurlOptions::of(options)?;
+    let options = CurlOptions::parse(options)?;
     if options.socket.is_some() {
         return Err(CommandOutput::not_simulated(
             "the socket of an engine is not simulated for the command of a container",
         ));
     }
-    let curl = Curl {
-        asker,
-        options,
-        printed: CommandOutput::default(),
-        fetch: None,
-        page: None,
-    };
-    Ok(HttpClient::Curl(curl))
+
+    Ok(HttpClient::Curl(Curl::new(asker, options)))
 }
 
 /// `curl -sS --connect-timeout 1 -m 60 URL`
@@ -68,55 +64,29 @@ pub(in crate::docker) fn browse(asker: Asker, url: String) -> HttpClient {
         max_ns: Some(60 * SECOND),
         ..CurlOptions::default()
     };
-    HttpClient::Curl(Curl {
-        asker,
-        options,
-        printed: CommandOutput::default(),
-        fetch: None,
-        page: None,
-    })
+    HttpClient::Curl(Curl::new(asker, options))
 }
 
 impl Curl {
+    fn new(asker: Asker, options: CurlOptions) -> Self {
+        Self {
+            asker,
+            options,
+            printed: CommandOutput::default(),
+            fetch: None,
+            page: None,
+        }
+    }
+
     /// Continues as far as possible at the current time. Returns the outcome or the time of the
     /// next poll.
     pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
         while let Some(text) = self.options.urls.front() {
             match Url::parse(text, swarm) {
-                Err(bad) => {
-                    let (code, text) = match bad {
-                        BadUrl::Port(_) => {
-                            (3, "URL using bad/illegal format or missing URL".to_owned())
-                        }
-                        BadUrl::Scheme(scheme) if scheme == "https" => {
-                            self.printed.failure = Failure::NotSimulated;
-                            "curl: https is not simulated yet".clone_into(&mut self.printed.error);
-                            (35, "https is not simulated yet".to_owned())
-                        }
-                        BadUrl::Scheme(scheme) => {
-                            let what = "not supported or disabled in libcurl";
-                            (1, format!("Protocol \"{scheme}\" {what}"))
-                        }
-                    };
-                    self.options.fail(&mut self.printed, code, &text);
-                }
+                Err(bad_url) => self.refuse_url(bad_url),
                 Ok(url) => {
-                    let options = &self.options;
-                    let limits = (
-                        options.max_ns.unwrap_or(u64::MAX),
-                        options.connect_ns.unwrap_or(CONNECT_NS),
-                    );
-                    let (asker, fetch) = (self.asker, self.fetch.take());
-                    let mut fetch = fetch.unwrap_or_else(|| Fetch {
-                        method: options.method().to_owned(),
-                        agent: "curl/7.88.1",
-                        host: options
-                            .headers
-                            .iter()
-                            .rfind(|it| it.0 == "host")
-                            .map(|it| it.1.clone()),
-                        ..Fetch::new(swarm, asker, url, limits)
-                    });
+                    let running = self.fetch.take();
+                    let mut fetch = running.unwrap_or_else(|| self.new_fetch(swarm, url));
                     match fetch.poll(swarm) {
                         Ok(fetched) => self.print(swarm, &fetch, &fetched),
                         Err(next_at) => {
@@ -126,55 +96,104 @@ impl Curl {
                     }
                 }
             }
+
             self.options.urls.pop_front();
             self.options.outputs.pop_front();
         }
         Ok(std::mem::take(&mut self.printed))
     }
 
+    fn refuse_url(&mut self, bad_url: BadUrl) {
+        let error = match bad_url {
+            BadUrl::Port(_) => {
+                CurlErrorCode::MalformedUrl.with("URL using bad/illegal format or missing URL")
+            }
+            BadUrl::Scheme(scheme) if scheme == "https" => {
+                self.printed.failure = Failure::NotSimulated;
+                "curl: https is not simulated yet".clone_into(&mut self.printed.error);
+                CurlErrorCode::TlsHandshake.with("https is not simulated yet")
+            }
+            BadUrl::Scheme(scheme) => {
+                let message = format!("Protocol \"{scheme}\" not supported or disabled in libcurl");
+                CurlErrorCode::UnsupportedProtocol.with(message)
+            }
+        };
+        self.options.fail(&mut self.printed, &error);
+    }
+
+    fn new_fetch(&self, swarm: &Swarm, url: Url) -> Fetch {
+        let options = &self.options;
+        let host_header = options.headers.iter().rfind(|(name, _)| name == "host");
+        let max_ns = options.max_ns.unwrap_or(NO_TIMEOUT_NS);
+
+        Fetch {
+            connect_ns: options.connect_ns.unwrap_or(CONNECT_NS),
+            method: options.method().to_owned(),
+            agent: "curl/7.88.1",
+            host: host_header.map(|(_, value)| value.clone()),
+            ..Fetch::new(swarm, self.asker, url, max_ns)
+        }
+    }
+
     /// Prints the result of a request.
     fn print(&mut self, swarm: &mut Swarm, fetch: &Fetch, fetched: &Fetched) {
-        let Url { host, port, .. } = &fetch.url;
-        let ms = fetch.elapsed_ms(swarm.kernel.now);
-        let no_connection = |code, why: &str| {
-            let text = format!("Failed to connect to {host} port {port} after {ms} ms: {why}");
-            Err((code, text))
+        let elapsed_ms = fetch.elapsed_ms(swarm.kernel.now);
+        let result = page_or_error(fetched, &fetch.url, elapsed_ms).map(|page| self.receive(page));
+        let address = match fetch.addresses.front() {
+            Some((address, _)) if result.is_ok() => address.to_string(),
+            _ => String::new(),
         };
-        let result = match fetched {
-            Fetched::Page(page) => {
-                self.printed.stderr += &page.note;
-                self.page = Some(Response::plain(
-                    page.status,
-                    format!("{}{}", page.body, page.note),
-                ));
-                let has_body = self.options.method() != "HEAD";
-                Ok(Received {
-                    status: page.status,
-                    head: page.head(),
-                    body: if has_body { &page.body } else { "" },
-                })
-            }
-            Fetched::Nameless => Err((6, format!("Could not resolve host: {host}"))),
-            Fetched::Closed(_) => no_connection(7, "Couldn't connect to server"),
-            Fetched::Silent => no_connection(28, "Couldn't connect to server"),
-            Fetched::NoConnection => no_connection(28, "Timeout was reached"),
-            Fetched::Late(false) => {
-                Err((28, format!("Connection timed out after {ms} milliseconds")))
-            }
-            Fetched::Late(true) => Err(timed_out(ms)),
-            Fetched::Plain => Err((
-                35,
-                "error:0A00010B:SSL routines::wrong version number".to_owned(),
-            )),
-            Fetched::Dropped => Err((52, "Empty reply from server".to_owned())),
-        };
-        let address = fetch.addresses.front().filter(|_| result.is_ok());
+
         let transfer = Transfer {
             result,
-            elapsed_ms: ms,
-            address: address.map_or_else(String::new, |(address, _)| address.to_string()),
+            elapsed_ms,
+            address,
         };
         let mut save = |name: &str, text: &str| write_file(swarm, self.asker, name, text);
         self.options.print(transfer, &mut self.printed, &mut save);
     }
+
+    /// Keeps a page as the last one, prints its note, and returns what curl gets of it.
+    fn receive<'p>(&mut self, page: &'p Page) -> Received<'p> {
+        self.printed.stderr += &page.note;
+        self.page = Some(Response::plain(
+            page.status,
+            format!("{}{}", page.body, page.note),
+        ));
+
+        let has_body = self.options.method() != "HEAD";
+        Received {
+            status: page.status,
+            head: page.head(),
+            body: if has_body { &page.body } else { "" },
+        }
+    }
+}
+
+fn page_or_error<'f>(
+    fetched: &'f Fetched,
+    url: &Url,
+    elapsed_ms: u64,
+) -> Result<&'f Page, CurlError> {
+    use CurlErrorCode::{CouldNotConnect, EmptyReply, TimedOut, TlsHandshake, UnknownHost};
+
+    let Url { host, port, .. } = url;
+    let no_connection =
+        |why: &str| format!("Failed to connect to {host} port {port} after {elapsed_ms} ms: {why}");
+
+    Err(match fetched {
+        Fetched::Page(page) => return Ok(page),
+        Fetched::UnknownHost => UnknownHost.with(format!("Could not resolve host: {host}")),
+        Fetched::Closed(_) => CouldNotConnect.with(no_connection("Couldn't connect to server")),
+        Fetched::SynTimeout => TimedOut.with(no_connection("Couldn't connect to server")),
+        Fetched::ConnectTimeout => TimedOut.with(no_connection("Timeout was reached")),
+        Fetched::RequestTimeout { was_connected } if *was_connected => {
+            CurlError::response_timeout(elapsed_ms)
+        }
+        Fetched::RequestTimeout { .. } => TimedOut.with(format!(
+            "Connection timed out after {elapsed_ms} milliseconds"
+        )),
+        Fetched::NotTls => TlsHandshake.with("error:0A00010B:SSL routines::wrong version number"),
+        Fetched::Dropped => EmptyReply.with("Empty reply from server"),
+    })
 }

@@ -1,8 +1,9 @@
 //! The options of `curl`. They are the same for a port and for the socket of an engine.
 
+use super::EXIT_USAGE;
 use crate::base::collections::VecDeque;
 use crate::docker::cli::CommandOutput;
-use crate::docker::net_tools::fetch::seconds;
+use crate::docker::net_tools::fetch::parse_timeout_ns;
 use crate::shell::ParsedOptions;
 
 /// The hint after usage errors.
@@ -46,11 +47,12 @@ pub(super) struct CurlOptions {
 
 /// The error for an option that is used wrongly.
 pub(in crate::docker) fn misuse(option: &str, why: &str) -> CommandOutput {
-    CommandOutput::refused(format!("curl: option {option}: {why}\n{HINT}")).with_exit_code(2)
+    CommandOutput::refused(format!("curl: option {option}: {why}\n{HINT}"))
+        .with_exit_code(EXIT_USAGE)
 }
 
 impl CurlOptions {
-    pub(super) fn of(given: &ParsedOptions) -> Result<Self, CommandOutput> {
+    pub(super) fn parse(given: &ParsedOptions) -> Result<Self, CommandOutput> {
         let mut options = Self {
             urls: given.operands.clone().into(),
             ..Self::default()
@@ -58,8 +60,9 @@ impl CurlOptions {
         for (option, value) in given.all() {
             options.set(option, value)?;
         }
+
         if options.urls.is_empty() {
-            return Err(CommandOutput::refused(HINT).with_exit_code(2));
+            return Err(CommandOutput::refused(HINT).with_exit_code(EXIT_USAGE));
         }
         Ok(options)
     }
@@ -71,15 +74,20 @@ impl CurlOptions {
     }
 
     fn set(&mut self, option: &str, value: &str) -> Result<(), CommandOutput> {
-        let time = || {
-            seconds(value).ok_or_else(|| misuse(option, "expected a proper numerical parameter"))
+        let timeout_ns = || {
+            parse_timeout_ns(value)
+                .ok_or_else(|| misuse(option, "expected a proper numerical parameter"))
         };
-        let lacks = |what: &str| {
-            Err(CommandOutput::not_simulated(format!("curl {option} {what}")).with_exit_code(2))
+        let not_simulated = |what: &str| {
+            Err(
+                CommandOutput::not_simulated(format!("curl {option} {what}"))
+                    .with_exit_code(EXIT_USAGE),
+            )
         };
+
         match option {
             "-d" | "-H" | "-w" if value.starts_with('@') => {
-                return lacks("@FILE is not simulated: pass \"$(cat FILE)\"");
+                return not_simulated("@FILE is not simulated: pass \"$(cat FILE)\"");
             }
             "-s" => self.is_silent = true,
             "-S" => self.shows_errors = true,
@@ -87,7 +95,10 @@ impl CurlOptions {
             "--unix-socket" => self.socket = Some(value.to_owned()),
             "-X" => self.method = Some(value.to_owned()),
             "-i" => self.shows_head = true,
-            "-I" => (self.shows_head, self.method) = (true, Some("HEAD".to_owned())),
+            "-I" => {
+                self.shows_head = true;
+                self.method = Some("HEAD".to_owned());
+            }
             "-H" => {
                 if let Some((name, value)) = value.split_once(':') {
                     self.headers
@@ -102,17 +113,25 @@ impl CurlOptions {
             }
             "-o" => self.outputs.push_back(value.to_owned()),
             "-w" => {
-                let variables = value.split("%{").skip(1);
-                let mut names = variables.filter_map(|rest| Some(rest.split_once('}')?.0));
-                if let Some(name) = names.find(|name| !VARIABLES.contains(name)) {
-                    return lacks(&format!("%{{{name}}} is not simulated"));
+                if let Some(name) = unknown_variable(value) {
+                    return not_simulated(&format!("%{{{name}}} is not simulated"));
                 }
                 value.clone_into(&mut self.write_out);
             }
-            "-m" => self.max_ns = Some(time()?),
-            "--connect-timeout" => self.connect_ns = Some(time()?),
+            "-m" => self.max_ns = Some(timeout_ns()?),
+            "--connect-timeout" => self.connect_ns = Some(timeout_ns()?),
             _ => {}
         }
         Ok(())
     }
+}
+
+/// The first `%{NAME}` in the text of `--write-out` that is not simulated.
+fn unknown_variable(format: &str) -> Option<&str> {
+    format
+        .split("%{")
+        .skip(1)
+        .filter_map(|part| part.split_once('}'))
+        .map(|(name, _)| name)
+        .find(|name| !VARIABLES.contains(name))
 }

@@ -6,10 +6,12 @@ use super::options::{CurlOptions, VARIABLES};
 use crate::base::classified::Classified;
 use crate::docker::cli::CommandOutput;
 
+/// The exit code for a mistake on the command line.
+pub(in crate::docker) const EXIT_USAGE: u8 = 2;
+
 /// A request that has ended.
 pub(super) struct Transfer<'t> {
-    /// The response, or curl's exit code and message.
-    pub(super) result: Result<Received<'t>, (u8, String)>,
+    pub(super) result: Result<Received<'t>, CurlError>,
     pub(super) elapsed_ms: u64,
     /// The address of the server; empty if there is none.
     pub(super) address: String,
@@ -26,12 +28,41 @@ pub(super) struct Received<'t> {
 /// Writes a file, given its name and its content.
 type SaveFile<'s> = &'s mut dyn FnMut(&str, &str) -> Result<(), Classified>;
 
-/// The error after `--max-time` on an open connection.
-pub(super) fn timed_out(elapsed_ms: u64) -> (u8, String) {
-    (
-        28,
-        format!("Operation timed out after {elapsed_ms} milliseconds with 0 bytes received"),
-    )
+/// The exit codes of transfers that fail.
+#[derive(Clone, Copy)]
+pub(super) enum CurlErrorCode {
+    UnsupportedProtocol = 1,
+    MalformedUrl = 3,
+    UnknownHost = 6,
+    CouldNotConnect = 7,
+    HttpStatus = 22,
+    WriteFailed = 23,
+    TimedOut = 28,
+    TlsHandshake = 35,
+    EmptyReply = 52,
+}
+
+impl CurlErrorCode {
+    pub(super) fn with(self, message: impl Into<String>) -> CurlError {
+        CurlError {
+            code: self,
+            message: message.into(),
+        }
+    }
+}
+
+pub(super) struct CurlError {
+    code: CurlErrorCode,
+    message: String,
+}
+
+impl CurlError {
+    /// The error after `--max-time` on an open connection.
+    pub(super) fn response_timeout(elapsed_ms: u64) -> Self {
+        CurlErrorCode::TimedOut.with(format!(
+            "Operation timed out after {elapsed_ms} milliseconds with 0 bytes received"
+        ))
+    }
 }
 
 impl CurlOptions {
@@ -48,10 +79,12 @@ impl CurlOptions {
             address,
         } = transfer;
         let status = format!("{:03}", result.as_ref().map_or(0, |it| it.status));
+
         printed.exit_code = 0;
-        if let Err((code, text)) = result.and_then(|it| self.deliver(&it, printed, save)) {
-            self.fail(printed, code, &text);
+        if let Err(error) = result.and_then(|it| self.deliver(&it, printed, save)) {
+            self.fail(printed, &error);
         }
+
         if self.write_out.is_empty() {
             return;
         }
@@ -63,36 +96,37 @@ impl CurlOptions {
         printed.stdout += &text;
     }
 
+    /// Writes a response to the terminal, or to the file of `--output`.
     fn deliver(
         &self,
         received: &Received<'_>,
         printed: &mut CommandOutput,
         save: SaveFile<'_>,
-    ) -> Result<(), (u8, String)> {
+    ) -> Result<(), CurlError> {
         if self.fails && received.status >= 400 {
-            return Err((
-                22,
-                format!("The requested URL returned error: {}", received.status),
-            ));
+            let message = format!("The requested URL returned error: {}", received.status);
+            return Err(CurlErrorCode::HttpStatus.with(message));
         }
+
         let head = if self.shows_head { &received.head } else { "" };
         let text = format!("{head}{}", received.body);
         match self.outputs.front().map(String::as_str) {
             None | Some("-") => printed.stdout += &text,
             Some(name) => save(name, &text).map_err(|why| {
                 if why.is_unsupported {
-                    (23, why.error)
+                    CurlErrorCode::WriteFailed.with(why.error)
                 } else {
-                    (23, "Failure writing output to destination".to_owned())
+                    CurlErrorCode::WriteFailed.with("Failure writing output to destination")
                 }
             })?,
         }
         Ok(())
     }
 
-    pub(super) fn fail(&self, printed: &mut CommandOutput, code: u8, text: &str) {
+    pub(super) fn fail(&self, printed: &mut CommandOutput, error: &CurlError) {
+        let code = error.code as u8;
         if !self.is_silent || self.shows_errors {
-            let _ = writeln!(printed.stderr, "curl: ({code}) {text}");
+            let _ = writeln!(printed.stderr, "curl: ({code}) {}", error.message);
         }
         printed.exit_code = code;
     }

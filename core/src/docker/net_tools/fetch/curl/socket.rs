@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::options::CurlOptions;
-use super::output::{Received, Transfer, timed_out};
+use super::output::{CurlError, CurlErrorCode, Received, Transfer};
 use crate::base::time::MILLISECOND;
 use crate::docker::cli::CommandOutput;
 use crate::docker::http::{Request, Response, SOCKET};
-use crate::docker::net_tools::fetch::write_file;
+use crate::docker::net_tools::fetch::{NO_TIMEOUT_NS, write_file};
 use crate::docker::net_tools::options_of;
 use crate::node::mesh::Asker;
 use crate::shell::Call;
@@ -29,14 +29,11 @@ impl SocketCurl {
     /// Parses the arguments of `curl`. None if they ask for no socket.
     pub(in crate::docker) fn parse(call: &Call) -> Option<Result<Self, CommandOutput>> {
         match options_of(call) {
-            Ok(options) => options
-                .has(OPTION)
-                .then(|| CurlOptions::of(&options).and_then(Self::new)),
-            Err(refusal) => call
-                .words
-                .iter()
-                .any(|it| it == OPTION)
-                .then_some(Err(refusal)),
+            Ok(options) if options.has(OPTION) => {
+                Some(CurlOptions::parse(&options).and_then(Self::new))
+            }
+            Err(refusal) if call.words.iter().any(|word| word == OPTION) => Some(Err(refusal)),
+            _ => None,
         }
     }
 
@@ -47,24 +44,19 @@ impl SocketCurl {
                 "curl with several URLs is not simulated at the socket of an engine",
             ));
         }
+
         let socket = options.socket.as_deref().unwrap_or_default();
         // `/var/run` is a link to `/run`.
         if socket != SOCKET && Some(socket) != SOCKET.strip_prefix("/var") {
             let mut printed = CommandOutput::default();
-            options.fail(
-                &mut printed,
-                7,
-                &format!("Couldn't connect to server: {socket}"),
-            );
+            let message = format!("Couldn't connect to server: {socket}");
+            options.fail(&mut printed, &CurlErrorCode::CouldNotConnect.with(message));
             return Err(printed);
         }
-        let place = url.split_once("://").map_or(&*url, |(_, rest)| rest);
+
         let mut request = Request {
             method: options.method().to_owned(),
-            target: place
-                .find('/')
-                .map_or("/", |slash| &place[slash..])
-                .to_owned(),
+            target: request_target(&url).to_owned(),
             content_type: FORM.to_owned(),
             body: options.body.take().unwrap_or_default(),
             login: None,
@@ -77,6 +69,7 @@ impl SocketCurl {
                 _ => {}
             }
         }
+
         Ok(Self {
             request: Arc::new(request),
             options,
@@ -85,10 +78,10 @@ impl SocketCurl {
 
     /// How long it waits for the response, if it has a limit.
     pub(crate) fn timeout_ns(&self) -> Option<u64> {
-        self.options.max_ns.filter(|&ns| ns < u64::MAX)
+        self.options.max_ns.filter(|&ns| ns != NO_TIMEOUT_NS)
     }
 
-    /// Ends it with a response, or without one after its timeout.
+    /// Ends the command with a response, or without one after its timeout.
     pub(crate) fn finish(
         &self,
         swarm: &mut Swarm,
@@ -97,21 +90,29 @@ impl SocketCurl {
         elapsed_ns: u64,
     ) -> CommandOutput {
         let elapsed_ms = elapsed_ns / MILLISECOND;
-        let received = response.map(|it| Received {
-            status: it.status,
-            head: it.head(),
-            body: &it.body,
+        let received = response.map(|response| Received {
+            status: response.status,
+            head: response.head(),
+            body: &response.body,
         });
         let transfer = Transfer {
-            result: received.ok_or_else(|| timed_out(elapsed_ms)),
+            result: received.ok_or_else(|| CurlError::response_timeout(elapsed_ms)),
             elapsed_ms,
             address: String::new(),
         };
+
         let mut printed = CommandOutput::default();
-        self.options
-            .print(transfer, &mut printed, &mut |name, text| {
-                write_file(swarm, asker, name, text)
-            });
+        let mut save = |name: &str, text: &str| write_file(swarm, asker, name, text);
+        self.options.print(transfer, &mut printed, &mut save);
         printed
+    }
+}
+
+/// The path and the query of a URL.
+fn request_target(url: &str) -> &str {
+    let after_scheme = url.split_once("://").map_or(url, |(_, after)| after);
+    match after_scheme.find('/') {
+        Some(slash) => &after_scheme[slash..],
+        None => "/",
     }
 }
