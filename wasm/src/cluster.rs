@@ -6,14 +6,14 @@ use swarmlab_core::report::document::DocumentView;
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;
-use crate::play::text;
+use crate::to_json;
 
 /// Imports the output of `docker inspect`, given as the JSON of an array of `[name, text]`. Returns
 /// the JSON of an `ImportView`.
 #[wasm_bindgen(js_name = importCluster)]
 pub fn import_cluster(sources: &str, redact: bool) -> Result<String, JsError> {
     let sources: Vec<(String, String)> = serde_json::from_str(sources)?;
-    Ok(text(&ImportView::of(&sources, redact)))
+    Ok(to_json(&ImportView::of(&sources, redact)))
 }
 
 #[wasm_bindgen]
@@ -21,14 +21,14 @@ impl Console {
     /// What `docker stack deploy` would do with some of `files()`, given as the JSON of an array of
     /// names. Returns the JSON of a `DocumentView`.
     pub fn plan(&self, files: &str, stack: String, prune: bool) -> Result<String, JsError> {
-        let question = Deployment {
+        let deployment = Deployment {
             stack,
             files: serde_json::from_str(files)?,
             prune,
             assumed: Vec::new(),
         };
-        let plan = plan::plan_in_session(&self.console, &question)?;
-        Ok(text(&DocumentView::of(plan::document(&plan))))
+        let plan = plan::plan_in_session(&self.console, &deployment)?;
+        Ok(to_json(&DocumentView::of(plan::document(&plan))))
     }
 
     /// The running stack that such files most likely are a new version of.

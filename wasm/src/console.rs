@@ -3,14 +3,12 @@
 use swarmlab_core::availability::running;
 use swarmlab_core::console::{self, CallerRequest};
 use swarmlab_core::report::timeline;
-use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell;
 use swarmlab_core::simulation::Budget;
 use swarmlab_core::view::incremental::IncrementalView;
 use wasm_bindgen::prelude::*;
 
-use crate::play::text;
-use crate::{SOURCE_NAME, error};
+use crate::{SOURCE_NAME, parse_scenario, scenario_error, to_json};
 
 /// An interactive session with a simulated swarm.
 #[wasm_bindgen]
@@ -69,11 +67,11 @@ impl Console {
     /// seed.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, seed: Option<u64>) -> Result<Self, JsError> {
-        let console = ParsedScenario::parse(yaml).and_then(|(mut scenario, _warnings)| {
-            scenario.seed = seed.unwrap_or(scenario.seed);
-            console::Console::start(scenario, Budget::RUN)
-        });
-        let console = console.map_err(|mistakes| error(yaml, &mistakes))?;
+        let mut scenario = parse_scenario(yaml)?;
+        scenario.seed = seed.unwrap_or(scenario.seed);
+
+        let console = console::Console::start(scenario, Budget::RUN)
+            .map_err(|why| scenario_error(yaml, &why))?;
         Ok(Self {
             console,
             incremental_view: IncrementalView::default(),
@@ -88,13 +86,13 @@ impl Console {
     /// Executes a line.
     #[wasm_bindgen(js_name = typeLine)]
     pub fn type_line(&mut self, line: &str) -> Answer {
-        answer(self.console.type_line(line))
+        to_js_answer(self.console.type_line(line))
     }
 
     /// What a newcomer is told after the last line: the JSON of an array of `Message`.
     #[wasm_bindgen(js_name = takeTips)]
     pub fn take_tips(&mut self) -> String {
-        text(&self.console.take_tips()[..])
+        to_json(&self.console.take_tips()[..])
     }
 
     /// Splits a pasted text into commands, ignoring copied prompts and output.
@@ -106,7 +104,7 @@ impl Console {
 
     /// Restarts with the contents of a file, after a line that requested it.
     pub fn load(&mut self, yaml: &str) -> Answer {
-        answer(self.console.load(yaml, SOURCE_NAME))
+        to_js_answer(self.console.load(yaml, SOURCE_NAME))
     }
 
     /// The files on the console's node: the JSON of an array of `[name, text]`.
@@ -116,7 +114,7 @@ impl Console {
             .iter()
             .map(|(name, text)| (&**name, &**text))
             .collect();
-        text(&files[..])
+        to_json(&files[..])
     }
 
     /// Writes a file on the console's node. False if the name would need quotes.
@@ -127,12 +125,12 @@ impl Console {
 
     /// Completes a line at the cursor. Positions are in UTF-16 units, as in JavaScript.
     pub fn complete(&self, line: &str, cursor: u32) -> Completions {
-        let found = self.console.complete_utf16(line, cursor as usize);
-        let place = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
+        let completions = self.console.complete_utf16(line, cursor as usize);
+        let position = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
         Completions {
-            start: place(found.range.start),
-            end: place(found.range.end),
-            words: found.words,
+            start: position(completions.range.start),
+            end: position(completions.range.end),
+            words: completions.words,
         }
     }
 
@@ -166,13 +164,14 @@ impl Console {
     }
 }
 
-fn answer(answer: console::Answer) -> Answer {
+fn to_js_answer(answer: console::Answer) -> Answer {
     let (request, path, content) = match answer.request {
         None => (None, None, None),
         Some(CallerRequest::Save { path, text, .. }) => (Some("save"), Some(path), Some(text)),
         Some(CallerRequest::Load { path }) => (Some("load"), Some(path), None),
         Some(CallerRequest::Exit) => (Some("exit"), None, None),
     };
+
     Answer {
         text: answer.text,
         exit_code: answer.exit_code,

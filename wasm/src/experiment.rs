@@ -3,37 +3,33 @@
 use swarmlab_core::experiment::{
     self, ExperimentBoard, ExperimentEdit, ExperimentView, VariantNumber, VariantOutcome,
 };
-use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;
 
-use crate::error;
-use crate::play::text;
-
-fn parse(yaml: &str) -> Result<ParsedScenario, JsError> {
-    let (scenario, _warnings) = ParsedScenario::parse(yaml).map_err(|why| error(yaml, &why))?;
-    Ok(scenario)
-}
+use crate::{parse_scenario, scenario_error, to_json};
 
 /// The plain scenario of each variant: the JSON of an `ExperimentView`.
 #[wasm_bindgen]
 pub fn variants(yaml: &str) -> Result<String, JsError> {
-    let view = ExperimentView::of(&parse(yaml)?).map_err(|why| error(yaml, &why))?;
-    Ok(text(&view))
+    let view =
+        ExperimentView::of(&parse_scenario(yaml)?).map_err(|why| scenario_error(yaml, &why))?;
+    Ok(to_json(&view))
 }
 
 /// A scenario file with a change, which is the JSON of an `ExperimentEdit`.
 #[wasm_bindgen(js_name = editExperiment)]
 pub fn edit_experiment(yaml: &str, edit: &str) -> Result<String, JsError> {
     let edit: ExperimentEdit = serde_json::from_str(edit)?;
-    let edited = edit.apply(parse(yaml)?).map_err(|why| JsError::new(&why))?;
+    let edited = edit
+        .apply(parse_scenario(yaml)?)
+        .map_err(|why| JsError::new(&why))?;
     Ok(edited.to_yaml())
 }
 
 /// The numbers that the variants set: the JSON of an array of `VariantNumber`.
 #[wasm_bindgen(js_name = variantNumbers)]
 pub fn variant_numbers(yaml: &str) -> Result<String, JsError> {
-    Ok(text(&VariantNumber::all(&parse(yaml)?)))
+    Ok(to_json(&VariantNumber::all(&parse_scenario(yaml)?)))
 }
 
 /// A scenario file with another value for the number that a change of a variant sets.
@@ -44,7 +40,7 @@ pub fn set_variant_number(
     change: usize,
     value: u32,
 ) -> Result<String, JsError> {
-    let edited = VariantNumber::set(parse(yaml)?, variant, change, value);
+    let edited = VariantNumber::set(parse_scenario(yaml)?, variant, change, value);
     Ok(edited.map_err(|why| JsError::new(&why))?.to_yaml())
 }
 
@@ -60,9 +56,9 @@ impl Experiment {
     /// Prepares the runs of a scenario with variants.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str) -> Result<Self, JsError> {
-        let runs = experiment::Experiment::of(&parse(yaml)?, &RunOptions::default());
+        let runs = experiment::Experiment::of(&parse_scenario(yaml)?, &RunOptions::default());
         Ok(Self {
-            runs: runs.map_err(|why| error(yaml, &why))?,
+            runs: runs.map_err(|why| scenario_error(yaml, &why))?,
             played: Vec::new(),
         })
     }
@@ -89,14 +85,12 @@ impl Experiment {
     /// The result so far, with its answers and the runs that can be played: the JSON of an
     /// `ExperimentBoard`.
     pub fn board(&self) -> String {
-        text(&ExperimentBoard::of(
-            self.runs.result(&self.played),
-            &self.played,
-        ))
+        let result = self.runs.result(&self.played);
+        to_json(&ExperimentBoard::of(result, &self.played))
     }
 
     /// What the runs so far show: the JSON of an `ExperimentResult`.
     pub fn result(&self) -> String {
-        text(&self.runs.result(&self.played))
+        to_json(&self.runs.result(&self.played))
     }
 }

@@ -14,6 +14,7 @@ pub mod play;
 mod search;
 mod stories;
 
+use serde::Serialize;
 use swarmlab_core::availability::running;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::lab::Outcome;
@@ -39,14 +40,13 @@ impl Simulation {
     /// Parses a scenario and prepares its simulation. `seed` overrides the scenario's random seed.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, seed: Option<u64>) -> Result<Self, JsError> {
-        let refuse = |diagnostics: &Diagnostics| error(yaml, diagnostics);
-        let (scenario, _warnings) = ParsedScenario::parse(yaml).map_err(|why| refuse(&why))?;
+        let scenario = parse_scenario(yaml)?;
         let options = Options {
             seed,
             ..Options::default()
         };
         let simulation = simulation::Simulation::start(&scenario, &options.into())
-            .map_err(|why| refuse(&why))?;
+            .map_err(|why| scenario_error(yaml, &why))?;
         Ok(Self {
             scenario,
             simulation,
@@ -82,7 +82,8 @@ impl Simulation {
     pub fn verdict(&self) -> String {
         let mut copy = self.simulation.fork();
         let end = copy.run_to_end();
-        play::text(&Outcome::of(&self.scenario, &copy, end, Vec::new(), Vec::new()).verdict)
+        let outcome = Outcome::of(&self.scenario, &copy, end, Vec::new(), Vec::new());
+        to_json(&outcome.verdict)
     }
 
     /// Goes to an earlier or later moment.
@@ -126,7 +127,19 @@ impl Simulation {
     }
 }
 
+/// Parses a scenario, and drops its warnings.
+fn parse_scenario(yaml: &str) -> Result<ParsedScenario, JsError> {
+    let (scenario, _warnings) =
+        ParsedScenario::parse(yaml).map_err(|why| scenario_error(yaml, &why))?;
+    Ok(scenario)
+}
+
 /// The error for an invalid scenario.
-fn error(yaml: &str, diagnostics: &Diagnostics) -> JsError {
+fn scenario_error(yaml: &str, diagnostics: &Diagnostics) -> JsError {
     JsError::new(&diagnostics.render(yaml, SOURCE_NAME, false))
+}
+
+/// Serializes plain data, which cannot fail.
+fn to_json<T: Serialize + ?Sized>(value: &T) -> String {
+    serde_json::to_string(value).unwrap_or_default()
 }

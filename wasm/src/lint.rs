@@ -3,7 +3,7 @@
 use swarmlab_core::project::lint::LintView;
 use wasm_bindgen::prelude::*;
 
-use crate::play::text;
+use crate::to_json;
 
 /// Lints a stack, given as the JSON of an array of `[name, text]`. Returns the JSON of a
 /// `LintView`.
@@ -11,5 +11,5 @@ use crate::play::text;
 pub fn lint_stack(name: &str, files: &str, tests_fixes: bool) -> Result<String, JsError> {
     let files: Vec<(String, String)> = serde_json::from_str(files)?;
     let view = LintView::of(name, &files, tests_fixes).map_err(|why| JsError::new(&why))?;
-    Ok(text(&view))
+    Ok(to_json(&view))
 }

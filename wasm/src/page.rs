@@ -4,12 +4,12 @@ use swarmlab_core::pages::{self, MarkdownPage, PageBlock, PageRepair, Placeholde
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;
-use crate::play::text;
+use crate::to_json;
 
 /// Reads a Markdown page: the JSON of a `MarkdownPage`.
 #[wasm_bindgen(js_name = readPage)]
 pub fn read_page(markdown: &str) -> Result<String, JsError> {
-    Ok(text(&MarkdownPage::parse(markdown)?))
+    Ok(to_json(&MarkdownPage::parse(markdown)?))
 }
 
 /// Reads a page on the scenario that was stored with it. Version 0.3 stored none.
@@ -19,10 +19,8 @@ pub fn read_page(markdown: &str) -> Result<String, JsError> {
     reason = "wasm-bindgen cannot borrow an optional text"
 )]
 pub fn read_stored_page(markdown: &str, scenario: Option<String>) -> Result<String, JsError> {
-    Ok(text(&MarkdownPage::parse_stored(
-        markdown,
-        scenario.as_deref(),
-    )?))
+    let page = MarkdownPage::parse_stored(markdown, scenario.as_deref())?;
+    Ok(to_json(&page))
 }
 
 /// Reads a page with the machines and the timing that `swarmlab run` chooses for it. `yaml` is the
@@ -30,7 +28,7 @@ pub fn read_stored_page(markdown: &str, scenario: Option<String>) -> Result<Stri
 #[wasm_bindgen(js_name = fitPage)]
 pub fn fit_page(markdown: &str, yaml: &str) -> Result<String, JsError> {
     let page = MarkdownPage::parse(markdown)?;
-    Ok(text(&page.for_reader(Some(markdown), yaml)))
+    Ok(to_json(&page.for_reader(Some(markdown), yaml)))
 }
 
 /// Reads a page on its stored scenario, with the timing that `swarmlab run` chooses for it.
@@ -45,7 +43,7 @@ pub fn fit_stored_page(
     scenario: Option<String>,
 ) -> Result<String, JsError> {
     let page = MarkdownPage::parse_stored(markdown, scenario.as_deref())?;
-    Ok(text(&page.for_reader(None, yaml)))
+    Ok(to_json(&page.for_reader(None, yaml)))
 }
 
 /// Whether the reader of a page sees a command fail.
@@ -66,7 +64,7 @@ impl Console {
     #[wasm_bindgen(js_name = pageStep)]
     pub fn page_step(&self, block: &str, index: usize) -> Result<String, JsError> {
         let block: PageBlock = serde_json::from_str(block)?;
-        Ok(text(&block.step(index, &self.console)))
+        Ok(to_json(&block.step(index, &self.console)))
     }
 
     /// How the last line, a command of the JSON of a `PageBlock`, contradicts the page: the JSON of
@@ -79,25 +77,25 @@ impl Console {
         output: &str,
     ) -> Result<String, JsError> {
         let block: PageBlock = serde_json::from_str(block)?;
-        Ok(text(&block.compare(index, &self.console, output)[..]))
+        Ok(to_json(&block.compare(index, &self.console, output)[..]))
     }
 
     /// The repairs for a line that fails at a machine: the JSON of an array of `PageRepair`.
     #[wasm_bindgen(js_name = pageRepairs)]
     pub fn page_repairs(&self, machine: &str, line: &str) -> String {
-        text(&PageRepair::of_line(&self.console, machine, line)[..])
+        to_json(&PageRepair::of_line(&self.console, machine, line)[..])
     }
 
     /// The repairs for machines outside of the swarm: the JSON of an array of `PageRepair`.
     #[wasm_bindgen(js_name = pageJoins)]
     pub fn page_joins(&self) -> String {
-        text(&PageRepair::joins(&self.console)[..])
+        to_json(&PageRepair::joins(&self.console)[..])
     }
 
     /// The values for the JSON of a `PlaceholderKind` at a machine: the JSON of an array of
     /// `PlaceholderChoice`.
     pub fn choices(&self, kind: &str, machine: &str) -> Result<String, JsError> {
         let kind: PlaceholderKind = serde_json::from_str(kind)?;
-        Ok(text(&kind.choices(&self.console, machine)[..]))
+        Ok(to_json(&kind.choices(&self.console, machine)[..]))
     }
 }

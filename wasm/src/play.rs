@@ -3,7 +3,6 @@
 //! Structured data is passed as JSON. Its types are defined in `core::report`, and the TypeScript
 //! types are generated from them.
 
-use serde::Serialize;
 use serde_json::Value;
 use swarmlab_core::console::Ahead;
 use swarmlab_core::diagnostic::Diagnostics;
@@ -17,16 +16,20 @@ use swarmlab_core::view::{self, mechanism, narration, picture, reasons, requests
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;
+use crate::to_json;
 
 /// Checks a scenario: the JSON of an array of diagnostics, including warnings.
 #[wasm_bindgen]
 pub fn check(yaml: &str) -> String {
-    let checked = || -> Result<Diagnostics, Diagnostics> {
-        let (scenario, warnings) = ParsedScenario::parse(yaml)?;
-        Simulation::start(&scenario, &RunOptions::default())?;
-        Ok(warnings)
-    };
-    text(&checked().unwrap_or_else(|mistakes| mistakes)[..])
+    let (Ok(diagnostics) | Err(diagnostics)) = try_start(yaml);
+    to_json(&diagnostics[..])
+}
+
+/// Returns the warnings of a scenario that can start, or else its errors.
+fn try_start(yaml: &str) -> Result<Diagnostics, Diagnostics> {
+    let (scenario, warnings) = ParsedScenario::parse(yaml)?;
+    Simulation::start(&scenario, &RunOptions::default())?;
+    Ok(warnings)
 }
 
 #[wasm_bindgen]
@@ -83,7 +86,7 @@ impl Console {
         let news = self
             .incremental_view
             .look(self.console.simulation(), self.console.source())?;
-        Some(text(&news))
+        Some(to_json(&news))
     }
 
     /// The tasks as rows of numbers (see `task_rows` in the core); `undefined` if they have not
@@ -107,54 +110,54 @@ impl Console {
     /// A task by number: the JSON of a `TaskView`, if it exists.
     pub fn task(&self, id: u32) -> Option<String> {
         let task = view::task(self.console.simulation(), TaskId(id))?;
-        Some(text(&task))
+        Some(to_json(&task))
     }
 
     /// Explains why a task is on its node, or why it has none: the JSON of a `Why`, if the
     /// scheduler has decided about it.
     pub fn why(&self, id: u32) -> Option<String> {
         let why = reasons::with_rule(self.console.simulation(), TaskId(id))?;
-        Some(text(&why))
+        Some(to_json(&why))
     }
 
     /// What updaters, managers and the routing mesh are doing: the JSON of a `Mechanism`.
     pub fn mechanism(&self) -> String {
-        text(&mechanism::of(self.console.simulation()))
+        to_json(&mechanism::of(self.console.simulation()))
     }
 
     /// The leader's slots and the heartbeats of the nodes: the JSON of a `ControlLoop`.
     #[wasm_bindgen(js_name = controlLoop)]
     pub fn control_loop(&self) -> String {
-        text(&mechanism::ControlLoop::of(self.console.simulation()))
+        to_json(&mechanism::ControlLoop::of(self.console.simulation()))
     }
 
     /// The stops and the managers' messages so far: the JSON of a `Narration`.
     pub fn narration(&self) -> String {
-        text(&narration::narration(self.console.simulation()))
+        to_json(&narration::narration(self.console.simulation()))
     }
 
     /// The turning points so far: the JSON of an array of `TurningPoint`.
     #[wasm_bindgen(js_name = turningPoints)]
     pub fn turning_points(&self) -> String {
-        text(&narration::turning_points(self.console.simulation())[..])
+        to_json(&narration::turning_points(self.console.simulation())[..])
     }
 
     /// The requests of the current second, by client: the JSON of an array of `Requests`.
     pub fn requests(&self) -> String {
-        text(&requests::requests(self.console.simulation(), self.console.source())[..])
+        to_json(&requests::requests(self.console.simulation(), self.console.source())[..])
     }
 
     /// The number of answered and failed requests per second: the JSON of an array of `Pulse`.
     pub fn pulse(&self) -> String {
-        text(&requests::pulse(self.console.simulation())[..])
+        to_json(&requests::pulse(self.console.simulation())[..])
     }
 
     /// The timeline: the JSON of an array of `Line`.
     pub fn lines(&self) -> String {
         let simulation = self.console.simulation();
         let store = &simulation.swarm().kernel.store;
-        let script = self.console.source();
-        text(&timeline::lines(simulation.records(), store, script))
+        let scenario = self.console.source();
+        to_json(&timeline::lines(simulation.records(), store, scenario))
     }
 
     /// The records from an index on, one line of JSON each.
@@ -162,6 +165,7 @@ impl Console {
         let simulation = self.console.simulation();
         let ids = &simulation.swarm().kernel.ids;
         let records = simulation.records().iter().skip(first as usize);
+
         let mut lines = String::new();
         for record in records.take(count as usize) {
             let record: Value = json::record(record, ids);
@@ -174,13 +178,15 @@ impl Console {
     /// The number of lines that can be undone.
     #[wasm_bindgen(getter, js_name = undoCount)]
     pub fn undo_count(&self) -> u32 {
-        u32::try_from(self.console.undo_counts().0).unwrap_or(u32::MAX)
+        let (undo_count, _) = self.console.undo_counts();
+        u32::try_from(undo_count).unwrap_or(u32::MAX)
     }
 
     /// The number of lines that can be redone.
     #[wasm_bindgen(getter, js_name = redoCount)]
     pub fn redo_count(&self) -> u32 {
-        u32::try_from(self.console.undo_counts().1).unwrap_or(u32::MAX)
+        let (_, redo_count) = self.console.undo_counts();
+        u32::try_from(redo_count).unwrap_or(u32::MAX)
     }
 
     /// The process numbers of running commands.
@@ -194,9 +200,4 @@ impl Console {
         let waiting = simulation.waiting();
         waiting.map(|process| simulation.screen(process)).collect()
     }
-}
-
-/// Serializes plain data, which cannot fail.
-pub(crate) fn text<T: Serialize + ?Sized>(value: &T) -> String {
-    serde_json::to_string(value).unwrap_or_default()
 }

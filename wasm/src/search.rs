@@ -2,16 +2,14 @@
 //! page can show the progress.
 
 use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::check::{CaseResult, Check, CheckPlayer, Search as Wanted};
+use swarmlab_core::explore::check::{CaseResult, Check, CheckPlayer, Search as SearchOptions};
 use swarmlab_core::explore::findings::Findings;
 use swarmlab_core::explore::summary::{CauseView, Sheet};
 use swarmlab_core::project::{CheckedInput, conclude_reviewed};
-use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;
 
-use crate::error;
-use crate::play::text;
+use crate::{parse_scenario, scenario_error, to_json};
 
 /// Maximum number of runs.
 const RUN_COUNT_MAX: usize = 400;
@@ -37,18 +35,18 @@ impl Search {
     /// last change.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, only_when_settled: Option<bool>) -> Result<Self, JsError> {
-        let wanted = Wanted {
+        let options = SearchOptions {
             run_count_max: RUN_COUNT_MAX,
-            // The last moment is always among them.
+            // Even a single moment includes the last one, when the scenario has settled.
             moment_count_max: match only_when_settled {
                 Some(true) => 1,
                 _ => MOMENT_COUNT_MAX,
             },
-            ..Wanted::default()
+            ..SearchOptions::default()
         };
-        ParsedScenario::parse(yaml)
-            .and_then(|(scenario, _)| Self::prepare(CheckedInput::of_scenario(scenario), wanted))
-            .map_err(|why| error(yaml, &why))
+
+        let input = CheckedInput::of_scenario(parse_scenario(yaml)?);
+        Self::prepare(input, options).map_err(|why| scenario_error(yaml, &why))
     }
 
     /// Prepares the search of `swarmlab check` for a stack, given as the JSON of an array of
@@ -57,15 +55,16 @@ impl Search {
     #[wasm_bindgen(js_name = ofStack)]
     pub fn of_stack(name: &str, files: &str) -> Result<Self, JsValue> {
         let files: Vec<(String, String)> = serde_json::from_str(files).map_err(JsError::from)?;
-        let input = CheckedInput::of_stack(name, &files).map_err(|it| text(&it))?;
-        Ok(Self::prepare(input, Wanted::default()).map_err(|it| JsError::new(&it.to_string()))?)
+        let input = CheckedInput::of_stack(name, &files).map_err(|it| to_json(&it))?;
+        Ok(Self::prepare(input, SearchOptions::default())
+            .map_err(|it| JsError::new(&it.to_string()))?)
     }
 
-    fn prepare(input: CheckedInput, wanted: Wanted) -> Result<Self, Diagnostics> {
+    fn prepare(input: CheckedInput, options: SearchOptions) -> Result<Self, Diagnostics> {
         let check = Check::prepare(
             input.scenario(),
             &RunOptions::default(),
-            &input.narrowed(wanted),
+            &input.narrowed(options),
         )?;
         Ok(Self {
             input,
@@ -102,18 +101,18 @@ impl Search {
     /// After all runs and before `sheet`: the short report, as the JSON of a `ReportView`.
     pub fn report(&mut self, tries_remedies: bool) -> Option<String> {
         self.verdicts.resize(self.run_count, None);
-        let (findings, view) =
-            self.input
-                .report(self.check.as_ref()?, &self.verdicts, tries_remedies);
+        let check = self.check.as_ref()?;
+        let (findings, view) = self.input.report(check, &self.verdicts, tries_remedies);
+
         self.findings = Some(findings);
         self.rows = view.rows();
-        Some(text(&view))
+        Some(to_json(&view))
     }
 
     /// After `report`: the indexes of its findings by service, the worst first, as the JSON of an
     /// array of arrays.
     pub fn rows(&self) -> String {
-        text(&self.rows)
+        to_json(&self.rows)
     }
 
     /// The result after all runs: the JSON of a `Sheet`.
@@ -125,17 +124,13 @@ impl Search {
             verdicts.resize(self.run_count, None);
             self.findings = Some(conclude_reviewed(&check, &verdicts, None));
         }
-        text(&self.findings.as_ref().map(Sheet::of))
+        to_json(&self.findings.as_ref().map(Sheet::of))
     }
 
     /// After `sheet`: what fails, the worst first, as the JSON of an array of `CauseView`.
     pub fn causes(&self) -> String {
-        text(
-            &self
-                .findings
-                .as_ref()
-                .map_or_else(Vec::new, CauseView::ranked),
-        )
+        let causes = self.findings.as_ref().map(CauseView::ranked);
+        to_json(&causes.unwrap_or_default())
     }
 
     /// After `sheet`: tests a more careful client against a `promise`. The JSON of a
@@ -143,17 +138,17 @@ impl Search {
     #[wasm_bindgen(js_name = clientRemedy)]
     pub fn client_remedy(&self, promise: usize) -> String {
         let findings = self.findings.as_ref();
-        text(&findings.and_then(|it| it.client_remedy(promise)))
+        to_json(&findings.and_then(|it| it.client_remedy(promise)))
     }
 
     /// After `sheet`: tests changes of the swarm against the worst findings. The JSON of an array
     /// of `CheckRemedy`.
     pub fn remedies(&mut self) -> String {
-        let remedies = self.findings.as_mut().map(|it| {
-            it.try_remedies(&|_, _| true);
-            &it.remedies[..]
+        let remedies = self.findings.as_mut().map(|findings| {
+            findings.try_remedies(&|_, _| true);
+            &findings.remedies[..]
         });
-        text(remedies.unwrap_or_default())
+        to_json(remedies.unwrap_or_default())
     }
 
     /// The run in which a `way` broke a `promise`, as a scenario.

@@ -3,48 +3,49 @@
 use swarmlab_core::explore::sequences::{SequenceSearch, StorySearch};
 use wasm_bindgen::prelude::*;
 
-use crate::error;
-use crate::play::text;
+use crate::{scenario_error, to_json};
 
 /// A search for sequences of operations in progress.
 #[wasm_bindgen]
-pub struct Stories(StorySearch);
+pub struct Stories {
+    search: StorySearch,
+}
 
 #[wasm_bindgen]
 impl Stories {
     /// Prepares a search for sequences of up to `depth` operations, in at most `runs` runs.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, depth: usize, runs: usize) -> Result<Self, JsError> {
-        let mut search = SequenceSearch::new(depth);
-        search.run_count_max = runs;
-        let search = StorySearch::new(yaml, &search).map_err(|why| error(yaml, &why))?;
-        Ok(Self(search))
+        let mut options = SequenceSearch::new(depth);
+        options.run_count_max = runs;
+        let search = StorySearch::new(yaml, &options).map_err(|why| scenario_error(yaml, &why))?;
+        Ok(Self { search })
     }
 
     /// The total number of runs.
     #[wasm_bindgen(getter, js_name = runCount)]
     pub fn run_count(&self) -> usize {
-        self.0.run_count()
+        self.search.run_count()
     }
 
     /// Executes the next run. Returns how many are complete.
     pub fn play(&mut self) -> usize {
-        self.0.play()
+        self.search.play()
     }
 
     /// The result after all runs: the JSON of a `StoriesView`.
     pub fn finish(&mut self) -> String {
-        text(&self.0.finish())
+        to_json(&self.search.finish())
     }
 
     /// The run of a story, as a scenario.
     pub fn scenario(&self, index: usize) -> Option<String> {
-        self.0.story(index).map(|it| it.kept.to_yaml())
+        self.search.story(index).map(|it| it.kept.to_yaml())
     }
 
     /// Tries remedies for a story: the JSON of a `RemedyView`, or `null` if no operation is to
     /// blame.
     pub fn remedy(&self, index: usize) -> String {
-        text(&self.0.remedy(index))
+        to_json(&self.search.remedy(index))
     }
 }
