@@ -99,7 +99,7 @@ impl ExperimentColumn {
             .map(|task| {
                 format!(
                     "the data of {} on {} was not checked, because that node is removed. \
-                     Use `crash={1}` to let task fail instead",
+                     Use `crash={1}` to let it fail instead",
                     task.service, task.node
                 )
             })

@@ -193,8 +193,8 @@ fn has_step(scenario: &ParsedScenario, step: &Step) -> bool {
     })
 }
 
-/// Describes steps with their times: `worker1 loses power at 30s, and is back at 2m`. The steps after
-/// `count_max` moments are only counted.
+/// Describes steps with their times: `worker1 loses power at 30s, and is back at 2m`. The steps
+/// after `count_max` moments are only counted.
 pub(super) fn timed_clauses(
     scenario: &ParsedScenario,
     steps: &[&Step],
