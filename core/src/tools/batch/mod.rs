@@ -84,8 +84,8 @@ pub struct Invalid {
     pub diagnostics: Diagnostics,
 }
 
-/// Parses a scenario with settings, and returns it with its warnings. `add_files` adds the files that
-/// the scenario's commands read. The settings may name variables of these files.
+/// Parses a scenario with settings, and returns it with its warnings. `add_files` adds the files
+/// that the scenario's commands read. The settings may name variables of these files.
 pub fn load(
     text: &str,
     settings: &[Setting],

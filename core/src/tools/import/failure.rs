@@ -128,7 +128,7 @@ impl SlotEvaluator {
     /// Whether a task has ended although it should run, and not because of its node.
     fn has_failed(&self, read: &TaskRead) -> bool {
         let error = read.task.error.as_str();
-        if error == ERR_REJECTED || error.starts_with("No such container") {
+        if ERR_REJECTED == error || error.starts_with("No such container") {
             return false;
         }
         match read.task.state {

@@ -472,7 +472,7 @@ struct JsonMember {
 }
 
 impl JsonMember {
-    /// Returns the member at `range` without the whitespace around it, unless nothing else is there.
+    /// Returns the member at `range` without the whitespace around it, unless it is blank.
     fn trimmed(text: &str, key: Option<String>, range: Range<usize>) -> Option<Self> {
         let value = text[range.clone()].trim_start();
         let start = range.end - value.len();

@@ -153,7 +153,7 @@ impl MaintenanceClients {
         self.sending = sending;
     }
 
-    /// Updates the `failed_count` of each sending client, and returns the indices where it has grown.
+    /// Updates the `failed_count` of each sending client, and returns those where it has grown.
     fn update_failed_counts(&mut self, simulation: &Simulation) -> FlatSet<usize> {
         let mut failing = FlatSet::new();
         for (&index, (_, sums)) in self.sending.iter().zip(simulation.swarm().traffic.sums()) {
