@@ -144,7 +144,8 @@ fn a_change_of_a_machine_waits_for_the_change_that_adds_the_machine() {
             report["fingerprint"].as_str().unwrap().to_owned()
         };
         let story = "cluster: {managers: 1, workers: 2}\n";
-        let with_variant = format!("{story}variants:\n- {{name: four, set: [workers=4]}}\n");
+        let variants = "[{name: four, set: [workers=4]}, {name: five, set: [workers=5]}]";
+        let with_variant = format!("{story}variants: {variants}\n");
 
         let expected = fingerprint(story, "--set=workers=4", &set);
         assert_ne!(
