@@ -5,8 +5,9 @@
 //! shell`.
 //!
 //! Upstream: moby `daemon/server`. Not supported: Unix sockets. `http` answers requests, `stream`
-//! those that are followed, `exec` those about `docker exec`. `archive` answers `docker cp`, and
-//! `ports` the requests to published ports. `guard` keeps web pages out.
+//! those that are followed, `attach` those that stay connected to a container, and `exec` those
+//! about `docker exec`; `transport` carries their bytes. `archive` answers `docker cp`, and `ports`
+//! the requests to published ports. `guard` keeps web pages out.
 
 mod archive;
 mod attach;
@@ -17,6 +18,7 @@ mod http;
 mod output;
 mod ports;
 mod stream;
+mod transport;
 mod tty;
 mod typing;
 
@@ -32,6 +34,7 @@ use tokio::sync::{Notify, mpsc};
 use crate::args::{Color, Serve};
 use crate::exit_code::ExitCode;
 use crate::input;
+use crate::output::SafeStdout;
 use clock::{Clock, Times};
 use exec::Execs;
 use output::Output;
@@ -65,17 +68,18 @@ impl State {
 }
 
 impl Served {
-    /// Advances the swarm to the present, prints what happened, and returns it.
-    fn now(&self) -> MutexGuard<'_, State> {
+    /// Locks the state, advances the swarm to the present, and prints what happened.
+    fn lock_at_present(&self) -> MutexGuard<'_, State> {
         // A request that panics gets an error response; the other requests continue.
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+
         // Advance from the current simulated time: a command may have waited, or gone back.
         let passed_ns = state.clock.passed_ns();
-        let told = state.console.wait(passed_ns);
-        if !told.is_empty() {
+        let events = state.console.wait(passed_ns);
+        if !events.is_empty() {
             self.changed.notify_one();
         }
-        self.output.say(told);
+        self.output.say(events);
         state
     }
 }
@@ -84,6 +88,7 @@ pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
     let Some(console) = input::console(&arguments.swarm, color)? else {
         return Ok(ExitCode::Input);
     };
+
     let nodes = console.node_names();
     let now = console.simulation().moment().time;
     let served = Arc::new(Served {
@@ -103,6 +108,7 @@ pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
             served.address
         );
     }
+
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
@@ -121,34 +127,53 @@ pub(super) async fn listen(address: SocketAddr) -> io::Result<TcpListener> {
     })
 }
 
-async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> io::Result<()> {
+/// Starts the engine of each node on a port of its own, and prints its address.
+async fn start_engines(
+    served: &Arc<Served>,
+    nodes: Vec<String>,
+    first_port: u16,
+    out: &mut SafeStdout,
+) -> io::Result<()> {
     let width = nodes.iter().map(String::len).max().unwrap_or(0);
-    let mut out = crate::output::stdout(Color::Auto);
     for (index, node) in nodes.into_iter().enumerate() {
-        // With port 0, the system chooses a free one.
-        let port = match arguments.port {
-            0 => Some(0),
-            first => u16::try_from(index)
-                .ok()
-                .and_then(|index| first.checked_add(index)),
-        };
-        let port =
-            port.ok_or_else(|| io::Error::other("there are not enough ports for all nodes"))?;
+        let port = engine_port(first_port, index)
+            .ok_or_else(|| io::Error::other("there are not enough ports for all nodes"))?;
         let listener = listen((served.address, port).into()).await?;
         let address = listener.local_addr()?;
         writeln!(out, "{node:width$}  DOCKER_HOST=tcp://{address}")?;
         out.flush()?;
+
         let router = http::router(Arc::clone(served), node);
         tokio::spawn(async move { axum::serve(listener, router).await });
     }
+    Ok(())
+}
+
+fn engine_port(first_port: u16, node_index: usize) -> Option<u16> {
+    // With port 0, the system chooses a free one.
+    if first_port == 0 {
+        return Some(0);
+    }
+    first_port.checked_add(u16::try_from(node_index).ok()?)
+}
+
+/// Serves the swarm until the user presses Ctrl-C or types `exit`.
+async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> io::Result<()> {
+    let mut out = crate::output::stdout(Color::Auto);
+    start_engines(served, nodes, arguments.port, &mut out).await?;
+
+    // This sender stays here, so that the channel remains open when the terminal's input ends.
     let (exit, mut exits) = mpsc::channel(1);
     if io::stdin().is_terminal() {
         let tip = "Ctrl-C ends; you can type commands of the shell here, such as `crash NODE`";
         writeln!(out, "{tip}")?;
         out.flush()?;
-        let (typed, exit) = (Arc::clone(served), exit.clone());
-        std::thread::spawn(move || typing::type_lines(&typed, &exit));
+
+        let served = Arc::clone(served);
+        let exit = exit.clone();
+        std::thread::spawn(move || typing::type_lines(&served, &exit));
     }
+
     let mut ticks = tokio::time::interval(EVENT_PRINT_INTERVAL);
     let mut ports = ports::Ports::default();
     // One future for the whole loop, or a signal between two of them would be lost.
@@ -158,7 +183,7 @@ async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> i
             ports.update(served).await;
         }
         tokio::select! {
-            _ = ticks.tick() => drop(served.now()),
+            _ = ticks.tick() => drop(served.lock_at_present()),
             () = served.changed.notified() => {}
             ended = &mut interrupt => return ended,
             _ = exits.recv() => return Ok(()),

@@ -11,11 +11,12 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, Method, Response, StatusCode};
 use swarmlab_core::api::to_base64;
-use swarmlab_core::docker::http::{Request as Asked, RequestTarget};
+use swarmlab_core::docker::http::RequestTarget;
 use swarmlab_core::shell::{file_bytes, file_text};
 use tar::{Archive, Builder, EntryType, Header};
 
-use super::http::{Engine, refuse, respond, with_head};
+use super::attach;
+use super::http::{Engine, plain, refuse, respond, with_head};
 
 /// Files become part of the session's history, which stays in memory.
 const ARCHIVE_BYTES_MAX: usize = 4 << 20;
@@ -23,6 +24,10 @@ const FILE_MODE: u32 = 0o644;
 const DIRECTORY_MODE: u32 = 0o755;
 /// Go's `os.ModeDir`.
 const IS_DIRECTORY: u32 = 1 << 31;
+/// The size that is reported for a directory.
+const DIRECTORY_BYTES: usize = 4_096;
+/// How gzip, bzip2 and xz begin.
+const COMPRESSION_MAGIC: [&[u8]; 3] = [b"\x1f\x8b", b"BZh9", b"\xfd7zXZ"];
 
 /// `HEAD`, `GET` and `PUT /containers/X/archive`
 pub(super) async fn answer(
@@ -31,7 +36,8 @@ pub(super) async fn answer(
     target: &RequestTarget,
     request: Request,
 ) -> Response<Body> {
-    let (method, path) = (request.method().clone(), target.value("path"));
+    let method = request.method().clone();
+    let path = target.value("path");
     let Ok(body) = axum::body::to_bytes(request.into_body(), ARCHIVE_BYTES_MAX).await else {
         let why = format!(
             "archives of more than {} MiB are not simulated",
@@ -45,21 +51,21 @@ pub(super) async fn answer(
             "bad parameter: path cannot be empty",
         );
     }
-    let console = &mut engine.served.now().console;
-    let look = Asked::new("GET", &format!("/containers/{container}/json"), "");
-    match console.ask(&engine.node, &look) {
-        Ok((found, _)) if found.status == 200 => {}
-        Ok((refusal, _)) => return respond(&refusal, None),
-        Err(why) => return refuse(StatusCode::SERVICE_UNAVAILABLE, why.trim_end()),
+
+    let mut state = engine.served.lock_at_present();
+    // A container that cannot be inspected gets the same error here.
+    if let Err(refusal) = attach::get(&mut state, &engine.node, container, "json") {
+        return respond(&refusal, None);
     }
-    let done = if method == Method::PUT {
-        unpack(&body)
-            .and_then(|files| {
-                console
-                    .copy_into(&engine.node, container, path, &files)
-                    .map_err(io::Error::other)
-            })
-            .map(|()| with_head(StatusCode::OK, "text/plain; charset=utf-8", Body::empty()))
+
+    let console = &mut state.console;
+    let response = if method == Method::PUT {
+        unpack(&body).and_then(|files| {
+            console
+                .copy_into(&engine.node, container, path, &files)
+                .map_err(io::Error::other)?;
+            Ok(plain(StatusCode::OK, ""))
+        })
     } else {
         match console.copy_from(&engine.node, container, path) {
             Ok(tree) => pack(path, &tree),
@@ -69,7 +75,8 @@ pub(super) async fn answer(
             Err(why) => return refuse(StatusCode::NOT_FOUND, &why),
         }
     };
-    done.unwrap_or_else(|error| match error.kind() {
+
+    response.unwrap_or_else(|error| match error.kind() {
         io::ErrorKind::Unsupported => refuse(StatusCode::NOT_IMPLEMENTED, &error.to_string()),
         _ => refuse(StatusCode::BAD_REQUEST, &error.to_string()),
     })
@@ -78,12 +85,13 @@ pub(super) async fn answer(
 /// The paths in an archive, with the contents of those that are files.
 fn unpack(bytes: &[u8]) -> io::Result<Vec<(String, Option<String>)>> {
     let unsupported = |why: String| Err(io::Error::new(io::ErrorKind::Unsupported, why));
-    if [&b"\x1f\x8b"[..], b"BZh9", b"\xfd7zXZ"]
+    if COMPRESSION_MAGIC
         .iter()
         .any(|magic| bytes.starts_with(magic))
     {
         return unsupported("compressed archives are not simulated: send a plain tar".to_owned());
     }
+
     let mut files = Vec::new();
     for entry in Archive::new(bytes).entries()? {
         let mut entry = entry?;
@@ -103,43 +111,66 @@ fn unpack(bytes: &[u8]) -> io::Result<Vec<(String, Option<String>)>> {
 }
 
 /// The response with the archive of a path, and the header that describes the path.
+///
+/// `tree` has the entries with their paths below `path`: an empty one if `path` is a file, and one
+/// that ends with a slash for each directory.
 fn pack(path: &str, tree: &[(String, Arc<str>)]) -> io::Result<Response<Body>> {
-    let name = path.trim_end_matches('/').rsplit('/').next();
-    let name = name
-        .filter(|name| !matches!(*name, "" | ".."))
-        .unwrap_or(".");
+    let name = match path.trim_end_matches('/').rsplit('/').next() {
+        None | Some("" | "..") => ".",
+        Some(name) => name,
+    };
     let now = SystemTime::now();
-    let (mut size, mut mode) = (4_096, IS_DIRECTORY | DIRECTORY_MODE);
+
     let mut archive = Builder::new(Vec::new());
+    let mut file_size = None;
     for (below, content) in tree {
         let content = file_bytes(content);
-        let mut header = Header::new_gnu();
-        header.set_entry_type(EntryType::Regular);
-        header.set_mode(FILE_MODE);
-        header.set_size(content.len() as u64);
-        header.set_mtime(now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs());
         if below.is_empty() {
-            (size, mode) = (content.len(), FILE_MODE);
-        } else if below.ends_with('/') {
-            header.set_entry_type(EntryType::Directory);
-            header.set_mode(DIRECTORY_MODE);
+            file_size = Some(content.len());
         }
+
         // Clients rename entries by their first component. The library would drop it from the
         // header if it is a dot.
         archive.append_pax_extensions([("path", &file_bytes(&format!("{name}{below}"))[..])])?;
+        let mut header = entry_header(below, content.len(), now);
         archive.append_data(&mut header, "entry", &content[..])?;
     }
-    let mtime = humantime::format_rfc3339_seconds(now).to_string();
-    let stat = serde_json::json!({"name": name, "size": size, "mode": mode, "mtime": mtime, "linkTarget": ""});
-    let stat =
-        HeaderValue::try_from(to_base64(stat.to_string().as_bytes())).map_err(io::Error::other)?;
-    let mut response = with_head(
-        StatusCode::OK,
-        "application/x-tar",
-        archive.into_inner()?.into(),
-    );
+
+    let stat = path_stat(name, file_size, now)?;
+    let body = Body::from(archive.into_inner()?);
+    let mut response = with_head(StatusCode::OK, "application/x-tar", body);
     response
         .headers_mut()
         .insert("x-docker-container-path-stat", stat);
     Ok(response)
+}
+
+fn entry_header(path: &str, size: usize, now: SystemTime) -> Header {
+    let mut header = Header::new_gnu();
+    if path.ends_with('/') {
+        header.set_entry_type(EntryType::Directory);
+        header.set_mode(DIRECTORY_MODE);
+    } else {
+        header.set_entry_type(EntryType::Regular);
+        header.set_mode(FILE_MODE);
+    }
+    header.set_size(size as u64);
+    header.set_mtime(now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs());
+    header
+}
+
+/// Describes a file, or a directory if there is no `file_size`, as JSON in base64.
+fn path_stat(name: &str, file_size: Option<usize>, now: SystemTime) -> io::Result<HeaderValue> {
+    let (size, mode) = match file_size {
+        Some(size) => (size, FILE_MODE),
+        None => (DIRECTORY_BYTES, IS_DIRECTORY | DIRECTORY_MODE),
+    };
+    let stat = serde_json::json!({
+        "name": name,
+        "size": size,
+        "mode": mode,
+        "mtime": humantime::format_rfc3339_seconds(now).to_string(),
+        "linkTarget": "",
+    });
+    HeaderValue::try_from(to_base64(stat.to_string().as_bytes())).map_err(io::Error::other)
 }

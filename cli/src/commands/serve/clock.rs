@@ -17,8 +17,10 @@ use swarmlab_core::time::{EPOCH_UNIX_SECONDS, SimTime};
 const SECOND_NS: i128 = 1_000_000_000;
 /// Shorter jumps are treated as rounding errors.
 const JUMP_NS: i128 = 1_000_000;
+/// Timestamps above this number are in nanoseconds, and the others in seconds.
+const TIMESTAMP_SECONDS_MAX: i128 = 1_000 * SECOND_NS;
 /// The JSON keys whose values are timestamps in engine responses.
-const MOMENTS: [&str; 13] = [
+const TIMESTAMP_KEYS: [&str; 13] = [
     "SystemTime",
     "CompletedAt",
     "Created",
@@ -34,7 +36,7 @@ const MOMENTS: [&str; 13] = [
     "Date",
 ];
 /// Objects under these keys contain values written by users, and are not translated.
-const LITERAL: [&str; 11] = [
+const USER_DATA_KEYS: [&str; 11] = [
     "Spec",
     "PreviousSpec",
     "Labels",
@@ -50,7 +52,8 @@ const LITERAL: [&str; 11] = [
 
 /// Advances simulated time with real time.
 pub(super) struct Clock {
-    told_at: Instant,
+    /// Up to when real time has been passed on.
+    counted_at: Instant,
     speed: f64,
     times: Times,
 }
@@ -59,11 +62,11 @@ impl Clock {
     /// Starts the clock, with the swarm at simulated time `now`.
     pub(super) fn starting(speed: f64, now: SimTime) -> Self {
         let start = Anchor {
-            inside_ns: inside_ns(now),
-            outside_ns: outside_now_ns(),
+            simulated_ns: unix_ns(now),
+            client_ns: client_now_ns(),
         };
         Self {
-            told_at: Instant::now(),
+            counted_at: Instant::now(),
             speed,
             times: Times {
                 speed,
@@ -75,37 +78,38 @@ impl Clock {
     /// The simulated time since the last call, in nanoseconds.
     pub(super) fn passed_ns(&mut self) -> u64 {
         let now = Instant::now();
-        let passed = now.duration_since(self.told_at).mul_f64(self.speed);
-        self.told_at = now;
+        let passed = now.duration_since(self.counted_at).mul_f64(self.speed);
+        self.counted_at = now;
         u64::try_from(passed.as_nanos()).unwrap_or(u64::MAX)
     }
 
     /// Converts a simulated duration to real time.
-    pub(super) fn outside(&self, duration_ns: u64) -> Duration {
+    pub(super) fn real_duration(&self, duration_ns: u64) -> Duration {
         Duration::from_nanos(duration_ns).div_f64(self.speed)
     }
 
     /// The current mapping, given the current simulated time.
     pub(super) fn times(&mut self, now: SimTime) -> Times {
-        self.times.note(inside_ns(now), outside_now_ns());
+        self.times.note(unix_ns(now), client_now_ns());
         self.times.clone()
     }
 }
 
-fn inside_ns(moment: SimTime) -> i128 {
+/// Converts a simulated time to Unix time.
+fn unix_ns(moment: SimTime) -> i128 {
     i128::from(EPOCH_UNIX_SECONDS) * SECOND_NS + i128::from(moment.0)
 }
 
-fn outside_now_ns() -> i128 {
-    let outside = SystemTime::now().duration_since(UNIX_EPOCH);
-    outside.map_or(0, |time| time.as_nanos().cast_signed())
+fn client_now_ns() -> i128 {
+    let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH);
+    since_epoch.map_or(0, |time| time.as_nanos().cast_signed())
 }
 
 /// A simulated time and the client time it maps to, both in Unix time.
 #[derive(Clone, Copy, Debug)]
 struct Anchor {
-    inside_ns: i128,
-    outside_ns: i128,
+    simulated_ns: i128,
+    client_ns: i128,
 }
 
 /// The mapping. After each anchor both times advance at a constant ratio, until the next anchor.
@@ -117,60 +121,64 @@ pub(super) struct Times {
 
 impl Times {
     /// Adds an anchor if simulated time has jumped.
-    fn note(&mut self, inside_ns: i128, outside_ns: i128) {
-        let expected = self.move_ns(inside_ns);
-        let is_jump = (expected - outside_ns).abs() > JUMP_NS;
+    fn note(&mut self, simulated_ns: i128, client_ns: i128) {
+        let expected = self.to_client_ns(simulated_ns);
+        let is_jump = (expected - client_ns).abs() > JUMP_NS;
         if !is_jump {
             return;
         }
+
         let anchors = Arc::make_mut(&mut self.anchors);
         // After going back in time, simulated times repeat.
         while anchors.len() > 1
             && anchors
                 .last()
-                .is_some_and(|last| last.inside_ns >= inside_ns)
+                .is_some_and(|last| last.simulated_ns >= simulated_ns)
         {
             anchors.pop();
         }
         anchors.push(Anchor {
-            inside_ns,
-            outside_ns,
+            simulated_ns,
+            client_ns,
         });
     }
 
     /// Converts simulated time to client time.
-    fn move_ns(&self, inside_ns: i128) -> i128 {
+    fn to_client_ns(&self, simulated_ns: i128) -> i128 {
         let next = self
             .anchors
-            .partition_point(|anchor| anchor.inside_ns <= inside_ns);
+            .partition_point(|anchor| anchor.simulated_ns <= simulated_ns);
         let Some(anchor) = next.checked_sub(1).map(|index| self.anchors[index]) else {
             // Before the clock started.
             let first = self.anchors[0];
-            return first.outside_ns - (first.inside_ns - inside_ns);
+            return first.client_ns - (first.simulated_ns - simulated_ns);
         };
-        let elapsed = divided(inside_ns - anchor.inside_ns, self.speed);
+
+        let elapsed = divided(simulated_ns - anchor.simulated_ns, self.speed);
         let end = self
             .anchors
             .get(next)
-            .map_or(i128::MAX, |next| next.outside_ns);
-        (anchor.outside_ns + elapsed).min(end)
+            .map_or(i128::MAX, |next| next.client_ns);
+        (anchor.client_ns + elapsed).min(end)
     }
 
     /// Converts client time to simulated time.
-    fn back_ns(&self, outside_ns: i128) -> i128 {
+    fn to_simulated_ns(&self, client_ns: i128) -> i128 {
         let next = self
             .anchors
-            .partition_point(|anchor| anchor.outside_ns <= outside_ns);
+            .partition_point(|anchor| anchor.client_ns <= client_ns);
         let Some(anchor) = next.checked_sub(1).map(|index| self.anchors[index]) else {
+            // Before the clock started.
             let first = self.anchors[0];
-            return first.inside_ns - (first.outside_ns - outside_ns);
+            return first.simulated_ns - (first.client_ns - client_ns);
         };
-        let elapsed = divided(outside_ns - anchor.outside_ns, 1.0 / self.speed);
+
+        let elapsed = divided(client_ns - anchor.client_ns, 1.0 / self.speed);
         let end = self
             .anchors
             .get(next)
-            .map_or(i128::MAX, |next| next.inside_ns);
-        (anchor.inside_ns + elapsed).min(end)
+            .map_or(i128::MAX, |next| next.simulated_ns);
+        (anchor.simulated_ns + elapsed).min(end)
     }
 
     /// Converts the timestamps in a JSON text to client time.
@@ -191,13 +199,13 @@ impl Times {
             Tree::List(items) => items.iter_mut().for_each(|item| self.translate_tree(item)),
             Tree::Object(fields) => {
                 for (key, value) in fields {
-                    if LITERAL.contains(&key.as_str()) {
+                    if USER_DATA_KEYS.contains(&key.as_str()) {
                         continue;
                     }
                     match value {
-                        Tree::Leaf(leaf) if MOMENTS.contains(&key.as_str()) => {
-                            if let Some(moved) = self.moved(leaf) {
-                                *leaf = moved;
+                        Tree::Leaf(leaf) if TIMESTAMP_KEYS.contains(&key.as_str()) => {
+                            if let Some(translated) = self.translate_timestamp(leaf) {
+                                *leaf = translated;
                             }
                         }
                         value => self.translate_tree(value),
@@ -207,22 +215,23 @@ impl Times {
         }
     }
 
-    fn moved(&self, moment: &Value) -> Option<Value> {
+    /// Converts a timestamp in RFC 3339 or in Unix time to client time.
+    fn translate_timestamp(&self, moment: &Value) -> Option<Value> {
         if let Some(text) = moment.as_str() {
-            return self.move_text(text).map(Value::from);
+            return self.translate_rfc3339(text).map(Value::from);
         }
+
         let number = i128::from(moment.as_i64()?);
-        // Either seconds or nanoseconds.
-        let moved = if number > SECOND_NS * 1_000 {
-            self.move_ns(number)
+        let translated = if number > TIMESTAMP_SECONDS_MAX {
+            self.to_client_ns(number)
         } else {
-            self.move_ns(number * SECOND_NS) / SECOND_NS
+            self.to_client_ns(number * SECOND_NS) / SECOND_NS
         };
-        i64::try_from(moved).ok().map(Value::from)
+        i64::try_from(translated).ok().map(Value::from)
     }
 
     /// Converts an RFC 3339 timestamp to client time. Go's zero time is left alone.
-    fn move_text(&self, text: &str) -> Option<String> {
+    fn translate_rfc3339(&self, text: &str) -> Option<String> {
         let time = humantime::parse_rfc3339(text).ok()?;
         let ns = time.duration_since(UNIX_EPOCH).ok()?.as_nanos();
         self.text_at(ns.cast_signed())
@@ -230,22 +239,25 @@ impl Times {
 
     /// A simulated time on the client's clock, in RFC 3339.
     pub(super) fn text_of(&self, moment: SimTime) -> Option<String> {
-        self.text_at(inside_ns(moment))
+        self.text_at(unix_ns(moment))
     }
 
-    fn text_at(&self, inside_ns: i128) -> Option<String> {
-        let ns = self.move_ns(inside_ns);
+    fn text_at(&self, simulated_ns: i128) -> Option<String> {
+        let ns = self.to_client_ns(simulated_ns);
         let time = UNIX_EPOCH + Duration::from_nanos(u64::try_from(ns).ok()?);
         Some(humantime::format_rfc3339_nanos(time).to_string())
     }
 
     /// Converts a client's Unix timestamp to simulated time.
-    pub(super) fn back(&self, text: &str) -> Option<SimTime> {
+    pub(super) fn parse_client_time(&self, text: &str) -> Option<SimTime> {
         let (seconds, fraction) = text.split_once('.').unwrap_or((text, ""));
-        let fraction: i128 = format!("{fraction:0<9}").get(..9)?.parse().ok()?;
-        let outside_ns = seconds.parse::<i128>().ok()? * SECOND_NS + fraction;
-        let inside_ns = self.back_ns(outside_ns) - i128::from(EPOCH_UNIX_SECONDS) * SECOND_NS;
-        u64::try_from(inside_ns.max(0)).ok().map(SimTime)
+        // The fraction is padded or cut to the nine digits of nanoseconds.
+        let fraction_ns: i128 = format!("{fraction:0<9}").get(..9)?.parse().ok()?;
+        let client_ns = seconds.parse::<i128>().ok()? * SECOND_NS + fraction_ns;
+
+        let simulated_ns =
+            self.to_simulated_ns(client_ns) - i128::from(EPOCH_UNIX_SECONDS) * SECOND_NS;
+        u64::try_from(simulated_ns.max(0)).ok().map(SimTime)
     }
 
     /// Converts `since` and `until` in a request's query to simulated time.
@@ -253,8 +265,9 @@ impl Times {
         let Some((path, query)) = target.split_once('?') else {
             return target.to_owned();
         };
+
         let pairs = query.split('&').map(|pair| match pair.split_once('=') {
-            Some((key @ ("since" | "until"), value)) => match self.back(value) {
+            Some((key @ ("since" | "until"), value)) => match self.parse_client_time(value) {
                 Some(moment) => format!("{key}={}", moment.to_unix()),
                 None => pair.to_owned(),
             },
@@ -273,55 +286,57 @@ enum Tree {
 
 impl<'de> Deserialize<'de> for Tree {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct TreeVisitor;
-        impl<'de> Visitor<'de> for TreeVisitor {
-            type Value = Tree;
-
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("JSON")
-            }
-
-            fn visit_unit<E>(self) -> Result<Tree, E> {
-                Ok(Tree::Leaf(Value::Null))
-            }
-
-            fn visit_bool<E>(self, value: bool) -> Result<Tree, E> {
-                Ok(Tree::Leaf(value.into()))
-            }
-
-            fn visit_u64<E>(self, value: u64) -> Result<Tree, E> {
-                Ok(Tree::Leaf(value.into()))
-            }
-
-            fn visit_i64<E>(self, value: i64) -> Result<Tree, E> {
-                Ok(Tree::Leaf(value.into()))
-            }
-
-            fn visit_f64<E>(self, value: f64) -> Result<Tree, E> {
-                Ok(Tree::Leaf(value.into()))
-            }
-
-            fn visit_str<E>(self, value: &str) -> Result<Tree, E> {
-                Ok(Tree::Leaf(value.into()))
-            }
-
-            fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Tree, A::Error> {
-                let mut list = Vec::new();
-                while let Some(item) = items.next_element()? {
-                    list.push(item);
-                }
-                Ok(Tree::List(list))
-            }
-
-            fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Tree, A::Error> {
-                let mut object = Vec::new();
-                while let Some(field) = fields.next_entry()? {
-                    object.push(field);
-                }
-                Ok(Tree::Object(object))
-            }
-        }
         deserializer.deserialize_any(TreeVisitor)
+    }
+}
+
+struct TreeVisitor;
+
+impl<'de> Visitor<'de> for TreeVisitor {
+    type Value = Tree;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("JSON")
+    }
+
+    fn visit_unit<E>(self) -> Result<Tree, E> {
+        Ok(Tree::Leaf(Value::Null))
+    }
+
+    fn visit_bool<E>(self, value: bool) -> Result<Tree, E> {
+        Ok(Tree::Leaf(value.into()))
+    }
+
+    fn visit_u64<E>(self, value: u64) -> Result<Tree, E> {
+        Ok(Tree::Leaf(value.into()))
+    }
+
+    fn visit_i64<E>(self, value: i64) -> Result<Tree, E> {
+        Ok(Tree::Leaf(value.into()))
+    }
+
+    fn visit_f64<E>(self, value: f64) -> Result<Tree, E> {
+        Ok(Tree::Leaf(value.into()))
+    }
+
+    fn visit_str<E>(self, value: &str) -> Result<Tree, E> {
+        Ok(Tree::Leaf(value.into()))
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Tree, A::Error> {
+        let mut list = Vec::new();
+        while let Some(item) = items.next_element()? {
+            list.push(item);
+        }
+        Ok(Tree::List(list))
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Tree, A::Error> {
+        let mut object = Vec::new();
+        while let Some(field) = fields.next_entry()? {
+            object.push(field);
+        }
+        Ok(Tree::Object(object))
     }
 }
 
@@ -341,7 +356,8 @@ impl Serialize for Tree {
     clippy::cast_possible_truncation,
     clippy::cast_precision_loss,
     clippy::float_cmp,
-    reason = "durations of years are still exact to microseconds, and a factor of exactly 1 divides nothing"
+    reason = "durations of years are still exact to microseconds, and a factor of exactly 1 \
+              divides nothing"
 )]
 fn divided(duration_ns: i128, by: f64) -> i128 {
     if by == 1.0 {
@@ -360,11 +376,12 @@ mod tests {
         let mut times = Times {
             speed: 10.0,
             anchors: Arc::new(vec![Anchor {
-                inside_ns: 0,
-                outside_ns: 1_000 * SECOND_NS,
+                simulated_ns: 0,
+                client_ns: 1_000 * SECOND_NS,
             }]),
         };
-        let outside_s = |times: &Times, inside: i128| times.move_ns(inside * SECOND_NS) / SECOND_NS;
+        let outside_s =
+            |times: &Times, inside: i128| times.to_client_ns(inside * SECOND_NS) / SECOND_NS;
         assert_eq!(outside_s(&times, 50), 1_005);
         // A command took a minute of simulated time and no real time.
         times.note(160 * SECOND_NS, 1_010 * SECOND_NS);
@@ -372,7 +389,7 @@ mod tests {
             .map(|at| outside_s(&times, at))
             .into();
         assert_eq!(seen, [1_005, 1_010, 1_010, 1_010, 1_011]);
-        let back = |outside: i128| times.back_ns(outside * SECOND_NS) / SECOND_NS;
+        let back = |outside: i128| times.to_simulated_ns(outside * SECOND_NS) / SECOND_NS;
         assert_eq!([back(1_005), back(1_010), back(1_011)], [50, 160, 170]);
         // An `undo` goes back in time.
         times.note(20 * SECOND_NS, 1_020 * SECOND_NS);

@@ -4,38 +4,43 @@
 //! upgraded: the client sends the standard input over it, and receives multiplexed frames, or raw
 //! bytes with a TTY.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::io;
 
-use super::attach::{self, Connection, Encoding, InputReader, POLL_INTERVAL, error};
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Response, StatusCode, header};
-use std::collections::VecDeque;
 use swarmlab_core::api::{ExecConfig, ExecInspect, ExecStart, ProcessConfig, from_body};
 use swarmlab_core::console::ExecSession;
-use swarmlab_core::docker::http::Response as Answer;
+use swarmlab_core::docker::http::Response as CoreResponse;
 use swarmlab_core::shell::file_text;
 use swarmlab_core::simulation::TerminalInput;
 use tokio::io::AsyncWriteExt as _;
 
-use super::State;
-use super::http::{Engine, refuse, with_head};
+use super::http::{Engine, engine_error, refuse, with_head};
+use super::transport::{
+    self, Connection, Encoding, InputReader, POLL_INTERVAL, PolledOutput, StandardStream,
+    WantedStreams,
+};
 use super::tty::{Tty, Typed};
+use super::{State, attach};
 
 /// Standard input becomes part of the session's history, which stays in memory.
 const INPUT_BYTES_MAX: usize = 4 << 20;
+const START_BODY_BYTES_MAX: usize = 64 << 10;
 
 /// The execs that clients have created, by id.
 #[derive(Default)]
-pub(super) struct Execs(BTreeMap<String, Exec>);
+pub(super) struct Execs {
+    by_id: BTreeMap<String, Exec>,
+}
 
 /// A command to run in a container.
 #[derive(Clone)]
 pub(super) struct Exec {
     container: String,
     config: ExecConfig,
-    /// `None` until it has exited.
+    /// `None` until the command has exited.
     exit_code: Option<u8>,
 }
 
@@ -45,30 +50,32 @@ pub(super) fn create(
     node: &str,
     name: &str,
     body: &str,
-) -> Result<String, Answer> {
+) -> Result<String, CoreResponse> {
     let container = attach::inspect(state, node, name)?.id;
     // This fails, with the same error, unless the container runs.
     attach::get(state, node, name, "top")?;
-    let config: ExecConfig = from_body(body).map_err(|why| error(400, &why.to_string()))?;
+
+    let bad_request = |why: &str| engine_error(StatusCode::BAD_REQUEST, why);
+    let config: ExecConfig = from_body(body).map_err(|why| bad_request(&why.to_string()))?;
     if config.cmd.is_empty() {
-        return Err(error(400, "No exec command specified"));
+        return Err(bad_request("No exec command specified"));
     }
-    Tty::new(&config.detach_keys).map_err(|why| error(400, &why))?;
-    let id = format!("{:064x}", state.execs.0.len() + 1);
-    state.execs.0.insert(
-        id.clone(),
-        Exec {
-            container,
-            config,
-            exit_code: None,
-        },
-    );
+    // The terminal is only made to check the detach keys.
+    Tty::new(&config.detach_keys).map_err(|why| bad_request(&why))?;
+
+    let id = format!("{:064x}", state.execs.by_id.len() + 1);
+    let exec = Exec {
+        container,
+        config,
+        exit_code: None,
+    };
+    state.execs.by_id.insert(id.clone(), exec);
     Ok(id)
 }
 
 impl Execs {
     pub(super) fn find(&mut self, id: &str) -> Option<&mut Exec> {
-        self.0.get_mut(id)
+        self.by_id.get_mut(id)
     }
 }
 
@@ -108,24 +115,28 @@ pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> R
     let upgrade = hyper::upgrade::on(&mut request);
     let is_upgraded = request.headers().contains_key(header::UPGRADE);
     // Read the whole body, or its rest would be taken for standard input.
-    let body = axum::body::to_bytes(request.into_body(), 1 << 16).await;
-    let body = body.unwrap_or_default();
+    let body = axum::body::to_bytes(request.into_body(), START_BODY_BYTES_MAX)
+        .await
+        .unwrap_or_default();
     let start: ExecStart = from_body(&String::from_utf8_lossy(&body)).unwrap_or_default();
-    let exec = engine.served.now().execs.find(&id).cloned();
+
+    let exec = engine.served.lock_at_present().execs.find(&id).cloned();
     let Some(exec) = exec else {
         return missing(&id);
     };
-    let config = &exec.config;
+    let mut config = exec.config;
+    // Only an upgraded connection can carry standard input.
+    config.attach_stdin &= is_upgraded;
     let encoding = Encoding {
         is_tty: config.tty,
         is_framed: !start.tty.unwrap_or(config.tty),
-        streams: [config.attach_stdout, config.attach_stderr].map(|it| it != Some(false)),
+        wanted: WantedStreams {
+            stdout: config.attach_stdout.unwrap_or(true),
+            stderr: config.attach_stderr.unwrap_or(true),
+        },
     };
-    let config = ExecConfig {
-        attach_stdin: config.attach_stdin && is_upgraded,
-        ..config.clone()
-    };
-    let session = engine.served.now().console.start_exec(
+
+    let session = engine.served.lock_at_present().console.start_exec(
         &engine.node,
         &exec.container,
         &config,
@@ -137,16 +148,18 @@ pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> R
         session,
         encoding,
     };
+
     if start.detach {
+        // A detached program seems to end at once, and polling records its exit code.
         running.poll();
         return with_head(StatusCode::OK, "application/json", Body::empty());
     }
     if !is_upgraded {
-        return attach::stream(encoding.content_type(), POLL_INTERVAL, move || {
+        return transport::stream(encoding.content_type(), POLL_INTERVAL, move || {
             running.poll()
         });
     }
-    attach::upgrade(upgrade, encoding, move |connection| {
+    transport::upgrade(upgrade, encoding, move |connection| {
         running.talk(connection, config)
     })
 }
@@ -160,23 +173,31 @@ struct Running {
 }
 
 impl Running {
-    /// The encoded output since the last call, and whether the program has ended.
-    fn poll(&mut self) -> (Vec<u8>, bool) {
-        let mut state = self.engine.served.now();
+    /// Returns the encoded output since the last call, and records the exit code.
+    fn poll(&mut self) -> PolledOutput {
+        let mut state = self.engine.served.lock_at_present();
         let (printed, exit_code) = state.console.poll_exec(&mut self.session);
         if let Some(exec) = state.execs.find(&self.id) {
             exec.exit_code = exit_code;
         }
-        let bytes = printed
-            .iter()
-            .flat_map(|(is_error, text)| self.encoding.encode(*is_error, text));
-        (bytes.collect(), exit_code.is_some())
+
+        let mut bytes = Vec::new();
+        for (is_error, text) in &printed {
+            bytes.extend(
+                self.encoding
+                    .encode(StandardStream::stderr_if(*is_error), text),
+            );
+        }
+        PolledOutput {
+            bytes,
+            is_last: exit_code.is_some(),
+        }
     }
 
     fn send(&self, input: TerminalInput) {
         self.engine
             .served
-            .now()
+            .lock_at_present()
             .console
             .send_input(&self.session, input);
     }
@@ -184,20 +205,21 @@ impl Running {
     /// Connects the program to the client.
     async fn talk(mut self, mut connection: Connection, config: ExecConfig) -> io::Result<()> {
         let mut tty = Tty::new(&config.detach_keys).map_err(io::Error::other)?;
-        let (mut reader, mut total) = (InputReader::new(config.attach_stdin), 0);
+        let mut reader = InputReader::new(config.attach_stdin);
+        let mut input_bytes = 0;
         let mut keys = VecDeque::new();
+
         loop {
-            let (bytes, has_ended) = self.poll();
+            let output = self.poll();
             connection
-                .write_all(&[std::mem::take(&mut tty.echo), bytes].concat())
+                .write_all(&[tty.take_echo(), output.bytes].concat())
                 .await?;
-            if has_ended {
-                return attach::close(connection).await;
+            if output.is_last {
+                return transport::close(connection).await;
             }
+
             // A line is answered before the next one is echoed.
-            if let Some(typed) =
-                std::iter::from_fn(|| keys.pop_front()).find_map(|key| tty.press(key))
-            {
+            if let Some(typed) = tty.press_until_complete(&mut keys) {
                 self.send(match typed {
                     Typed::Detach => return Ok(()),
                     Typed::Line(line) => TerminalInput::Text(line),
@@ -206,19 +228,14 @@ impl Running {
                 });
                 continue;
             }
-            connection.write_all(&std::mem::take(&mut tty.echo)).await?;
+            connection.write_all(&tty.take_echo()).await?;
+
             let Some(input) = reader.read(&mut connection).await? else {
                 continue;
             };
-            total += input.len();
-            if total > INPUT_BYTES_MAX {
-                let why = format!(
-                    "more than {} MiB of standard input is not simulated\n",
-                    INPUT_BYTES_MAX >> 20
-                );
-                connection
-                    .write_all(&self.encoding.encode(true, &why))
-                    .await?;
+            input_bytes += input.len();
+            if input_bytes > INPUT_BYTES_MAX {
+                connection.write_all(&self.input_limit_error()).await?;
                 self.send(TerminalInput::Interrupt);
                 reader.is_open = false;
             } else if config.tty {
@@ -230,5 +247,13 @@ impl Running {
                 self.send(TerminalInput::End);
             }
         }
+    }
+
+    fn input_limit_error(&self) -> Vec<u8> {
+        let why = format!(
+            "more than {} MiB of standard input is not simulated\n",
+            INPUT_BYTES_MAX >> 20
+        );
+        self.encoding.encode(StandardStream::Stderr, &why)
     }
 }

@@ -7,47 +7,63 @@
 use std::net::IpAddr;
 
 use axum::extract::Request;
-use axum::http::header::{HOST, ORIGIN};
+use axum::http::header::{HOST, HeaderName, ORIGIN};
 use axum::http::uri::{Authority, Uri};
 
 use crate::args::canonical_host;
 
-/// Why a request is refused, if it is. `own` is the address of `--listen`, and `allowed` are the
-/// names of `--allow-host`.
-pub(super) fn refusal(request: &Request, own: IpAddr, allowed: &[String]) -> Option<String> {
-    let texts = |name| {
-        let values = request.headers().get_all(name).iter();
-        values.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
-    };
-    let is_allowed = |it: &Authority| allowed.contains(&canonical_host(it));
-    let mut port = None;
-    for text in texts(HOST).chain(request.uri().authority().map(ToString::to_string)) {
+/// Why a request is refused, if it is. `allowed` are the names of `--allow-host`.
+pub(super) fn refusal(
+    request: &Request,
+    listen_address: IpAddr,
+    allowed: &[String],
+) -> Option<String> {
+    let is_allowed = |authority: &Authority| allowed.contains(&canonical_host(authority));
+
+    let mut engine_port = None;
+    let host_in_uri = request.uri().authority().map(ToString::to_string);
+    for text in header_texts(request, HOST).chain(host_in_uri) {
         match text.parse() {
-            Ok(host) if is_local(&host, own) || is_allowed(&host) => port = host.port_u16(),
-            // No browser sends that.
+            Ok(host) if is_local(&host, listen_address) || is_allowed(&host) => {
+                engine_port = host.port_u16()
+            }
+            // No browser sends an empty host.
             Err(_) if text.is_empty() => {}
             host => return Some(message("Host", &text, host.ok().as_ref())),
         }
     }
-    texts(ORIGIN).find_map(|text| {
+
+    for text in header_texts(request, ORIGIN) {
         let uri = text.parse::<Uri>().ok().filter(|it| it.scheme().is_some());
-        match uri.as_ref().and_then(Uri::authority) {
-            // Other ports of this machine have other pages, such as those that a scenario
-            // publishes.
-            Some(it) if is_local(it, own) && it.port_u16() == port || is_allowed(it) => None,
-            origin => Some(message("Origin", &text, origin)),
+        let Some(origin) = uri.as_ref().and_then(Uri::authority) else {
+            return Some(message("Origin", &text, None));
+        };
+
+        // Other ports of this machine have other pages, such as those that a scenario publishes.
+        let is_this_engine = is_local(origin, listen_address) && origin.port_u16() == engine_port;
+        if !is_this_engine && !is_allowed(origin) {
+            return Some(message("Origin", &text, Some(origin)));
         }
-    })
+    }
+    None
 }
 
-/// Whether no site can have a name. Clients that may talk to a socket call any engine `docker`.
-fn is_local(authority: &Authority, own: IpAddr) -> bool {
+fn header_texts(request: &Request, name: HeaderName) -> impl Iterator<Item = String> {
+    let values = request.headers().get_all(name).iter();
+    values.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
+}
+
+/// Whether a host has a name or an address that no other site can have.
+fn is_local(authority: &Authority, listen_address: IpAddr) -> bool {
     let name = canonical_host(authority);
-    let address = name.trim_matches(['[', ']']).parse::<IpAddr>();
-    ["docker", "localhost"].contains(&name.as_str())
-        || name.ends_with(".localhost")
-        || address
-            .is_ok_and(|it| it.to_canonical().is_loopback() || it.is_unspecified() || it == own)
+    if let Ok(address) = name.trim_matches(['[', ']']).parse::<IpAddr>() {
+        return address.to_canonical().is_loopback()
+            || address.is_unspecified()
+            || address == listen_address;
+    }
+
+    // Clients that may talk to a socket call any engine `docker`.
+    name == "docker" || name == "localhost" || name.ends_with(".localhost")
 }
 
 fn message(header: &str, text: &str, authority: Option<&Authority>) -> String {

@@ -8,13 +8,16 @@ use std::time::Duration;
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::{Request, State as Shared};
+use axum::http::request::Parts;
 use axum::http::{Response, StatusCode, header};
 use serde::Serialize;
 use swarmlab_core::api::{ErrorResponse, ExecCreated};
-use swarmlab_core::docker::http::{Request as Asked, RequestTarget, Response as Answer, headers};
+use swarmlab_core::docker::http::{
+    Request as CoreRequest, RequestTarget, Response as CoreResponse, headers,
+};
 
 use super::clock::Times;
-use super::{Served, State, attach, exec, guard, stream};
+use super::{Served, State, archive, attach, exec, guard, stream};
 
 /// The engine of one node.
 #[derive(Clone)]
@@ -33,52 +36,48 @@ pub(super) fn router(served: Arc<Served>, node: String) -> Router {
         .with_state(Engine { served, node })
 }
 
+/// Routes a request. Those that stream or carry an archive have handlers of their own.
 async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Body> {
-    if let Some(why) = guard::refusal(
-        &request,
-        engine.served.address,
-        &engine.served.allowed_hosts,
-    ) {
+    let served = &engine.served;
+    if let Some(why) = guard::refusal(&request, served.address, &served.allowed_hosts) {
         return refuse(StatusCode::FORBIDDEN, &why);
     }
+
     let method = request.method().to_string();
-    let address = request.uri().to_string();
-    let target = RequestTarget::read(&address);
+    let uri = request.uri().to_string();
+    let target = RequestTarget::read(&uri);
+    let or_refusal = |result: Result<Response<Body>, CoreResponse>| {
+        result.unwrap_or_else(|refusal| respond(&refusal, None))
+    };
+
     match (method.as_str(), target.path().as_slice()) {
         ("GET" | "HEAD" | "PUT", ["containers", name, "archive"]) => {
-            return super::archive::answer(engine, name, &target, request).await;
+            archive::answer(engine, name, &target, request).await
         }
-        ("GET", ["events"]) => return stream::events(engine, address),
-        ("GET", ["containers", name, action @ ("logs" | "stats")])
-        | ("POST", ["containers", name, action @ ("attach" | "wait")]) => {
-            return attach::answer(engine, name, action, request)
-                .unwrap_or_else(|refusal| respond(&refusal, None));
+        ("GET", ["containers", name, "logs"]) => or_refusal(attach::logs(&engine, name, &uri)),
+        ("GET", ["containers", name, "stats"]) => or_refusal(attach::stats(engine, name, &target)),
+        ("POST", ["containers", name, "wait"]) => or_refusal(attach::wait(&engine, name, &uri)),
+        ("POST", ["containers", name, "attach"]) => {
+            or_refusal(attach::attach(&engine, name, request))
         }
+        ("GET", ["events"]) => stream::events(engine, uri),
         ("GET", ["services" | "tasks", name, "logs"]) => {
-            return stream::logs(engine, (*name).to_owned(), &address);
+            or_refusal(stream::logs(engine, (*name).to_owned(), &uri))
         }
-        ("POST", ["exec", id, "start"]) => {
-            return exec::start(engine, (*id).to_owned(), request).await;
-        }
-        _ => {}
+        ("POST", ["exec", id, "start"]) => exec::start(engine, (*id).to_owned(), request).await,
+        _ => answer_once(engine, request).await,
     }
-    let auth = request.headers().get("x-registry-auth");
-    let auth = auth
-        .and_then(|value| value.to_str().ok())
-        .unwrap_or_default()
-        .to_owned();
-    let content_type = request.headers().get(header::CONTENT_TYPE);
-    let content_type = content_type.and_then(|value| value.to_str().ok());
-    let content_type = content_type.unwrap_or("application/json").to_owned();
-    let Ok(body) = axum::body::to_bytes(request.into_body(), BODY_BYTES_MAX).await else {
+}
+
+/// Answers a request that has a single response, after the time that the engine takes for it.
+async fn answer_once(engine: Engine, request: Request) -> Response<Body> {
+    let (head, body) = request.into_parts();
+    let Ok(body) = axum::body::to_bytes(body, BODY_BYTES_MAX).await else {
         return plain(StatusCode::PAYLOAD_TOO_LARGE, "the body is too large");
     };
-    let body = String::from_utf8_lossy(&body);
-    let mut asked = Asked::new(&method, &address, &body);
-    asked.content_type = content_type;
-    asked.set_registry_auth(&auth);
-    let work = move || engine.ask(asked);
-    match tokio::task::spawn_blocking(work).await {
+
+    let asked = core_request(&head, &body);
+    match tokio::task::spawn_blocking(move || engine.ask(asked)).await {
         Ok((answer, wait)) => {
             tokio::time::sleep(wait).await;
             answer
@@ -87,19 +86,47 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
     }
 }
 
+fn core_request(head: &Parts, body: &[u8]) -> CoreRequest {
+    let header_text = |name: &str| head.headers.get(name)?.to_str().ok();
+    let body = String::from_utf8_lossy(body);
+
+    let mut asked = CoreRequest::new(head.method.as_str(), &head.uri.to_string(), &body);
+    asked.content_type = header_text("content-type")
+        .unwrap_or("application/json")
+        .into();
+    asked.set_registry_auth(header_text("x-registry-auth").unwrap_or_default());
+    asked
+}
+
+/// Returns the body of a successful `GET` at the engine of a node, or else the engine's refusal.
+pub(super) fn get_body(state: &mut State, node: &str, uri: &str) -> Result<String, CoreResponse> {
+    match state.console.ask(node, &CoreRequest::new("GET", uri, "")) {
+        Ok((answer, _)) if answer.status == StatusCode::OK.as_u16() => Ok(answer.body),
+        Ok((refusal, _)) => Err(refusal),
+        Err(why) => Err(engine_error(
+            StatusCode::SERVICE_UNAVAILABLE,
+            why.trim_end(),
+        )),
+    }
+}
+
 impl Engine {
     /// Sends a request to the engine. Returns the response, and the real time to wait before
     /// sending it.
-    fn ask(&self, mut asked: Asked) -> (Response<Body>, Duration) {
-        let mut state = self.served.now();
+    fn ask(&self, mut asked: CoreRequest) -> (Response<Body>, Duration) {
+        let mut state = self.served.lock_at_present();
         if let Some(answer) = self.exec(&mut state, &asked) {
             return (answer, Duration::ZERO);
         }
+
         asked.target = state.times().translate_target(&asked.target);
         match state.console.ask(&self.node, &asked) {
             Ok((answer, wait_ns)) => {
                 let times = state.times();
-                (respond(&answer, Some(&times)), state.clock.outside(wait_ns))
+                (
+                    respond(&answer, Some(&times)),
+                    state.clock.real_duration(wait_ns),
+                )
             }
             Err(why) => {
                 let refusal = refuse(StatusCode::SERVICE_UNAVAILABLE, why.trim_end());
@@ -109,7 +136,7 @@ impl Engine {
     }
 
     /// Answers requests about execs, which are kept here and not in the core.
-    fn exec(&self, state: &mut State, asked: &Asked) -> Option<Response<Body>> {
+    fn exec(&self, state: &mut State, asked: &CoreRequest) -> Option<Response<Body>> {
         let target = RequestTarget::read(&asked.target);
         Some(match (asked.method.as_str(), target.path().as_slice()) {
             ("POST", ["containers", name, "exec"]) => {
@@ -132,15 +159,16 @@ impl Engine {
 }
 
 /// Converts a response of the core, with its timestamps in client time.
-pub(super) fn respond(answer: &Answer, times: Option<&Times>) -> Response<Body> {
+pub(super) fn respond(answer: &CoreResponse, times: Option<&Times>) -> Response<Body> {
     let status = StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
-    let body = match (answer.content_type.as_str(), times) {
-        ("application/json", Some(times)) => Bytes::from(times.translate(&answer.body)),
-
+    let is_json = answer.content_type == "application/json";
+    let body = match times {
+        Some(times) if is_json => Bytes::from(times.translate(&answer.body)),
         _ => Bytes::from(answer.body.clone()),
     };
+
     // Clients read several JSON values, such as the progress of a pull, only from chunks.
-    let body = if answer.content_type == "application/json" && answer.body.lines().count() > 1 {
+    let body = if is_json && answer.body.lines().count() > 1 {
         let lines = body.split_inclusive(|&byte| byte == b'\n');
         let chunks: Vec<std::io::Result<Bytes>> =
             lines.map(|line| Ok(body.slice_ref(line))).collect();
@@ -151,6 +179,7 @@ pub(super) fn respond(answer: &Answer, times: Option<&Times>) -> Response<Body> 
     with_head(status, &answer.content_type, body)
 }
 
+/// Builds a response with the headers that the engine always sends.
 pub(super) fn with_head(status: StatusCode, content_type: &str, body: Body) -> Response<Body> {
     let mut response = Response::builder()
         .status(status)
@@ -162,14 +191,19 @@ pub(super) fn with_head(status: StatusCode, content_type: &str, body: Body) -> R
 }
 
 fn json(status: StatusCode, body: &impl Serialize) -> Response<Body> {
-    respond(&Answer::json(status.as_u16(), body), None)
+    respond(&CoreResponse::json(status.as_u16(), body), None)
 }
 
-fn plain(status: StatusCode, body: &'static str) -> Response<Body> {
+pub(super) fn plain(status: StatusCode, body: &'static str) -> Response<Body> {
     with_head(status, "text/plain; charset=utf-8", Body::from(body))
 }
 
 /// An error response in the engine's format.
 pub(super) fn refuse(status: StatusCode, message: &str) -> Response<Body> {
-    json(status, &ErrorResponse { message })
+    respond(&engine_error(status, message), None)
+}
+
+/// An error in the engine's format, as the core would return it.
+pub(super) fn engine_error(status: StatusCode, message: &str) -> CoreResponse {
+    CoreResponse::json(status.as_u16(), &ErrorResponse { message })
 }

@@ -41,16 +41,18 @@ impl Output {
         if text.is_empty() {
             return;
         }
+
         let lines = text.lines().count();
         let lost = self.lost_lines.load(Ordering::Relaxed);
         let text = match lost {
             0 => text,
             lost => format!("({lost} lines were dropped: the output was not read)\n{text}"),
         };
-        let change = match self.texts.try_send(text) {
+
+        let unreported_lines = match self.texts.try_send(text) {
             Ok(()) => 0,
             Err(_) => lost + lines,
         };
-        self.lost_lines.store(change, Ordering::Relaxed);
+        self.lost_lines.store(unreported_lines, Ordering::Relaxed);
     }
 }

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::body::Body;
-use axum::http::{Request, Response, Uri, header};
+use axum::http::{Request, Response, StatusCode, Uri, header};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
@@ -20,35 +20,44 @@ use super::{EVENT_PRINT_INTERVAL, Served};
 /// A service can publish thousands of ports; file descriptors must be left for the engines.
 const LISTENERS_MAX: usize = 128;
 
-/// The listener of each published port; `None` if it could not be bound.
 #[derive(Default)]
-pub(super) struct Ports(BTreeMap<PublishedPort, Option<JoinHandle<()>>>);
+pub(super) struct Ports {
+    /// The task that listens for each published port; `None` if it could not be bound.
+    listeners: BTreeMap<PublishedPort, Option<JoinHandle<()>>>,
+}
 
 impl Ports {
     /// Binds the ports that are new, and frees those that are no longer published.
     pub(super) async fn update(&mut self, served: &Arc<Served>) {
-        let wanted = BTreeMap::from_iter(served.now().console.published_ports());
-        let gone = self.0.extract_if(.., |port, _| !wanted.contains_key(port));
+        let wanted = BTreeMap::from_iter(served.lock_at_present().console.published_ports());
+
+        let gone = self
+            .listeners
+            .extract_if(.., |port, _| !wanted.contains_key(port));
         for listener in gone.filter_map(|(_, listener)| listener) {
             listener.abort();
             // The port is free once the task has ended, which it does with an error.
             let _ = listener.await;
         }
+
         let mut lines = Vec::new();
-        let mut count = self.0.values().flatten().count();
+        let mut bound_count = self.listeners.values().flatten().count();
         for (port, name) in wanted {
-            if self.0.contains_key(&port) {
+            if self.listeners.contains_key(&port) {
                 continue;
             }
-            let (listener, place) = match bind(served.address, port.port, count).await {
-                Ok((listener, place)) => (Some(listener), place),
+
+            let (task, place) = match bind(served.address, port.port, bound_count).await {
+                Ok((listener, url)) => {
+                    bound_count += 1;
+                    let task = tokio::spawn(accept(listener, Arc::clone(served), port.clone()));
+                    (Some(task), url)
+                }
                 Err(why) => (None, format!("not bound: {why}")),
             };
-            count += usize::from(listener.is_some());
             let node = port.node.as_deref().unwrap_or("*");
             lines.push(format!("{name}  {node}:{}  {place}\n", port.port));
-            let start = |listener| tokio::spawn(accept(listener, Arc::clone(served), port.clone()));
-            self.0.insert(port.clone(), listener.map(start));
+            self.listeners.insert(port, task);
         }
         served.output.say(lines.concat());
     }
@@ -61,6 +70,7 @@ async fn bind(address: IpAddr, port: u16, bound_count: usize) -> io::Result<(Tcp
             "the limit is {LISTENERS_MAX} ports"
         )));
     }
+
     let (listener, note) = match TcpListener::bind((address, port)).await {
         Ok(listener) => (listener, String::new()),
         Err(why) => (
@@ -79,7 +89,9 @@ async fn accept(listener: TcpListener, served: Arc<Served>, port: PublishedPort)
             tokio::time::sleep(EVENT_PRINT_INTERVAL).await;
             continue;
         };
-        let (served, port) = (Arc::clone(&served), port.clone());
+
+        let served = Arc::clone(&served);
+        let port = port.clone();
         let service = service_fn(move |request: Request<_>| {
             std::future::ready(page(&served, &port, request.uri()))
         });
@@ -96,11 +108,16 @@ async fn accept(listener: TcpListener, served: Arc<Served>, port: PublishedPort)
 /// The response of a task. An error closes the connection without one.
 fn page(served: &Served, port: &PublishedPort, uri: &Uri) -> Result<Response<Body>, String> {
     let path = uri.path_and_query().map_or("/", |path| path.as_str());
-    let fetched = served.now().console.fetch(port, path);
+    let fetched = served.lock_at_present().console.fetch(port, path);
     let (status, body) =
         fetched.inspect_err(|why| served.output.say(format!("{}\n", why.trim_end())))?;
-    let extension = uri.path().rsplit_once('.').filter(|_| status == 200);
-    let content_type = match extension.map(|(_, extension)| extension) {
+
+    // An error page does not have the type of the file that was asked for.
+    let extension = match uri.path().rsplit_once('.') {
+        Some((_, extension)) if status == StatusCode::OK.as_u16() => Some(extension),
+        _ => None,
+    };
+    let content_type = match extension {
         Some("css") => "text/css",
         Some("js") => "text/javascript",
         Some("json") => "application/json",
@@ -110,6 +127,7 @@ fn page(served: &Served, port: &PublishedPort, uri: &Uri) -> Result<Response<Bod
         _ if body.contains("</") => "text/html; charset=utf-8",
         _ => "text/plain; charset=utf-8",
     };
+
     Response::builder()
         .status(status)
         .header(header::CONTENT_TYPE, content_type)

@@ -2,6 +2,17 @@
 //!
 //! Upstream: `termios(3)` in canonical mode, moby `term/{ascii,proxy}.go`.
 
+use std::collections::VecDeque;
+
+const CTRL_C: u8 = 0x03;
+const CTRL_D: u8 = 0x04;
+const BACKSPACE: u8 = 0x08;
+const DELETE: u8 = 0x7f;
+/// The bits of a key that remain when it is pressed with Ctrl.
+const CTRL_MASK: u8 = 0x1f;
+/// Goes back, overwrites a character with a space, and goes back again.
+const ERASE_CHARACTER: &[u8] = b"\x08 \x08";
+
 /// What a key completes.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Typed {
@@ -19,7 +30,7 @@ pub(super) enum Typed {
 pub(super) struct Tty {
     line: Vec<u8>,
     detach_keys: Vec<u8>,
-    /// How many of them were just typed.
+    /// How many of the detach keys were just typed.
     matched: usize,
     /// What the terminal has to show for the keys so far.
     pub(super) echo: Vec<u8>,
@@ -28,20 +39,17 @@ pub(super) struct Tty {
 impl Tty {
     /// A terminal with detach keys such as `ctrl-a,x`; empty for the default.
     pub(super) fn new(keys: &str) -> Result<Self, String> {
-        let key = |name: &str| match (
-            name.as_bytes(),
-            name.strip_prefix("ctrl-").map(str::as_bytes),
-        ) {
-            (&[key], _) => Ok(key),
-            (_, Some(&[key @ (b'a'..=b'z' | b'@' | b'['..=b'_')])) => Ok(key & 0x1f),
-            _ => Err(format!("Invalid detach keys ({keys}) provided")),
-        };
         let names = if keys.is_empty() {
             "ctrl-p,ctrl-q"
         } else {
             keys
         };
-        let detach_keys = names.split(',').map(key).collect::<Result<_, _>>()?;
+        let detach_keys = names
+            .split(',')
+            .map(parse_key)
+            .collect::<Option<_>>()
+            .ok_or_else(|| format!("Invalid detach keys ({keys}) provided"))?;
+
         Ok(Self {
             line: Vec::new(),
             detach_keys,
@@ -50,35 +58,67 @@ impl Tty {
         })
     }
 
+    pub(super) fn take_echo(&mut self) -> Vec<u8> {
+        std::mem::take(&mut self.echo)
+    }
+
+    /// Presses queued keys until one completes something. The others stay in the queue.
+    pub(super) fn press_until_complete(&mut self, keys: &mut VecDeque<u8>) -> Option<Typed> {
+        while let Some(key) = keys.pop_front() {
+            if let Some(typed) = self.press(key) {
+                return Some(typed);
+            }
+        }
+        None
+    }
+
+    /// Echoes a key, and returns what it completes, if anything.
     pub(super) fn press(&mut self, key: u8) -> Option<Typed> {
         self.matched = if self.detach_keys.get(self.matched) == Some(&key) {
             self.matched + 1
         } else {
             0
         };
+        if self.matched == self.detach_keys.len() {
+            return Some(Typed::Detach);
+        }
+
         match key {
-            _ if self.matched == self.detach_keys.len() => return Some(Typed::Detach),
             b'\r' | b'\n' => {
                 self.echo.extend(b"\r\n");
                 let line = std::mem::take(&mut self.line);
                 return Some(Typed::Line(format!("{}\n", String::from_utf8_lossy(&line))));
             }
-            3 => {
+            CTRL_C => {
                 self.line.clear();
                 self.echo.extend(b"^C\r\n");
                 return Some(Typed::Interrupt);
             }
-            4 if self.line.is_empty() => {
+            CTRL_D if self.line.is_empty() => {
                 self.echo.extend(b"\r\n");
                 return Some(Typed::End);
             }
-            8 | 127 if self.line.pop().is_some() => self.echo.extend(b"\x08 \x08"),
-            ..b' ' | 127 => {}
+            BACKSPACE | DELETE if !self.line.is_empty() => {
+                self.line.pop();
+                self.echo.extend(ERASE_CHARACTER);
+            }
+            _ if key.is_ascii_control() => {}
             _ => {
                 self.line.push(key);
                 self.echo.push(key);
             }
         }
         None
+    }
+}
+
+/// Parses the name of a detach key, such as `x` or `ctrl-a`.
+fn parse_key(name: &str) -> Option<u8> {
+    if let [key] = *name.as_bytes() {
+        return Some(key);
+    }
+    match *name.strip_prefix("ctrl-")?.as_bytes() {
+        [key @ (b'a'..=b'z' | b'@' | b'['..=b'_')] => Some(key & CTRL_MASK),
+        _ => None,
     }
 }

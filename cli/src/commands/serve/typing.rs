@@ -19,12 +19,10 @@ pub(super) fn type_lines(served: &Served, exit: &mpsc::Sender<()>) {
             Ok(0) | Err(_) => return,
             Ok(_) => {}
         }
-        let mut state = served.now();
-        match shell::enter(
-            &mut state.console,
-            line.trim_end_matches(['\r', '\n']),
-            None,
-        ) {
+
+        let mut state = served.lock_at_present();
+        let command = line.trim_end_matches(['\r', '\n']);
+        match shell::enter(&mut state.console, command, None) {
             Ok(Next::Line | Next::Failed) => {}
             Ok(Next::Exit) | Err(_) => {
                 let _ = exit.blocking_send(());
@@ -43,6 +41,7 @@ fn await_input() -> io::Result<()> {
     use rustix::io::Errno;
 
     const INPUT_POLL_INTERVAL: Duration = Duration::from_millis(200);
+
     let stdin = io::stdin();
     let is_in_foreground = || match rustix::termios::tcgetpgrp(&stdin) {
         // Only the controlling terminal has jobs. Any other may always be read.
@@ -50,14 +49,17 @@ fn await_input() -> io::Result<()> {
         group => group.map(|it| it == rustix::process::getpgrp()),
     };
     let timeout = Timespec::try_from(INPUT_POLL_INTERVAL).map_err(io::Error::other)?;
+
     loop {
         if !is_in_foreground()? {
             std::thread::sleep(INPUT_POLL_INTERVAL);
             continue;
         }
+
         let mut polled = [PollFd::new(&stdin, PollFlags::IN)];
         match poll(&mut polled, Some(&timeout)) {
             Ok(0) | Err(Errno::INTR) => {}
+            // The job may have been sent to the background while it waited.
             Ok(_) if is_in_foreground()? => return Ok(()),
             Ok(_) => {}
             Err(error) => return Err(error.into()),
