@@ -9,7 +9,7 @@ use swarmlab_core::report::document::{Document, FileLocation};
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::{Color, Engine};
-use crate::docker::{self, Endpoint};
+use crate::docker::{self, Endpoint, EngineAnswers};
 use crate::input;
 use crate::output::complain;
 
@@ -36,19 +36,20 @@ pub(crate) fn snapshot(
     color: Color,
 ) -> io::Result<Option<ParsedScenario>> {
     let endpoint = Endpoint::find(engine.host.as_deref(), engine.context.as_deref())?;
-    let (answers, refused) = docker::ask(&endpoint)?;
+    let EngineAnswers {
+        answers,
+        refused_kinds,
+    } = docker::ask(&endpoint)?;
     let sources: Vec<(String, String)> = answers.into_iter().map(|it| (it.name, it.text)).collect();
     let mut scenario = imported(&sources, redact, color);
-    for kind in refused {
+
+    for kind in refused_kinds {
         complain!("warning: {endpoint} refuses GET /{kind}: the import continues without it");
-        let snapshot = scenario
-            .as_mut()
-            .and_then(|it| it.existing.snapshot.as_mut());
-        if let Some(unread) = snapshot
-            .map(|it| &mut it.unread)
-            .filter(|it| !it.iter().any(|it| it == kind))
+        if let Some(scenario) = &mut scenario
+            && let Some(snapshot) = &mut scenario.existing.snapshot
+            && !snapshot.unread.iter().any(|unread| unread == kind)
         {
-            unread.push(kind.to_owned());
+            snapshot.unread.push(kind.to_owned());
         }
     }
     Ok(scenario)
@@ -65,6 +66,7 @@ pub(crate) fn imported(
         .map(|(_, text)| InspectOutput { text })
         .collect();
     let imported = import(&inputs, redact);
+
     for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
         input::report(diagnostics, text, name, color);
     }
@@ -74,12 +76,19 @@ pub(crate) fn imported(
 /// Points the cases of a document that have no place at the file of their cluster: at the line of
 /// their node, or at the first. Without a file, no case has a place.
 pub(crate) fn place_cases(document: &mut Document, file: Option<&Path>, scenario: &ParsedScenario) {
+    let file = file.filter(|path| *path != Path::new("-"));
     for case in &mut document.cases {
-        let node = scenario.nodes.iter().find(|it| it.name == case.name);
-        let line = Some(node.map_or(1, |it| it.span.line.max(1)));
-        case.place = file.filter(|it| *it != Path::new("-")).map(|file| {
-            let file = file.to_string_lossy().into_owned();
-            case.place.take().unwrap_or(FileLocation { file, line })
-        });
+        let Some(file) = file else {
+            case.place = None;
+            continue;
+        };
+
+        if case.place.is_none() {
+            let node = scenario.nodes.iter().find(|node| node.name == case.name);
+            case.place = Some(FileLocation {
+                file: file.to_string_lossy().into_owned(),
+                line: Some(node.map_or(1, |node| node.span.line.max(1))),
+            });
+        }
     }
 }

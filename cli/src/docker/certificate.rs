@@ -21,9 +21,9 @@ const RSA_BITS_MIN: usize = 2048;
 
 /// The signed part of a certificate.
 pub(super) struct CertificateFields {
-    /// All of it, as it is signed.
+    /// The whole part, as it is signed.
     pub(super) signed: Vec<u8>,
-    /// Whether it is of version 1, which has no extensions.
+    /// Whether the certificate is of version 1, which has no extensions.
     pub(super) is_first_version: bool,
     validity: Vec<u8>,
     pub(super) key: SubjectPublicKeyInfoDer<'static>,
@@ -32,7 +32,10 @@ pub(super) struct CertificateFields {
 
 /// The encoded elements of a sequence.
 fn elements(der: &[u8]) -> Option<Vec<Vec<u8>>> {
-    yasna::parse_der(der, |it| it.collect_sequence_of(|it| it.read_der())).ok()
+    yasna::parse_der(der, |sequence| {
+        sequence.collect_sequence_of(|element| element.read_der())
+    })
+    .ok()
 }
 
 /// An encoded value without its tag and length.
@@ -41,80 +44,112 @@ fn content(der: &[u8]) -> Option<Vec<u8>> {
     Some(value.value().to_vec())
 }
 
+/// Decodes a time into the form `20270301120000Z`.
+fn time_with_century(der: &[u8]) -> Option<String> {
+    const SHORT_LENGTH: usize = "YYMMDDHHMMSSZ".len();
+
+    let text = String::from_utf8(content(der)?).ok()?;
+    // The short form is for the years from 1950 to 2049.
+    let century = match text.len() {
+        SHORT_LENGTH if text.as_str() < "50" => "20",
+        SHORT_LENGTH => "19",
+        _ => "",
+    };
+    Some(format!("{century}{text}"))
+}
+
+/// Returns the size of the RSA key in a bit string, rounded up to whole bytes.
+fn rsa_key_bits(bit_string: &[u8]) -> Option<usize> {
+    let bytes = content(bit_string)?;
+    let (_unused_bit_count, key) = bytes.split_first()?;
+    let modulus = content(elements(key)?.first()?)?;
+    Some(8 * modulus.iter().skip_while(|byte| **byte == 0).count())
+}
+
 impl CertificateFields {
     pub(super) fn of(certificate: &[u8]) -> Option<Self> {
         let signed = elements(certificate)?.into_iter().next()?;
-        let all = elements(&signed)?;
-        let is_first_version = all.first()?.first() != Some(&VERSION);
-        // The serial number, the algorithm, the issuer, the validity, the subject, the key.
-        let fields = &all[usize::from(!is_first_version)..];
+        let signed_fields = elements(&signed)?;
+
+        // Version 1 leaves out the field `version`.
+        let is_first_version = signed_fields.first()?.first() != Some(&VERSION);
+        let fields = if is_first_version {
+            &signed_fields[..]
+        } else {
+            &signed_fields[1..]
+        };
+        let [_serial, _algorithm, _issuer, validity, _subject, key, ..] = fields else {
+            return None;
+        };
+
         Some(Self {
             is_first_version,
-            validity: fields.get(3)?.clone(),
-            key: fields.get(5)?.clone().into(),
+            validity: validity.clone(),
+            key: key.clone().into(),
             extensions: fields
                 .last()
-                .filter(|it| it.first() == Some(&EXTENSIONS))
+                .filter(|field| field.first() == Some(&EXTENSIONS))
                 .cloned(),
             signed,
         })
     }
 
-    /// Whether a time such as `20270301120000Z` is within its dates.
+    /// Whether a time such as `20270301120000Z` is within the certificate's dates.
     pub(super) fn is_valid_at(&self, now: &str) -> bool {
-        let time = |der: &Vec<u8>| {
-            let text = String::from_utf8(content(der)?).ok()?;
-            // The short form is for the years from 1950 to 2049.
-            let century = match text.len() {
-                13 if text.as_str() < "50" => "20",
-                13 => "19",
-                _ => "",
-            };
-            Some(format!("{century}{text}"))
-        };
-        let times = elements(&self.validity).unwrap_or_default();
-        let times: Vec<String> = times.iter().filter_map(time).collect();
+        let times: Vec<String> = elements(&self.validity)
+            .unwrap_or_default()
+            .iter()
+            .filter_map(|der| time_with_century(der))
+            .collect();
         matches!(&times[..], [from, to] if (from.as_str()..=to.as_str()).contains(&now))
     }
 
-    /// The kind of its key, if swarmlab cannot use that.
+    /// Names the kind of the certificate's key, if swarmlab cannot use that.
     pub(super) fn unusable_key(&self) -> Option<String> {
         let [algorithm, key] = &elements(&self.key)?[..] else {
             return None;
         };
         let algorithm = content(algorithm)?;
         if algorithm == *alg_id::RSA_ENCRYPTION {
-            let modulus = content(elements(content(key)?.get(1..)?)?.first()?)?;
-            let bits = 8 * modulus.iter().skip_while(|it| **it == 0).count();
+            let bits = rsa_key_bits(key)?;
             return (bits < RSA_BITS_MIN).then(|| format!("an RSA key of {bits} bits"));
         }
-        let kinds = [
-            (alg_id::ECDSA_P256, None),
-            (alg_id::ECDSA_P384, None),
-            (alg_id::ED25519, None),
-            (alg_id::ECDSA_P521, Some("a P-521 key")),
-            (alg_id::ECDSA_P256K1, Some("a secp256k1 key")),
-            (alg_id::ED448, Some("an Ed448 key")),
+
+        let usable = [alg_id::ECDSA_P256, alg_id::ECDSA_P384, alg_id::ED25519];
+        if usable.iter().any(|id| **id == algorithm) {
+            return None;
+        }
+
+        let unusable = [
+            (alg_id::ECDSA_P521, "a P-521 key"),
+            (alg_id::ECDSA_P256K1, "a secp256k1 key"),
+            (alg_id::ED448, "an Ed448 key"),
         ];
-        let kind = kinds.iter().find(|(id, _)| **id == algorithm);
-        kind.map_or(Some("a key of a rare kind"), |it| it.1)
-            .map(str::to_owned)
+        let kind = match unusable.into_iter().find(|(id, _)| **id == algorithm) {
+            Some((_, kind)) => kind,
+            None => "a key of a rare kind",
+        };
+        Some(kind.to_owned())
     }
 
-    /// If it says `CA:TRUE`: the position of the byte with that value in [`Self::signed`].
+    /// Returns the position in [`Self::signed`] of the byte that says `CA:TRUE`, if there is one.
     pub(super) fn authority_flag(&self) -> Option<usize> {
-        let list = yasna::parse_der(self.extensions.as_ref()?, |it| {
-            it.read_tagged(Tag::context(3), |it| it.read_der())
+        let list = yasna::parse_der(self.extensions.as_ref()?, |field| {
+            field.read_tagged(Tag::context(3), |list| list.read_der())
         });
         let extensions = elements(&list.ok()?)?;
+
         // The extensions are the end of the signed part, and each ends with its value.
         let mut end = self.signed.len();
         for extension in extensions.iter().rev() {
             let parts = elements(extension)?;
             if parts.first()? == BASIC_CONSTRAINTS {
                 let constraints = content(&content(parts.last()?)?)?;
-                let flag = || end - constraints.len() + TRUE.len() - 1;
-                return constraints.starts_with(TRUE).then(flag);
+                if !constraints.starts_with(TRUE) {
+                    return None;
+                }
+                let constraints_start = end - constraints.len();
+                return Some(constraints_start + TRUE.len() - 1);
             }
             end -= extension.len();
         }

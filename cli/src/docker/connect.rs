@@ -33,7 +33,7 @@ pub(super) async fn open(endpoint: &Endpoint) -> io::Result<Box<dyn Stream>> {
                 return Ok(Box::new(stream));
             };
             let name = ServerName::try_from(name.clone()).map_err(io::Error::other)?;
-            let connector = TlsConnector::from(std::sync::Arc::clone(&tls.0));
+            let connector = TlsConnector::from(std::sync::Arc::clone(&tls.config));
             let stream = connector.connect(name, stream).await;
             Ok(Box::new(stream.map_err(super::tls::explained)?))
         }
@@ -42,33 +42,40 @@ pub(super) async fn open(endpoint: &Endpoint) -> io::Result<Box<dyn Stream>> {
             name,
             port,
             socket,
-        } => {
-            // As docker/cli `cli/connhelper`: the client at the other end passes on the bytes.
-            let mut ssh = Command::new("ssh");
-            ssh.args(["-o", "ConnectTimeout=30", "-T"]);
-            if let Some(user) = user {
-                ssh.args(["-l", user]);
-            }
-            if let Some(port) = port {
-                ssh.args(["-p", &port.to_string()]);
-            }
-            ssh.args(["--", name, "docker"]);
-            if let Some(socket) = socket {
-                // The shell at the other end splits the words again.
-                ssh.args(["--host", &quoted(&format!("unix://{socket}"))]);
-            }
-            ssh.args(["system", "dial-stdio"]);
-            ssh.stdin(Stdio::piped()).stdout(Stdio::piped());
-            let mut child = ssh.kill_on_drop(true).spawn()?;
-            match (child.stdout.take(), child.stdin.take()) {
-                (Some(output), Some(input)) => {
-                    let stream = tokio::io::join(output, input);
-                    // The program ends when its input is closed.
-                    tokio::spawn(async move { child.wait().await });
-                    Ok(Box::new(stream))
-                }
-                _ => Err(io::Error::other("ssh has no input and output")),
-            }
-        }
+        } => spawn_as_stream(ssh_command(user.as_deref(), name, *port, socket.as_deref())),
     }
+}
+
+/// Returns the command that reaches an engine through SSH. As in docker/cli `cli/connhelper`, the
+/// client at the other end passes on the bytes.
+fn ssh_command(user: Option<&str>, host: &str, port: Option<u16>, socket: Option<&str>) -> Command {
+    let mut ssh = Command::new("ssh");
+    ssh.args(["-o", "ConnectTimeout=30", "-T"]);
+    if let Some(user) = user {
+        ssh.args(["-l", user]);
+    }
+    if let Some(port) = port {
+        ssh.args(["-p", &port.to_string()]);
+    }
+
+    ssh.args(["--", host, "docker"]);
+    if let Some(socket) = socket {
+        // The shell at the other end splits the words again.
+        ssh.args(["--host", &quoted(&format!("unix://{socket}"))]);
+    }
+    ssh.args(["system", "dial-stdio"]);
+    ssh
+}
+
+/// Starts `ssh`, and returns its input and output as a connection.
+fn spawn_as_stream(mut ssh: Command) -> io::Result<Box<dyn Stream>> {
+    ssh.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut child = ssh.kill_on_drop(true).spawn()?;
+    let (Some(output), Some(input)) = (child.stdout.take(), child.stdin.take()) else {
+        return Err(io::Error::other("ssh has no input and output"));
+    };
+
+    // The program ends when its input is closed.
+    tokio::spawn(async move { child.wait().await });
+    Ok(Box::new(tokio::io::join(output, input)))
 }

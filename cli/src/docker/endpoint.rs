@@ -5,6 +5,7 @@
 //! `cli/context/store`. Left out: named pipes of Windows, and `HTTP_PROXY`.
 
 use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -72,6 +73,7 @@ impl Endpoint {
         Self::find_in(&home, &|name| std::env::var(name).ok(), host, context)
     }
 
+    /// Like [`Self::find`], with a given home directory and environment.
     fn find_in(
         home: &Path,
         variables: &dyn Fn(&str) -> Option<String>,
@@ -80,50 +82,58 @@ impl Endpoint {
     ) -> io::Result<Self> {
         let variable = |name: &str| variables(name).filter(|value| !value.is_empty());
         let config = variable("DOCKER_CONFIG").map_or_else(|| home.join(".docker"), PathBuf::from);
-        let host = host.map(str::to_owned);
-        let named = context.map(str::to_owned);
-        let given = host.or_else(|| variable("DOCKER_HOST").filter(|_| named.is_none()));
-        let context = named.or_else(|| {
-            if given.is_some() {
-                return None;
-            }
-            variable("DOCKER_CONTEXT").or_else(|| current_context(&config))
-        });
+
+        // A host wins over any context but that of `--context`.
+        let host = host.map(str::to_owned).or_else(|| variable("DOCKER_HOST"));
+        let context = match context {
+            Some(name) => Some(name.to_owned()),
+            None if host.is_some() => None,
+            None => variable("DOCKER_CONTEXT").or_else(|| current_context(&config)),
+        };
         let headers = headers(&config, variable("DOCKER_CUSTOM_HEADERS"))?;
-        if let Some(name) = context.filter(|name| name != DEFAULT_CONTEXT) {
+        if let Some(name) = context
+            && name != DEFAULT_CONTEXT
+        {
             return Ok(Self {
                 headers,
-                ..of_context(&config, &name)?
+                ..endpoint_of_context(&config, &name)?
             });
         }
-        let given = given.or_else(|| variable("DOCKER_HOST"));
+
+        // The environment describes the default context.
         let verifies = variable("DOCKER_TLS_VERIFY").is_some();
         let tls = if verifies || variable("DOCKER_TLS").is_some() {
             let folder = variable("DOCKER_CERT_PATH").map_or(config, PathBuf::from);
-            Some(Tls::read(&folder, !verifies)?)
+            let accepts_any = !verifies;
+            Some(Tls::read(&folder, accepts_any)?)
         } else {
             None
         };
         Ok(Self {
             headers,
-            ..Self::new(given.as_deref().unwrap_or(DEFAULT_HOST), tls, None)?
+            ..Self::new(host.as_deref().unwrap_or(DEFAULT_HOST), tls, None)?
         })
     }
 
     fn new(host: &str, tls: Option<Tls>, context: Option<String>) -> io::Result<Self> {
         if host.starts_with("https://") && tls.is_none() {
             let message = format!(
-                "`{host}` needs certificates: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, as for the docker client"
+                "`{host}` needs certificates: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, as for \
+                 the docker client"
             );
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
-        let address = host.split_once("://").map_or(host, |(_, rest)| rest);
-        let prefix = address
-            .find('/')
-            .map_or("", |at| address[at..].trim_end_matches('/'))
-            .to_owned();
-        let port = if tls.is_some() { PORT_TLS } else { PORT };
-        let host = Host::parse(host, port).ok_or_else(|| {
+
+        let address = host
+            .split_once("://")
+            .map_or(host, |(_scheme, address)| address);
+        let prefix = match address.find('/') {
+            Some(slash) => address[slash..].trim_end_matches('/').to_owned(),
+            None => String::new(),
+        };
+
+        let default_port = if tls.is_some() { PORT_TLS } else { PORT };
+        let host = Host::parse(host, default_port).ok_or_else(|| {
             let message = format!(
                 "`{host}` is not a docker host: expected unix://PATH, tcp://HOST:PORT or \
                  ssh://USER@HOST"
@@ -150,7 +160,7 @@ impl Endpoint {
         }
     }
 
-    /// What to try if it cannot be reached.
+    /// What to try if the engine cannot be reached.
     pub(super) fn tip(&self) -> String {
         let tip = match &self.host {
             Host::Unix(_) => {
@@ -171,48 +181,51 @@ impl Endpoint {
 
 impl Host {
     fn parse(text: &str, default_port: u16) -> Option<Self> {
-        let (scheme, rest) = text.split_once("://").unwrap_or(("tcp", text));
+        let (scheme, address) = text.split_once("://").unwrap_or(("tcp", text));
         match scheme {
-            "unix" if rest.is_empty() => Self::parse(DEFAULT_HOST, default_port),
-            "unix" => Some(Self::Unix(PathBuf::from(rest))),
-            "tcp" | "http" | "https" => {
-                let rest = rest.split('/').next().unwrap_or_default();
-                // As docker/cli `opts/hosts.go`: `:2375` is on this machine, and `NAME:` has the
-                // usual port.
-                let own = if rest.starts_with(':') && rest.rfind(':') == Some(0) {
-                    "localhost"
-                } else {
-                    ""
-                };
-                let rest = format!("{own}{rest}");
-                let rest = rest
-                    .strip_suffix(':')
-                    .filter(|it| !it.ends_with(':'))
-                    .unwrap_or(&rest);
-                let (name, port) = name_and_port(rest)?;
-                let port = port.unwrap_or(default_port);
-                Some(Self::Tcp { name, port })
-            }
-            "ssh" => {
-                let (authority, socket) = match rest.split_once('/') {
-                    Some((authority, "")) => (authority, None),
-                    Some((authority, path)) => (authority, Some(format!("/{path}"))),
-                    None => (rest, None),
-                };
-                let (user, place) = match authority.rsplit_once('@') {
-                    Some((user, place)) => (Some(user.to_owned()), place),
-                    None => (None, authority),
-                };
-                let (name, port) = name_and_port(place)?;
-                Some(Self::Ssh {
-                    user,
-                    name,
-                    port,
-                    socket,
-                })
-            }
+            "unix" if address.is_empty() => Self::parse(DEFAULT_HOST, default_port),
+            "unix" => Some(Self::Unix(PathBuf::from(address))),
+            "tcp" | "http" | "https" => Self::parse_tcp(address, default_port),
+            "ssh" => Self::parse_ssh(address),
             _ => None,
         }
+    }
+
+    fn parse_tcp(address: &str, default_port: u16) -> Option<Self> {
+        let mut authority = address.split('/').next().unwrap_or_default().to_owned();
+
+        // As docker/cli `opts/hosts.go`: `:2375` is on this machine, and `NAME:` has the usual
+        // port. More colons belong to an IPv6 address.
+        if authority.rfind(':') == Some(0) {
+            authority.insert_str(0, "localhost");
+        }
+        if authority.ends_with(':') && !authority.ends_with("::") {
+            authority.pop();
+        }
+
+        let (name, port) = name_and_port(&authority)?;
+        let port = port.unwrap_or(default_port);
+        Some(Self::Tcp { name, port })
+    }
+
+    fn parse_ssh(address: &str) -> Option<Self> {
+        let (authority, socket) = match address.split_once('/') {
+            Some((authority, "")) => (authority, None),
+            Some((authority, path)) => (authority, Some(format!("/{path}"))),
+            None => (address, None),
+        };
+        let (user, host) = match authority.rsplit_once('@') {
+            Some((user, host)) => (Some(user.to_owned()), host),
+            None => (None, authority),
+        };
+
+        let (name, port) = name_and_port(host)?;
+        Some(Self::Ssh {
+            user,
+            name,
+            port,
+            socket,
+        })
     }
 }
 
@@ -226,6 +239,7 @@ fn name_and_port(text: &str) -> Option<(String, Option<u16>)> {
             None => (text, None),
         },
     };
+
     if name.is_empty() || name.contains(char::is_whitespace) {
         return None;
     }
@@ -243,7 +257,8 @@ struct Config {
 
 impl Config {
     fn read(folder: &Path) -> Option<Self> {
-        serde_json::from_str(&files::read(&folder.join("config.json")).ok()?).ok()
+        let text = files::read(&folder.join("config.json")).ok()?;
+        serde_json::from_str(&text).ok()
     }
 }
 
@@ -257,12 +272,10 @@ fn current_context(config: &Path) -> Option<String> {
 /// The headers of `DOCKER_CUSTOM_HEADERS`, a line of CSV, which replace those of the configuration.
 fn headers(config: &Path, custom: Option<String>) -> io::Result<Vec<(String, String)>> {
     let Some(custom) = custom else {
-        return Ok(Config::read(config)
-            .and_then(|it| it.http_headers)
-            .into_iter()
-            .flatten()
-            .collect());
+        let configured = Config::read(config).and_then(|it| it.http_headers);
+        return Ok(configured.unwrap_or_default().into_iter().collect());
     };
+
     let mut reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .from_reader(custom.as_bytes());
@@ -271,6 +284,7 @@ fn headers(config: &Path, custom: Option<String>) -> io::Result<Vec<(String, Str
         .next()
         .and_then(Result::ok)
         .unwrap_or_default();
+
     let pairs = record.iter().map(|field| {
         let (name, value) = field
             .split_once('=')
@@ -305,39 +319,50 @@ struct DockerEndpoint {
     skips_verification: bool,
 }
 
+/// Reads the contexts in `contexts/meta`, each with the name of its folder. Skips those that cannot
+/// be read.
+fn stored_contexts(contexts: &Path) -> impl Iterator<Item = (OsString, Context)> {
+    let folders = std::fs::read_dir(contexts.join("meta"));
+    folders
+        .into_iter()
+        .flatten()
+        .flatten()
+        .filter_map(|folder| {
+            let text = files::read(&folder.path().join("meta.json")).ok()?;
+            let context: Context = serde_json::from_str(&text).ok()?;
+            Some((folder.file_name(), context))
+        })
+}
+
 /// The engine of a context that `docker context create` has stored. Each has a folder for its data
 /// and one of the same name for its certificates.
-fn of_context(config: &Path, name: &str) -> io::Result<Endpoint> {
+fn endpoint_of_context(config: &Path, name: &str) -> io::Result<Endpoint> {
     let contexts = config.join("contexts");
-    let stored = std::fs::read_dir(contexts.join("meta"));
-    let stored = stored.into_iter().flatten().flatten().filter_map(|folder| {
-        let text = files::read(&folder.path().join("meta.json")).ok()?;
-        let context: Context = serde_json::from_str(&text).ok()?;
-        Some((folder.file_name(), context))
-    });
-    let mut names = Vec::new();
-    for (folder, context) in stored {
+    let mut other_names = Vec::new();
+    for (folder, context) in stored_contexts(&contexts) {
         if context.name != name {
-            names.push(context.name);
+            other_names.push(context.name);
             continue;
         }
+
         let docker = context
             .endpoints
             .docker
             .ok_or_else(|| io::Error::other(format!("the context `{name}` has no docker host")))?;
-        let folder = contexts.join("tls").join(folder).join("docker");
-        let tls = if folder.is_dir() || docker.skips_verification {
-            Some(Tls::read(&folder, docker.skips_verification)?)
+        let tls_folder = contexts.join("tls").join(folder).join("docker");
+        let tls = if tls_folder.is_dir() || docker.skips_verification {
+            Some(Tls::read(&tls_folder, docker.skips_verification)?)
         } else {
             None
         };
         return Endpoint::new(&docker.host, tls, Some(name.to_owned()));
     }
-    names.push(DEFAULT_CONTEXT.to_owned());
-    names.sort();
+
+    other_names.push(DEFAULT_CONTEXT.to_owned());
+    other_names.sort();
     let message = format!(
         "docker has no context `{name}`; there is {}",
-        names.join(", ")
+        other_names.join(", ")
     );
     Err(io::Error::new(io::ErrorKind::NotFound, message))
 }

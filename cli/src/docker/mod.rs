@@ -24,16 +24,12 @@ use swarmlab_core::import::{InspectOutput, unnamed_networks};
 
 pub(crate) use endpoint::Endpoint;
 
-/// What the import asks after `/info`, and whether it can do without. Socket proxies often refuse
-/// secrets.
-const KINDS: [(&str, bool); 6] = [
-    ("nodes", false),
-    ("services", false),
-    ("tasks", true),
-    ("networks", true),
-    ("configs", true),
-    ("secrets", true),
+/// What the import asks for, in this order.
+const KINDS: [&str; 7] = [
+    "info", "nodes", "services", "tasks", "networks", "configs", "secrets",
 ];
+/// The import can do without the other kinds. Socket proxies often refuse secrets.
+const REQUIRED_KINDS: [&str; 2] = ["nodes", "services"];
 /// How long an engine may take for an answer.
 const RESPONSE_TIMEOUT: Duration = Duration::from_mins(1);
 
@@ -45,11 +41,15 @@ pub(crate) struct Answer {
     pub(crate) text: String,
 }
 
-/// The answers, and the kinds of objects that the engine refuses to show.
-pub(crate) type Answers = (Vec<Answer>, Vec<&'static str>);
+/// All that an engine has said about its cluster.
+pub(crate) struct EngineAnswers {
+    pub(crate) answers: Vec<Answer>,
+    /// The kinds of objects that the engine refuses to show.
+    pub(crate) refused_kinds: Vec<&'static str>,
+}
 
 /// Asks a manager for everything that describes its cluster.
-pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<Answers> {
+pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<EngineAnswers> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
@@ -59,35 +59,50 @@ pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<Answers> {
     answers
 }
 
-async fn ask_all(endpoint: &Endpoint) -> io::Result<Answers> {
+async fn ask_all(endpoint: &Endpoint) -> io::Result<EngineAnswers> {
     let mut connection = Connection::open(endpoint).await?;
     connection.negotiate().await?;
-    let (mut answers, mut refused) = Answers::default();
-    for (kind, is_optional) in [("info", true)].into_iter().chain(KINDS) {
+
+    let mut answers = Vec::new();
+    let mut refused_kinds = Vec::new();
+    for kind in KINDS {
+        let is_optional = !REQUIRED_KINDS.contains(&kind);
         match connection.get(&format!("/{kind}")).await {
-            Ok(answer) if kind == "info" => {
-                check(endpoint, &answer.text)?;
+            Ok(answer) => {
+                if kind == "info" {
+                    check_is_manager(endpoint, &answer.text)?;
+                }
                 answers.push(answer);
             }
-            Ok(answer) => answers.push(answer),
             Err(error) if is_optional && error.kind() == io::ErrorKind::PermissionDenied => {
-                refused.push(kind);
+                refused_kinds.push(kind);
             }
             Err(error) => return Err(error),
         }
     }
+
+    if !refused_kinds.contains(&"networks") {
+        ask_for_unnamed_networks(&mut connection, &mut answers).await;
+    }
+    Ok(EngineAnswers {
+        answers,
+        refused_kinds,
+    })
+}
+
+/// Asks for each network that services use and that `GET /networks` has left out.
+async fn ask_for_unnamed_networks(connection: &mut Connection<'_>, answers: &mut Vec<Answer>) {
     let inputs: Vec<_> = answers
         .iter()
-        .map(|it| InspectOutput { text: &it.text })
+        .map(|answer| InspectOutput { text: &answer.text })
         .collect();
-    for id in unnamed_networks(&inputs)
-        .iter()
-        .filter(|_| !refused.contains(&"networks"))
-    {
+
+    for id in unnamed_networks(&inputs) {
         // The import warns about a network that stays unknown.
-        answers.extend(connection.get(&format!("/networks/{id}")).await.ok());
+        if let Ok(answer) = connection.get(&format!("/networks/{id}")).await {
+            answers.push(answer);
+        }
     }
-    Ok((answers, refused))
 }
 
 struct Connection<'e> {
@@ -99,25 +114,21 @@ struct Connection<'e> {
 
 impl<'e> Connection<'e> {
     async fn open(endpoint: &'e Endpoint) -> io::Result<Self> {
-        let unreachable = |error: io::Error| {
-            let why = error.to_string();
-            let why = why.split(" (os error").next().unwrap_or_default();
-            let message = format!(
-                "cannot reach docker at {endpoint}: {why}\n{}",
-                endpoint.tip()
-            );
-            io::Error::new(error.kind(), message)
-        };
-        let opened = tokio::time::timeout(RESPONSE_TIMEOUT, async {
+        let handshake = async {
             let stream = connect::open(endpoint).await?;
-            let (sender, connection) = http1::handshake(TokioIo::new(stream))
+            http1::handshake(TokioIo::new(stream))
                 .await
-                .map_err(io::Error::other)?;
-            Ok((sender, connection))
-        });
-        let late = |_| io::Error::new(io::ErrorKind::TimedOut, "it does not answer");
-        let opened = opened.await.map_err(late).flatten();
-        let (sender, connection) = opened.map_err(unreachable)?;
+                .map_err(io::Error::other)
+        };
+        let opened = match tokio::time::timeout(RESPONSE_TIMEOUT, handshake).await {
+            Ok(opened) => opened,
+            Err(_) => Err(io::Error::new(
+                io::ErrorKind::TimedOut,
+                "it does not answer",
+            )),
+        };
+        let (sender, connection) = opened.map_err(|error| unreachable_error(endpoint, &error))?;
+
         tokio::spawn(connection);
         Ok(Self {
             endpoint,
@@ -133,8 +144,11 @@ impl<'e> Connection<'e> {
         let version = answer
             .headers()
             .get("Api-Version")
-            .and_then(|it| it.to_str().ok());
-        let version = version.filter(|it| it.bytes().all(|it| it == b'.' || it.is_ascii_digit()));
+            .and_then(|header| header.to_str().ok())
+            .filter(|text| {
+                text.bytes()
+                    .all(|byte| byte == b'.' || byte.is_ascii_digit())
+            });
         self.version = version.map(|it| format!("/v{it}")).unwrap_or_default();
         Ok(())
     }
@@ -151,6 +165,7 @@ impl<'e> Connection<'e> {
         if self.sender.ready().await.is_err() {
             self.sender = Self::open(self.endpoint).await?.sender;
         }
+
         let (host, prefix) = self.endpoint.host_and_prefix();
         let mut request =
             Request::get(format!("{prefix}{}{path}", self.version)).header(HOST, host);
@@ -159,14 +174,15 @@ impl<'e> Connection<'e> {
         }
         let request = request
             .body(Empty::new())
-            .map_err(|it| self.failed(io::ErrorKind::InvalidInput, path, &it.to_string()))?;
+            .map_err(|error| self.failed(io::ErrorKind::InvalidInput, path, &error.to_string()))?;
+
         let answered = tokio::time::timeout(RESPONSE_TIMEOUT, async {
             let (head, body) = self.sender.send_request(request).await?.into_parts();
             Ok::<_, hyper::Error>(Response::from_parts(head, body.collect().await?.to_bytes()))
         });
         let why = match answered.await {
             Ok(Ok(response)) => return Ok(response),
-            Ok(Err(error)) => reason(&error),
+            Ok(Err(error)) => innermost_cause(&error),
             Err(_) => "no answer".to_owned(),
         };
         Err(self.failed(
@@ -176,37 +192,49 @@ impl<'e> Connection<'e> {
         ))
     }
 
-    /// The error is `PermissionDenied` if the answer is 403.
+    /// Asks for a path. The error is `PermissionDenied` if the answer is 403.
     async fn get(&mut self, path: &str) -> io::Result<Answer> {
         let response = self.send(path).await?;
-        let (status, text) = (
-            response.status(),
-            String::from_utf8_lossy(response.body()).into_owned(),
-        );
+        let status = response.status();
+        let text = String::from_utf8_lossy(response.body()).into_owned();
+        if status == StatusCode::OK {
+            return Ok(Answer {
+                name: format!("GET {path}"),
+                text,
+            });
+        }
+
         let kind = match status {
-            StatusCode::OK => {
-                return Ok(Answer {
-                    name: format!("GET {path}"),
-                    text,
-                });
-            }
             StatusCode::FORBIDDEN => io::ErrorKind::PermissionDenied,
             _ => io::ErrorKind::Other,
         };
-        let why = serde_json::from_str::<Refusal>(&text).map_or_else(
-            |_| {
-                text.lines()
-                    .next()
-                    .map_or_else(|| status.to_string(), |line| format!("{status}: {line}"))
-            },
-            |refusal| refusal.message,
-        );
-        Err(self.failed(kind, path, &why))
+        Err(self.failed(kind, path, &refusal_message(status, &text)))
     }
 }
 
-/// The innermost cause of an error of the connection.
-fn reason(error: &dyn std::error::Error) -> String {
+/// Adds the engine and a tip to an error of connecting, and removes the system's error number.
+fn unreachable_error(endpoint: &Endpoint, error: &io::Error) -> io::Error {
+    let text = error.to_string();
+    let why = text.split(" (os error").next().unwrap_or_default();
+    let message = format!(
+        "cannot reach docker at {endpoint}: {why}\n{}",
+        endpoint.tip()
+    );
+    io::Error::new(error.kind(), message)
+}
+
+/// Returns the engine's message in an error response, or else its status and first line.
+fn refusal_message(status: StatusCode, body: &str) -> String {
+    if let Ok(refusal) = serde_json::from_str::<Refusal>(body) {
+        return refusal.message;
+    }
+    match body.lines().next() {
+        Some(line) => format!("{status}: {line}"),
+        None => status.to_string(),
+    }
+}
+
+fn innermost_cause(error: &dyn std::error::Error) -> String {
     let mut last = error;
     while let Some(inner) = last.source() {
         last = inner;
@@ -242,29 +270,18 @@ struct Manager {
     addr: String,
 }
 
-/// Checks that the engine is a manager of a swarm.
-fn check(endpoint: &Endpoint, info: &str) -> io::Result<()> {
-    let info: Info = serde_json::from_str(info).map_err(|_| {
+/// Checks by its answer to `GET /info` that the engine is a manager of a swarm.
+fn check_is_manager(endpoint: &Endpoint, info: &str) -> io::Result<()> {
+    let Info { name, swarm } = serde_json::from_str(info).map_err(|_| {
         let message = format!("{endpoint} is not a docker engine");
         io::Error::new(io::ErrorKind::InvalidData, message)
     })?;
-    let Info { name, swarm } = info;
+
     let problem = match swarm.local_node_state.as_str() {
         "active" if swarm.control_available => return Ok(()),
         "active" => {
-            let managers = swarm.remote_managers.unwrap_or_default();
-            let hosts: Vec<&str> = managers
-                .iter()
-                .filter_map(|manager| Some(manager.addr.rsplit_once(':')?.0))
-                .collect();
-            let next = match hosts.first() {
-                Some(host) => format!(
-                    "Ask a manager ({}): --from-docker -H ssh://{host}",
-                    hosts.join(", ")
-                ),
-                None => "Ask a manager: --from-docker -H ssh://MANAGER".to_owned(),
-            };
-            format!("{name} is a worker, and only managers know the cluster.\n{next}")
+            let tip = manager_tip(&swarm.remote_managers.unwrap_or_default());
+            format!("{name} is a worker, and only managers know the cluster.\n{tip}")
         }
         "locked" => format!("the swarm of {name} is locked.\nUnlock it: docker swarm unlock"),
         "" | "inactive" => format!(
@@ -281,4 +298,20 @@ fn check(endpoint: &Endpoint, info: &str) -> io::Result<()> {
         }
     };
     Err(io::Error::other(problem))
+}
+
+/// Says how to ask one of the managers that a worker knows.
+fn manager_tip(managers: &[Manager]) -> String {
+    let hosts: Vec<&str> = managers
+        .iter()
+        .filter_map(|manager| manager.addr.rsplit_once(':'))
+        .map(|(host, _port)| host)
+        .collect();
+    match hosts.first() {
+        Some(host) => format!(
+            "Ask a manager ({}): --from-docker -H ssh://{host}",
+            hosts.join(", ")
+        ),
+        None => "Ask a manager: --from-docker -H ssh://MANAGER".to_owned(),
+    }
 }

@@ -24,7 +24,9 @@ use crate::files;
 
 /// The settings of an encrypted connection.
 #[derive(Clone, Debug)]
-pub(super) struct Tls(pub(super) Arc<ClientConfig>);
+pub(super) struct Tls {
+    pub(super) config: Arc<ClientConfig>,
+}
 
 impl Tls {
     /// Reads `ca.pem`, and `cert.pem` and `key.pem` if they exist. With `accepts_any`, any
@@ -32,83 +34,90 @@ impl Tls {
     pub(super) fn read(folder: &Path, accepts_any: bool) -> io::Result<Self> {
         #[expect(deprecated, reason = "the newer provider needs CMake to be compiled")]
         let provider = Arc::new(ring::default_provider());
-        let builder = ClientConfig::builder_with_provider(Arc::clone(&provider));
-        let builder = builder
+        let builder = ClientConfig::builder_with_provider(Arc::clone(&provider))
             .with_safe_default_protocol_versions()
             .map_err(io::Error::other)?;
+
         let trust = if accepts_any {
             None
         } else {
             Some(Trust::read(&folder.join("ca.pem"))?)
         };
+        let verifier = EngineVerifier {
+            provider: Arc::clone(&provider),
+            trust,
+        };
         let builder = builder
             .dangerous()
-            .with_custom_certificate_verifier(Arc::new(EngineVerifier(
-                Arc::clone(&provider),
-                trust,
-            )));
-        let (certificate, key) = (folder.join("cert.pem"), folder.join("key.pem"));
-        let config = if certificate.exists() || key.exists() {
-            let own = SingleCertAndKey::from(identity(&certificate, &key, &provider)?);
-            builder.with_client_cert_resolver(Arc::new(own))
+            .with_custom_certificate_verifier(Arc::new(verifier));
+
+        let certificate_path = folder.join("cert.pem");
+        let key_path = folder.join("key.pem");
+        let config = if certificate_path.exists() || key_path.exists() {
+            let identity = read_identity(&certificate_path, &key_path, &provider)?;
+            builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity)))
         } else {
             builder.with_no_client_auth()
         };
-        Ok(Self(Arc::new(config)))
+        Ok(Self {
+            config: Arc::new(config),
+        })
     }
 }
 
-/// The certificate of the client with its key. Its version is for the engine to judge.
-fn identity(certificate: &Path, key: &Path, provider: &CryptoProvider) -> io::Result<CertifiedKey> {
-    let chain = certificates(certificate)?;
-    let fields = chain.first().and_then(|it| CertificateFields::of(it));
-    let fields = fields.ok_or_else(|| bad(certificate, &"its certificate cannot be read"))?;
+/// Reads the certificate of the client with its key. Its version is for the engine to judge.
+fn read_identity(
+    certificate_path: &Path,
+    key_path: &Path,
+    provider: &CryptoProvider,
+) -> io::Result<CertifiedKey> {
+    let chain = certificates(certificate_path)?;
+    let fields = chain
+        .first()
+        .and_then(|certificate| CertificateFields::of(certificate))
+        .ok_or_else(|| invalid_file(certificate_path, "its certificate cannot be read"))?;
     if let Some(kind) = fields.unusable_key() {
         let why = format!("it has {kind}, which swarmlab cannot use: {USABLE_KEYS}");
-        return Err(bad(certificate, &why));
+        return Err(invalid_file(certificate_path, &why));
     }
-    let text = files::read_bytes(key)?;
-    if String::from_utf8_lossy(&text).contains("ENCRYPTED") {
-        return Err(bad(
-            key,
-            &"the key has a passphrase; `openssl pkey` removes it",
-        ));
-    }
-    let secret =
-        PrivateKeyDer::from_pem_slice(&text).map_err(|_| bad(key, &"it has no private key"))?;
-    let secret = provider
+
+    let Ok(key) = provider
         .key_provider
-        .load_private_key(secret)
-        .map_err(|_| {
-            bad(
-                key,
-                &format!("swarmlab cannot use this key: {USABLE_KEYS} to 4096 bits"),
-            )
-        })?;
-    if secret.public_key().is_some_and(|it| it != fields.key) {
-        return Err(bad(
-            key,
-            &format!("this is not the key of {}", certificate.display()),
-        ));
+        .load_private_key(read_private_key(key_path)?)
+    else {
+        let why = format!("swarmlab cannot use this key: {USABLE_KEYS} to 4096 bits");
+        return Err(invalid_file(key_path, &why));
+    };
+    if key.public_key().is_some_and(|it| it != fields.key) {
+        let why = format!("this is not the key of {}", certificate_path.display());
+        return Err(invalid_file(key_path, &why));
     }
-    Ok(CertifiedKey::new(chain, secret))
+    Ok(CertifiedKey::new(chain, key))
 }
 
+fn read_private_key(path: &Path) -> io::Result<PrivateKeyDer<'static>> {
+    let pem = files::read_bytes(path)?;
+    if String::from_utf8_lossy(&pem).contains("ENCRYPTED") {
+        let why = "the key has a passphrase; `openssl pkey` removes it";
+        return Err(invalid_file(path, why));
+    }
+    PrivateKeyDer::from_pem_slice(&pem).map_err(|_| invalid_file(path, "it has no private key"))
+}
+
+/// Reads the certificates in a PEM file, which must have at least one.
 pub(super) fn certificates(path: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
-    let read = files::read_bytes(path)?;
-    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&read).collect();
-    match all {
-        Ok(all) if all.is_empty() => Err(bad(path, &"it has no certificate")),
-        Ok(all) => Ok(all),
-        Err(error) => Err(bad(path, &error)),
+    let pem = files::read_bytes(path)?;
+    let certificates = CertificateDer::pem_slice_iter(&pem)
+        .collect::<Result<Vec<_>, _>>()
+        .map_err(|error| invalid_file(path, &error.to_string()))?;
+    if certificates.is_empty() {
+        return Err(invalid_file(path, "it has no certificate"));
     }
+    Ok(certificates)
 }
 
-pub(super) fn bad(path: &Path, why: &dyn std::fmt::Display) -> io::Error {
-    files::explained(
-        path,
-        &io::Error::new(io::ErrorKind::InvalidData, why.to_string()),
-    )
+pub(super) fn invalid_file(path: &Path, why: &str) -> io::Error {
+    files::explained(path, &io::Error::new(io::ErrorKind::InvalidData, why))
 }
 
 /// An error of the handshake in the user's terms.
@@ -117,8 +126,8 @@ pub(super) fn explained(error: io::Error) -> io::Error {
         Some(Error::General(why)) => why.clone(),
         // An engine with such a key ends the handshake before it has shown its certificate.
         Some(Error::AlertReceived(AlertDescription::HandshakeFailure)) => format!(
-            "it has refused the TLS handshake. Either it wants another client certificate, or its own has a key \
-             that swarmlab cannot use, such as P-521: {USABLE_KEYS}"
+            "it has refused the TLS handshake. Either it wants another client certificate, or its \
+             own has a key that swarmlab cannot use, such as P-521: {USABLE_KEYS}"
         ),
         _ => return error,
     };
@@ -138,24 +147,24 @@ fn key_of(certificate: &CertificateDer<'_>) -> Result<SubjectPublicKeyInfoDer<'s
 
 /// Accepts the certificates that the docker client accepts: without `DOCKER_TLS_VERIFY`, all.
 #[derive(Debug)]
-struct EngineVerifier(Arc<CryptoProvider>, Option<Trust>);
+struct EngineVerifier {
+    provider: Arc<CryptoProvider>,
+    /// `None` if any certificate is accepted.
+    trust: Option<Trust>,
+}
 
 impl ServerCertVerifier for EngineVerifier {
     fn verify_server_cert(
         &self,
-        own: &CertificateDer<'_>,
+        certificate: &CertificateDer<'_>,
         chain: &[CertificateDer<'_>],
         name: &ServerName<'_>,
         _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        if let Some(trust) = &self.1 {
-            trust.verify(
-                own,
-                chain,
-                (name, now),
-                self.0.signature_verification_algorithms.all,
-            )?;
+        if let Some(trust) = &self.trust {
+            let algorithms = self.provider.signature_verification_algorithms.all;
+            trust.verify(certificate, chain, name, now, algorithms)?;
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -168,15 +177,18 @@ impl ServerCertVerifier for EngineVerifier {
     ) -> Result<HandshakeSignatureValid, Error> {
         let key = key_of(certificate)?;
         let key = RawPublicKeyEntity::try_from(&key).map_err(|_| CertificateError::BadEncoding)?;
+
         // In TLS 1.2, a scheme does not name the curve.
-        let schemes = self.0.signature_verification_algorithms.mapping.iter();
-        let mut algorithms = schemes
-            .filter(|it| it.0 == signature.scheme)
-            .flat_map(|it| it.1);
-        if algorithms.any(|it| {
-            key.verify_signature(*it, message, signature.signature())
-                .is_ok()
-        }) {
+        let algorithms_by_scheme = self.provider.signature_verification_algorithms.mapping;
+        let is_valid = algorithms_by_scheme
+            .iter()
+            .filter(|(scheme, _)| *scheme == signature.scheme)
+            .flat_map(|(_, algorithms)| *algorithms)
+            .any(|algorithm| {
+                key.verify_signature(*algorithm, message, signature.signature())
+                    .is_ok()
+            });
+        if is_valid {
             Ok(HandshakeSignatureValid::assertion())
         } else {
             Err(CertificateError::BadSignature.into())
@@ -189,11 +201,13 @@ impl ServerCertVerifier for EngineVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
+        let algorithms = &self.provider.signature_verification_algorithms;
         verify_tls13_signature_with_raw_key(message, &key_of(certificate)?, signature, algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.signature_verification_algorithms.supported_schemes()
+        self.provider
+            .signature_verification_algorithms
+            .supported_schemes()
     }
 }

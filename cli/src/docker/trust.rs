@@ -19,77 +19,92 @@ use tokio_rustls::rustls::{Error, RootCertStore};
 use webpki::{EndEntityCert, KeyUsage};
 
 use super::certificate::{CertificateFields, USABLE_KEYS};
-use super::tls::{bad, certificates};
+use super::tls::{certificates, invalid_file};
 
 /// The certificates that vouch for an engine.
 #[derive(Debug)]
 pub(super) struct Trust {
     roots: Vec<CertificateDer<'static>>,
     anchors: RootCertStore,
-    /// Whether the roots are the user's own, and not those of the system.
-    is_own: bool,
+    /// Whether the roots are from the user's file, and not those of the system.
+    is_from_file: bool,
 }
 
 impl Trust {
-    /// Those of a file, or of the system if there is no such file.
+    /// Reads the roots in a file, or those of the system if there is no such file.
     pub(super) fn read(path: &Path) -> io::Result<Self> {
-        let of_system = (!path.exists()).then(|| rustls_native_certs::load_native_certs().certs);
-        let mut roots = of_system
-            .filter(|it| !it.is_empty())
-            .map_or_else(|| certificates(path), Ok)?;
-        let now = humantime::format_rfc3339_seconds(SystemTime::now()).to_string();
-        let now = now.replace(['-', 'T', ':'], "");
-        roots.retain(|it| CertificateFields::of(it).is_some_and(|it| it.is_valid_at(&now)));
-        if roots.is_empty() {
-            return Err(bad(
-                path,
-                &"its certificates have expired, are not valid yet, or are broken",
-            ));
+        let is_from_file = path.exists();
+        let mut roots = Vec::new();
+        if !is_from_file {
+            roots = rustls_native_certs::load_native_certs().certs;
         }
+        // If the system has no roots, this reports that the file is missing.
+        if roots.is_empty() {
+            roots = certificates(path)?;
+        }
+
+        let now = humantime::format_rfc3339_seconds(SystemTime::now())
+            .to_string()
+            .replace(['-', 'T', ':'], "");
+        roots.retain(|root| {
+            CertificateFields::of(root).is_some_and(|fields| fields.is_valid_at(&now))
+        });
+        if roots.is_empty() {
+            let why = "its certificates have expired, are not valid yet, or are broken";
+            return Err(invalid_file(path, why));
+        }
+
         let mut anchors = RootCertStore::empty();
-        let may_sign = |it: CertificateFields| it.is_first_version || it.authority_flag().is_some();
-        let authorities = roots
-            .iter()
-            .filter(|it| CertificateFields::of(it).is_some_and(may_sign));
-        anchors.add_parsable_certificates(authorities.cloned());
+        anchors.add_parsable_certificates(roots.iter().filter(|root| may_sign(root)).cloned());
         Ok(Self {
             roots,
             anchors,
-            is_own: path.exists(),
+            is_from_file,
         })
     }
 
     /// Checks the certificate of an engine. `chain` has the others that it has sent.
     pub(super) fn verify(
         &self,
-        own: &CertificateDer<'_>,
+        certificate: &CertificateDer<'_>,
         chain: &[CertificateDer<'_>],
-        (name, now): (&ServerName<'_>, UnixTime),
+        name: &ServerName<'_>,
+        now: UnixTime,
         algorithms: &[&dyn SignatureVerificationAlgorithm],
     ) -> Result<(), Error> {
-        let fields = CertificateFields::of(own).ok_or_else(|| refusal("cannot be read"))?;
+        let fields = CertificateFields::of(certificate).ok_or_else(|| refusal("cannot be read"))?;
         if fields.is_first_version {
             return Err(refusal(
-                "is of version 1, so it has no subjectAltName with the name of the engine; docker refuses it too",
+                "is of version 1, so it has no subjectAltName with the name of the engine; docker \
+                 refuses it too",
             ));
         }
-        let shown = ShownCertificate::of(own, &fields);
-        let restoring: Vec<_> = algorithms
+
+        // webpki gets a copy without `CA:TRUE`, whose signature is checked against the original.
+        let shown = ShownCertificate::new(certificate, &fields);
+        let verifiers: Vec<_> = algorithms
             .iter()
-            .map(|it| OriginalSignatureVerifier(*it, &shown))
+            .map(|&algorithm| OriginalSignatureVerifier {
+                algorithm,
+                shown: &shown,
+            })
             .collect();
         let algorithms: Vec<&dyn SignatureVerificationAlgorithm> =
-            restoring.iter().map(|it| it as _).collect();
-        let is_root = self.roots.contains(own);
+            verifiers.iter().map(|verifier| verifier as _).collect();
+
+        // A certificate that is itself a root needs no issuer.
+        let is_root = self.roots.contains(certificate);
         let (anchors, issuers) = if is_root {
             (&[][..], &[][..])
         } else {
             (&self.anchors.roots[..], chain)
         };
-        let verified = EndEntityCert::try_from(&shown.whole).and_then(|it| {
+
+        let verified = EndEntityCert::try_from(&shown.whole).and_then(|end_entity| {
             let usage = KeyUsage::server_auth();
-            let path = it.verify_for_usage(&algorithms, anchors, issuers, now, usage, None, None);
-            path.map(drop)
+            end_entity
+                .verify_for_usage(&algorithms, anchors, issuers, now, usage, None, None)
+                .map(drop)
         });
         match verified {
             Ok(()) => {}
@@ -97,16 +112,25 @@ impl Trust {
             Err(webpki::Error::UnknownIssuer) if is_root => {}
             Err(error) => return Err(refusal(&self.cause(&error, chain))),
         }
-        verify_server_name(&ParsedCertificate::try_from(own)?, name)
+
+        verify_server_name(&ParsedCertificate::try_from(certificate)?, name)
     }
 
     /// What is wrong with the certificate of the engine.
     fn cause(&self, error: &webpki::Error, chain: &[CertificateDer<'_>]) -> String {
         use webpki::Error as Flaw;
-        let roots = self.roots.iter().filter(|_| self.is_own);
-        let mut issuers = chain.iter().chain(roots);
-        let key = issuers.find_map(|it| CertificateFields::of(it)?.unusable_key());
-        match (error, key) {
+
+        let user_roots = if self.is_from_file {
+            &self.roots[..]
+        } else {
+            &[]
+        };
+        let unusable_key = chain
+            .iter()
+            .chain(user_roots)
+            .find_map(|issuer| CertificateFields::of(issuer)?.unusable_key());
+
+        match (error, unusable_key) {
             (Flaw::CertExpired { .. }, _) => "has expired, or that of its issuer has".to_owned(),
             (Flaw::CertNotValidYet { .. }, _) => {
                 "is not valid yet, or that of its issuer is not".to_owned()
@@ -136,6 +160,12 @@ impl Trust {
     }
 }
 
+/// Whether a root is an authority. One of version 1 has no extension that could say so.
+fn may_sign(root: &CertificateDer<'_>) -> bool {
+    CertificateFields::of(root)
+        .is_some_and(|fields| fields.is_first_version || fields.authority_flag().is_some())
+}
+
 /// An error about the certificate of the engine.
 pub(super) fn refusal(why: &str) -> Error {
     Error::General(format!("its certificate {why}"))
@@ -152,12 +182,17 @@ struct ShownCertificate {
 }
 
 impl ShownCertificate {
-    fn of(certificate: &[u8], fields: &CertificateFields) -> Self {
-        let (mut whole, mut signed) = (certificate.to_vec(), fields.signed.clone());
-        let start = whole.windows(signed.len()).position(|it| it == signed);
-        if let Some((start, flag)) = start.zip(fields.authority_flag()) {
-            (whole[start + flag], signed[flag]) = (0, 0);
+    fn new(certificate: &[u8], fields: &CertificateFields) -> Self {
+        const FALSE: u8 = 0;
+
+        let mut whole = certificate.to_vec();
+        let mut signed = fields.signed.clone();
+        let signed_start = whole.windows(signed.len()).position(|it| it == signed);
+        if let (Some(start), Some(flag)) = (signed_start, fields.authority_flag()) {
+            whole[start + flag] = FALSE;
+            signed[flag] = FALSE;
         }
+
         Self {
             whole: whole.into(),
             signed,
@@ -168,7 +203,10 @@ impl ShownCertificate {
 
 /// An algorithm that checks the signature of a shown certificate against its original.
 #[derive(Debug)]
-struct OriginalSignatureVerifier<'a>(&'a dyn SignatureVerificationAlgorithm, &'a ShownCertificate);
+struct OriginalSignatureVerifier<'a> {
+    algorithm: &'a dyn SignatureVerificationAlgorithm,
+    shown: &'a ShownCertificate,
+}
 
 impl SignatureVerificationAlgorithm for OriginalSignatureVerifier<'_> {
     fn verify_signature(
@@ -177,7 +215,7 @@ impl SignatureVerificationAlgorithm for OriginalSignatureVerifier<'_> {
         message: &[u8],
         signature: &[u8],
     ) -> Result<(), InvalidSignature> {
-        let Self(algorithm, shown) = self;
+        let Self { algorithm, shown } = self;
         let message = if message == shown.signed {
             &shown.original
         } else {
@@ -187,10 +225,10 @@ impl SignatureVerificationAlgorithm for OriginalSignatureVerifier<'_> {
     }
 
     fn public_key_alg_id(&self) -> AlgorithmIdentifier {
-        self.0.public_key_alg_id()
+        self.algorithm.public_key_alg_id()
     }
 
     fn signature_alg_id(&self) -> AlgorithmIdentifier {
-        self.0.signature_alg_id()
+        self.algorithm.signature_alg_id()
     }
 }
