@@ -56,10 +56,12 @@ pub(crate) fn parse_varied(
     if parsed.is_err() && is_stack_file(&text) == Some(true) {
         let name = quoted(&path.to_string_lossy());
         complain!(
-            "swarmlab: {name} is a stack file, not a scenario: run it by its path, with at most one scenario for its cluster"
+            "swarmlab: {name} is a stack file, not a scenario: run it by its path, with at most \
+             one scenario for its cluster"
         );
         return Ok(None);
     }
+
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
     input::report_with(
         &overrides.set,
@@ -68,6 +70,7 @@ pub(crate) fn parse_varied(
         &path.to_string_lossy(),
         color,
     );
+
     Ok(parsed.ok().map(|(scenario, _)| {
         let input = BatchInput {
             text,
@@ -83,7 +86,25 @@ pub(crate) fn parse_varied(
 pub(crate) fn check_snapshot(parts: &Parts, engine: &Engine) -> io::Result<()> {
     if engine.from_docker && (parts.shard.is_some() || parts.resume.is_some()) {
         return Err(io::Error::other(
-            "--shard and --resume need the same snapshot each time: save one with `swarmlab import --from-docker -o FILE`",
+            "--shard and --resume need the same snapshot each time: save one with `swarmlab \
+             import --from-docker -o FILE`",
+        ));
+    }
+    Ok(())
+}
+
+/// Refuses a shard whose records go nowhere, or that is to be reported as if it were the whole
+/// batch.
+pub(crate) fn check_shard(
+    parts: &Parts,
+    streams_records: bool,
+    wants_report: bool,
+) -> io::Result<()> {
+    let keeps_records = streams_records || parts.resume.is_some();
+    if parts.shard.is_some() && (wants_report || !keeps_records) {
+        return Err(io::Error::other(
+            "a shard writes only its runs: use --resume FILE or --format jsonl. For a report, \
+             merge all shards and pass the result to --resume",
         ));
     }
     Ok(())
@@ -92,41 +113,33 @@ pub(crate) fn check_snapshot(parts: &Parts, engine: &Engine) -> io::Result<()> {
 /// Takes whole lines of records.
 pub(crate) type Sink<'s> = &'s mut dyn FnMut(&str) -> io::Result<()>;
 
-/// What a command makes of a run.
+/// How a command responds to a finished run.
 #[derive(Default)]
 pub(crate) struct RunFeedback {
-    /// For standard error.
+    /// The lines to print on standard error.
     pub(crate) lines: Vec<String>,
-    /// Whether no further run can change its result.
-    pub(crate) is_enough: bool,
-}
-
-impl RunFeedback {
-    /// Writes its lines, and returns whether it is enough.
-    fn show(self, counter: &Counter) -> bool {
-        self.lines.iter().for_each(|it| counter.say(it));
-        self.is_enough
-    }
+    /// Whether no further run can change the command's result.
+    pub(crate) is_decided: bool,
 }
 
 /// How a batch ended.
 pub(crate) enum End {
     Complete,
-    /// By Ctrl-C. A note has been printed.
+    /// Ctrl-C has stopped the batch. A note has been printed.
     Interrupted,
     Invalid(Invalid),
 }
 
-/// Runs what `parts` selects. `see` gets every summary and `sink` every record, starting with those
-/// in the file to resume.
+/// Runs what `parts` selects. `on_run` gets every summary and `sink` every record, starting with
+/// those in the file to resume.
 pub(crate) fn run<B: Batch>(
     batch: &B,
     parts: &Parts,
     sink: Option<Sink<'_>>,
-    mut see: impl FnMut(B::Summary),
+    mut on_run: impl FnMut(B::Summary),
 ) -> io::Result<End> {
     run_with_feedback(batch, parts, sink, |summary| {
-        see(summary);
+        on_run(summary);
         RunFeedback::default()
     })
 }
@@ -136,21 +149,29 @@ pub(crate) fn run_plain<B: Batch>(
     batch: &B,
     parts: &Parts,
     unit: String,
-    mut see: impl FnMut(B::Summary) -> RunFeedback,
+    mut on_run: impl FnMut(B::Summary) -> RunFeedback,
 ) -> io::Result<()> {
-    let (total, stops) = (batch.run_count(), AtomicBool::new(false));
+    let total = batch.run_count();
     let work = Work {
         batch,
         shard: Shard::ALL,
         has_records: false,
-        left: Mutex::new(0..total),
-        stops,
+        untaken: Mutex::new(0..total),
+        is_stopped: AtomicBool::new(false),
     };
-    let counter = Counter::of(unit, total);
+    let counter = Counter::with_unit(unit, total);
+
     work.on_threads(job_count(parts).min(total), |chunks| {
         for chunk in chunks {
             counter.add(chunk.summaries.len());
-            if chunk.summaries.into_iter().any(|it| see(it).show(&counter)) || !chunk.is_complete {
+            for summary in chunk.summaries {
+                let feedback = on_run(summary);
+                counter.print_above(&feedback.lines);
+                if feedback.is_decided {
+                    return Ok(());
+                }
+            }
+            if !chunk.is_complete {
                 break;
             }
         }
@@ -164,98 +185,143 @@ fn job_count(parts: &Parts) -> usize {
         .map_or_else(rayon::current_num_threads, usize::from)
 }
 
-/// Plays a batch as [`run`] does, and lets `see` return lines to print or stop the batch.
+/// Plays a batch as [`run`] does, and lets `on_run` return lines to print or stop the batch.
 pub(crate) fn run_with_feedback<B: Batch>(
     batch: &B,
     parts: &Parts,
-    mut sink: Option<Sink<'_>>,
-    mut see: impl FnMut(B::Summary) -> RunFeedback,
+    sink: Option<Sink<'_>>,
+    mut on_run: impl FnMut(B::Summary) -> RunFeedback,
 ) -> io::Result<End> {
     let shard = parts.shard.unwrap_or(Shard::ALL);
     let total = shard.run_count(batch.run_count());
-    let prints = sink.is_some() && output::is_stdout_terminal();
     let has_records = sink.is_some() || parts.resume.is_some();
-    let mut write = |records: &str| sink.as_mut().map_or(Ok(()), |sink| sink(records));
+    // A bar would get in the way of records that are printed on the terminal.
+    let shows_progress = sink.is_none() || !output::is_stdout_terminal();
+
+    let mut writer = RecordWriter {
+        journal: None,
+        sink,
+    };
     let mut cursor = Cursor::new(shard);
-    let mut written = Ok(());
-    if let Some(path) = &parts.resume
-        && let Some(notice) = set_aside_superseded(path, batch)?
-    {
-        complain!("warning: {notice}");
+    if let Some(path) = &parts.resume {
+        writer.resume(path, batch, &mut cursor, &mut on_run)?;
     }
-    let journal = parts.resume.as_ref().map(|path| {
-        Journal::open(path, |record| {
-            let (summary, record) = cursor.resume_masked(batch, record, &mask::current())?;
-            see(summary);
-            if written.is_ok() {
-                written = write(&record);
-            }
-            Ok(())
-        })
-    });
-    let mut journal = journal.transpose()?;
-    written?;
     if let Some(warning) = cursor.warning() {
         complain!("warning: {warning}");
     }
-    let mut done = cursor.position();
+
     catch_ctrl_c()?;
+    let mut done = cursor.position();
     let work = Work {
         batch,
         shard,
         has_records,
-        left: Mutex::new(done..total),
-        stops: AtomicBool::new(false),
+        untaken: Mutex::new(done..total),
+        is_stopped: AtomicBool::new(false),
     };
     let counter = Counter::new(done, total);
-    let invalid = work.on_threads(job_count(parts).min(total - done), |chunks| {
+
+    let end = work.on_threads(job_count(parts).min(total - done), |chunks| {
         for chunk in chunks {
-            if let Some(journal) = &mut journal {
-                journal.append(&chunk.records)?;
-            }
-            write(&chunk.records)?;
+            writer.write(&chunk.records)?;
             done += chunk.summaries.len();
-            if !prints {
+            if shows_progress {
                 counter.add(chunk.summaries.len());
             }
-            // Records are wanted for their own sake.
-            if chunk
-                .summaries
-                .into_iter()
-                .any(|it| see(it).show(&counter) && !has_records)
-            {
-                done = total;
-                break;
+
+            for summary in chunk.summaries {
+                let feedback = on_run(summary);
+                counter.print_above(&feedback.lines);
+                // Records are wanted for their own sake, so a batch that has them goes on.
+                if feedback.is_decided && !has_records {
+                    return Ok(End::Complete);
+                }
             }
+
             if !chunk.is_complete {
-                return Ok(chunk.invalid);
+                return Ok(chunk.invalid.map_or(End::Interrupted, End::Invalid));
             }
         }
-        Ok(None)
+        Ok(if done < total {
+            End::Interrupted
+        } else {
+            End::Complete
+        })
     })?;
     drop(counter);
-    if let Some(invalid) = invalid {
-        return Ok(End::Invalid(invalid));
+
+    match end {
+        End::Complete => eprint_shard_complete(parts, total, batch),
+        End::Interrupted => eprint_interrupted(parts, total - done, total),
+        End::Invalid(_) => {}
     }
-    if done < total {
-        let advice = match parts.resume {
-            Some(_) => "run the same command again to continue",
-            None => "--resume FILE keeps runs, and continues the output of --format jsonl",
-        };
-        complain!(
-            "swarmlab: interrupted: {} of {total} runs are missing; {advice}",
-            total - done
-        );
-        return Ok(End::Interrupted);
-    }
+    Ok(end)
+}
+
+/// Says where the `total` runs of a shard are, if the batch is split and has a file to resume.
+fn eprint_shard_complete(parts: &Parts, total: usize, batch: &impl Batch) {
     if let (Some(shard), Some(path)) = (parts.shard, &parts.resume) {
-        let all = batch.run_count();
         complain!(
-            "shard {shard}: {total} of {all} runs are in {}",
+            "shard {shard}: {total} of {} runs are in {}",
+            batch.run_count(),
             path.display()
         );
     }
-    Ok(End::Complete)
+}
+
+fn eprint_interrupted(parts: &Parts, missing: usize, total: usize) {
+    let advice = match parts.resume {
+        Some(_) => "run the same command again to continue",
+        None => "--resume FILE keeps runs, and continues the output of --format jsonl",
+    };
+    complain!("swarmlab: interrupted: {missing} of {total} runs are missing; {advice}");
+}
+
+/// Passes the records of runs on to the file of `--resume` and to the command's sink.
+struct RecordWriter<'s> {
+    journal: Option<Journal>,
+    sink: Option<Sink<'s>>,
+}
+
+impl RecordWriter<'_> {
+    /// Opens the file to resume, and moves the cursor past its runs. `on_run` gets their
+    /// summaries, and the sink their records.
+    fn resume<B: Batch>(
+        &mut self,
+        path: &Path,
+        batch: &B,
+        cursor: &mut Cursor,
+        mut on_run: impl FnMut(B::Summary) -> RunFeedback,
+    ) -> io::Result<()> {
+        if let Some(notice) = set_aside_superseded(path, batch)? {
+            complain!("warning: {notice}");
+        }
+
+        // The journal would report an error of the sink as a mistake in the file.
+        let mut sink_result = Ok(());
+        let journal = Journal::open(path, |record| {
+            let (summary, record) = cursor.resume_masked(batch, record, &mask::current())?;
+            on_run(summary);
+            if sink_result.is_ok()
+                && let Some(sink) = &mut self.sink
+            {
+                sink_result = sink(&record);
+            }
+            Ok(())
+        })?;
+        self.journal = Some(journal);
+        sink_result
+    }
+
+    fn write(&mut self, records: &str) -> io::Result<()> {
+        if let Some(journal) = &mut self.journal {
+            journal.append(records)?;
+        }
+        if let Some(sink) = &mut self.sink {
+            sink(records)?;
+        }
+        Ok(())
+    }
 }
 
 static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
@@ -268,15 +334,17 @@ pub(crate) fn is_interrupted() -> bool {
 /// Lets Ctrl-C stop a batch. A second Ctrl-C ends the process at once.
 #[expect(clippy::exit, reason = "a single run cannot be stopped in another way")]
 pub(crate) fn catch_ctrl_c() -> io::Result<()> {
-    let mut first_at = None;
-    let press = move || {
+    let mut first_pressed_at = None;
+    let on_press = move || {
         IS_INTERRUPTED.store(true, Ordering::Relaxed);
         // Wrappers such as `timeout` deliver one Ctrl-C twice.
-        if first_at.get_or_insert_with(Instant::now).elapsed() > crate::progress::SHOW_DELAY {
+        if first_pressed_at.get_or_insert_with(Instant::now).elapsed() > crate::progress::SHOW_DELAY
+        {
             std::process::exit(KILLED_BY_CTRL_C);
         }
     };
-    match ctrlc::set_handler(press) {
+
+    match ctrlc::set_handler(on_press) {
         Ok(()) | Err(ctrlc::Error::MultipleHandlers) => Ok(()),
         Err(error) => Err(io::Error::other(error)),
     }
@@ -288,92 +356,114 @@ struct Work<'b, B> {
     shard: Shard,
     has_records: bool,
     /// The positions in the shard that no thread has taken.
-    left: Mutex<Range<usize>>,
-    stops: AtomicBool,
+    untaken: Mutex<Range<usize>>,
+    is_stopped: AtomicBool,
 }
 
 /// The results of consecutive runs.
 struct Chunk<B: Batch> {
     summaries: Vec<B::Summary>,
     records: String,
+    /// False if the batch was stopped, or a run was invalid, before the end of the chunk.
     is_complete: bool,
     invalid: Option<Invalid>,
 }
 
 impl<B: Batch> Work<'_, B> {
     /// Hands the chunks to `read` in order, and stops the threads when it returns.
+    ///
+    /// A thread that takes a chunk queues the channel on which the chunk will arrive. So the
+    /// queue has the order of the runs, whichever thread finishes first.
     fn on_threads<R>(
         &self,
-        count: usize,
+        thread_count: usize,
         read: impl FnOnce(&mut dyn Iterator<Item = Chunk<B>>) -> io::Result<R>,
     ) -> io::Result<R> {
         std::thread::scope(|scope| {
-            let (queue, promised) = mpsc::sync_channel(count * CHUNKS_PER_THREAD);
-            for queue in std::iter::repeat_n(queue, count) {
-                std::thread::Builder::new().spawn_scoped(scope, move || self.serve(&queue))?;
+            let (queue, receivers) = mpsc::sync_channel(thread_count * CHUNKS_PER_THREAD);
+            for queue in std::iter::repeat_n(queue, thread_count) {
+                std::thread::Builder::new()
+                    .spawn_scoped(scope, move || self.play_chunks(&queue))?;
             }
-            let result = read(&mut promised.iter().map_while(|chunk| chunk.recv().ok()));
-            self.stops.store(true, Ordering::Relaxed);
+
+            let result = read(&mut receivers.iter().map_while(|receiver| receiver.recv().ok()));
+            self.is_stopped.store(true, Ordering::Relaxed);
             result
         })
     }
 
     fn goes_on(&self) -> bool {
-        !self.stops.load(Ordering::Relaxed) && !is_interrupted()
+        !self.is_stopped.load(Ordering::Relaxed) && !is_interrupted()
     }
 
-    /// Takes chunks until none is left or wanted.
-    fn serve(&self, queue: &SyncSender<Receiver<Chunk<B>>>) -> Option<()> {
+    /// Plays chunks until none is left or wanted. Their size adapts to [`CHUNK_TIME`].
+    fn play_chunks(&self, queue: &SyncSender<Receiver<Chunk<B>>>) {
         let mut player = B::Player::default();
         let mut size = 1;
         while self.goes_on() {
-            let (result, promise) = mpsc::sync_channel(1);
-            let mut left = self.left.lock().ok().filter(|left| left.start < left.end)?;
-            let positions = left.start..left.end.min(left.start + size);
-            left.start = positions.end;
-            // The lock keeps the queue in the order of the runs.
-            queue.send(promise).ok()?;
-            drop(left);
+            let (sender, receiver) = mpsc::sync_channel(1);
+            let Some(positions) = self.take_positions(size, queue, receiver) else {
+                return;
+            };
+
             let started_at = Instant::now();
-            result.send(self.play(&mut player, positions)).ok()?;
+            if sender.send(self.play(&mut player, positions)).is_err() {
+                return;
+            }
             size = if started_at.elapsed() < CHUNK_TIME {
                 size * 2
             } else {
                 size.div_ceil(2)
             };
         }
-        None
+    }
+
+    /// Takes up to `size` positions, and queues the receiver of their chunk. Returns `None` if
+    /// none is left, or nobody reads the queue any more.
+    fn take_positions(
+        &self,
+        size: usize,
+        queue: &SyncSender<Receiver<Chunk<B>>>,
+        receiver: Receiver<Chunk<B>>,
+    ) -> Option<Range<usize>> {
+        let mut untaken = self.untaken.lock().ok()?;
+        if untaken.start >= untaken.end {
+            return None;
+        }
+
+        let positions = untaken.start..untaken.end.min(untaken.start + size);
+        untaken.start = positions.end;
+        // The lock keeps the queue in the order of the runs.
+        queue.send(receiver).ok()?;
+        Some(positions)
     }
 
     fn play(&self, player: &mut B::Player, positions: Range<usize>) -> Chunk<B> {
         let count = positions.len();
-        let (mut summaries, mut records) = (Vec::with_capacity(count), String::new());
-        let mut positions = positions.take_while(|_| self.goes_on());
-        let played = positions.try_for_each(|position| {
-            let records = self.has_records.then_some(&mut records);
-            summaries.push(
-                self.batch
-                    .play(player, self.shard.number(position), records)?,
-            );
-            Ok(())
-        });
+        let mut summaries = Vec::with_capacity(count);
+        let mut records = String::new();
+        let mut invalid = None;
+
+        for position in positions {
+            if !self.goes_on() {
+                break;
+            }
+            let number = self.shard.number(position);
+            let wanted_records = self.has_records.then_some(&mut records);
+            match self.batch.play(player, number, wanted_records) {
+                Ok(summary) => summaries.push(summary),
+                Err(error) => {
+                    invalid = Some(error);
+                    break;
+                }
+            }
+        }
+
         Chunk {
             is_complete: summaries.len() == count,
             summaries,
             records,
-            invalid: played.err(),
+            invalid,
         }
     }
-}
-
-/// Refuses a shard whose records go nowhere, or that is to be reported as if it were the whole
-/// batch.
-pub(crate) fn check_shard(parts: &Parts, streams: bool, reports: bool) -> io::Result<()> {
-    if parts.shard.is_some() && (reports || !streams && parts.resume.is_none()) {
-        return Err(io::Error::other(
-            "a shard writes only its runs: use --resume FILE or --format jsonl. For a report, merge \
-             all shards and pass the result to --resume",
-        ));
-    }
-    Ok(())
 }

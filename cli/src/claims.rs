@@ -38,16 +38,20 @@ pub(crate) fn within<T>(
         inputs: Vec::new(),
         outputs: Vec::new(),
     });
-    let result = outputs.iter().try_for_each(|(path, writing)| {
-        // A file that is revised counts as an input, once it is read.
-        if *writing != WriteMode::Revision {
-            output(path)?;
-        }
-        writable::check(path, *writing)
-    });
-    let result = result.and_then(|()| command());
+    let result = claim_outputs(outputs).and_then(|()| command());
     *claims() = None;
     result
+}
+
+fn claim_outputs(outputs: &[(PathBuf, WriteMode)]) -> io::Result<()> {
+    for (path, mode) in outputs {
+        // A file that is revised counts as an input, once it is read.
+        if *mode != WriteMode::Revision {
+            output(path)?;
+        }
+        writable::check(path, *mode)?;
+    }
+    Ok(())
 }
 
 /// Notes a file that is read, or standard input for `-`. Fails if it is also an output.
@@ -71,7 +75,7 @@ pub(crate) fn protect(path: &Path) -> bool {
         return false;
     };
 
-    let is_new = !inputs.iter().any(|known| known == path);
+    let is_new = !inputs.iter().any(|input| input == path);
     if is_new {
         inputs.push(path.to_owned());
     }
@@ -93,12 +97,16 @@ pub(crate) fn check_write(path: &Path) -> io::Result<()> {
 
 /// Claims a file that is to be written.
 pub(crate) fn output(path: &Path) -> io::Result<()> {
-    let mut claims = claims();
     // A device or a pipe loses nothing when it is written twice.
-    let is_device = is_stream(path) || path.exists() && !path.is_file();
-    let Some(Claims { inputs, outputs }) = claims.as_mut().filter(|_| !is_device) else {
+    let is_device = is_stream(path) || (path.exists() && !path.is_file());
+    if is_device {
+        return Ok(());
+    }
+    let mut claims = claims();
+    let Some(Claims { inputs, outputs }) = claims.as_mut() else {
         return Ok(());
     };
+
     if inputs.iter().any(|input| is_read_from(input, path)) {
         return Err(clash(path, "reads"));
     }
@@ -111,6 +119,7 @@ pub(crate) fn output(path: &Path) -> io::Result<()> {
             path.display()
         )));
     }
+
     mask::show_path(path);
     outputs.push(path.to_owned());
     Ok(())
@@ -121,20 +130,22 @@ pub(crate) fn output_named(folder: &Path, stem: &str, extension: &str) -> PathBu
     /// File systems allow 255 bytes.
     const STEM_BYTES_MAX: usize = 200;
     let stem = &stem[..stem.floor_char_boundary(STEM_BYTES_MAX)];
+
     let mut path = folder.join(format!("{stem}.{extension}"));
     let mut number = 1_u64;
     // The folder may be copied to a file system that ignores case.
-    let is_alike = |path: &Path| {
-        let lower = |path: &Path| path.to_string_lossy().to_lowercase();
-        let claims = claims();
-        let mut outputs = claims.iter().flat_map(|claims| &claims.outputs);
-        outputs.any(|other| lower(other) == lower(path))
-    };
-    while is_alike(&path) || output(&path).is_err() {
+    while is_output_ignoring_case(&path) || output(&path).is_err() {
         number += 1;
         path = folder.join(format!("{stem}.{number}.{extension}"));
     }
     path
+}
+
+fn is_output_ignoring_case(path: &Path) -> bool {
+    let lowercase = |path: &Path| path.to_string_lossy().to_lowercase();
+    let claims = claims();
+    let mut outputs = claims.iter().flat_map(|claims| &claims.outputs);
+    outputs.any(|output| lowercase(output) == lowercase(path))
 }
 
 /// Whether a path stands for an open stream, as `/dev/stdout` does.
@@ -143,9 +154,9 @@ pub(crate) fn is_stream(path: &Path) -> bool {
     path.parent().is_some_and(|it| folders.contains(&it)) || path.starts_with("/proc")
 }
 
-fn clash(path: &Path, what: &str) -> io::Error {
+fn clash(path: &Path, verb: &str) -> io::Error {
     io::Error::other(format!(
-        "{}: this command {what} the file, so an output cannot replace it; choose another name",
+        "{}: this command {verb} the file, so an output cannot replace it; choose another name",
         path.display()
     ))
 }
@@ -159,16 +170,23 @@ fn is_read_from(input: &Path, file: &Path) -> bool {
 }
 
 fn is_open_as(stream: io::Result<Handle>, path: &Path) -> bool {
-    stream.is_ok_and(|it| path.is_file() && Handle::from_path(path).is_ok_and(|file| file == it))
+    let Ok(stream) = stream else {
+        return false;
+    };
+    path.is_file() && Handle::from_path(path).is_ok_and(|file| file == stream)
 }
 
 /// Whether two paths lead to one file, which need not exist.
 fn is_same(a: &Path, b: &Path) -> bool {
-    let place = |path: &Path| {
-        let path = target(&Path::new(".").join(path));
-        let folder = path.parent().and_then(|folder| folder.canonicalize().ok());
-        let whole = folder.zip(path.file_name()).map(|(it, name)| it.join(name));
-        whole.unwrap_or(path)
-    };
-    same_file::is_same_file(a, b).unwrap_or_else(|_| place(a) == place(b))
+    same_file::is_same_file(a, b).unwrap_or_else(|_| resolve_links(a) == resolve_links(b))
+}
+
+/// Resolves the links in a path and in its folder. The file need not exist.
+fn resolve_links(path: &Path) -> PathBuf {
+    let path = target(&Path::new(".").join(path));
+    let folder = path.parent().and_then(|folder| folder.canonicalize().ok());
+    match (folder, path.file_name()) {
+        (Some(folder), Some(name)) => folder.join(name),
+        _ => path,
+    }
 }

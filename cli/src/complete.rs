@@ -23,14 +23,13 @@ pub(crate) fn program() -> clap::Command {
     })
 }
 
-/// The examples.
 fn examples() -> ArgValueCandidates {
     ArgValueCandidates::new(|| examples::names().map(CompletionCandidate::new).collect())
 }
 
 /// The built-in lessons with their titles.
 fn lessons() -> ArgValueCandidates {
-    let candidate = |lesson: lessons::Named| {
+    let candidate = |lesson: lessons::NamedLesson| {
         let title = course::title(lesson.exercise.source(), "en");
         CompletionCandidate::new(lesson.short_name()).help(Some(title.into()))
     };
@@ -40,21 +39,24 @@ fn lessons() -> ArgValueCandidates {
 /// The services, nodes and tasks at the end of the scenario that the command line names.
 fn explainable_names() -> ArgValueCandidates {
     ArgValueCandidates::new(|| {
-        let files = std::env::args_os().skip(1);
-        let mut scenarios = files.filter_map(|file| {
-            let text = files::read_scenario(Path::new(&file)).ok()?;
-            let (mut scenario, _) = ParsedScenario::parse(&text).ok()?;
-            input::bring_files(&mut scenario, Path::new(&file)).ok()?;
-            Some(scenario)
-        });
-        let simulation = scenarios
-            .next()
+        let simulation = std::env::args_os()
+            .skip(1)
+            .find_map(|word| load_quietly(Path::new(&word)))
             .and_then(|scenario| Simulation::start(&scenario, &RunOptions::default()).ok());
         let Some(mut simulation) = simulation else {
             return Vec::new();
         };
+
         simulation.run_to_end();
         let names = why::explainable_names(&simulation);
         names.into_iter().map(CompletionCandidate::new).collect()
     })
+}
+
+/// Loads a scenario with its files, and prints nothing if that fails.
+fn load_quietly(path: &Path) -> Option<ParsedScenario> {
+    let text = files::read_scenario(path).ok()?;
+    let (mut scenario, _) = ParsedScenario::parse(&text).ok()?;
+    input::bring_files(&mut scenario, path).ok()?;
+    Some(scenario)
 }

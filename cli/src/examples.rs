@@ -5,8 +5,11 @@ const SCENARIOS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios
 
 /// The text of an example scenario.
 pub(crate) fn find(name: &str) -> Option<&'static str> {
-    let place = SCENARIOS.binary_search_by_key(&name, |(known, _)| known);
-    place.ok().map(|place| SCENARIOS[place].1)
+    let index = SCENARIOS
+        .binary_search_by_key(&name, |(name, _)| name)
+        .ok()?;
+    let (_, text) = SCENARIOS[index];
+    Some(text)
 }
 
 pub(crate) fn names() -> impl Iterator<Item = &'static str> {

@@ -17,6 +17,13 @@ pub(crate) enum ExitCode {
     PipeClosed = 141,
 }
 
+impl ExitCode {
+    /// Returns `Ok` for a result that passes, and `Failed` for any other.
+    pub(crate) const fn ok_if(passes: bool) -> Self {
+        if passes { Self::Ok } else { Self::Failed }
+    }
+}
+
 impl From<ExitCode> for u8 {
     fn from(code: ExitCode) -> Self {
         match code {

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use swarmlab_core::project::ProjectFacts;
 
 use crate::files;
+use crate::loader::is_below_without_git;
 use crate::output::complain;
 
 /// The owner's facts, as they apply to one folder of the command line.
@@ -23,7 +24,7 @@ impl FactsFile {
     pub(crate) fn find(folder: &Path) -> io::Result<Option<Self>> {
         let folder = folder
             .canonicalize()
-            .map_err(|it| files::explained(folder, &it))?;
+            .map_err(|error| files::explained(folder, &error))?;
         let current = Path::new(".").canonicalize()?;
         let work_tree = folder.ancestors().find(|it| it.join(".git").exists());
         let limit = work_tree.unwrap_or(&current);
@@ -31,8 +32,8 @@ impl FactsFile {
         let folder_with = |name: &str| {
             folder
                 .ancestors()
-                .take_while(|it| *it == folder || it.starts_with(limit))
-                .find(|it| it.join(name).symlink_metadata().is_ok())
+                .take_while(|ancestor| *ancestor == folder || ancestor.starts_with(limit))
+                .find(|ancestor| ancestor.join(name).symlink_metadata().is_ok())
         };
         let Some(top) = folder_with(ProjectFacts::FILE_NAME).map(Path::to_owned) else {
             if folder_with(".swarmlab.yml").is_some() {
@@ -51,10 +52,8 @@ impl FactsFile {
     pub(crate) fn stacks(&self) -> io::Result<Vec<(&str, Vec<PathBuf>)>> {
         let mut stacks = Vec::new();
         for (name, files) in &self.facts.stacks {
-            if files
-                .iter()
-                .any(|it| self.top.join(it).starts_with(&self.folder))
-            {
+            let is_in_folder = |file| self.top.join(file).starts_with(&self.folder);
+            if files.iter().any(is_in_folder) {
                 let paths = files.iter().map(|it| file_below(&self.top, it));
                 stacks.push((name.as_str(), paths.collect::<io::Result<_>>()?));
             }
@@ -64,9 +63,11 @@ impl FactsFile {
 
     /// Returns the excluded paths below the folder, which the command line calls `typed`.
     pub(crate) fn excluded(&self, typed: &Path) -> Vec<PathBuf> {
-        let paths = self.facts.exclude.iter().map(|it| self.top.join(it));
-        paths
-            .filter_map(|it| Some(typed.join(it.strip_prefix(&self.folder).ok()?)))
+        self.facts
+            .exclude
+            .iter()
+            .map(|excluded| self.top.join(excluded))
+            .filter_map(|path| Some(typed.join(path.strip_prefix(&self.folder).ok()?)))
             .collect()
     }
 }
@@ -74,20 +75,18 @@ impl FactsFile {
 /// Returns the path of a file, from the current directory if possible. The repository is untrusted
 /// input, so no link may lead out of it, or into `.git`, where CI servers keep their tokens.
 fn file_below(top: &Path, name: &str) -> io::Result<PathBuf> {
-    let whole = top.join(name);
+    let absolute = top.join(name);
     let current = Path::new(".").canonicalize()?;
-    let path = match whole.strip_prefix(current) {
-        // That name would stand for standard input.
+    let path = match absolute.strip_prefix(current) {
+        // The name `-` would stand for standard input.
         Ok(relative) if relative != Path::new("-") => relative,
-        _ => &whole,
+        _ => &absolute,
     };
 
     // A missing file passes this check, and `files::read` then reports it.
-    if let Ok(target) = whole.canonicalize() {
-        let inside = target.strip_prefix(top);
-        let is_inside =
-            inside.is_ok_and(|rest| !rest.iter().any(|it| it.eq_ignore_ascii_case(".git")));
-        if !is_inside || !target.is_file() {
+    if let Ok(target) = absolute.canonicalize() {
+        let is_allowed = is_below_without_git(&target, top) && target.is_file();
+        if !is_allowed {
             return Err(io::Error::other(format!(
                 "{} is not read: {} and its stacks have to be regular files inside the project",
                 path.display(),

@@ -32,20 +32,24 @@ pub(crate) fn read_scenario(path: &Path) -> io::Result<String> {
 pub(crate) fn read_at_most(path: &Path, bytes_max: u64) -> io::Result<Option<String>> {
     claims::input(path)?;
 
-    let read = |input: &mut dyn io::Read| {
-        let mut bytes = Vec::new();
-        let length = input
-            .take(bytes_max.saturating_add(1))
-            .read_to_end(&mut bytes)?;
-        (length as u64 <= bytes_max)
-            .then(|| text_of(bytes))
-            .transpose()
-    };
     if path == Path::new("-") {
-        return read(&mut io::stdin());
+        return read_text(&mut io::stdin(), bytes_max);
     }
-    let text = std::fs::File::open(path).and_then(|mut file| read(&mut file));
-    text.map_err(|error| explained(path, &error))
+    std::fs::File::open(path)
+        .and_then(|mut file| read_text(&mut file, bytes_max))
+        .map_err(|error| explained(path, &error))
+}
+
+/// Reads and decodes all of an input, or returns `None` if it is larger than `bytes_max`.
+fn read_text(input: &mut dyn io::Read, bytes_max: u64) -> io::Result<Option<String>> {
+    let mut bytes = Vec::new();
+    let length = input
+        .take(bytes_max.saturating_add(1))
+        .read_to_end(&mut bytes)?;
+    if length as u64 > bytes_max {
+        return Ok(None);
+    }
+    text_of(bytes).map(Some)
 }
 
 /// Reads a file without decoding it.
@@ -58,20 +62,24 @@ pub(crate) fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
 pub(crate) fn lines(mut input: impl BufRead) -> impl Iterator<Item = io::Result<String>> {
     let start = input.fill_buf().unwrap_or_default();
     let has_mark = start.starts_with(UTF8_MARK);
-    let mut whole = Vec::new();
+
+    let mut utf16_lines = Vec::new();
     if Encoding::of(start) != Encoding::Utf8 {
         // A line in UTF-16 ends with two bytes, so such a text is read as a whole.
         let mut bytes = Vec::new();
         match input.read_to_end(&mut bytes).and_then(|_| text_of(bytes)) {
-            Ok(text) => whole.extend(text.lines().map(|line| Ok(line.to_owned()))),
-            Err(error) => whole.push(Err(error)),
+            Ok(text) => utf16_lines.extend(text.lines().map(|line| Ok(line.to_owned()))),
+            Err(error) => utf16_lines.push(Err(error)),
         }
     } else if has_mark {
         input.consume(UTF8_MARK.len());
     }
-    whole.into_iter().chain(input.lines())
+
+    utf16_lines.into_iter().chain(input.lines())
 }
 
+pub(crate) const BYTE_ORDER_MARK: &str = "\u{feff}";
+/// The byte order mark in UTF-8.
 pub(crate) const UTF8_MARK: &[u8] = &[0xef, 0xbb, 0xbf];
 
 /// An encoding in which people and programs save text.
@@ -107,7 +115,7 @@ impl Encoding {
     /// Reads a line with its line break, as UTF-8. Returns it and how many bytes it has in the
     /// input.
     pub(crate) fn read_line(self, input: &mut impl BufRead) -> io::Result<(Vec<u8>, u64)> {
-        let unit: fn([u8; 2]) -> u16 = match self {
+        let to_unit: fn([u8; 2]) -> u16 = match self {
             Self::Utf8 => {
                 let mut line = Vec::new();
                 let length = input.read_until(b'\n', &mut line)?;
@@ -116,14 +124,17 @@ impl Encoding {
             Self::Utf16Little => u16::from_le_bytes,
             Self::Utf16Big => u16::from_be_bytes,
         };
-        let (mut units, mut pair) = (Vec::new(), [0; 2]);
+
+        let mut units = Vec::new();
+        let mut pair = [0; 2];
         while units.last() != Some(&u16::from(b'\n')) {
             match input.read_exact(&mut pair) {
-                Ok(()) => units.push(unit(pair)),
+                Ok(()) => units.push(to_unit(pair)),
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => break,
                 Err(error) => return Err(error),
             }
         }
+
         let line = String::from_utf16_lossy(&units);
         Ok((line.into_bytes(), 2 * units.len() as u64))
     }
@@ -132,40 +143,46 @@ impl Encoding {
 /// Decodes a text. Windows PowerShell redirects output to UTF-16 files, and some editors put a byte
 /// order mark in front of UTF-8.
 pub(crate) fn text_of(bytes: Vec<u8>) -> io::Result<String> {
-    let utf16 = |of: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes
-            .chunks_exact(2)
-            .map(|pair| of([pair[0], pair[1]]))
-            .collect();
-        String::from_utf16(&units).map_err(|_| "the file is broken: it starts as UTF-16".to_owned())
+    let decoded = match Encoding::of(&bytes) {
+        Encoding::Utf16Little => decode_utf16(&bytes, u16::from_le_bytes),
+        Encoding::Utf16Big => decode_utf16(&bytes, u16::from_be_bytes),
+        Encoding::Utf8 => decode_utf8(bytes),
     };
-    let text = match Encoding::of(&bytes) {
-        Encoding::Utf16Little => utf16(u16::from_le_bytes),
-        Encoding::Utf16Big => utf16(u16::from_be_bytes),
-        Encoding::Utf8 => String::from_utf8(bytes).map_err(|error| {
-            let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            let line = valid.split(|&byte| byte == b'\n').count();
-            format!("line {line} is not text in UTF-8: save the file as UTF-8")
-        }),
-    };
-    let text = text.map_err(|why| io::Error::new(ErrorKind::InvalidData, why))?;
-    Ok(match text.strip_prefix('\u{feff}') {
-        Some(rest) => rest.to_owned(),
+    let text = decoded.map_err(|why| io::Error::new(ErrorKind::InvalidData, why))?;
+
+    Ok(match text.strip_prefix(BYTE_ORDER_MARK) {
+        Some(unmarked) => unmarked.to_owned(),
         None => text,
     })
+}
+
+fn decode_utf8(bytes: Vec<u8>) -> Result<String, String> {
+    String::from_utf8(bytes).map_err(|error| {
+        let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
+        let line = valid.split(|&byte| byte == b'\n').count();
+        format!("line {line} is not text in UTF-8: save the file as UTF-8")
+    })
+}
+
+fn decode_utf16(bytes: &[u8], to_unit: fn([u8; 2]) -> u16) -> Result<String, String> {
+    let units: Vec<u16> = bytes
+        .chunks_exact(2)
+        .map(|pair| to_unit([pair[0], pair[1]]))
+        .collect();
+    String::from_utf16(&units).map_err(|_| "the file is broken: it starts as UTF-16".to_owned())
 }
 
 /// Who may read a file that is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Readers {
-    /// Those of the file that it replaces, or whom the umask allows.
+    /// The readers of the file that is replaced, or whoever the umask allows.
     Usual,
     /// Only its owner.
     Owner,
 }
 
 impl Readers {
-    /// For the file of a scenario.
+    /// Returns who may read the file of a scenario.
     pub(crate) fn of(scenario: &ParsedScenario) -> Self {
         Self::only_owner_if(may_hold_secrets(scenario))
     }
@@ -206,7 +223,7 @@ pub(crate) fn check_replaceable(path: &Path, forced: bool) -> io::Result<()> {
 
 /// Whether a path holds a file with something other than a scenario.
 fn is_non_scenario_file(path: &Path) -> bool {
-    let is_file = std::fs::metadata(path).is_ok_and(|present| present.is_file());
+    let is_file = std::fs::metadata(path).is_ok_and(|metadata| metadata.is_file());
     if !is_file {
         return false;
     }
@@ -222,7 +239,7 @@ pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
     write_for(Readers::only_owner_if(shows_credentials(text)), path, text)
 }
 
-/// The same for certain readers.
+/// Writes a file that only these readers may read.
 pub(crate) fn write_for(readers: Readers, path: &Path, text: &str) -> io::Result<()> {
     claims::check_write(path)?;
     replace(path, text.as_bytes(), readers).map_err(|error| explained(path, &error))
@@ -234,7 +251,9 @@ pub(crate) fn write_script(readers: Readers, path: &Path, text: &str) -> io::Res
     #[cfg(unix)]
     if path.is_file() && !claims::is_stream(path) {
         let mode = std::fs::metadata(path)?.permissions().mode();
-        std::fs::set_permissions(path, Permissions::from_mode(mode | (mode & 0o444) >> 2))?;
+        // Each permission to execute is two bits below the permission to read.
+        let executable = (mode & 0o444) >> 2;
+        std::fs::set_permissions(path, Permissions::from_mode(mode | executable))?;
     }
     Ok(())
 }
@@ -249,57 +268,73 @@ pub(crate) fn folder_of(path: &Path) -> &Path {
 
 /// Writes a file as a whole or not at all. The error lacks the path.
 pub(crate) fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
-    let present = std::fs::metadata(path).ok();
+    let existing = std::fs::metadata(path).ok();
     // Devices such as /dev/stdout, and pipes, are written to directly.
-    if present.as_ref().is_some_and(|present| !present.is_file()) {
+    if existing
+        .as_ref()
+        .is_some_and(|existing| !existing.is_file())
+    {
         return std::fs::write(path, bytes);
     }
+
     let path = target(path);
-    let folder = folder_of(&path);
-    let overwrite = || {
-        let permissions = std::fs::metadata(&path)?.permissions();
-        if readers.restrict(permissions.clone()) != permissions {
-            std::fs::set_permissions(&path, readers.restrict(permissions))?;
-        }
-        std::fs::write(&path, bytes)
-    };
-    let mut builder = tempfile::Builder::new();
-    builder.prefix(".swarmlab-");
-    #[cfg(unix)]
-    builder.permissions(readers.restrict(Permissions::from_mode(0o666)));
-    let mut new = match builder.tempfile_in(folder) {
-        Ok(new) => new,
+    let mut temporary = match temporary_file_in(folder_of(&path), readers) {
+        Ok(temporary) => temporary,
         // The file may be writable where its folder is not.
-        Err(error) if error.kind() == ErrorKind::PermissionDenied && present.is_some() => {
-            return overwrite();
+        Err(error) if error.kind() == ErrorKind::PermissionDenied && existing.is_some() => {
+            return overwrite_in_place(&path, bytes, readers);
         }
         Err(error) => return Err(error),
     };
-    new.write_all(bytes)?;
-    if let Some(present) = present {
-        if present.permissions().readonly() {
+
+    temporary.write_all(bytes)?;
+    if let Some(existing) = existing {
+        if existing.permissions().readonly() {
             return Err(ErrorKind::PermissionDenied.into());
         }
-        new.as_file()
-            .set_permissions(readers.restrict(present.permissions()))?;
+        temporary
+            .as_file()
+            .set_permissions(readers.restrict(existing.permissions()))?;
     }
-    new.as_file().sync_all()?;
-    match new.persist(&path) {
+    temporary.as_file().sync_all()?;
+
+    match temporary.persist(&path) {
         Ok(_) => Ok(()),
         // A file that is mounted on its own, as into a container, cannot be replaced.
-        Err(error) if error.error.kind() == ErrorKind::ResourceBusy => overwrite(),
+        Err(error) if error.error.kind() == ErrorKind::ResourceBusy => {
+            overwrite_in_place(&path, bytes, readers)
+        }
         Err(error) => Err(error.error),
     }
 }
 
+fn temporary_file_in(folder: &Path, readers: Readers) -> io::Result<tempfile::NamedTempFile> {
+    let mut builder = tempfile::Builder::new();
+    builder.prefix(".swarmlab-");
+    #[cfg(unix)]
+    builder.permissions(readers.restrict(Permissions::from_mode(0o666)));
+    #[cfg(not(unix))]
+    let _ = readers;
+    builder.tempfile_in(folder)
+}
+
+/// Writes into an existing file, once its permissions allow only these readers.
+fn overwrite_in_place(path: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
+    let permissions = std::fs::metadata(path)?.permissions();
+    let restricted = readers.restrict(permissions.clone());
+    if restricted != permissions {
+        std::fs::set_permissions(path, restricted)?;
+    }
+    std::fs::write(path, bytes)
+}
+
 /// The path of a file that is kept between sessions.
 pub(crate) fn state(name: &str) -> Option<PathBuf> {
-    let state = std::env::var_os("XDG_STATE_HOME").filter(|path| !path.is_empty());
-    let state = state.map(PathBuf::from).or_else(|| {
-        let home = std::env::home_dir()?;
-        Some(home.join(".local").join("state"))
-    })?;
-    Some(state.join("swarmlab").join(name))
+    let state_home = match std::env::var_os("XDG_STATE_HOME") {
+        Some(path) if !path.is_empty() => PathBuf::from(path),
+        _ => std::env::home_dir()?.join(".local").join("state"),
+    };
+    Some(state_home.join("swarmlab").join(name))
 }
 
 /// At most this many symbolic links are followed, as in Linux.
@@ -310,6 +345,7 @@ pub(crate) fn target(path: &Path) -> PathBuf {
     if let Ok(path) = path.canonicalize() {
         return path;
     }
+
     let mut path = path.to_owned();
     for _ in 0..LINKS_MAX {
         let Ok(next) = std::fs::read_link(&path) else {

@@ -1,5 +1,6 @@
 //! Looks for stack files in a folder, and keeps a list of all that it could not look at.
 
+use std::borrow::Cow;
 use std::fs::{self, DirEntry, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
@@ -9,9 +10,11 @@ use swarmlab_core::project::is_stack_candidate;
 use crate::claims;
 use crate::files::{self, Encoding};
 
-/// How far below a folder stack files are looked for, and among how many YAML files of what size.
+/// How far below a folder stack files are looked for.
 pub(crate) const DEPTH_MAX: usize = 3;
+/// The most YAML files in all folders of a command.
 const FILE_COUNT_MAX: usize = 1_000;
+/// The size of the largest stack file that a search takes.
 const FILE_BYTES_MAX: usize = 1 << 20;
 /// Up to this size, a file is read to see that it is no stack file.
 const INSPECTED_BYTES_MAX: usize = 64 << 20;
@@ -29,14 +32,14 @@ pub(crate) struct FolderSearch {
     pub(crate) unsearched: Vec<PathBuf>,
     /// The links with the name of a YAML file.
     links: Vec<PathBuf>,
-    /// The regular YAML files.
-    seen: Vec<PathBuf>,
+    /// The YAML files that are not links.
+    yaml_files: Vec<PathBuf>,
     /// The files and folders that the owner leaves out.
     excluded: Vec<PathBuf>,
 }
 
 impl FolderSearch {
-    /// `yaml_count` counts the YAML files of all folders of a command.
+    /// Searches a folder. `yaml_count` counts the YAML files of all folders of a command.
     pub(crate) fn run(
         folder: &Path,
         excluded: Vec<PathBuf>,
@@ -47,10 +50,18 @@ impl FolderSearch {
             ..Self::default()
         };
         search.enter(folder, 0, yaml_count)?;
-        let seen: Vec<PathBuf> = search.seen.iter().flat_map(fs::canonicalize).collect();
+
+        let yaml_files: Vec<PathBuf> = search
+            .yaml_files
+            .iter()
+            .flat_map(fs::canonicalize)
+            .collect();
         // No link is read, since it may lead out of the project.
         for link in std::mem::take(&mut search.links) {
-            if link.canonicalize().is_ok_and(|it| seen.contains(&it)) {
+            if link
+                .canonicalize()
+                .is_ok_and(|target| yaml_files.contains(&target))
+            {
                 search.unsearched.push(link);
             } else {
                 let why = "links in a folder are not followed; name the stack files instead";
@@ -64,6 +75,7 @@ impl FolderSearch {
         Ok(search)
     }
 
+    /// Searches a folder that is `depth` levels below the one that the user has named.
     fn enter(&mut self, folder: &Path, depth: usize, yaml_count: &mut usize) -> io::Result<()> {
         let entries = fs::read_dir(folder).and_then(Iterator::collect::<io::Result<Vec<_>>>);
         let mut entries = match entries {
@@ -75,11 +87,13 @@ impl FolderSearch {
                 return Ok(());
             }
         };
-        entries.retain(|it| is_own(it) && !self.excluded.contains(&it.path()));
+        entries.retain(|entry| is_searched(entry) && !self.excluded.contains(&entry.path()));
         entries.sort_by_key(DirEntry::file_name);
-        let mut found = Vec::new();
+
+        let mut candidates = Vec::new();
         for entry in entries {
-            let (path, kind) = (entry.path(), entry.file_type()?);
+            let path = entry.path();
+            let kind = entry.file_type()?;
             if kind.is_dir() {
                 if depth < DEPTH_MAX {
                     self.enter(&path, depth + 1, yaml_count)?;
@@ -89,29 +103,44 @@ impl FolderSearch {
             } else if kind.is_symlink() && path.is_dir() {
                 self.unsearched.push(path);
             } else if is_yaml(&path) {
-                *yaml_count += 1;
-                if *yaml_count > FILE_COUNT_MAX {
-                    return Err(io::Error::other(format!(
-                        "{}: the folders have more than {FILE_COUNT_MAX} YAML files: name the stack files",
-                        folder.display()
-                    )));
-                } else if kind.is_symlink() {
+                count_yaml_file(folder, yaml_count)?;
+                if kind.is_symlink() {
                     self.links.push(path);
-                    continue;
-                }
-                self.seen.push(path.clone());
-                match candidate_text(&path) {
-                    Ok(text) => found.extend(text.map(|it| (path, it))),
-                    Err(why) => self.unreadable.push((path, why.to_string())),
+                } else {
+                    self.read_yaml_file(path, &mut candidates);
                 }
             }
         }
-        self.folders.push(found);
+
+        self.folders.push(candidates);
         Ok(())
+    }
+
+    /// Adds a file with its text to `candidates`, if it may be a stack file.
+    fn read_yaml_file(&mut self, path: PathBuf, candidates: &mut Vec<(PathBuf, String)>) {
+        self.yaml_files.push(path.clone());
+        match candidate_text(&path) {
+            Ok(Some(text)) => candidates.push((path, text)),
+            Ok(None) => {}
+            Err(why) => self.unreadable.push((path, why.to_string())),
+        }
     }
 }
 
-fn is_own(entry: &DirEntry) -> bool {
+/// Counts a YAML file of a folder, and fails if that is one too many.
+fn count_yaml_file(folder: &Path, yaml_count: &mut usize) -> io::Result<()> {
+    *yaml_count += 1;
+    if *yaml_count > FILE_COUNT_MAX {
+        return Err(io::Error::other(format!(
+            "{}: the folders have more than {FILE_COUNT_MAX} YAML files: name the stack files",
+            folder.display()
+        )));
+    }
+    Ok(())
+}
+
+/// Whether an entry is neither hidden nor a folder with other people's files.
+fn is_searched(entry: &DirEntry) -> bool {
     let name = entry.file_name();
     !name.as_encoded_bytes().starts_with(b".") && !FOREIGN.iter().any(|it| name == *it)
 }
@@ -124,7 +153,7 @@ fn is_yaml(path: &Path) -> bool {
 /// Whether a file in a folder, or so many folders down, has a usual name of a stack file.
 fn has_stack_name(folder: &Path, depth: usize) -> bool {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    entries.filter(is_own).any(|entry| {
+    entries.filter(is_searched).any(|entry| {
         let path = entry.path();
         if entry.file_type().is_ok_and(|it| it.is_dir()) {
             depth > 0 && has_stack_name(&path, depth - 1)
@@ -139,31 +168,52 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
     if !path.metadata()?.is_file() {
         return Err(io::Error::other("it is not a regular file"));
     }
+
     let mut bytes = Vec::new();
     let size = File::open(path)?
         .take(INSPECTED_BYTES_MAX as u64)
         .read_to_end(&mut bytes)?;
-    let is_other = |text: &str| {
-        size < INSPECTED_BYTES_MAX && !is_stack_candidate(&path.to_string_lossy(), text)
-    };
-    // The keys are ASCII, so they also show in a file that has a code page of Windows.
-    let lossy = || String::from_utf8_lossy(bytes.strip_prefix(files::UTF8_MARK).unwrap_or(&bytes));
-    match files::text_of(bytes.clone()) {
-        // UTF-32 would pass for a text without any key.
-        Ok(text) if text.chars().take(4).any(|it| it == '\0') => Err(io::Error::other(
+    let decoded = files::text_of(bytes.clone());
+
+    // UTF-32 would pass for a text without any key.
+    if let Ok(text) = &decoded
+        && has_leading_nul(text)
+    {
+        return Err(io::Error::other(
             "it is neither UTF-8 nor UTF-16: save it as UTF-8",
-        )),
-        Ok(text) if is_other(&text) => Ok(None),
-        Err(_)
-            if Encoding::of(&bytes) == Encoding::Utf8
-                && !bytes.starts_with(&[0])
-                && is_other(&lossy()) =>
-        {
-            Ok(None)
-        }
-        _ if size > FILE_BYTES_MAX => Err(io::Error::other(
-            "it is over 1 MiB; name the stack files instead",
-        )),
-        text => text.map(Some),
+        ));
     }
+
+    let is_read_whole = size < INSPECTED_BYTES_MAX;
+    let rules_out_stack =
+        |text: &str| is_read_whole && !is_stack_candidate(&path.to_string_lossy(), text);
+    let is_something_else = match &decoded {
+        Ok(text) => rules_out_stack(text),
+        Err(_) => lossy_text(&bytes).is_some_and(|text| rules_out_stack(&text)),
+    };
+    if is_something_else {
+        return Ok(None);
+    }
+
+    if size > FILE_BYTES_MAX {
+        return Err(io::Error::other(
+            "it is over 1 MiB; name the stack files instead",
+        ));
+    }
+    decoded.map(Some)
+}
+
+/// Whether a text has a NUL among its first characters, as UTF-32 has when it is misread.
+fn has_leading_nul(text: &str) -> bool {
+    text.chars().take(4).any(|it| it == '\0')
+}
+
+/// Decodes what it can of a file that is neither UTF-16 nor UTF-32. The keys are ASCII, so they
+/// also show in a file that has a code page of Windows.
+fn lossy_text(bytes: &[u8]) -> Option<Cow<'_, str>> {
+    if Encoding::of(bytes) != Encoding::Utf8 || bytes.starts_with(&[0]) {
+        return None;
+    }
+    let unmarked = bytes.strip_prefix(files::UTF8_MARK).unwrap_or(bytes);
+    Some(String::from_utf8_lossy(unmarked))
 }

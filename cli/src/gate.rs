@@ -19,48 +19,51 @@ pub(crate) struct Gate<'a> {
     color: Color,
     accepted: AcceptedFindings,
     /// The words of the caller's command.
-    typed: &'a [String],
+    command_line: &'a [String],
 }
 
 impl<'a> Gate<'a> {
     /// Reads the file, so that a mistake in it shows before a long search.
     pub(crate) fn read(arguments: &'a args::Gate, color: Color) -> io::Result<Self> {
         let accepted = match &arguments.accepted {
+            // `--write-accepted` creates the file.
             Some(path) if arguments.write_accepted.is_some() && !path.exists() => {
-                claims::input(path).map(|()| AcceptedFindings::default())?
+                claims::input(path)?;
+                AcceptedFindings::default()
             }
             Some(path) => parse(&files::read(path)?, path, color)?,
             None => AcceptedFindings::default(),
         };
+
         Ok(Self {
             arguments,
             color,
             accepted,
-            typed: &[],
+            command_line: &[],
         })
     }
 
-    /// Lets it repeat the caller's command in [`Self::accepting_command`].
-    pub(crate) fn of_line(self, typed: &'a [String]) -> Self {
-        Self { typed, ..self }
+    /// Sets the command that [`Self::accepting_command`] repeats.
+    pub(crate) fn with_command_line(self, command_line: &'a [String]) -> Self {
+        Self {
+            command_line,
+            ..self
+        }
     }
 
-    /// Whether it may change a verdict.
+    /// Whether the caller has given an option that may change a verdict.
     pub(crate) const fn is_given(&self) -> bool {
         self.arguments.accepted.is_some() || self.arguments.fail_on.is_some()
     }
 
     /// Decides which findings fail, after adding them to the file if the caller asks for that.
     pub(crate) fn apply(&self, verdict: &mut Verdict) -> io::Result<()> {
-        let args::Gate {
-            accepted,
-            write_accepted,
-            ..
-        } = self.arguments;
         let mut written = None;
-        if let (Some(path), Some(reason)) = (accepted, write_accepted) {
+        if let Some(path) = &self.arguments.accepted
+            && let Some(reason) = &self.arguments.write_accepted
+        {
             match self.write(path, verdict, reason) {
-                Ok(all) => written = Some(all),
+                Ok(accepted) => written = Some(accepted),
                 // The result is still reported, and its findings fail it.
                 Err(error) if self.failing_count(verdict, &self.accepted) > 0 => {
                     complain!("swarmlab: no finding was added: {error}");
@@ -68,6 +71,7 @@ impl<'a> Gate<'a> {
                 Err(error) => return Err(error),
             }
         }
+
         if self.is_given() {
             *verdict = self.gated(verdict, written.as_ref().unwrap_or(&self.accepted));
         }
@@ -83,30 +87,28 @@ impl<'a> Gate<'a> {
         inputs: &args::Inputs,
         project: Option<&StackProject>,
     ) -> Option<String> {
-        let name = project.and_then(StackProject::name_from_checkout);
-        let name = name.filter(|_| inputs.name.is_none());
-        let name = name.map_or_else(String::new, |it| format!(" --name {}", quoted(it)));
-        (verdict.fails_only_for_trade_offs() && self.arguments.write_accepted.is_none()).then(
-            || {
-                let words = self.typed.iter().map(|word| match word.split_once('=') {
-                    Some((name, value)) if !Path::new(value).exists() => {
-                        quoted(&format!("{name}={}", mask::current().text(value)))
-                    }
-                    _ => quoted(word),
-                });
-                let file = if self.arguments.accepted.is_some() {
-                    ""
-                } else {
-                    " --accepted accepted.yml"
-                };
-                format!(
-                    "{}{name}{file} --write-accepted 'a known trade-off'",
-                    words.collect::<Vec<_>>().join(" ")
-                )
-            },
-        )
+        if !verdict.fails_only_for_trade_offs() || self.arguments.write_accepted.is_some() {
+            return None;
+        }
+
+        let mut words: Vec<String> = self
+            .command_line
+            .iter()
+            .map(|word| masked_word(word))
+            .collect();
+        if inputs.name.is_none()
+            && let Some(name) = project.and_then(StackProject::name_from_checkout)
+        {
+            words.push(format!("--name {}", quoted(name)));
+        }
+        if self.arguments.accepted.is_none() {
+            words.push("--accepted accepted.yml".to_owned());
+        }
+        words.push("--write-accepted 'a known trade-off'".to_owned());
+        Some(words.join(" "))
     }
 
+    /// Returns a copy of a verdict in which `accepted` and `--fail-on` decide what fails.
     fn gated(&self, verdict: &Verdict, accepted: &AcceptedFindings) -> Verdict {
         let mut verdict = verdict.clone();
         let accepted = accepted.clone().masked_by(mask::always());
@@ -129,18 +131,30 @@ impl<'a> Gate<'a> {
             let appended = accepted.appended(text, &self.gated(verdict, &accepted), reason);
             appended.ok_or_else(|| {
                 io::Error::other(format!(
-                    "{}: new entries would change those that are there; write it as a list with dashes",
+                    "{}: new entries would change those that are there; write it as a list with \
+                     dashes",
                     path.display()
                 ))
             })
         })?;
+
         let plural = if count == 1 { "" } else { "s" };
         complain!("{}: {count} finding{plural} added", path.display());
         parse(&text, path, self.color)
     }
 }
 
-/// The entries, as of today.
+/// Quotes a word of the command line. The value of `NAME=VALUE` is masked, unless it is a path.
+fn masked_word(word: &str) -> String {
+    match word.split_once('=') {
+        Some((name, value)) if !Path::new(value).exists() => {
+            quoted(&format!("{name}={}", mask::current().text(value)))
+        }
+        _ => quoted(word),
+    }
+}
+
+/// Parses the file of accepted findings, and returns its entries as of today.
 fn parse(text: &str, path: &Path, color: Color) -> io::Result<AcceptedFindings> {
     let accepted = AcceptedFindings::parse(text).map_err(|mistakes| {
         input::report(&mistakes, text, &path.to_string_lossy(), color);
@@ -149,6 +163,7 @@ fn parse(text: &str, path: &Path, color: Color) -> io::Result<AcceptedFindings> 
             path.display()
         ))
     })?;
+
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
     Ok(accepted.at(now.unwrap_or_default().as_secs()))
 }

@@ -9,12 +9,11 @@ use std::sync::{Mutex, PoisonError};
 
 use swarmlab_core::console::{self, Console};
 use swarmlab_core::course::Exercise;
-use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::batch;
 use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
 use swarmlab_core::shell::quoted;
-use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::simulation::{Budget, Options, Simulation};
+use swarmlab_core::simulation::{Budget, Options, RunOptions, Simulation};
 use swarmlab_core::time::format_duration;
 
 use crate::args::{Color, Overrides, Swarm};
@@ -22,6 +21,9 @@ use crate::files::{self, read, read_scenario};
 use crate::loader::Loader;
 use crate::mask;
 use crate::output::{self, complain};
+
+/// The numbers of managers and workers if the user names no cluster.
+pub(crate) const DEFAULT_NODES: (u32, u32) = (1, 2);
 
 /// The paths of `--allow-read`, which hold for whatever the command loads.
 static ALLOWED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
@@ -43,11 +45,11 @@ pub(crate) fn loader() -> Loader {
 /// How much of a run's history is needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum HistoryRetention {
-    /// All of it.
+    /// The whole history is kept.
     Kept,
-    /// Each record once, as it is written.
+    /// Each record is handed over once, as it is written.
     Passing,
-    /// None.
+    /// No record is needed.
     Forgotten,
 }
 
@@ -67,53 +69,28 @@ impl HistoryRetention {
 pub(crate) fn load(
     path: &Path,
     overrides: &Overrides,
-    past: HistoryRetention,
+    retention: HistoryRetention,
     budget: Budget,
     color: Color,
 ) -> Option<(ParsedScenario, Simulation)> {
-    load_with(
-        path,
-        &settings(overrides),
-        &past.options(overrides, budget),
-        color,
-    )
-}
+    let settings = settings(overrides);
+    let print_error = |error: &io::Error| complain!("swarmlab: {error}");
+    let text = read_scenario(path).inspect_err(print_error).ok()?;
+    let parsed = parse_beside(&text, &settings, path)
+        .inspect_err(print_error)
+        .ok()?;
 
-/// The same with any options.
-pub(crate) fn load_with(
-    path: &Path,
-    settings: &[Setting],
-    options: &RunOptions,
-    color: Color,
-) -> Option<(ParsedScenario, Simulation)> {
-    let read =
-        read_scenario(path).and_then(|text| Ok((parse_beside(&text, settings, path)?, text)));
-    let (parsed, text) = match read {
-        Ok(read) => read,
-        Err(error) => {
-            complain!("swarmlab: {error}");
-            return None;
-        }
-    };
     let name = path.to_string_lossy();
-    let report = |mistakes: &Diagnostics| report_with(settings, mistakes, &text, &name, color);
-    let scenario = match parsed {
-        Ok((scenario, warnings)) => {
-            report(&warnings);
-            scenario
-        }
-        Err(diagnostics) => {
-            report(&diagnostics);
-            return None;
-        }
-    };
-    match Simulation::start(&scenario, options) {
-        Ok(simulation) => Some((scenario, simulation)),
-        Err(diagnostics) => {
-            report(&diagnostics);
-            None
-        }
-    }
+    let report =
+        |diagnostics: &Diagnostics| report_with(&settings, diagnostics, &text, &name, color);
+    let (scenario, warnings) = parsed.inspect_err(report).ok()?;
+    report(&warnings);
+
+    let options = retention.options(overrides, budget);
+    let simulation = Simulation::start(&scenario, &options)
+        .inspect_err(report)
+        .ok()?;
+    Some((scenario, simulation))
 }
 
 /// Parses a scenario. `None` if it is invalid; the errors have been printed.
@@ -144,12 +121,13 @@ pub(crate) fn parse_beside(
     settings: &[Setting],
     path: &Path,
 ) -> io::Result<Result<(ParsedScenario, Diagnostics), Diagnostics>> {
-    let brought = RefCell::new(Ok(()));
+    let files_result = RefCell::new(Ok(()));
     let mut parsed = batch::load(text, settings, |scenario| {
         if let Err(refusal) = bring_files(scenario, path) {
-            *brought.borrow_mut() = Err(refusal);
+            *files_result.borrow_mut() = Err(refusal);
         }
     });
+
     if let Ok((scenario, _)) = &mut parsed {
         mask::learn(|values| values.add_scenario(scenario));
         // The file may also have written out a value that a setting replaces.
@@ -162,7 +140,8 @@ pub(crate) fn parse_beside(
         }
         scenario.set_mask(mask::current());
     }
-    brought.into_inner().map(|()| parsed)
+
+    files_result.into_inner().map(|()| parsed)
 }
 
 /// The first name that is not in `asked` yet; adds it.
@@ -172,7 +151,8 @@ pub(crate) fn first_new(names: Vec<String>, asked: &mut BTreeSet<String>) -> Opt
 
 /// Reads a lesson. `None` if it is invalid; the errors have been printed.
 pub(crate) fn exercise(path: &Path, color: Color) -> io::Result<Option<Exercise>> {
-    let (text, name) = (read(path)?, path.to_string_lossy());
+    let text = read(path)?;
+    let name = path.to_string_lossy();
     let Some(mut scenario) = parse(&text, &name, color) else {
         return Ok(None);
     };
@@ -185,7 +165,8 @@ pub(crate) fn console(swarm: &Swarm, color: Color) -> io::Result<Option<Console>
     console_from(swarm, console::beginning, color)
 }
 
-/// The same with another scenario for a number of managers and workers, unless there is a file.
+/// Creates a console as [`console()`] does. Without a file, `beginning` writes the scenario for a
+/// number of managers and workers.
 pub(crate) fn console_from(
     swarm: &Swarm,
     beginning: impl FnOnce(u32, u32) -> String,
@@ -194,10 +175,11 @@ pub(crate) fn console_from(
     let (text, name) = match &swarm.file {
         Some(path) => (read_scenario(path)?, path.to_string_lossy()),
         None => {
-            let (managers, workers) = swarm.nodes.unwrap_or((1, 2));
+            let (managers, workers) = swarm.nodes.unwrap_or(DEFAULT_NODES);
             (beginning(managers, workers), "--nodes".into())
         }
     };
+
     let Some(mut scenario) = parse(&text, &name, color) else {
         return Ok(None);
     };
@@ -205,17 +187,25 @@ pub(crate) fn console_from(
     if let Some(path) = &swarm.file {
         bring_files(&mut scenario, path)?;
     }
-    let console = Console::start(scenario, swarm.limits.budget());
-    Ok(console
-        .map_err(|mistakes| report(&mistakes, &text, &name, color))
-        .ok())
+
+    match Console::start(scenario, swarm.limits.budget()) {
+        Ok(console) => Ok(Some(console)),
+        Err(mistakes) => {
+            report(&mistakes, &text, &name, color);
+            Ok(None)
+        }
+    }
 }
 
 /// Converts the overrides of the command line into simulation options.
 pub(crate) fn options(overrides: &Overrides) -> Options {
+    let ties = overrides.ties.and_then(|ties| {
+        let (option, _setting) = ties.rule().to_override();
+        option
+    });
     Options {
         seed: overrides.seed,
-        ties: overrides.ties.and_then(|it| it.rule().to_override().0),
+        ties,
         until: overrides.until,
         ..Options::default()
     }
@@ -223,21 +213,24 @@ pub(crate) fn options(overrides: &Overrides) -> Options {
 
 /// Returns the overrides of the command line that [`options`] has no place for.
 pub(crate) fn settings(overrides: &Overrides) -> Vec<Setting> {
-    let ties = overrides.ties.and_then(|it| it.rule().to_override().1);
+    let ties = overrides.ties.and_then(|ties| {
+        let (_option, setting) = ties.rule().to_override();
+        setting
+    });
     overrides.set.iter().cloned().chain(ties).collect()
 }
 
 /// The command that repeats this run.
-pub(crate) fn again(path: &Path, seed: u64, overrides: &Overrides) -> String {
+pub(crate) fn rerun_command(path: &Path, seed: u64, overrides: &Overrides) -> String {
     let overrides = Overrides {
         seed: Some(seed),
         ..overrides.clone()
     };
-    format!("swarmlab run {}", named(path, &overrides))
+    format!("swarmlab run {}", file_arguments(path, &overrides))
 }
 
 /// The file and its overrides as command-line arguments.
-pub(crate) fn named(path: &Path, overrides: &Overrides) -> String {
+pub(crate) fn file_arguments(path: &Path, overrides: &Overrides) -> String {
     quoted(&path.display().to_string()) + &flags(overrides)
 }
 
@@ -281,27 +274,32 @@ pub(crate) fn report_with(
     if diagnostics.iter().next().is_none() {
         return;
     }
-    let given: Vec<String> = settings.iter().map(ToString::to_string).collect();
-    let mask = mask::with_file(&format!("{text}\n{}", given.join("\n")));
-    let masked = diagnostics.iter().cloned().map(|mut one| {
-        mask.diagnostic_of(&mut one, text);
-        one
-    });
-    let is_meant = |one: &Diagnostic| !settings.is_empty() && Setting::is_meant(one, text);
-    let (meant, others): (Vec<_>, Vec<_>) = masked.partition(is_meant);
-    let (text, settings) = (&mask.source(text), given.join(", "));
-    let settings = mask.text(&settings);
-    for mistake in meant {
-        complain!("swarmlab: {settings}: {}", mistake.message);
-        if let Some(help) = mistake.help {
-            complain!("  {help}");
+
+    // The values of the settings are hidden like those in the text.
+    let assignments: Vec<String> = settings.iter().map(ToString::to_string).collect();
+    let mask = mask::with_file(&format!("{text}\n{}", assignments.join("\n")));
+    let masked_text = mask.source(text);
+    let masked_settings = mask.text(&assignments.join(", ")).into_owned();
+
+    let mut about_text = Vec::new();
+    for mut diagnostic in diagnostics.iter().cloned() {
+        mask.diagnostic_of(&mut diagnostic, text);
+        let is_about_setting = !settings.is_empty() && Setting::is_meant(&diagnostic, text);
+        if is_about_setting {
+            complain!("swarmlab: {masked_settings}: {}", diagnostic.message);
+            if let Some(help) = diagnostic.help {
+                complain!("  {help}");
+            }
+        } else {
+            about_text.push(diagnostic);
         }
     }
-    if !others.is_empty() && !settings.is_empty() {
-        complain!("With {settings}:");
+
+    if !about_text.is_empty() && !masked_settings.is_empty() {
+        complain!("With {masked_settings}:");
     }
-    for diagnostic in &others {
-        output::write_diagnostic(diagnostic, text, name, color);
+    for diagnostic in &about_text {
+        output::write_diagnostic(diagnostic, &masked_text, name, color);
     }
     if diagnostics.omitted() > 0 {
         complain!("... and {} more", diagnostics.omitted());
@@ -309,7 +307,7 @@ pub(crate) fn report_with(
 }
 
 impl Color {
-    /// The same choice as `anstream`'s type.
+    /// Converts the choice to `anstream`'s type.
     pub(crate) fn choice(self) -> anstream::ColorChoice {
         match self {
             Self::Auto => anstream::ColorChoice::Auto,

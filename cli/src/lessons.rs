@@ -11,33 +11,31 @@ use crate::input;
 
 /// The files of the course, in order, with their names.
 const BUILT_IN: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
-/// The revisions that they have replaced, each named by the ID of its lesson and its number.
+/// The earlier revisions of the lessons, each named by the ID of its lesson and its number.
 const EARLIER: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/earlier.rs"));
 
 /// A lesson with the name of its file.
 #[derive(Clone, Debug)]
-pub(crate) struct Named {
+pub(crate) struct NamedLesson {
     pub(crate) name: String,
     pub(crate) exercise: Exercise,
 }
 
-impl Named {
-    /// Its ID, such as `first-service`, or else the name of its file.
+impl NamedLesson {
+    /// The lesson's ID, such as `first-service`, or else the name of its file.
     pub(crate) fn short_name(&self) -> &str {
         self.exercise.id().unwrap_or(&self.name)
     }
 }
 
 fn parse(text: &str) -> Exercise {
-    ParsedScenario::parse(text)
-        .expect("a built-in lesson is valid")
-        .0
-        .into()
+    let (scenario, _) = ParsedScenario::parse(text).expect("a built-in lesson is valid");
+    scenario.into()
 }
 
 /// The built-in lessons, in the order of the course.
-pub(crate) fn built_in() -> Vec<Named> {
-    let lessons = BUILT_IN.iter().map(|(name, text)| Named {
+pub(crate) fn built_in() -> Vec<NamedLesson> {
+    let lessons = BUILT_IN.iter().map(|(name, text)| NamedLesson {
         name: (*name).to_owned(),
         exercise: parse(text),
     });
@@ -56,9 +54,9 @@ pub(crate) fn all_revisions() -> Vec<Exercise> {
 }
 
 /// Reads a lesson. `None` if it is invalid; the errors have been printed.
-pub(crate) fn read(path: &Path, color: Color) -> io::Result<Option<Named>> {
+pub(crate) fn read(path: &Path, color: Color) -> io::Result<Option<NamedLesson>> {
     let exercise = input::exercise(path, color)?;
-    Ok(exercise.map(|exercise| Named {
+    Ok(exercise.map(|exercise| NamedLesson {
         name: path.to_string_lossy().into_owned(),
         exercise,
     }))

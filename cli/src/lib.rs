@@ -62,63 +62,52 @@ pub fn command() -> clap::Command {
 /// Runs the program and returns its exit code. The first argument is the name of the program.
 pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
     let args: Vec<OsString> = args.into_iter().collect();
+    let command_line = command_line(&args);
     // With `--detailed-exitcode`, 2 means that there are changes, so every error has to be 1.
-    let on_error = if args.iter().any(|arg| arg == "--detailed-exitcode") {
+    let error_code = if args.iter().any(|arg| arg == "--detailed-exitcode") {
         ExitCode::Failed
     } else {
         ExitCode::Input
     };
-    let program = if plugin::is_called(&args) {
+
+    let result = match parse(args) {
+        Ok(Some(arguments)) => run_command(arguments, &command_line),
+        Ok(None) => Ok(ExitCode::Ok),
+        Err(error) => {
+            // clap also returns `--help` and `--version` as errors, which go to standard output.
+            let is_mistake = error.use_stderr();
+            print_parse_error(error);
+            Ok(if is_mistake { error_code } else { ExitCode::Ok })
+        }
+    };
+
+    // A host such as Python does not flush Rust's buffer when it exits.
+    let flushed = result.and_then(|code| {
+        output::unless_closed(io::stdout().flush(), ())?;
+        Ok(code)
+    });
+    match flushed {
+        Ok(code) => code.into(),
+        Err(error) => {
+            complain!("swarmlab: {error}");
+            error_code.into()
+        }
+    }
+}
+
+/// Returns the words of the command as a user would type them, for reports that repeat it.
+fn command_line(args: &[OsString]) -> Vec<String> {
+    let program = if plugin::is_called(args) {
         "docker"
     } else {
         "swarmlab"
     };
-    let words = args
-        .iter()
-        .skip(1)
-        .map(|it| it.to_string_lossy().into_owned());
-    let typed: Vec<String> = [program.to_owned()].into_iter().chain(words).collect();
-    let result = match parse(args) {
-        Ok(Some(arguments)) => {
-            let only_prints = matches!(
-                arguments.command,
-                Command::Example(_)
-                    | Command::Diagnostic(_)
-                    | Command::Schema(_)
-                    | Command::Completions(_)
-                    | Command::Man(_)
-                    | Command::Import(_)
-                    | Command::Explain(_)
-            );
-            output::unless_closed(
-                claims::within(&arguments.command.outputs(), || dispatch(arguments, &typed)),
-                if only_prints {
-                    ExitCode::Ok
-                } else {
-                    ExitCode::PipeClosed
-                },
-            )
-        }
-        Ok(None) => Ok(ExitCode::Ok),
-        Err(error) => {
-            let is_mistake = error.use_stderr();
-            match lone_file(&error) {
-                Some(file) => {
-                    complain!("swarmlab: {file} is a file: `swarmlab run {file}` runs it");
-                }
-                None => drop(with_example_tip(error).print()),
-            }
-            Ok(if is_mistake { on_error } else { ExitCode::Ok })
-        }
-    };
-    // A host such as Python does not flush Rust's buffer when it exits.
-    match result.and_then(|code| output::unless_closed(io::stdout().flush(), ()).map(|()| code)) {
-        Ok(code) => code.into(),
-        Err(error) => {
-            complain!("swarmlab: {error}");
-            on_error.into()
-        }
+
+    let mut words = vec![program.to_owned()];
+    for arg in args.iter().skip(1) {
+        words.push(arg.to_string_lossy().into_owned());
     }
+    words
 }
 
 /// Parses the arguments. `None` if they were a query of the shell or of docker, which is answered.
@@ -133,21 +122,47 @@ fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Error> {
     Arguments::from_arg_matches(&args::program().try_get_matches_from(args)?).map(Some)
 }
 
-/// Runs a command. `typed` has the words of its line, which a report may repeat.
-fn dispatch(arguments: Arguments, typed: &[String]) -> io::Result<ExitCode> {
+/// Claims the outputs of a command, and runs it.
+fn run_command(arguments: Arguments, command_line: &[String]) -> io::Result<ExitCode> {
+    // These commands have no verdict that a closed pipe could cut off.
+    let only_prints = matches!(
+        arguments.command,
+        Command::Example(_)
+            | Command::Diagnostic(_)
+            | Command::Schema(_)
+            | Command::Completions(_)
+            | Command::Man(_)
+            | Command::Import(_)
+            | Command::Explain(_)
+    );
+    let code_if_closed = if only_prints {
+        ExitCode::Ok
+    } else {
+        ExitCode::PipeClosed
+    };
+
+    let outputs = arguments.command.outputs();
+    let result = claims::within(&outputs, || dispatch(arguments, command_line));
+    output::unless_closed(result, code_if_closed)
+}
+
+fn dispatch(arguments: Arguments, command_line: &[String]) -> io::Result<ExitCode> {
     mask::begin(arguments.show_values);
     input::allow(&arguments.allow_read)?;
+
     match arguments.command {
         Command::Run(run) => commands::run::run(&run, arguments.color),
         Command::Shell(shell) => commands::shell::run(&shell, arguments.color),
         Command::Serve(serve) => commands::serve::run(&serve, arguments.color),
         Command::Playground(page) => commands::playground::run(&page),
-        Command::Check(check) => commands::check::run(&check, typed, arguments.color),
+        Command::Check(check) => commands::check::run(&check, command_line, arguments.color),
         Command::Sweep(sweep) => commands::sweep::run(&sweep, arguments.color),
         Command::Merge(merge) => commands::merge::run(&merge),
         Command::Lint(lint) => commands::lint::run(&lint, arguments.color),
-        Command::Plan(plan) => commands::plan::run(&plan, typed, arguments.color),
-        Command::Maintain(maintain) => commands::maintain::run(&maintain, typed, arguments.color),
+        Command::Plan(plan) => commands::plan::run(&plan, command_line, arguments.color),
+        Command::Maintain(maintain) => {
+            commands::maintain::run(&maintain, command_line, arguments.color)
+        }
         Command::Learn(learn) => commands::learn::run(&learn, arguments.color),
         Command::Lesson(lesson) => commands::lesson::run(&lesson, arguments.color),
         Command::Mark(mark) => commands::mark::run(&mark, arguments.color),
@@ -163,15 +178,24 @@ fn dispatch(arguments: Arguments, typed: &[String]) -> io::Result<ExitCode> {
     }
 }
 
+fn print_parse_error(error: clap::Error) {
+    if let Some(file) = file_in_place_of_command(&error) {
+        complain!("swarmlab: {file} is a file: `swarmlab run {file}` runs it");
+    } else {
+        let _ = with_example_tip(error).print();
+    }
+}
+
 /// Adds a tip about `swarmlab example` if the error is a missing scenario file.
 fn with_example_tip(mut error: clap::Error) -> clap::Error {
-    let is_scenario = match error.get(ContextKind::InvalidArg) {
+    let is_about_file = match error.get(ContextKind::InvalidArg) {
         Some(ContextValue::Strings(missing)) => missing[0].starts_with("<FILE>"),
         _ => false,
     };
     let usage = error.get(ContextKind::Usage).map(ToString::to_string);
-    let is_stack = usage.is_some_and(|usage| usage.contains(" plan "));
-    if error.kind() == ErrorKind::MissingRequiredArgument && is_scenario && !is_stack {
+    let wants_stack_file = usage.is_some_and(|usage| usage.contains(" plan "));
+
+    if error.kind() == ErrorKind::MissingRequiredArgument && is_about_file && !wants_stack_file {
         let tip = "`swarmlab example` lists example scenarios".to_owned();
         let tips = ContextValue::StyledStrs(vec![tip.into()]);
         error.insert(ContextKind::Suggested, tips);
@@ -180,7 +204,7 @@ fn with_example_tip(mut error: clap::Error) -> clap::Error {
 }
 
 /// The file name that was given in place of a command: a common first attempt.
-fn lone_file(error: &clap::Error) -> Option<&str> {
+fn file_in_place_of_command(error: &clap::Error) -> Option<&str> {
     match error.get(ContextKind::InvalidSubcommand) {
         Some(ContextValue::String(word)) if Path::new(word).is_file() => Some(word),
         _ => None,

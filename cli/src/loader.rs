@@ -21,9 +21,9 @@ const FILE_BYTES_MAX: u64 = 64 << 20;
 pub struct Loader {
     /// The folder in which relative names begin.
     base: PathBuf,
-    /// The folders that it may read, without links.
+    /// The folders that may be read, without links.
     roots: Vec<PathBuf>,
-    /// Those that the user has added.
+    /// The further paths that the user has allowed.
     allowed: Vec<PathBuf>,
 }
 
@@ -31,18 +31,18 @@ pub struct Loader {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Refusal {
-    /// It is outside of the folders that may be read.
+    /// The file is outside of the folders that may be read.
     Outside {
-        /// As it was named.
+        /// The name by which the file was asked for.
         name: String,
-        /// Where it is.
+        /// Where the file is.
         path: PathBuf,
     },
-    /// It is a device or a pipe, which may never end.
+    /// The file is a device or a pipe, which may never end.
     Special(String),
-    /// It is too large.
+    /// The file is too large.
     Large(String),
-    /// The command would also write it.
+    /// The command would also write the file.
     Output(String),
 }
 
@@ -63,36 +63,34 @@ impl Refusal {
         }
     }
 
-    /// The message of the program.
+    /// The message with the option of the `swarmlab` program.
     pub(crate) fn for_program(&self) -> String {
         self.message(|path| format!("--allow-read {}", quoted(path)))
     }
 }
 
 impl Loader {
-    /// For names that are relative to the current directory.
+    /// Creates a loader for names that are relative to the current directory.
     pub fn new(allowed: &[PathBuf]) -> Self {
         let mut loader = Self {
             allowed: allowed.iter().flat_map(|it| it.canonicalize()).collect(),
             ..Self::default()
         };
-        loader.add_shared(
-            std::env::current_dir()
-                .and_then(|it| it.canonicalize())
-                .ok(),
-        );
+        if let Ok(current) = std::env::current_dir().and_then(|it| it.canonicalize()) {
+            loader.add_root_if_project(current);
+        }
         loader
     }
 
-    /// For a scenario in this folder.
+    /// Returns the loader for a scenario in this folder.
     #[must_use]
     pub fn in_folder(mut self, folder: &Path) -> Self {
         folder.clone_into(&mut self.base);
-        self.add_own(folder);
+        self.trust_folder(folder);
         self
     }
 
-    /// For the scenario in this file.
+    /// Returns the loader for the scenario in this file.
     pub(crate) fn beside(self, file: &Path) -> Self {
         match folder_of(file) {
             Some(folder) => self.in_folder(folder),
@@ -103,23 +101,27 @@ impl Loader {
     /// Also reads what a file that the user has named may read.
     pub fn trust(&mut self, name: &Path) {
         if let Some(folder) = folder_of(&self.base.join(name)) {
-            self.add_own(folder);
+            self.trust_folder(folder);
         }
     }
 
     /// Also reads below a folder that the user has named.
-    pub(crate) fn add_own(&mut self, folder: &Path) {
-        if let Ok(folder) = Path::new(".").join(folder).canonicalize() {
-            let work_tree = folder.ancestors().find(|it| it.join(".git").exists());
-            self.add_shared(work_tree.map(Path::to_owned));
-            self.roots.push(folder);
+    pub(crate) fn trust_folder(&mut self, folder: &Path) {
+        let Ok(folder) = Path::new(".").join(folder).canonicalize() else {
+            return;
+        };
+        if let Some(work_tree) = folder.ancestors().find(|it| it.join(".git").exists()) {
+            self.add_root_if_project(work_tree.to_owned());
         }
+        self.roots.push(folder);
     }
 
-    fn add_shared(&mut self, folder: Option<PathBuf>) {
+    /// Also reads below a folder, unless it is the home or the root directory.
+    fn add_root_if_project(&mut self, folder: PathBuf) {
         let home = std::env::home_dir().and_then(|it| it.canonicalize().ok());
-        let is_project = |it: &PathBuf| it.parent().is_some() && Some(it) != home.as_ref();
-        self.roots.extend(folder.filter(is_project));
+        if folder.parent().is_some() && Some(&folder) != home.as_ref() {
+            self.roots.push(folder);
+        }
     }
 
     /// Gives a scenario the files that its commands read. A missing file makes its command fail.
@@ -141,18 +143,15 @@ impl Loader {
         if name == "/dev/null" {
             return Ok(Some(String::new()));
         }
+
         let Ok(path) = self.base.join(name).canonicalize() else {
             return Ok(None);
         };
         if path.is_dir() != name.ends_with('/') {
             return Ok(None);
         }
-        // CI servers keep their tokens in `.git`.
-        let is_in = |root: &PathBuf| {
-            let rest = path.strip_prefix(root);
-            rest.is_ok_and(|rest| !rest.iter().any(|part| part.eq_ignore_ascii_case(".git")))
-        };
-        if !self.roots.iter().any(is_in) && !self.allowed.iter().any(|it| path.starts_with(it)) {
+
+        if !self.may_read(&path) {
             claims::protect(&path);
             let name = name.to_owned();
             return Err(Refusal::Outside { name, path });
@@ -160,13 +159,30 @@ impl Loader {
         if !path.is_file() && !path.is_dir() {
             return Err(Refusal::Special(name.to_owned()));
         }
-        content(name, &path)
+        read_content(name, &path)
     }
 
-    /// The same for a name that the user has typed, which may be anywhere.
-    pub fn read_typed(&self, name: &str) -> Result<Option<String>, Refusal> {
-        content(name, &self.base.join(name))
+    fn may_read(&self, path: &Path) -> bool {
+        self.roots
+            .iter()
+            .any(|root| is_below_without_git(path, root))
+            || self.allowed.iter().any(|allowed| path.starts_with(allowed))
     }
+
+    /// Reads a file whose name the user has typed, which may be anywhere.
+    pub fn read_typed(&self, name: &str) -> Result<Option<String>, Refusal> {
+        read_content(name, &self.base.join(name))
+    }
+}
+
+/// Whether a path is below a folder and not in `.git`, where CI servers keep their tokens.
+pub(crate) fn is_below_without_git(path: &Path, folder: &Path) -> bool {
+    let Ok(relative) = path.strip_prefix(folder) else {
+        return false;
+    };
+    !relative
+        .iter()
+        .any(|part| part.eq_ignore_ascii_case(".git"))
 }
 
 /// The folder of a file. What comes through standard input or a pipe has none.
@@ -175,7 +191,7 @@ pub(crate) fn folder_of(file: &Path) -> Option<&Path> {
     (file != Path::new("-") && file.is_file() && !claims::is_stream(file)).then_some(folder)
 }
 
-fn content(name: &str, path: &Path) -> Result<Option<String>, Refusal> {
+fn read_content(name: &str, path: &Path) -> Result<Option<String>, Refusal> {
     if name.ends_with('/') {
         return Ok(path.is_dir().then(String::new));
     }

@@ -17,7 +17,7 @@ struct CommandMask {
     values: KnownValues,
     /// Only the paths of the command's files.
     paths: KnownValues,
-    /// It is made when it is needed.
+    /// The mask of `values`, which is made when it is needed.
     mask: Option<ValueMask>,
     /// `--show-values`
     is_off: bool,
@@ -45,8 +45,9 @@ pub(crate) fn begin(shows_values: bool) {
 
 /// Forgets the values before the next file of a command.
 pub(crate) fn next_file() {
-    if let Some(own) = lock().as_mut() {
-        (own.values, own.mask) = (own.paths.clone(), None);
+    if let Some(command) = lock().as_mut() {
+        command.values = command.paths.clone();
+        command.mask = None;
     }
 }
 
@@ -64,17 +65,18 @@ pub(crate) fn is_off() -> bool {
 
 /// Changes what is hidden from now on.
 pub(crate) fn learn(add: impl FnOnce(&mut KnownValues)) {
-    let mut own = lock();
-    let own = own.get_or_insert_default();
-    add(&mut own.values);
-    own.mask = None;
+    let mut guard = lock();
+    let command = guard.get_or_insert_default();
+    add(&mut command.values);
+    command.mask = None;
 }
 
 /// The mask for output. It is empty with `--show-values`.
 pub(crate) fn current() -> ValueMask {
-    let mut own = lock();
-    let own = own.as_mut().filter(|it| !it.is_off);
-    own.map(CommandMask::mask).unwrap_or_default()
+    match lock().as_mut() {
+        Some(command) if !command.is_off => command.mask(),
+        _ => ValueMask::default(),
+    }
 }
 
 /// The mask for files that are kept with a project, whatever the caller wants to see.
@@ -87,8 +89,10 @@ pub(crate) fn with_file(text: &str) -> ValueMask {
     if is_off() {
         return ValueMask::default();
     }
-    let known = lock().as_ref().map(|it| it.values.clone());
-    let mut values = known.unwrap_or_default();
+    let mut values = lock()
+        .as_ref()
+        .map(|command| command.values.clone())
+        .unwrap_or_default();
     values.add_unparsed(text);
     values.mask()
 }
@@ -96,8 +100,8 @@ pub(crate) fn with_file(text: &str) -> ValueMask {
 /// The values of `--vary` name the variants, so they stay visible.
 pub(crate) fn show_varied(variations: &[Variation]) {
     learn(|values| {
-        for it in variations {
-            it.show_in(values);
+        for variation in variations {
+            variation.show_in(values);
         }
     });
 }

@@ -4,16 +4,18 @@
 //! a terminal interprets the control characters in them.
 
 use std::io::{self, BufWriter, IsTerminal as _, Write};
+use std::time::{Duration, Instant};
 
 use anstream::AutoStream;
 use anstyle::{AnsiColor, Style};
-use std::time::{Duration, Instant};
 use swarmlab_core::diagnostic::Diagnostic;
 use swarmlab_core::escape;
 use swarmlab_core::report::problems::{Problem, ProblemSeverity};
 use swarmlab_core::report::verdict::{Assumption, DecidingRace, Verdict};
 
 use crate::args::Color;
+
+const DIM: Style = Style::new().dimmed();
 
 /// Standard output. The caller flushes when there is something to show.
 pub(crate) fn stdout(color: Color) -> SafeStdout {
@@ -117,12 +119,13 @@ pub(crate) fn is_stdout_terminal() -> bool {
 pub(crate) fn write_problem(out: &mut impl Write, problem: &Problem, text: &str) -> io::Result<()> {
     const BAD: Style = AnsiColor::Red.on_default();
     const TROUBLE: Style = AnsiColor::Yellow.on_default();
-    const DIM: Style = Style::new().dimmed();
+
     let (mark, style) = match problem.severity() {
         ProblemSeverity::Error => ('✗', BAD),
         ProblemSeverity::Warning | ProblemSeverity::Expected => ('!', TROUBLE),
     };
     writeln!(out, "{style}{mark} {text}{style:#}")?;
+
     if let Some(why) = problem.why() {
         writeln!(out, "    {}", why.trim_end())?;
     }
@@ -134,31 +137,36 @@ pub(crate) fn write_problem(out: &mut impl Write, problem: &Problem, text: &str)
 
 /// Writes assumptions, each with what replaces it by a fact.
 pub(crate) fn write_assumptions(out: &mut impl Write, assumed: &[Assumption]) -> io::Result<()> {
-    const DIM: Style = Style::new().dimmed();
-    assumed
-        .iter()
-        .try_for_each(|it| writeln!(out, "? assumed: {it}\n    {DIM}→ {}{DIM:#}", it.remedy))
+    for assumption in assumed {
+        writeln!(
+            out,
+            "? assumed: {assumption}\n    {DIM}→ {}{DIM:#}",
+            assumption.remedy
+        )?;
+    }
+    Ok(())
 }
 
 /// Writes the races that a result hangs on, each with its other outcome.
 pub(crate) fn write_races(out: &mut impl Write, races: &[DecidingRace]) -> io::Result<()> {
-    const DIM: Style = Style::new().dimmed();
-    let mut races = races.iter();
-    races.try_for_each(|it| writeln!(out, "? race: {it}\n    {DIM}→ {}{DIM:#}", it.otherwise))
+    for race in races {
+        writeln!(out, "? race: {race}\n    {DIM}→ {}{DIM:#}", race.otherwise)?;
+    }
+    Ok(())
 }
 
 /// Writes the races and the assumptions of a verdict on standard error.
 pub(crate) fn eprint_races_and_assumptions(verdict: &Verdict) {
-    for it in &verdict.races {
-        complain!("race: {it} → {}", it.otherwise);
+    for race in &verdict.races {
+        complain!("race: {race} → {}", race.otherwise);
     }
     eprint_assumptions(&verdict.assumed);
 }
 
 /// Writes assumptions on standard error, beside a format that has no place for them.
 pub(crate) fn eprint_assumptions(assumed: &[Assumption]) {
-    for it in assumed {
-        complain!("assumed: {it} → {}", it.remedy);
+    for assumption in assumed {
+        complain!("assumed: {assumption} → {}", assumption.remedy);
     }
 }
 
@@ -172,12 +180,17 @@ struct UntilClosed<W: Write> {
 impl<W: Write> UntilClosed<W> {
     const GRACE: Duration = Duration::from_secs(2);
 
-    fn attempt<T>(&mut self, value: T, act: impl FnOnce(&mut W) -> io::Result<T>) -> io::Result<T> {
-        let result = act(&mut self.inner);
+    /// Runs an operation on the writer. During the grace period, a closed pipe gives `if_closed`.
+    fn attempt<T>(
+        &mut self,
+        if_closed: T,
+        operation: impl FnOnce(&mut W) -> io::Result<T>,
+    ) -> io::Result<T> {
+        let result = operation(&mut self.inner);
         if result.is_err()
             && self.closed_at.get_or_insert_with(Instant::now).elapsed() < Self::GRACE
         {
-            return unless_closed(result, value);
+            return unless_closed(result, if_closed);
         }
         result
     }

@@ -55,30 +55,41 @@ pub(crate) fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Erro
         .disable_help_subcommand(true)
         .try_get_matches_from(args)?;
     let docker = Docker::from_arg_matches(&matches)?;
+
     let Words::Any(mut words) = docker.words;
     match words[0].to_str() {
-        Some(METADATA) => return Ok(write_metadata().map(|()| None)?),
+        Some(METADATA) => {
+            write_metadata()?;
+            return Ok(None);
+        }
         Some("__complete" | "__completeNoDesc") => {
-            return Ok(write_completions(&words[1..]).map(|()| None)?);
+            write_completions(&words[1..])?;
+            return Ok(None);
         }
         Some("swarmlab") => {}
         // `docker help swarmlab plan`
         Some("help") if words.len() > 1 => words.swap(0, 1),
         _ => words.insert(0, "swarmlab".into()),
     }
+
     let mut command = crate::args::program().bin_name("docker swarmlab");
     let mut arguments = Arguments::from_arg_matches(&command.try_get_matches_from_mut(words)?)?;
-    if let Some(engine) = arguments.command.engine_mut().filter(|it| it.from_docker) {
-        // Ignoring them could import another cluster than the one that was meant.
+
+    // docker's global options say which engine `--from-docker` asks.
+    if let Some(engine) = arguments.command.engine_mut()
+        && engine.from_docker
+    {
+        // Ignoring these options could import another cluster than the one that was meant.
         if !docker.config.is_empty() || docker.tls.is_some() {
             return Err(command.error(
                 ErrorKind::ArgumentConflict,
-                "docker's --config and --tls options do not apply to --from-docker; use a context, or \
-                 set DOCKER_CONFIG, DOCKER_TLS_VERIFY and DOCKER_CERT_PATH",
+                "docker's --config and --tls options do not apply to --from-docker; use a \
+                 context, or set DOCKER_CONFIG, DOCKER_TLS_VERIFY and DOCKER_CERT_PATH",
             ));
         }
         if engine.context.is_none() && engine.host.is_none() {
-            (engine.context, engine.host) = (docker.context, docker.host);
+            engine.context = docker.context;
+            engine.host = docker.host;
         }
     }
     Ok(Some(arguments))
@@ -103,6 +114,7 @@ fn write_completions(words: &[OsString]) -> io::Result<()> {
         words.len().saturating_sub(1),
         directory.as_deref(),
     );
+
     let mut out = io::stdout().lock();
     for candidate in candidates.unwrap_or_default() {
         writeln!(out, "{}", candidate.get_value().display())?;

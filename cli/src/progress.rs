@@ -40,15 +40,17 @@ impl Progress {
         if !self.is_wanted || self.started_at.elapsed() < SHOW_DELAY {
             return;
         }
+
         let moment = simulation.moment();
         let last = simulation.last_moment();
         let bar = self
             .bar
             .get_or_insert_with(|| bar(last.as_nanos() / UNIT_NS, "{msg}"));
-        let whole = format_duration(moment.time.as_nanos() / SECOND * SECOND);
+
+        let whole_seconds = format_duration(moment.time.as_nanos() / SECOND * SECOND);
         let events = moment.events;
         bar.set_position((moment.time.as_nanos() / UNIT_NS).min(bar.length().unwrap_or(0)));
-        bar.set_message(format!("{whole} simulated, {events} events"));
+        bar.set_message(format!("{whole_seconds} simulated, {events} events"));
     }
 }
 
@@ -80,35 +82,40 @@ impl Counter {
         }
     }
 
-    /// The same for something else than runs.
-    pub(crate) fn of(unit: String, total: usize) -> Self {
+    /// Creates a counter of something other than runs.
+    pub(crate) fn with_unit(unit: String, total: usize) -> Self {
         let mut counter = Self::new(0, total);
         counter.unit = unit;
         counter
     }
 
-    /// Writes a line above the bar.
-    pub(crate) fn say(&self, line: &str) {
-        let say = || complain!("{line}");
-        self.bar.get().map_or_else(say, |bar| bar.suspend(say));
+    /// Writes lines above the bar.
+    pub(crate) fn print_above(&self, lines: &[String]) {
+        for line in lines {
+            match self.bar.get() {
+                Some(bar) => bar.suspend(|| complain!("{line}")),
+                None => complain!("{line}"),
+            }
+        }
     }
 
     /// Counts finished runs.
     pub(crate) fn add(&self, count: usize) {
         let done = (count + self.done.fetch_add(count, Ordering::Relaxed)) as u64;
         if self.started_at.elapsed() > SHOW_DELAY {
-            let new = || {
-                let bar = bar(
-                    self.total as u64,
-                    &format!("{{pos}} of {{len}} {}, {{eta}} left", self.unit),
-                );
-                // The runs so far took no time as far as the bar knows.
-                bar.set_position(done);
-                bar.reset_eta();
-                bar
-            };
-            self.bar.get_or_init(new).set_position(done);
+            self.bar
+                .get_or_init(|| self.new_bar(done))
+                .set_position(done);
         }
+    }
+
+    fn new_bar(&self, done: u64) -> ProgressBar {
+        let text = format!("{{pos}} of {{len}} {}, {{eta}} left", self.unit);
+        let bar = bar(self.total as u64, &text);
+        // The runs so far took no time as far as the bar knows.
+        bar.set_position(done);
+        bar.reset_eta();
+        bar
     }
 }
 

@@ -5,66 +5,35 @@ use std::fs::{File, TryLockError};
 use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
-use crate::output::complain;
 use swarmlab_core::explore::batch::{Batch, Header, Merge};
 
 use crate::files::{self, Encoding, UTF8_MARK, explained};
+use crate::output::complain;
 
 /// A file that records are appended to.
 #[derive(Debug)]
 pub struct Journal {
     path: PathBuf,
     file: File,
-    /// That of the records which are there.
+    /// The encoding of the records that the file already has.
     encoding: Encoding,
 }
 
 impl Journal {
     /// Opens or creates the file, locks it, and hands each record to `read`. Once all are accepted,
     /// a last line that was cut off is removed.
-    pub fn open(path: &Path, mut read: impl FnMut(&str) -> Result<(), String>) -> io::Result<Self> {
+    pub fn open(path: &Path, read: impl FnMut(&str) -> Result<(), String>) -> io::Result<Self> {
         let at_path = |error| explained(path, &error);
-        if path == Path::new("-") || path.exists() && !path.is_file() {
-            return Err(at_path(io::Error::other(
-                "only a regular file can be resumed",
-            )));
-        }
-        // Windows cannot shorten a file that is open for appending.
-        let mut options = File::options();
-        options.read(true).write(true).create(true).truncate(false);
-        let mut file = options.open(path).map_err(at_path)?;
-        // Other errors mean that the file system has no locks, which is common on clusters.
-        if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
-            let why = "another process is writing this file: give each shard its own";
-            return Err(at_path(io::Error::other(why)));
-        }
+        let mut file = open_locked(path).map_err(at_path)?;
+
         let mut reader = BufReader::new(&file);
-        let encoding = Encoding::of(reader.fill_buf().map_err(at_path)?);
-        let mut length = 0;
-        for number in 1.. {
-            let (line, size) = encoding.read_line(&mut reader).map_err(at_path)?;
-            let line = line.strip_prefix(UTF8_MARK).unwrap_or(&line);
-            let is_blank = line.trim_ascii().is_empty();
-            if Header::is_cut_off(line) || is_blank && !line.ends_with(b"\n") {
-                break;
-            }
-            if !is_blank {
-                str::from_utf8(line)
-                    .map_err(|_| "expected text in UTF-8".to_owned())
-                    .and_then(|record| read(&format!("{}\n", record.trim())))
-                    .map_err(|why| invalid(path, number, &why))?;
-            }
-            if !line.ends_with(b"\n") {
-                return Err(invalid(path, number, "expected a line break at the end"));
-            }
-            length += size;
+        let mut encoding = Encoding::of(reader.fill_buf().map_err(at_path)?);
+        let kept_bytes = read_records(path, &mut reader, encoding, read)?;
+        if kept_bytes == 0 {
+            encoding = Encoding::Utf8;
         }
-        let encoding = if length == 0 {
-            Encoding::Utf8
-        } else {
-            encoding
-        };
-        file.set_len(length).map_err(at_path)?;
+
+        file.set_len(kept_bytes).map_err(at_path)?;
         file.seek(SeekFrom::End(0)).map_err(at_path)?;
         Ok(Self {
             path: path.to_owned(),
@@ -80,48 +49,119 @@ impl Journal {
     }
 }
 
+/// Opens or creates a file to resume, and locks it. The error lacks the path.
+fn open_locked(path: &Path) -> io::Result<File> {
+    if path == Path::new("-") || (path.exists() && !path.is_file()) {
+        return Err(io::Error::other("only a regular file can be resumed"));
+    }
+
+    // Windows cannot shorten a file that is open for appending.
+    let file = File::options()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(path)?;
+    if !try_lock(&file) {
+        let why = "another process is writing this file: give each shard its own";
+        return Err(io::Error::other(why));
+    }
+    Ok(file)
+}
+
+/// Locks a file. Returns false if another process has the lock.
+fn try_lock(file: &File) -> bool {
+    // Other errors mean that the file system has no locks, which is common on clusters.
+    !matches!(file.try_lock(), Err(TryLockError::WouldBlock))
+}
+
+/// Hands each record to `read`. Returns the size of the file without a last line that was cut off.
+fn read_records(
+    path: &Path,
+    reader: &mut impl BufRead,
+    encoding: Encoding,
+    mut read: impl FnMut(&str) -> Result<(), String>,
+) -> io::Result<u64> {
+    let mut kept_bytes = 0;
+    for number in 1.. {
+        let (line, line_bytes) = encoding
+            .read_line(reader)
+            .map_err(|error| explained(path, &error))?;
+        let line = line.strip_prefix(UTF8_MARK).unwrap_or(&line);
+        let is_blank = line.trim_ascii().is_empty();
+        let has_line_break = line.ends_with(b"\n");
+        let is_end_of_file = is_blank && !has_line_break;
+        if Header::is_cut_off(line) || is_end_of_file {
+            break;
+        }
+
+        if !is_blank {
+            let record = str::from_utf8(line)
+                .map_err(|_| invalid(path, number, "expected text in UTF-8"))?;
+            read(&format!("{}\n", record.trim())).map_err(|why| invalid(path, number, &why))?;
+        }
+        if !has_line_break {
+            return Err(invalid(path, number, "expected a line break at the end"));
+        }
+        kept_bytes += line_bytes;
+    }
+    Ok(kept_bytes)
+}
+
 /// Empties a file to resume if an earlier version has listed other runs in it, after copying it to
 /// a new file beside it. Returns what to tell the user. [`Journal::open`] reports a file that
 /// cannot be read or is in use.
 pub fn set_aside_superseded(path: &Path, batch: &impl Batch) -> io::Result<Option<String>> {
-    let open = || File::options().read(true).write(true).open(path).ok();
-    let Some(mut file) = path.is_file().then(open).flatten() else {
+    if !path.is_file() {
+        return Ok(None);
+    }
+    let Ok(mut file) = File::options().read(true).write(true).open(path) else {
         return Ok(None);
     };
-    if matches!(file.try_lock(), Err(TryLockError::WouldBlock))
-        || !files::lines(BufReader::new(&file))
-            .map_while(Result::ok)
-            .any(|it| batch.supersedes(&it))
-    {
+    if !try_lock(&file) {
         return Ok(None);
     }
-    let mut kept = path.to_owned();
-    while kept.symlink_metadata().is_ok() {
-        kept.as_mut_os_string().push(".old");
+
+    let is_superseded = files::lines(BufReader::new(&file))
+        .map_while(Result::ok)
+        .any(|record| batch.supersedes(&record));
+    if !is_superseded {
+        return Ok(None);
     }
-    let copied = File::create_new(&kept).and_then(|mut copy| {
-        copy.set_permissions(file.metadata()?.permissions())?;
-        file.rewind()?;
-        io::copy(&mut file, &mut copy)?;
-        copy.sync_all()
-    });
-    copied.map_err(|error| explained(&kept, &error))?;
+
+    let mut backup = path.to_owned();
+    while backup.symlink_metadata().is_ok() {
+        backup.as_mut_os_string().push(".old");
+    }
+    copy_to_new_file(&mut file, &backup).map_err(|error| explained(&backup, &error))?;
     file.set_len(0).map_err(|error| explained(path, &error))?;
+
     Ok(Some(format!(
-        "another version of swarmlab listed other runs in {}, so the search begins again. The stored runs are kept in {}",
+        "another version of swarmlab listed other runs in {}, so the search begins again. The \
+         stored runs are kept in {}",
         path.display(),
-        kept.display()
+        backup.display()
     )))
+}
+
+fn copy_to_new_file(file: &mut File, path: &Path) -> io::Result<()> {
+    let mut copy = File::create_new(path)?;
+    copy.set_permissions(file.metadata()?.permissions())?;
+    file.rewind()?;
+    io::copy(file, &mut copy)?;
+    copy.sync_all()
 }
 
 /// The first record of a file to resume; empty if there is none. [`Journal::open`] reports errors.
 pub fn first_record(path: &Path) -> String {
-    let file = path.is_file().then(|| File::open(path).ok()).flatten();
-    let lines = file
-        .into_iter()
-        .flat_map(|file| files::lines(BufReader::new(file)));
-    let mut records = lines.map_while(Result::ok);
-    records
+    if !path.is_file() {
+        return String::new();
+    }
+    let Ok(file) = File::open(path) else {
+        return String::new();
+    };
+    files::lines(BufReader::new(file))
+        .map_while(Result::ok)
         .find(|line| !line.trim().is_empty())
         .unwrap_or_default()
 }
@@ -151,32 +191,12 @@ impl fmt::Display for Place<'_> {
 /// Checks that the files hold exactly one batch, and returns its records in order. They are copied
 /// to a temporary file first, because the inputs may be pipes, or larger than the memory.
 pub fn merge(paths: &[PathBuf]) -> io::Result<impl Iterator<Item = io::Result<String>>> {
-    let at_copy = |error| explained(&std::env::temp_dir(), &error);
-    let mut copy = BufWriter::new(tempfile::tempfile().map_err(at_copy)?);
+    let mut copy = BufWriter::new(tempfile::tempfile().map_err(|error| copy_error(&error))?);
     let mut merge = Merge::default();
     let mut offset = 0;
     for path in paths {
-        let at_path = |error| explained(path, &error);
-        let input: Box<dyn BufRead> = if path == Path::new("-") {
-            Box::new(io::stdin().lock())
-        } else {
-            Box::new(BufReader::new(File::open(path).map_err(at_path)?))
-        };
-        let mut lines = (1..).zip(files::lines(input)).peekable();
-        while let Some((line, record)) = lines.next() {
-            let is_last = lines.peek().is_none();
-            let record = match record {
-                // It was cut off within a character.
-                Err(error) if is_last && error.kind() == io::ErrorKind::InvalidData => break,
-                record => record.map_err(at_path)?,
-            };
-            let is_json = || serde_json::from_str::<serde::de::IgnoredAny>(&record).is_ok();
-            if record.trim().is_empty()
-                || is_last && Header::is_cut_off(record.as_bytes()) && !is_json()
-            {
-                continue;
-            }
-            let length = record.len() + 1;
+        for_each_record(path, |line, record| {
+            let length = record.len() + "\n".len();
             let place = Place {
                 path,
                 line,
@@ -184,23 +204,67 @@ pub fn merge(paths: &[PathBuf]) -> io::Result<impl Iterator<Item = io::Result<St
                 length,
             };
             merge
-                .add(&record, place)
+                .add(record, place)
                 .map_err(|why| invalid(path, line, &why))?;
-            writeln!(copy, "{record}").map_err(at_copy)?;
+            writeln!(copy, "{record}").map_err(|error| copy_error(&error))?;
             offset += length as u64;
-        }
+            Ok(())
+        })?;
     }
+
     if let Some(warning) = merge.warning() {
         complain!("warning: {warning}");
     }
     let places = merge
         .finish()
         .map_err(|why| io::Error::new(io::ErrorKind::InvalidData, why))?;
-    let mut copy = copy.into_inner().map_err(|error| at_copy(error.into()))?;
+
+    let mut copy = copy
+        .into_inner()
+        .map_err(|error| copy_error(error.error()))?;
     Ok(places.map(move |place| {
         let mut record = vec![0; place.length];
         copy.seek(SeekFrom::Start(place.offset))?;
         copy.read_exact(&mut record)?;
         String::from_utf8(record).map_err(io::Error::other)
     }))
+}
+
+/// Adds the folder of the temporary copy to an error about that file, which has no name.
+fn copy_error(error: &io::Error) -> io::Error {
+    explained(&std::env::temp_dir(), error)
+}
+
+/// Hands each record of a file, or of standard input for `-`, to `visit`, with its line number.
+/// Skips blank lines, and a last line that was cut off.
+fn for_each_record(
+    path: &Path,
+    mut visit: impl FnMut(usize, &str) -> io::Result<()>,
+) -> io::Result<()> {
+    let at_path = |error| explained(path, &error);
+    let input: Box<dyn BufRead> = if path == Path::new("-") {
+        Box::new(io::stdin().lock())
+    } else {
+        Box::new(BufReader::new(File::open(path).map_err(at_path)?))
+    };
+
+    let mut lines = (1..).zip(files::lines(input)).peekable();
+    while let Some((number, line)) = lines.next() {
+        let is_last = lines.peek().is_none();
+        let record = match line {
+            // The line was cut off within a character.
+            Err(error) if is_last && error.kind() == io::ErrorKind::InvalidData => break,
+            line => line.map_err(at_path)?,
+        };
+
+        let is_cut_off = is_last && Header::is_cut_off(record.as_bytes()) && !is_json(&record);
+        if !record.trim().is_empty() && !is_cut_off {
+            visit(number, &record)?;
+        }
+    }
+    Ok(())
+}
+
+fn is_json(text: &str) -> bool {
+    serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
 }

@@ -40,6 +40,7 @@ impl Report {
                 folded: None,
             };
         };
+
         let (whole, folded) = review.reports(whole, subject);
         Self {
             whole,
@@ -55,8 +56,11 @@ impl Report {
 
     /// Adds the command that accepts the failing findings to the short report.
     pub(crate) fn with_accept_command(mut self, command: Option<String>) -> Self {
-        if let Some((folded, command)) = self.folded.as_mut().zip(command) {
-            let text = "Only trade-offs fail. If you can live with them, run this once, and then without `--write-accepted`";
+        if let Some(folded) = &mut self.folded
+            && let Some(command) = command
+        {
+            let text = "Only trade-offs fail. If you can live with them, run this once, and then \
+                        without `--write-accepted`";
             folded.parts.extend([
                 DocumentPart::Heading(text.to_owned()),
                 DocumentPart::Commands(vec![command]),
@@ -65,11 +69,12 @@ impl Report {
         self
     }
 
+    /// Returns the document for standard output. Only text is folded.
     pub(crate) fn printed(&self, format: ReportFormat) -> &Document {
-        self.folded
-            .as_ref()
-            .filter(|_| format == ReportFormat::Text)
-            .unwrap_or(&self.whole)
+        match &self.folded {
+            Some(folded) if format == ReportFormat::Text => folded,
+            _ => &self.whole,
+        }
     }
 }
 
@@ -83,6 +88,7 @@ pub(crate) fn write(
     color: Color,
 ) -> io::Result<()> {
     write_suite(suite, &report.whole, data, &reports.report)?;
+
     let mut out = output::stdout(color);
     print_suite(
         &mut out,
@@ -217,14 +223,16 @@ fn junit(name: &str, document: &Document) -> quick_junit::Report {
     let mut suite = TestSuite::new(XmlString::new(name));
     let mut names = crate::test_names::TestNames::default();
     for case in &document.cases {
-        let mut status = match case.verdict {
+        let status = match case.verdict {
             Rating::Good | Rating::Warning => TestCaseStatus::success(),
-            Rating::Bad => TestCaseStatus::non_success(NonSuccessKind::Failure),
+            Rating::Bad => {
+                let mut failure = TestCaseStatus::non_success(NonSuccessKind::Failure);
+                failure.set_message(case.text.lines().next().unwrap_or_default());
+                failure.set_description(&case.text);
+                failure
+            }
         };
-        if case.verdict == Rating::Bad {
-            status.set_message(case.text.lines().next().unwrap_or_default());
-            status.set_description(&case.text);
-        }
+
         let mut test = TestCase::new(names.unique(&case.name), status);
         test.set_classname(name);
         if let Some(place) = case.place.as_ref().filter(|it| !it.file.is_empty()) {
@@ -238,6 +246,7 @@ fn junit(name: &str, document: &Document) -> quick_junit::Report {
         }
         suite.add_test_case(test);
     }
+
     let mut report = quick_junit::Report::new("swarmlab");
     report.add_test_suite(suite);
     report

@@ -6,12 +6,12 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use crate::claims;
-use crate::files::{self, Encoding, Readers, explained};
+use crate::files::{self, BYTE_ORDER_MARK, Encoding, Readers, explained};
 
-const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// How long to wait for the lock. swarmlab holds it only for one write, so after this the file is
 /// written without it.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
+const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Replaces the text of a file, which is empty if there is none, and returns the new one. The file
 /// keeps its encoding, its mode and the links to it.
@@ -24,13 +24,16 @@ pub(crate) fn file(
         Ok(bytes) => bytes,
         Err(error) if error.kind() == ErrorKind::NotFound => {
             let text = edit("")?;
-            return files::write(path, &text).map(|()| text);
+            files::write(path, &text)?;
+            return Ok(text);
         }
         Err(error) => return Err(explained(path, &error)),
     };
+
     let encoding = Encoding::of(&bytes);
     let has_mark = bytes.starts_with(&encoding.encode(BYTE_ORDER_MARK));
     let before = files::text_of(bytes).map_err(|error| explained(path, &error))?;
+
     let text = edit(&before)?;
     if text != before {
         let mark = if has_mark { BYTE_ORDER_MARK } else { "" };
@@ -46,13 +49,14 @@ fn lock(path: &Path) -> Option<File> {
     if claims::is_stream(path) {
         return None;
     }
+
     let folder = File::open(files::folder_of(&files::target(path))).ok()?;
     let started_at = Instant::now();
     loop {
         match folder.try_lock() {
             Ok(()) => return Some(folder),
             Err(TryLockError::WouldBlock) if started_at.elapsed() < LOCK_TIMEOUT => {
-                std::thread::sleep(Duration::from_millis(5));
+                std::thread::sleep(LOCK_RETRY_INTERVAL);
             }
             Err(_) => return None,
         }

@@ -19,11 +19,11 @@ use crate::{claims, files, input, mask};
 /// What a command takes its plain files for. Each keeps the meaning that it was released with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PlainFiles {
-    /// One stack, as `docker stack deploy` does.
+    /// The files are one stack, as for `docker stack deploy`.
     OneStack,
-    /// A stack each, or its override.
+    /// Each file is a stack, or the override of one.
     Stacks,
-    /// The same, but a file that shows nothing of a stack is a scenario.
+    /// Like `Stacks`, but a file that shows nothing of a stack is a scenario.
     Scenario,
 }
 
@@ -34,7 +34,7 @@ struct StackReader {
     /// The folder whose `.swarmlab.yaml` the project has.
     facts_folder: Option<PathBuf>,
     /// Whether the other stacks get their answer if a named file or a secret cannot be read.
-    goes_on: bool,
+    tolerates_unreadable: bool,
     /// The errors of the named files that were left out.
     read_errors: Vec<io::Error>,
 }
@@ -55,10 +55,10 @@ pub(crate) fn read(
 ) -> io::Result<(Vec<ClusterText>, Option<StackProject>)> {
     let mut reader = StackReader::new(settings)?;
     let scenarios = match (&inputs.compose_file[..], &inputs.files[..]) {
-        ([], files) => reader.arguments(files, inputs.name.as_deref(), plain)?,
+        ([], files) => reader.add_arguments(files, inputs.name.as_deref(), plain)?,
         (paths, [name]) => {
             reader.take_facts_for(paths)?;
-            reader.stack(name.to_str(), paths)?;
+            reader.add_stack(name.to_str(), paths)?;
             Vec::new()
         }
         _ => {
@@ -75,8 +75,10 @@ pub(crate) fn read(
 pub(crate) fn read_stacks(paths: &[PathBuf]) -> io::Result<SeparateStacks> {
     let mut reader = StackReader::new(&[])?;
     reader.project.take_all_versions();
-    reader.goes_on = true;
-    if let Some(scenario) = reader.arguments(paths, None, PlainFiles::Stacks)?.first() {
+    reader.tolerates_unreadable = true;
+
+    let scenarios = reader.add_arguments(paths, None, PlainFiles::Stacks)?;
+    if let Some(scenario) = scenarios.first() {
         return Err(io::Error::other(format!(
             "{} is a scenario, not a stack file: `swarmlab run` and `swarmlab check` take it",
             scenario.name().display()
@@ -102,28 +104,30 @@ pub(crate) fn variable_of(setting: &Setting) -> &str {
 
 impl StackReader {
     fn new(settings: &[Setting]) -> io::Result<Self> {
-        let own = std::env::vars_os().map(|(name, value)| {
-            [name, value]
-                .map(|it| file_text(it.as_encoded_bytes()))
-                .into()
-        });
-        let set = settings
-            .iter()
-            .map(|it| (variable_of(it).to_owned(), it.value.clone()));
-        let variables: Vec<(String, String)> = own.chain(set).collect();
+        let mut variables = Vec::new();
+        for (name, value) in std::env::vars_os() {
+            variables.push((
+                file_text(name.as_encoded_bytes()),
+                file_text(value.as_encoded_bytes()),
+            ));
+        }
+        for setting in settings {
+            variables.push((variable_of(setting).to_owned(), setting.value.clone()));
+        }
+
         Ok(Self {
             project: StackProject::new(&std::env::current_dir()?.to_string_lossy(), &variables),
             loader: input::loader(),
             yaml_count: 0,
             facts_folder: None,
-            goes_on: false,
+            tolerates_unreadable: false,
             read_errors: Vec::new(),
         })
     }
 
     /// Reads the files that the stack files name, and returns the stacks if there are any.
     fn finish(mut self) -> io::Result<Option<StackProject>> {
-        let secrets = if self.goes_on {
+        let secrets = if self.tolerates_unreadable {
             self.project.secret_files()
         } else {
             Vec::new()
@@ -139,31 +143,34 @@ impl StackReader {
         self.project
             .read_further(&read, &|name| Path::new(name).is_file())
             .map_err(io::Error::other)?;
-        Ok(Some(self.project).filter(|it| it.all_stacks().next().is_some()))
+
+        let has_stacks = self.project.all_stacks().next().is_some();
+        Ok(has_stacks.then_some(self.project))
     }
 
-    fn arguments(
+    /// Adds the stacks among the arguments to the project, and returns the scenarios. `name` is
+    /// the value of `--name`.
+    fn add_arguments(
         &mut self,
         paths: &[PathBuf],
         name: Option<&str>,
         plain: PlainFiles,
     ) -> io::Result<Vec<ClusterText>> {
-        let (mut scenarios, mut loose) = (Vec::new(), Vec::new());
+        let mut scenarios = Vec::new();
+        let mut plain_files = Vec::new();
+
         for path in paths {
             if path.is_dir() {
-                self.folder(path)?;
-            } else if let Some((name, paths)) = group(path) {
-                self.take_facts_for(&paths)?;
-                self.stack(name, &paths)?;
-            } else {
-                let Some(text) = self.read_named(path)? else {
-                    continue;
-                };
-                if is_stack_file(&text)
-                    .unwrap_or(plain != PlainFiles::Scenario || !loose.is_empty())
-                {
+                self.add_folder(path)?;
+            } else if let Some(group) = StackFileGroup::parse(path) {
+                self.take_facts_for(&group.paths)?;
+                self.add_stack(group.name, &group.paths)?;
+            } else if let Some(text) = self.read_named(path)? {
+                // A file that follows a stack file may be its override, whatever it shows.
+                let is_stack_by_default = plain != PlainFiles::Scenario || !plain_files.is_empty();
+                if is_stack_file(&text).unwrap_or(is_stack_by_default) {
                     self.take_facts_for(std::slice::from_ref(path))?;
-                    loose.push(self.trusted(path, text));
+                    plain_files.push(self.trusted(path, text));
                 } else {
                     scenarios.push(ClusterText {
                         text,
@@ -172,33 +179,46 @@ impl StackReader {
                 }
             }
         }
+
+        self.add_plain_files(plain_files, name, plain)?;
+        Ok(scenarios)
+    }
+
+    /// Adds the stack files that were arguments by themselves. If there is none, `name` is for the
+    /// only stack of the other arguments.
+    fn add_plain_files(
+        &mut self,
+        files: Vec<ProjectFile>,
+        name: Option<&str>,
+        plain: PlainFiles,
+    ) -> io::Result<()> {
         match name {
-            Some(name) if loose.is_empty() => {
+            Some(name) if files.is_empty() => {
                 self.project.call_only_stack(name).map_err(|count| {
                     io::Error::other(format!(
                         "--name is for one stack, and there are {count}: write NAME=FILE for each"
                     ))
                 })?;
             }
-            None if plain != PlainFiles::OneStack => self.project.add_files(loose),
-            name => {
-                let mut apart = StackProject::new("/", &[]);
-                apart.add_files(loose.clone());
-                if name.is_none() && apart.all_stacks().count() > 1 {
+            Some(name) => self.project.add_stack(Some(name), files),
+            None if plain == PlainFiles::OneStack => {
+                if look_like_several_stacks(&files) {
                     complain!(
-                        "note: the files are merged into one stack, as docker does; name their folders, or write NAME=FILE, for a stack each"
+                        "note: the files are merged into one stack, as docker does; name their \
+                         folders, or write NAME=FILE, for a stack each"
                     );
                 }
-                self.project.add_stack(name, loose);
+                self.project.add_stack(None, files);
             }
+            None => self.project.add_files(files),
         }
-        Ok(scenarios)
+        Ok(())
     }
 
     /// Reads a file that the user has named. Returns `None` if the command goes on without it.
     fn read_named(&mut self, path: &Path) -> io::Result<Option<String>> {
         match files::read_scenario(path) {
-            Err(error) if self.goes_on => {
+            Err(error) if self.tolerates_unreadable => {
                 mask::show_path(path);
                 self.project
                     .add_unreadable(&path.to_string_lossy(), &error.to_string());
@@ -209,12 +229,14 @@ impl StackReader {
         }
     }
 
+    /// Lets the loader read beside a file, and returns the file as the project takes it.
     fn trusted(&mut self, path: &Path, text: String) -> ProjectFile {
         self.loader.trust(path);
         (path.to_string_lossy().into_owned(), text)
     }
 
-    fn stack(&mut self, name: Option<&str>, paths: &[PathBuf]) -> io::Result<()> {
+    /// Adds the stack of these files, unless the command goes on without one of them.
+    fn add_stack(&mut self, name: Option<&str>, paths: &[PathBuf]) -> io::Result<()> {
         let mut files = Vec::new();
         for path in paths {
             let Some(text) = self.read_named(path)? else {
@@ -249,12 +271,13 @@ impl StackReader {
                 ProjectFacts::FILE_NAME
             )));
         }
+
         self.project.set_facts(file.facts.clone());
         Ok(Some(file))
     }
 
     /// Adds the stacks that the owner has stated for a folder, or else those that a search finds.
-    fn folder(&mut self, path: &Path) -> io::Result<()> {
+    fn add_folder(&mut self, path: &Path) -> io::Result<()> {
         let Some(file) = self.take_facts(path)? else {
             return self.search(path, Vec::new());
         };
@@ -263,9 +286,10 @@ impl StackReader {
         if stacks.is_empty() {
             return self.search(path, file.excluded(path));
         }
-        self.loader.add_own(path);
+
+        self.loader.trust_folder(path);
         for (name, paths) in stacks {
-            self.stack(Some(name), &paths)?;
+            self.add_stack(Some(name), &paths)?;
         }
         self.note_unstated(path, file.excluded(path))
     }
@@ -273,51 +297,62 @@ impl StackReader {
     /// Notes what else a folder has, so that a new stack does not go unchecked in silence.
     fn note_unstated(&mut self, folder: &Path, excluded: Vec<PathBuf>) -> io::Result<()> {
         // The stated stacks need no search, so a folder that is too large for one is no error.
-        let Ok(found) = FolderSearch::run(folder, excluded, &mut self.yaml_count) else {
+        let Ok(search) = FolderSearch::run(folder, excluded, &mut self.yaml_count) else {
             self.project.add_unsearched(&folder.to_string_lossy());
             return Ok(());
         };
 
-        for (path, _) in found.folders.iter().flatten().chain(&found.unreadable) {
+        for (path, _) in search.folders.iter().flatten().chain(&search.unreadable) {
             claims::input(path)?;
             self.project.note_beside_stated(&path.to_string_lossy());
         }
         Ok(())
     }
 
+    /// Adds the stacks in a folder and below it. Fails if there is none.
     fn search(&mut self, path: &Path, excluded: Vec<PathBuf>) -> io::Result<()> {
-        let count = self.project.all_stacks().count();
-        let refusal_count = self.project.refusals().count();
-        self.loader.add_own(path);
-        let found = FolderSearch::run(path, excluded, &mut self.yaml_count)?;
-        for files in found.folders {
-            let files = files.into_iter().map(|(path, text)| {
+        let earlier_stack_count = self.project.all_stacks().count();
+        let earlier_refusal_count = self.project.refusals().count();
+        self.loader.trust_folder(path);
+        let search = FolderSearch::run(path, excluded, &mut self.yaml_count)?;
+
+        for candidates in search.folders {
+            let mut files = Vec::new();
+            for (path, text) in candidates {
                 claims::input(&path)?;
-                Ok(self.trusted(&path, text))
-            });
-            let files = files.collect::<io::Result<_>>()?;
+                files.push(self.trusted(&path, text));
+            }
             self.project.add_folder(files);
         }
-        for (path, why) in found.unreadable {
+        for (path, why) in search.unreadable {
             mask::show_path(&path);
             self.project.add_unreadable(&path.to_string_lossy(), &why);
         }
-        for path in found.unsearched {
+        for path in search.unsearched {
             mask::show_path(&path);
             self.project.add_unsearched(&path.to_string_lossy());
         }
-        if self.project.all_stacks().count() > count {
+
+        if self.project.all_stacks().count() > earlier_stack_count {
             return Ok(());
         }
         let refusals: Vec<&str> = self.project.refusals().collect();
-        if refusals.len() > refusal_count {
+        if refusals.len() > earlier_refusal_count {
             return Err(io::Error::other(refusals.join("\n")));
         }
         Err(io::Error::other(format!(
-            "{}: this directory has no stack file: expected a .yml or .yaml file with `services`, at most {DEPTH_MAX} folders down",
+            "{}: this directory has no stack file: expected a .yml or .yaml file with `services`, \
+             at most {DEPTH_MAX} folders down",
             path.display()
         )))
     }
+}
+
+/// Whether the commands that do not merge their files would take these for more than one stack.
+fn look_like_several_stacks(files: &[ProjectFile]) -> bool {
+    let mut project = StackProject::new("/", &[]);
+    project.add_files(files.to_vec());
+    project.all_stacks().count() > 1
 }
 
 /// Whether an argument names stacks. Pipes can be read only once, so they do not count.
@@ -326,18 +361,31 @@ pub(crate) fn names_stacks(path: &Path) -> bool {
         return false;
     }
     path.is_dir()
-        || group(path).is_some_and(|(_, paths)| paths.iter().all(|it| it.exists()))
+        || StackFileGroup::parse(path).is_some_and(|group| group.paths.iter().all(|it| it.exists()))
         || (path.is_file() && files::read(path).is_ok_and(|it| is_stack_file(&it) == Some(true)))
 }
 
-/// The name and the files of `NAME=base.yml,override.yml`, unless a file is called that.
-fn group(argument: &Path) -> Option<(Option<&str>, Vec<PathBuf>)> {
-    let text = argument
-        .to_str()
-        .filter(|it| it.contains(['=', ',']) && !argument.exists())?;
-    let (name, paths) = match text.split_once('=') {
-        Some((name, paths)) if !name.contains(['/', ',']) => (Some(name), paths),
-        _ => (None, text),
-    };
-    Some((name, paths.split(',').map(PathBuf::from).collect()))
+/// An argument such as `NAME=base.yml,override.yml`.
+struct StackFileGroup<'a> {
+    name: Option<&'a str>,
+    paths: Vec<PathBuf>,
+}
+
+impl<'a> StackFileGroup<'a> {
+    /// Returns `None` for a plain path, and for an argument that is the name of an existing file.
+    fn parse(argument: &'a Path) -> Option<Self> {
+        let text = argument.to_str()?;
+        if !text.contains(['=', ',']) || argument.exists() {
+            return None;
+        }
+
+        let (name, paths) = match text.split_once('=') {
+            Some((name, paths)) if !name.contains(['/', ',']) => (Some(name), paths),
+            _ => (None, text),
+        };
+        Some(Self {
+            name,
+            paths: paths.split(',').map(PathBuf::from).collect(),
+        })
+    }
 }

@@ -14,19 +14,19 @@ use crate::args::{Color, GeneratedClusterArgs, Inputs, Overrides};
 use crate::cluster::{self, ClusterText};
 use crate::output::{self, complain};
 use crate::stacks::{self, PlainFiles};
-use crate::{batch, files, mask};
+use crate::{batch, files, input, mask};
 
 /// What stands for the path of the scenario that deploys stack files.
 const DEPLOYMENT: &str = "the stacks";
 
-/// What the arguments name: at least one of both.
+/// What the arguments name: a cluster, stack files, or both.
 pub(crate) struct Sources {
     pub(crate) cluster: Option<ClusterText>,
     pub(crate) project: Option<StackProject>,
 }
 
 impl Sources {
-    /// `None` if the errors have been printed.
+    /// Reads the inputs. `None` if the errors have been printed.
     pub(crate) fn read(
         inputs: &Inputs,
         plain: PlainFiles,
@@ -40,20 +40,8 @@ impl Sources {
                 path: Some(path.clone()),
             });
         }
-        let names = clusters.iter().map(|it| it.name().display().to_string());
-        let names: Vec<String> = names
-            .chain(
-                inputs
-                    .engine
-                    .from_docker
-                    .then(|| "--from-docker".to_owned()),
-            )
-            .collect();
-        if let [first, second, ..] = &names[..] {
-            return Err(io::Error::other(format!(
-                "{first} cannot be used with {second}: give one cluster, and any number of stack files"
-            )));
-        }
+        refuse_several_clusters(&clusters, inputs)?;
+
         if inputs.engine.from_docker {
             let Some(snapshot) = cluster::snapshot(&inputs.engine, false, color)? else {
                 return Ok(None);
@@ -63,28 +51,25 @@ impl Sources {
                 path: None,
             });
         }
+
         Ok(Some(Self {
             cluster: clusters.pop(),
             project,
         }))
     }
 
-    /// The cluster before the stacks are deployed, with their files. `make_up` gives one if the
-    /// user does not.
+    /// Returns the cluster before the stacks are deployed, with their files. `generate` gives one
+    /// if the user does not. `None` if the errors have been printed.
     pub(crate) fn base_cluster(
         &mut self,
         color: Color,
-        make_up: impl FnOnce(&mut StackProject) -> io::Result<ParsedScenario>,
+        generate: impl FnOnce(&mut StackProject) -> io::Result<ParsedScenario>,
     ) -> io::Result<Option<ParsedScenario>> {
         let mut scenario = match (&self.cluster, &mut self.project) {
             (Some(given), project) => {
-                let Some((_, mut scenario)) = batch::parse(
-                    given.text.clone(),
-                    given.name(),
-                    &Overrides::default(),
-                    color,
-                )?
-                else {
+                let no_overrides = Overrides::default();
+                let parsed = batch::parse(given.text.clone(), given.name(), &no_overrides, color)?;
+                let Some((_, mut scenario)) = parsed else {
                     return Ok(None);
                 };
                 if let Some(project) = project {
@@ -92,9 +77,10 @@ impl Sources {
                 }
                 scenario
             }
-            (None, Some(project)) => make_up(project)?,
+            (None, Some(project)) => generate(project)?,
             (None, None) => return Err(io::Error::other("name a scenario or a stack file")),
         };
+
         if let Some(project) = &mut self.project {
             mask::learn(|values| {
                 project.add_values_to(values);
@@ -108,21 +94,62 @@ impl Sources {
 
     /// Refuses options for a generated cluster if there is a real one.
     pub(crate) fn refuse_beside_cluster(&self, is_given: bool, options: &str) -> io::Result<()> {
-        match self.cluster.as_ref().filter(|_| is_given) {
-            Some(it) => Err(io::Error::other(format!(
+        if is_given && let Some(cluster) = &self.cluster {
+            return Err(io::Error::other(format!(
                 "{options} cannot be used with {}, which has a cluster of its own",
-                it.name().display()
-            ))),
-            None => Ok(()),
+                cluster.name().display()
+            )));
         }
+        Ok(())
     }
+
+    /// Returns the scenario that deploys the stack files. `None` if the errors have been printed.
+    fn deployment(
+        &mut self,
+        generated: GeneratedClusterArgs,
+        settings: &[Setting],
+        budget: Budget,
+        color: Color,
+    ) -> io::Result<Option<ParsedScenario>> {
+        let cluster = self.base_cluster(color, |project| {
+            project.allow_made_up_variables();
+            generated.cluster(project)
+        })?;
+        let (Some(cluster), Some(project)) = (cluster, &self.project) else {
+            return Ok(None);
+        };
+
+        let variables: Vec<&str> = settings.iter().map(stacks::variable_of).collect();
+        let scenario = project
+            .deployed_on(&cluster, &budget.into(), &variables)
+            .map_err(mask::error_of)?;
+        Ok(Some(scenario))
+    }
+}
+
+/// Fails if the scenario files and `--from-docker` are more than one cluster.
+fn refuse_several_clusters(clusters: &[ClusterText], inputs: &Inputs) -> io::Result<()> {
+    let mut names: Vec<String> = clusters
+        .iter()
+        .map(|cluster| cluster.name().display().to_string())
+        .collect();
+    if inputs.engine.from_docker {
+        names.push("--from-docker".to_owned());
+    }
+
+    if let [first, second, ..] = &names[..] {
+        return Err(io::Error::other(format!(
+            "{first} cannot be used with {second}: give one cluster, and any number of stack files"
+        )));
+    }
+    Ok(())
 }
 
 impl GeneratedClusterArgs {
     pub(crate) fn cluster(self, project: &mut StackProject) -> io::Result<ParsedScenario> {
         project
             .make_up(self.nodes)
-            .map_err(|it| io::Error::other(format!("--nodes: {it}")))
+            .map_err(|why| io::Error::other(format!("--nodes: {why}")))
     }
 }
 
@@ -131,29 +158,40 @@ pub(crate) struct Subject {
     pub(crate) input: BatchInput,
     pub(crate) scenario: ParsedScenario,
     pub(crate) project: Option<StackProject>,
-    /// The file that has its text.
+    /// The file that has the scenario's text.
     pub(crate) file: Option<PathBuf>,
-    /// What messages call it.
+    /// What messages call the scenario.
     pub(crate) name: String,
 }
 
 impl Subject {
-    /// `varied` has a value for each parameter of a sweep. `None` if the errors have been printed.
+    /// Reads the inputs. `varied` has a value for each parameter of a sweep. `None` if the errors
+    /// have been printed.
     pub(crate) fn read(
-        inputs: (&Inputs, GeneratedClusterArgs),
+        inputs: &Inputs,
+        generated: GeneratedClusterArgs,
         overrides: &Overrides,
         varied: &[Setting],
         budget: Budget,
         color: Color,
     ) -> io::Result<Option<Self>> {
-        Self::read_with(|_, _| Ok(()), inputs, overrides, varied, budget, color)
+        Self::read_with(
+            |_, _| Ok(()),
+            inputs,
+            generated,
+            overrides,
+            varied,
+            budget,
+            color,
+        )
     }
 
     /// Like [`Self::read`]. `finish` changes the scenario that deploys stack files, before the
     /// settings do.
     pub(crate) fn read_with(
         finish: fn(&mut ParsedScenario, &RunOptions) -> Result<(), Diagnostics>,
-        (inputs, made_up): (&Inputs, GeneratedClusterArgs),
+        inputs: &Inputs,
+        generated: GeneratedClusterArgs,
         overrides: &Overrides,
         varied: &[Setting],
         budget: Budget,
@@ -164,73 +202,78 @@ impl Subject {
         else {
             return Ok(None);
         };
-        sources.refuse_beside_cluster(made_up.nodes.is_some(), "--nodes")?;
-        let (text, name, file) = match sources.cluster.take_if(|_| sources.project.is_none()) {
-            Some(given) => {
-                let name = given.name().to_owned();
-                (given.text, name, given.path)
-            }
-            None => {
-                let ground = sources.base_cluster(color, |it| {
-                    it.allow_made_up_variables();
-                    made_up.cluster(it)
-                })?;
-                let Some((ground, project)) = ground.zip(sources.project.as_ref()) else {
-                    return Ok(None);
-                };
-                let variables: Vec<&str> = settings.iter().map(stacks::variable_of).collect();
-                let mut scenario = project
-                    .deployed_on(&ground, &budget.into(), &variables)
-                    .map_err(mask::error_of)?;
-                finish(&mut scenario, &budget.into()).map_err(mask::error_of)?;
-                // Settings change the text of a scenario, and a batch is known by it.
-                let text = scenario.to_yaml();
-                (text, Path::new(DEPLOYMENT).to_owned(), None)
-            }
+        sources.refuse_beside_cluster(generated.nodes.is_some(), "--nodes")?;
+
+        let (text, name, file) = if sources.project.is_none()
+            && let Some(given) = sources.cluster.take()
+        {
+            let name = given.name().to_owned();
+            (given.text, name, given.path)
+        } else {
+            let Some(mut scenario) = sources.deployment(generated, &settings, budget, color)?
+            else {
+                return Ok(None);
+            };
+            finish(&mut scenario, &budget.into()).map_err(mask::error_of)?;
+            // Settings change the text of a scenario, and a batch is known by it.
+            (scenario.to_yaml(), PathBuf::from(DEPLOYMENT), None)
         };
-        Ok(
-            batch::parse_varied(text, &name, overrides, varied, color)?.map(|(input, scenario)| {
-                Self {
-                    input,
-                    scenario,
-                    project: sources.project,
-                    file,
-                    name: name.to_string_lossy().into_owned(),
-                }
-            }),
-        )
+
+        let parsed = batch::parse_varied(text, &name, overrides, varied, color)?;
+        Ok(parsed.map(|(input, scenario)| Self {
+            input,
+            scenario,
+            project: sources.project,
+            file,
+            name: name.to_string_lossy().into_owned(),
+        }))
     }
 
-    pub(crate) fn is_made_up(&self) -> bool {
+    pub(crate) fn has_generated_cluster(&self) -> bool {
         self.project.as_ref().is_some_and(StackProject::is_made_up)
     }
 
     /// Deploys the stack files, if there are any. The error is docker's refusal.
     pub(crate) fn review(&self, budget: Budget) -> io::Result<Option<StackReview<'_>>> {
-        let review = self.project.as_ref().map(|it| {
-            it.review(&self.scenario, &self.input.run_options(budget))
-                .map_err(|why| refusal(it, &why))
-        });
-        review.transpose()
+        let Some(project) = &self.project else {
+            return Ok(None);
+        };
+        let review = project
+            .review(&self.scenario, &self.input.run_options(budget))
+            .map_err(|why| refusal(project, &why))?;
+        Ok(Some(review))
     }
 
-    /// Says what the stack files take for granted, for a format that has no place for it. Returns
-    /// whether all are deployed.
-    pub(crate) fn eprint_stack_notes(&self) -> bool {
-        self.project.as_ref().is_none_or(|project| {
+    /// Whether some stack files could not be deployed.
+    pub(crate) fn has_refused_stacks(&self) -> bool {
+        self.project
+            .as_ref()
+            .is_some_and(|project| project.refusals().next().is_some())
+    }
+
+    /// Says what the stack files take for granted, and which are refused, for a format that has no
+    /// place for it.
+    pub(crate) fn eprint_stack_notes(&self) {
+        if let Some(project) = &self.project {
             output::eprint_assumptions(&project.assumed());
             for why in project.refusals() {
                 complain!("swarmlab: {why}");
             }
-            project.refusals().next().is_none()
-        })
+        }
+    }
+
+    /// Prints diagnostics about the scenario.
+    pub(crate) fn eprint_diagnostics(&self, diagnostics: &Diagnostics, color: Color) {
+        let BatchInput { settings, text, .. } = &self.input;
+        input::report_with(settings, diagnostics, text, &self.name, color);
     }
 }
 
 /// The error for stack files that cannot be deployed. Unset variables are the usual cause.
 pub(crate) fn refusal(project: &StackProject, why: &str) -> io::Error {
     let assumed = project.assumed();
-    let unset = assumed.iter().find(|it| it.is_of_variables());
-    let unset = unset.map(|it| format!("\n  {it}\n  → {}", it.remedy));
-    io::Error::other(format!("{why}{}", unset.unwrap_or_default()))
+    match assumed.iter().find(|it| it.is_of_variables()) {
+        Some(unset) => io::Error::other(format!("{why}\n  {unset}\n  → {}", unset.remedy)),
+        None => io::Error::other(why),
+    }
 }

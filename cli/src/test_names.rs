@@ -19,6 +19,7 @@ impl TestNames {
         let name = XmlString::new(name)
             .as_str()
             .replace(['\t', '\n', '\r'], " ");
+
         let number = self.numbers.entry(name.clone()).or_insert(1);
         let mut unique = name.clone();
         while !self.taken.insert(unique.clone()) {

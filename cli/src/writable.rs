@@ -11,48 +11,52 @@ use crate::files::{self, explained};
 /// How a command writes to a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WriteMode {
-    /// It replaces a file.
+    /// Replaces a file.
     File,
-    /// The same, unless the file is something other than a scenario.
+    /// Replaces a file, unless that holds something other than a scenario.
     Scenario,
-    /// It appends to a file.
+    /// Appends to a file.
     Journal,
-    /// It reads a file, and replaces it by a new version.
+    /// Reads a file, and replaces it by a new version.
     Revision,
-    /// It makes a folder with its parents, and files in it.
+    /// Makes a folder with its parents, and files in it.
     Folder,
 }
 
 /// Refuses a path that cannot be written in this way.
-pub(crate) fn check(path: &Path, writing: WriteMode) -> io::Result<()> {
-    let checked = match writing {
-        WriteMode::Folder => folder(path),
-        _ => file(path, writing),
+pub(crate) fn check(path: &Path, mode: WriteMode) -> io::Result<()> {
+    let checked = match mode {
+        WriteMode::Folder => check_folder(path),
+        _ => check_file(path, mode),
     };
     checked.map_err(|error| explained(path, &error))?;
-    files::check_replaceable(path, writing != WriteMode::Scenario)
+
+    let may_replace_anything = mode != WriteMode::Scenario;
+    files::check_replaceable(path, may_replace_anything)
 }
 
-fn file(path: &Path, writing: WriteMode) -> io::Result<()> {
-    let a_folder = || io::Error::new(ErrorKind::IsADirectory, "this is a folder; name a file");
+fn check_file(path: &Path, mode: WriteMode) -> io::Result<()> {
+    let folder_error = || io::Error::new(ErrorKind::IsADirectory, "this is a folder; name a file");
     let target = files::target(path);
     let parent = files::folder_of(&target);
+
     match std::fs::metadata(path) {
-        Ok(present) if present.is_dir() => Err(a_folder()),
-        Ok(present) if !present.is_file() && writing == WriteMode::Revision => {
+        Ok(existing) if existing.is_dir() => Err(folder_error()),
+        Ok(existing) if !existing.is_file() && mode == WriteMode::Revision => {
             Err(io::Error::other("only a regular file can get new entries"))
         }
         // Opening a pipe would wait for its reader, and closing it would end its input.
-        Ok(present) if !present.is_file() || claims::is_stream(path) => Ok(()),
-        Ok(_) if writing == WriteMode::Journal => open(path),
-        Ok(present) if present.permissions().readonly() => Err(io::Error::new(
+        Ok(existing) if !existing.is_file() || claims::is_stream(path) => Ok(()),
+        Ok(_) if mode == WriteMode::Journal => check_appendable(path),
+        Ok(existing) if existing.permissions().readonly() => Err(io::Error::new(
             ErrorKind::PermissionDenied,
             "the file is read-only",
         )),
         // The file may be writable where its folder is not.
-        Ok(_) => check_folder_writable(parent).or_else(|_| open(path)),
+        Ok(_) => check_folder_writable(parent).or_else(|_| check_appendable(path)),
+
         Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
-        Err(_) if names_folder(path) => Err(a_folder()),
+        Err(_) if names_folder(path) => Err(folder_error()),
         Err(_) if !parent.exists() => Err(io::Error::new(
             ErrorKind::NotFound,
             format!("there is no folder {}; create it first", parent.display()),
@@ -61,14 +65,15 @@ fn file(path: &Path, writing: WriteMode) -> io::Result<()> {
     }
 }
 
-/// Whether it ends as in `out/` or `out/.`.
+/// Whether a path ends as in `out/` or `out/.`.
 fn names_folder(path: &Path) -> bool {
     let text = path.to_string_lossy();
     let last = text.rsplit(std::path::is_separator).next();
     matches!(last, Some("" | "." | ".."))
 }
 
-fn folder(path: &Path) -> io::Result<()> {
+/// Checks the nearest part of a folder's path that exists, in which the others would be made.
+fn check_folder(path: &Path) -> io::Result<()> {
     for part in Path::new(".").join(path).ancestors() {
         match std::fs::symlink_metadata(part) {
             Ok(_) if part.is_dir() => return check_folder_writable(part),
@@ -85,7 +90,7 @@ fn folder(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn open(path: &Path) -> io::Result<()> {
+fn check_appendable(path: &Path) -> io::Result<()> {
     File::options().append(true).open(path).map(drop)
 }
 

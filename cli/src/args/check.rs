@@ -135,6 +135,7 @@ fn format() -> impl TypedValueParser<Value = CheckFormat> {
         PossibleValue::new("jsonl").help("One JSON object per run, printed as the runs finish");
     let prometheus = PossibleValue::new("prometheus")
         .help("Metrics, for the textfile collector of node-exporter");
+
     PossibleValuesParser::new(reports.chain([jsonl, prometheus])).map(|name| {
         match ReportFormat::from_str(&name, false) {
             Ok(format) => CheckFormat::Report(format),

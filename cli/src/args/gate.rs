@@ -27,10 +27,11 @@ fn reason(text: &str) -> Result<String, &'static str> {
 }
 
 pub(super) fn severity() -> impl TypedValueParser<Value = FindingSeverity> {
-    PossibleValuesParser::new(FindingSeverity::ALL.iter().map(|it| it.as_str())).map(|name| {
+    let names = FindingSeverity::ALL.iter().map(|it| it.as_str());
+    PossibleValuesParser::new(names).map(|name| {
         *FindingSeverity::ALL
             .iter()
-            .find(|it| it.as_str() == name)
+            .find(|severity| severity.as_str() == name)
             .expect("a possible value")
     })
 }

@@ -56,7 +56,7 @@ pub(crate) use man::Man;
 pub(crate) use merge::{Merge, Parts};
 pub(crate) use plan::Plan;
 pub(crate) use playground::Playground;
-pub(crate) use run::{Format, Live, Picture, Run, Show};
+pub(crate) use run::{Format, Live, Picture, Run, RunOutputMode, Show};
 pub(crate) use schema::{Schema, SchemaOf};
 pub(crate) use serve::{Serve, canonical_host};
 pub(crate) use shell::Shell;
@@ -184,7 +184,7 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    /// The engine that it can ask.
+    /// The engine that the command can ask.
     pub(crate) const fn engine_mut(&mut self) -> Option<&mut Engine> {
         match self {
             Self::Check(it) => Some(&mut it.inputs.engine),
@@ -289,7 +289,7 @@ pub(crate) struct Images {
 }
 
 impl Images {
-    /// Describes them in a scenario.
+    /// Describes these images in a scenario.
     pub(crate) fn put_into(&self, scenario: &mut Scenario) {
         if self.image_size.is_some() || self.start_time.is_some() {
             let image = Image {
@@ -378,11 +378,12 @@ fn duration(text: &str) -> Result<u64, String> {
 
 fn nodes(text: &str) -> Result<(u32, u32), String> {
     let (managers, workers) = text.split_once('+').unwrap_or((text, "0"));
-    match (managers.trim().parse(), workers.trim().parse()) {
-        (Ok(managers), Ok(workers)) if u32::saturating_add(managers, workers) > NODE_COUNT_MAX => {
-            Err(format!("the cluster has more than {NODE_COUNT_MAX} nodes"))
-        }
-        (Ok(managers), Ok(workers)) => Ok((managers, workers)),
-        _ => Err("expected managers and workers, such as 1+3".to_owned()),
+    let (Ok(managers), Ok(workers)) = (managers.trim().parse(), workers.trim().parse()) else {
+        return Err("expected managers and workers, such as 1+3".to_owned());
+    };
+
+    if u32::saturating_add(managers, workers) > NODE_COUNT_MAX {
+        return Err(format!("the cluster has more than {NODE_COUNT_MAX} nodes"));
     }
+    Ok((managers, workers))
 }

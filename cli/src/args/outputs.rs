@@ -6,54 +6,82 @@ use super::{Command, Gate, ReportFile};
 use crate::writable::WriteMode;
 
 impl Command {
-    /// The files and folders that its arguments name as outputs.
+    /// The files and folders that the command's arguments name as outputs.
     pub(crate) fn outputs(&self) -> Vec<(PathBuf, WriteMode)> {
-        let scenario = |forced| {
-            if forced {
-                WriteMode::File
-            } else {
-                WriteMode::Scenario
-            }
-        };
-        let (reports, gate, others): (&[ReportFile], Option<&Gate>, Vec<_>) = match self {
+        let mut outputs = OutputPaths::default();
+        match self {
             Self::Run(run) => {
-                let pictures = run
-                    .picture
-                    .iter()
-                    .map(|it| (Some(&it.path), WriteMode::File));
-                let copy = (run.write_marked.as_ref(), WriteMode::File);
-                (&run.report, None, pictures.chain([copy]).collect())
+                outputs.add_reports(&run.report);
+                for picture in &run.picture {
+                    outputs.add(Some(&picture.path), WriteMode::File);
+                }
+                outputs.add(run.write_marked.as_ref(), WriteMode::File);
             }
             Self::Check(check) => {
-                let resume = (check.parts.resume.as_ref(), WriteMode::Journal);
-                let keep = (check.keep.as_ref(), WriteMode::Folder);
-                (&check.report, Some(&check.gate), vec![resume, keep])
+                outputs.add_reports(&check.report);
+                outputs.add(check.parts.resume.as_ref(), WriteMode::Journal);
+                outputs.add(check.keep.as_ref(), WriteMode::Folder);
+                outputs.add_accepted(&check.gate);
             }
-            Self::Sweep(it) => (
-                &[],
-                None,
-                vec![(it.parts.resume.as_ref(), WriteMode::Journal)],
-            ),
             Self::Plan(plan) => {
-                let save = (plan.save.as_ref(), scenario(plan.force));
-                (&plan.reports.report, Some(&plan.gate), vec![save])
+                outputs.add_reports(&plan.reports.report);
+                outputs.add(plan.save.as_ref(), scenario_mode(plan.force));
+                outputs.add_accepted(&plan.gate);
             }
-            Self::Maintain(it) => {
-                let script = (it.script.as_ref(), WriteMode::File);
-                (&it.reports.report, Some(&it.gate), vec![script])
+            Self::Maintain(maintain) => {
+                outputs.add_reports(&maintain.reports.report);
+                outputs.add(maintain.script.as_ref(), WriteMode::File);
+                outputs.add_accepted(&maintain.gate);
             }
-            Self::Lint(lint) => (&lint.reports.report, None, Vec::new()),
-            Self::Size(size) => (&size.reports.report, Some(&size.gate), Vec::new()),
-            Self::Import(it) => (&[], None, vec![(it.output.as_ref(), scenario(it.force))]),
-            Self::Man(man) => (&[], None, vec![(man.out_dir.as_ref(), WriteMode::Folder)]),
-            Self::Playground(it) => (&[], None, vec![(it.export.as_ref(), WriteMode::Folder)]),
-            _ => return Vec::new(),
-        };
-        let reports = reports.iter().map(|it| (Some(&it.path), WriteMode::File));
-        let gate = gate.filter(|it| it.write_accepted.is_some());
-        let accepted = gate.map(|it| (it.accepted.as_ref(), WriteMode::Revision));
-        let all = reports.chain(others).chain(accepted);
-        all.filter_map(|(path, writing)| Some((path?.clone(), writing)))
-            .collect()
+            Self::Size(size) => {
+                outputs.add_reports(&size.reports.report);
+                outputs.add_accepted(&size.gate);
+            }
+            Self::Lint(lint) => outputs.add_reports(&lint.reports.report),
+            Self::Sweep(sweep) => outputs.add(sweep.parts.resume.as_ref(), WriteMode::Journal),
+            Self::Import(import) => {
+                outputs.add(import.output.as_ref(), scenario_mode(import.force))
+            }
+            Self::Man(man) => outputs.add(man.out_dir.as_ref(), WriteMode::Folder),
+            Self::Playground(page) => outputs.add(page.export.as_ref(), WriteMode::Folder),
+            _ => {}
+        }
+        outputs.paths
+    }
+}
+
+#[derive(Default)]
+struct OutputPaths {
+    paths: Vec<(PathBuf, WriteMode)>,
+}
+
+impl OutputPaths {
+    /// Adds the path of an option, if it is given.
+    fn add(&mut self, path: Option<&PathBuf>, mode: WriteMode) {
+        if let Some(path) = path {
+            self.paths.push((path.clone(), mode));
+        }
+    }
+
+    fn add_reports(&mut self, reports: &[ReportFile]) {
+        for report in reports {
+            self.add(Some(&report.path), WriteMode::File);
+        }
+    }
+
+    /// Adds the file of `--accepted`, if `--write-accepted` changes it.
+    fn add_accepted(&mut self, gate: &Gate) {
+        if gate.write_accepted.is_some() {
+            self.add(gate.accepted.as_ref(), WriteMode::Revision);
+        }
+    }
+}
+
+/// With `--force`, a scenario may replace any file.
+const fn scenario_mode(is_forced: bool) -> WriteMode {
+    if is_forced {
+        WriteMode::File
+    } else {
+        WriteMode::Scenario
     }
 }

@@ -31,12 +31,15 @@ const GROUPS: [(&str, &[&str]); 4] = [
 /// Gives the program a help that has the groups.
 pub(super) fn grouped(program: clap::Command) -> clap::Command {
     let styles = program.get_styles();
-    let (header, literal) = (styles.get_header(), styles.get_literal());
+    let header = styles.get_header();
+    let literal = styles.get_literal();
+
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (title, names) in GROUPS {
         let _ = writeln!(template, "\n{header}{title}:{header:#}");
         for command in names.iter().filter_map(|it| program.find_subcommand(it)) {
-            let (name, about) = (command.get_name(), command.get_about().unwrap_or_default());
+            let name = command.get_name();
+            let about = command.get_about().unwrap_or_default();
             let _ = writeln!(template, "  {literal}{name:<11}{literal:#}  {about}");
         }
     }

@@ -79,10 +79,15 @@ Examples:
   swarmlab run --format jsonl scenario.yaml | grep '\"kind\":\"fault\"'
       stream events as JSON lines";
 
+const FILES_HELP: &str = "Scenario files, Markdown pages or names of examples; or stack files and \
+                          folders of them. - is standard input";
+const NODES_HELP: &str = "Number of managers and workers, such as 3+2; default: 1+2 without a \
+                          file, and 3 managers and enough workers for stack files";
+
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
-#[command(mut_arg("files", |it| it.help("Scenario files, Markdown pages or names of examples; or stack files and folders of them. - is standard input").required_unless_present_any(["lines", "vary"])))]
-#[command(mut_arg("nodes", |it| it.help("Number of managers and workers, such as 3+2; default: 1+2 without a file, and 3 managers and enough workers for stack files")))]
+#[command(mut_arg("files", |it| it.help(FILES_HELP).required_unless_present_any(["lines", "vary"])))]
+#[command(mut_arg("nodes", |it| it.help(NODES_HELP)))]
 #[command(mut_args(under_heading))]
 pub(crate) struct Run {
     /// Compare what happens with and without a line of events and commands; can be repeated
@@ -221,17 +226,26 @@ pub(crate) enum Live {
     Jsonl,
 }
 
+/// What `swarmlab run` writes to standard output.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RunOutputMode {
+    /// The run itself, followed by its result.
+    Live(Live),
+    /// A report about the finished run.
+    Report(ReportFormat),
+}
+
 impl Format {
     /// How to write the run, or in which format to write a report about it.
-    pub(crate) const fn live(self) -> Result<Live, ReportFormat> {
+    pub(crate) const fn output_mode(self) -> RunOutputMode {
         match self {
-            Self::Text => Ok(Live::Text),
-            Self::Json => Ok(Live::Json),
-            Self::Jsonl => Ok(Live::Jsonl),
-            Self::Markdown => Err(ReportFormat::Markdown),
-            Self::Html => Err(ReportFormat::Html),
-            Self::Junit => Err(ReportFormat::Junit),
-            Self::Github => Err(ReportFormat::Github),
+            Self::Text => RunOutputMode::Live(Live::Text),
+            Self::Json => RunOutputMode::Live(Live::Json),
+            Self::Jsonl => RunOutputMode::Live(Live::Jsonl),
+            Self::Markdown => RunOutputMode::Report(ReportFormat::Markdown),
+            Self::Html => RunOutputMode::Report(ReportFormat::Html),
+            Self::Junit => RunOutputMode::Report(ReportFormat::Junit),
+            Self::Github => RunOutputMode::Report(ReportFormat::Github),
         }
     }
 }

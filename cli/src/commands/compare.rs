@@ -22,69 +22,20 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
         complain!("swarmlab: an option can be given at most twice, once for each run");
         return Ok(ExitCode::Input);
     };
-    let load = |path: &Path, set: &[Setting]| {
-        let settings = Overrides {
-            set: set.to_vec(),
-            ..Overrides::default()
-        };
-        let loaded = input::load(
-            path,
-            &settings,
-            HistoryRetention::Forgotten,
-            arguments.limits.budget(),
-            color,
-        );
-        loaded.map(|(scenario, _)| scenario)
-    };
-    let other = arguments.other.as_ref();
-    if other.is_none() && !arguments.set.is_empty() && arguments.file == Path::new("-") {
-        complain!("swarmlab: --set needs a file, because standard input is read only once");
-        return Ok(ExitCode::Input);
-    }
-    let Some(a) = load(&arguments.file, &[]) else {
+    let Some(scenarios) = load_scenarios(arguments, color) else {
         return Ok(ExitCode::Input);
     };
-    let b = match other {
-        None if arguments.set.is_empty() => Some(a.clone()),
-        other => load(other.unwrap_or(&arguments.file), &arguments.set),
+
+    let a = overridden(scenarios.a, &overrides.a);
+    let b = overridden(scenarios.b, &overrides.b);
+    let comparison = play_side_by_side(&a, &b, &arguments.limits.budget().into())?;
+    eprint_mistakes_and_limits(&comparison);
+
+    let second_file = arguments.other.as_ref().unwrap_or(&arguments.file);
+    let names = Both {
+        a: input::file_arguments(&arguments.file, &overrides.a),
+        b: input::file_arguments(second_file, &overrides.b),
     };
-    let Some(b) = b else {
-        return Ok(ExitCode::Input);
-    };
-    let scenarios = Both { a, b }.zip(overrides.as_ref());
-    let scenarios = scenarios.map(|(scenario, overrides)| overridden(scenario, overrides));
-    let compared = Comparing::start(
-        &scenarios.a,
-        &scenarios.b,
-        &arguments.limits.budget().into(),
-    );
-    let mut comparing = compared.map_err(|mistakes| io::Error::other(mistakes.to_string()))?;
-    let mut progress = Progress::new(true);
-    while comparing.go_on() {
-        progress.show(comparing.behind());
-    }
-    drop(progress);
-    let comparison = comparing.finish();
-    let files = Both {
-        a: &arguments.file,
-        b: other.unwrap_or(&arguments.file),
-    };
-    let names = files
-        .zip(overrides)
-        .map(|(path, own)| input::named(path, &own));
-    let Both { a, b } = &comparison.problems;
-    for (part, problems) in [("A", a), ("B", b)] {
-        for problem in problems.iter().filter(|one| one.is_mistake()) {
-            complain!("swarmlab: {part}: {problem}");
-        }
-    }
-    let verdicts = &comparison.verdicts;
-    for (part, verdict) in [("A", &verdicts.a), ("B", &verdicts.b)] {
-        for limit in &verdict.cut_short {
-            complain!("swarmlab: {part}: not known: {limit}");
-        }
-    }
-    let is_whole = verdicts.a.cut_short.is_empty() && verdicts.b.cut_short.is_empty();
     let mut out = output::stdout(color);
     match arguments.format {
         ExplainFormat::Text => {
@@ -103,14 +54,85 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
         }
     }
     out.flush()?;
+
+    Ok(ExitCode::ok_if(passes(&comparison)))
+}
+
+/// Loads the scenarios of runs A and B. `None` if the errors have been printed.
+fn load_scenarios(arguments: &Compare, color: Color) -> Option<Both<ParsedScenario>> {
+    let Compare {
+        file, other, set, ..
+    } = arguments;
+    if other.is_none() && !set.is_empty() && file == Path::new("-") {
+        complain!("swarmlab: --set needs a file, because standard input is read only once");
+        return None;
+    }
+
+    let load = |path: &Path, settings: &[Setting]| {
+        let overrides = Overrides {
+            set: settings.to_vec(),
+            ..Overrides::default()
+        };
+        let budget = arguments.limits.budget();
+        let loaded = input::load(path, &overrides, HistoryRetention::Forgotten, budget, color);
+        loaded.map(|(scenario, _)| scenario)
+    };
+
+    let a = load(file, &[])?;
+    let b = match other {
+        Some(other) => load(other, set)?,
+        None if set.is_empty() => a.clone(),
+        None => load(file, set)?,
+    };
+    Some(Both { a, b })
+}
+
+fn play_side_by_side(
+    a: &ParsedScenario,
+    b: &ParsedScenario,
+    options: &RunOptions,
+) -> io::Result<Comparison> {
+    let mut comparing = Comparing::start(a, b, options)
+        .map_err(|mistakes| io::Error::other(mistakes.to_string()))?;
+
+    let mut progress = Progress::new(true);
+    while comparing.go_on() {
+        progress.show(comparing.behind());
+    }
+    drop(progress);
+
+    Ok(comparing.finish())
+}
+
+/// Writes the wrong commands of both runs, and the limits that have stopped them.
+fn eprint_mistakes_and_limits(comparison: &Comparison) {
+    let Comparison {
+        problems, verdicts, ..
+    } = comparison;
+    for (run, problems) in [("A", &problems.a), ("B", &problems.b)] {
+        for problem in problems.iter().filter(|it| it.is_mistake()) {
+            complain!("swarmlab: {run}: {problem}");
+        }
+    }
+    for (run, verdict) in [("A", &verdicts.a), ("B", &verdicts.b)] {
+        for limit in &verdict.cut_short {
+            complain!("swarmlab: {run}: not known: {limit}");
+        }
+    }
+}
+
+fn passes(comparison: &Comparison) -> bool {
+    let Comparison {
+        problems, verdicts, ..
+    } = comparison;
+    let is_complete = verdicts.a.cut_short.is_empty() && verdicts.b.cut_short.is_empty();
     // Two runs with the same error are equal, but neither shows what was asked for.
-    let mut problems = a.iter().chain(b);
-    let has_mistake = problems.any(Problem::is_mistake);
-    Ok(if comparison.is_same() && is_whole && !has_mistake {
-        ExitCode::Ok
-    } else {
-        ExitCode::Failed
-    })
+    let has_mistake = problems
+        .a
+        .iter()
+        .chain(&problems.b)
+        .any(Problem::is_mistake);
+    comparison.is_same() && is_complete && !has_mistake
 }
 
 /// Writes the races and the assumptions of both runs, each once.
@@ -118,13 +140,15 @@ fn write_races_and_assumptions(
     out: &mut impl io::Write,
     Both { a, b }: Both<Verdict>,
 ) -> io::Result<()> {
-    let (mut races, mut assumed) = (a.races, a.assumed);
-    for it in b.races {
-        it.merge_into(&mut races);
+    let mut races = a.races;
+    for race in b.races {
+        race.merge_into(&mut races);
     }
-    for it in b.assumed {
-        it.merge_into(&mut assumed);
+    let mut assumed = a.assumed;
+    for assumption in b.assumed {
+        assumption.merge_into(&mut assumed);
     }
+
     output::write_races(out, &races)?;
     output::write_assumptions(out, &assumed)
 }
@@ -147,22 +171,28 @@ fn overrides(arguments: &Compare) -> Option<Both<Overrides>> {
     let Compare {
         seed, ties, until, ..
     } = arguments;
-    let is_twice = [seed.len(), ties.len(), until.len()].contains(&2);
+    let has_option_twice = [seed.len(), ties.len(), until.len()].contains(&2);
     // Without a second file or an option given twice, options apply to B alone, so that the runs
     // differ.
-    let is_for_b = arguments.other.is_none() && !is_twice;
+    let is_for_b = arguments.other.is_none() && !has_option_twice;
+
     let seed = option_per_run(seed, is_for_b)?;
     let ties = option_per_run(ties, is_for_b)?;
     let until = option_per_run(until, is_for_b)?;
-    let all = seed.zip(ties).zip(until);
-    let mut all = all.map(|((seed, ties), until)| Overrides {
-        seed,
-        ties,
-        until,
-        set: Vec::new(),
-    });
-    all.b.set.clone_from(&arguments.set);
-    Some(all)
+    Some(Both {
+        a: Overrides {
+            seed: seed.a,
+            ties: ties.a,
+            until: until.a,
+            set: Vec::new(),
+        },
+        b: Overrides {
+            seed: seed.b,
+            ties: ties.b,
+            until: until.b,
+            set: arguments.set.clone(),
+        },
+    })
 }
 
 /// An option given twice is for A and B in this order; one given once is for both, or for B alone.

@@ -12,8 +12,10 @@ pub(crate) fn run(arguments: &Completions) -> io::Result<ExitCode> {
     const NAME: &str = "swarmlab";
     let shell = arguments.shell.to_string();
     let shells = Shells::builtins();
-    let completer = shells.completer(&shell);
-    let completer = completer.ok_or_else(|| io::Error::other("unknown shell"))?;
+    let completer = shells
+        .completer(&shell)
+        .ok_or_else(|| io::Error::other("unknown shell"))?;
+
     // Render into memory first, so that a closed pipe leaves no half script.
     let mut script = Vec::new();
     completer.write_registration("COMPLETE", NAME, NAME, NAME, &mut script)?;

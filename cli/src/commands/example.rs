@@ -20,17 +20,15 @@ pub(crate) fn run(arguments: &Example) -> io::Result<ExitCode> {
         out.flush()?;
         return Ok(ExitCode::Ok);
     };
-    match find(name) {
-        Some(text) => output::write_document(text)?,
-        None => {
-            let hint = nearest(name, names()).map(|name| format!(", but {name}"));
-            let hint = hint.unwrap_or_default();
-            complain!(
-                "swarmlab: there is no example {name}{hint}; `swarmlab example` lists them all"
-            );
-            return Ok(ExitCode::Input);
-        }
-    }
+
+    let Some(text) = find(name) else {
+        let hint = nearest(name, names())
+            .map(|name| format!(", but {name}"))
+            .unwrap_or_default();
+        complain!("swarmlab: there is no example {name}{hint}; `swarmlab example` lists them all");
+        return Ok(ExitCode::Input);
+    };
+    output::write_document(text)?;
     Ok(ExitCode::Ok)
 }
 

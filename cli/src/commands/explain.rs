@@ -20,6 +20,7 @@ pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
     let Some((_, mut simulation)) = loaded else {
         return Ok(ExitCode::Input);
     };
+
     match arguments.at {
         Some(at) => simulation.run_until(at),
         None => {
@@ -35,18 +36,19 @@ pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
         complain!("warning: {part}");
     }
 
-    let why = match why::ask_about(&simulation, &arguments.name) {
-        Ok(why) => why,
+    let explanation = match why::ask_about(&simulation, &arguments.name) {
+        Ok(explanation) => explanation,
         Err(refusal) => {
             complain!("swarmlab: {refusal}");
             return Ok(ExitCode::Input);
         }
     };
+
     let mut out = output::stdout(color);
     match arguments.format {
-        ExplainFormat::Text => write!(out, "{why}")?,
+        ExplainFormat::Text => write!(out, "{explanation}")?,
         ExplainFormat::Json => {
-            let value = serde_json::to_value(&why).map_err(io::Error::other)?;
+            let value = serde_json::to_value(&explanation).map_err(io::Error::other)?;
             out.write_json(&format!("{value:#}"))?;
         }
     }

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::import::ImportSummary;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::quoted;
@@ -31,6 +32,7 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
         scenario.title = Some(title.clone());
     }
     arguments.images.put_into(&mut scenario);
+
     let text = scenario.to_yaml();
     let name = match &arguments.output {
         Some(path) => path.to_string_lossy(),
@@ -38,16 +40,12 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     };
     // Report what a simulation would refuse, but write the scenario all the same, so that it can be
     // fixed.
-    let mut code = ExitCode::Ok;
-    match ParsedScenario::parse(&text).and_then(|(scenario, warnings)| {
-        Simulation::start(&scenario, &RunOptions::default()).map(|_| warnings)
-    }) {
-        Ok(warnings) => input::report(&warnings, &text, &name, color),
-        Err(mistakes) => {
-            input::report(&mistakes, &text, &name, color);
-            code = ExitCode::Input;
-        }
-    }
+    let (diagnostics, code) = match try_starting(&text) {
+        Ok(warnings) => (warnings, ExitCode::Ok),
+        Err(mistakes) => (mistakes, ExitCode::Input),
+    };
+    input::report(&diagnostics, &text, &name, color);
+
     match &arguments.output {
         Some(path) => {
             files::check_replaceable(path, arguments.force)?;
@@ -59,6 +57,13 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     Ok(code)
 }
 
+/// Parses a scenario and starts its simulation. Returns its warnings, or else its mistakes.
+fn try_starting(text: &str) -> Result<Diagnostics, Diagnostics> {
+    let (scenario, warnings) = ParsedScenario::parse(text)?;
+    Simulation::start(&scenario, &RunOptions::default())?;
+    Ok(warnings)
+}
+
 /// The names and texts of the inputs.
 fn sources(arguments: &args::Import) -> io::Result<Vec<(String, String)>> {
     let standard_input = [PathBuf::from("-")];
@@ -66,6 +71,7 @@ fn sources(arguments: &args::Import) -> io::Result<Vec<(String, String)>> {
         [] => &standard_input[..],
         files => files,
     };
+
     let read = |path: &PathBuf| {
         let name = if path == Path::new("-") {
             Cow::from("standard input")
@@ -81,29 +87,33 @@ fn sources(arguments: &args::Import) -> io::Result<Vec<(String, String)>> {
 /// standard output.
 fn summarize(summary: &ImportSummary, arguments: &args::Import) {
     if !arguments.redact && !summary.passwords.is_empty() {
-        let all = &summary.passwords;
-        let shown = all.iter().take(PASSWORDS_SHOWN_MAX).cloned();
-        let shown: Vec<String> = shown.collect();
-        let more = match all.len() - shown.len() {
-            0 => String::new(),
-            more => format!(" and {more} more"),
-        };
-        complain!(
-            "The scenario has values that look like passwords: {}{more}.\n--redact replaces them, to \
-             share the file.",
-            shown.join(", ")
-        );
+        warn_of_passwords(&summary.passwords);
     }
     complain!("Imported: {summary}.");
+
     let stack = summary.stack.as_deref().unwrap_or("STACK");
-    let (file, stack) = (quoted(&format!("{stack}.yml")), quoted(stack));
+    let file = quoted(&format!("{stack}.yml"));
+    let name = quoted(stack);
     match &arguments.output {
         Some(path) => {
             let path = quoted(&path.to_string_lossy());
             complain!(
-                "Next, with your stack file: swarmlab plan {file} --name {stack} --against {path}"
+                "Next, with your stack file: swarmlab plan {file} --name {name} --against {path}"
             );
         }
         None => complain!("Next: save it with -o cluster.yaml, for swarmlab plan --against"),
     }
+}
+
+fn warn_of_passwords(variables: &[String]) {
+    let shown = &variables[..variables.len().min(PASSWORDS_SHOWN_MAX)];
+    let more = match variables.len() - shown.len() {
+        0 => String::new(),
+        more => format!(" and {more} more"),
+    };
+    complain!(
+        "The scenario has values that look like passwords: {}{more}.\n--redact replaces them, to \
+         share the file.",
+        shown.join(", ")
+    );
 }

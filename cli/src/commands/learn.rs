@@ -11,10 +11,10 @@ use std::path::Path;
 
 use swarmlab_core::diagnostic::nearest;
 
-use super::shell;
+use super::shell::{self, OnFailedLine};
 use crate::args::{Color, Learn};
 use crate::exit_code::ExitCode;
-use crate::lessons::{self, Named};
+use crate::lessons::{self, NamedLesson};
 use crate::output::{self, complain};
 use solved::SolvedLessons;
 use teacher::Teacher;
@@ -31,9 +31,10 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
         out.flush()?;
         return Ok(ExitCode::Ok);
     };
-    let number = lessons.iter().position(|lesson| is_called(lesson, wanted));
-    let number = match number {
-        Some(number) => number,
+
+    let index = match lessons.iter().position(|lesson| is_called(lesson, wanted)) {
+        Some(index) => index,
+        // A lesson from a file is a course by itself.
         None if Path::new(wanted).is_file() => {
             let Some(lesson) = lessons::read(Path::new(wanted), color)? else {
                 return Ok(ExitCode::Input);
@@ -42,17 +43,18 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
             0
         }
         None => {
-            let hint = nearest(wanted, lessons.iter().map(Named::short_name))
-                .map(|name| format!(", but {name}"));
-            let hint = hint.unwrap_or_default();
+            let hint = nearest(wanted, lessons.iter().map(NamedLesson::short_name))
+                .map(|name| format!(", but {name}"))
+                .unwrap_or_default();
             complain!(
                 "swarmlab: there is no lesson {wanted}{hint}; `swarmlab learn` lists them all"
             );
             return Ok(ExitCode::Input);
         }
     };
-    match Teacher::new(lessons, number, language, arguments.limits.budget()) {
-        Ok(mut teacher) => shell::hold(teacher.start(), &mut teacher, false),
+
+    match Teacher::new(lessons, index, language, arguments.limits.budget()) {
+        Ok(mut teacher) => shell::run_session(teacher.start(), &mut teacher, OnFailedLine::GoOn),
         Err(error) => {
             complain!("swarmlab: {wanted}: {error}");
             Ok(ExitCode::Input)
@@ -60,11 +62,13 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
     }
 }
 
-/// `ko` for `ko_KR.UTF-8`.
+/// Returns the language of the locale, such as `ko` for `ko_KR.UTF-8`.
 fn environment_language() -> String {
-    let names = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter();
-    let mut values = names.filter_map(|name| std::env::var(name).ok());
-    let value = values.find(|value| !value.is_empty()).unwrap_or_default();
+    let value = ["LC_ALL", "LC_MESSAGES", "LANG"]
+        .into_iter()
+        .filter_map(|name| std::env::var(name).ok())
+        .find(|value| !value.is_empty())
+        .unwrap_or_default();
     let language = value.split(['_', '.', '@']).next().unwrap_or_default();
     match language {
         "" | "C" | "POSIX" => "en".to_owned(),
@@ -72,35 +76,44 @@ fn environment_language() -> String {
     }
 }
 
-fn is_called(lesson: &Named, wanted: &str) -> bool {
+/// Whether `wanted` is the number of a lesson, or its ID with or without any number before it.
+fn is_called(lesson: &NamedLesson, wanted: &str) -> bool {
     let number = lesson.name.split('-').next().unwrap_or_default();
     // The number in the name of a file changes with the order of the course.
-    let id = wanted
-        .split_once('-')
-        .filter(|it| it.0.parse::<u32>().is_ok())
-        .map_or(wanted, |it| it.1);
+    let id = match wanted.split_once('-') {
+        Some((prefix, id)) if prefix.parse::<u32>().is_ok() => id,
+        _ => wanted,
+    };
     lesson.short_name() == id || number.trim_start_matches('0') == wanted.trim_start_matches('0')
 }
 
 /// The lessons by chapter, with a mark after those that are solved.
-fn list(lessons: &[Named], language: &str) -> String {
+fn list(lessons: &[NamedLesson], language: &str) -> String {
     let solved = SolvedLessons::read().unwrap_or_else(|error| {
         complain!("swarmlab: your progress cannot be read: {error}");
         SolvedLessons::default()
     });
-    let width = lessons.iter().map(|lesson| lesson.short_name().len()).max();
-    let width = width.unwrap_or(0);
+    let width = lessons
+        .iter()
+        .map(|lesson| lesson.short_name().len())
+        .max()
+        .unwrap_or(0);
+
     let mut text = String::new();
-    let mut chapter = None;
+    let mut previous_chapter = None;
     for (number, lesson) in (1..).zip(lessons) {
         let Ok(view) = lesson.exercise.view(language) else {
             continue;
         };
-        if let Some(own) = view.chapter.filter(|_| view.chapter != chapter) {
+
+        if view.chapter != previous_chapter
+            && let Some(chapter) = view.chapter
+        {
             let gap = if text.is_empty() { "" } else { "\n" };
-            let _ = writeln!(text, "{gap}{own}. {}", view.chapter_title);
+            let _ = writeln!(text, "{gap}{chapter}. {}", view.chapter_title);
         }
-        chapter = view.chapter;
+        previous_chapter = view.chapter;
+
         let name = lesson.short_name();
         let mark = if solved.has(name) { " ✓" } else { "" };
         let _ = writeln!(text, "{number:>4}  {name:<width$}  {}{mark}", view.title);

@@ -1,25 +1,25 @@
 //! `swarmlab lesson test`
 
-use std::io::{self, Write as _};
+use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
-use swarmlab_core::course::LANGUAGES;
+use swarmlab_core::course::{Error, LANGUAGES, LessonReport};
 
 use crate::args::{Color, Lesson, LessonCommand, LessonTest};
 use crate::exit_code::ExitCode;
-use crate::lessons::{self, Named};
-use crate::{many, output};
+use crate::{lessons, many, output};
+
+const GOOD: Style = AnsiColor::Green.on_default();
+const BAD: Style = AnsiColor::Red.on_default();
+const WARNING: Style = AnsiColor::Yellow.on_default();
 
 pub(crate) fn run(arguments: &Lesson, color: Color) -> io::Result<ExitCode> {
     match &arguments.command {
-        LessonCommand::Test(test) => prove(test, color),
+        LessonCommand::Test(test) => test_lessons(test, color),
     }
 }
 
-fn prove(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
-    const GOOD: Style = AnsiColor::Green.on_default();
-    const BAD: Style = AnsiColor::Red.on_default();
-    const WARNING: Style = AnsiColor::Yellow.on_default();
+fn test_lessons(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
     let mut lessons = Vec::new();
     let mut code = ExitCode::Ok;
     for path in &arguments.files {
@@ -32,47 +32,76 @@ fn prove(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
     if is_course {
         lessons = lessons::built_in();
     }
+
+    // The built-in course needs every translation, and may have no warning.
     let languages: &[&str] = if is_course { &LANGUAGES } else { &[] };
+    let is_strict = is_course || arguments.strict;
     let seed_count = u64::from(arguments.seeds);
     let budget = arguments.limits.budget();
-    let results = many::map(&lessons, |it| {
-        it.exercise.test_within(seed_count, languages, budget)
+    let results = many::map(&lessons, |lesson| {
+        lesson.exercise.test_within(seed_count, languages, budget)
     });
+
     let mut out = output::stdout(color);
-    for (Named { name, .. }, result) in lessons.iter().zip(results) {
-        let (mut faults, mut warnings, notes) = match result {
-            Ok(it) => (
-                it.faults,
-                [it.wrong_verdicts, it.missing_texts].concat(),
-                it.notes,
-            ),
-            Err(error) => (vec![error.to_string()], Vec::new(), Vec::new()),
-        };
-        if is_course || arguments.strict {
-            faults.append(&mut warnings);
+    for (lesson, result) in lessons.iter().zip(results) {
+        let mut remarks = LessonRemarks::new(result);
+        if is_strict {
+            remarks.faults.append(&mut remarks.warnings);
         }
-        if faults.is_empty() {
+        if !remarks.faults.is_empty() {
+            code = code.max(ExitCode::Failed);
+        }
+        remarks.write(&mut out, &lesson.name)?;
+    }
+    out.flush()?;
+    Ok(code)
+}
+
+/// What the test of a lesson has found, by severity.
+#[derive(Default)]
+struct LessonRemarks {
+    faults: Vec<String>,
+    warnings: Vec<String>,
+    notes: Vec<String>,
+}
+
+impl LessonRemarks {
+    fn new(result: Result<LessonReport, Error>) -> Self {
+        match result {
+            Ok(report) => Self {
+                faults: report.faults,
+                warnings: [report.wrong_verdicts, report.missing_texts].concat(),
+                notes: report.notes,
+            },
+            Err(error) => Self {
+                faults: vec![error.to_string()],
+                ..Self::default()
+            },
+        }
+    }
+
+    fn write(&self, out: &mut impl Write, name: &str) -> io::Result<()> {
+        if self.faults.is_empty() {
             writeln!(out, "{GOOD}✓ {name}{GOOD:#}")?;
         } else {
-            code = code.max(ExitCode::Failed);
             writeln!(out, "{BAD}✗ {name}{BAD:#}")?;
         }
-        for fault in faults {
+
+        for fault in &self.faults {
             writeln!(out, "    {fault}")?;
         }
-        for warning in warnings {
+        for warning in &self.warnings {
             writeln!(out, "    {WARNING}warning:{WARNING:#} {warning}")?;
         }
-        for note in &notes {
+        for note in &self.notes {
             writeln!(out, "    note: {note}")?;
         }
-        if !notes.is_empty() {
+        if !self.notes.is_empty() {
             writeln!(
                 out,
                 "    note: `closed: true`, with `free` and `stacks`, refuses answers of these kinds"
             )?;
         }
+        Ok(())
     }
-    out.flush()?;
-    Ok(code)
 }

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use swarmlab_core::maintenance::{self, Error, Maintenance, MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::project::ReportSubject;
+use swarmlab_core::project::{ReportSubject, StackReview};
 use swarmlab_core::report::document::{Document, DocumentPart};
 
 use crate::args::{self, Color};
@@ -14,19 +14,18 @@ use crate::gate::Gate;
 use crate::output::complain;
 use crate::report::{self, Report};
 use crate::subject::Subject;
-use crate::{cluster, input, many};
+use crate::{cluster, many};
 
 pub(crate) fn run(
     arguments: &args::Maintain,
-    typed: &[String],
+    command_line: &[String],
     color: Color,
 ) -> io::Result<ExitCode> {
-    let (gate, budget) = (
-        Gate::read(&arguments.gate, color)?.of_line(typed),
-        arguments.limits.budget(),
-    );
+    let gate = Gate::read(&arguments.gate, color)?.with_command_line(command_line);
+    let budget = arguments.limits.budget();
     let Some(mut subject) = Subject::read(
-        (&arguments.inputs, arguments.made_up),
+        &arguments.inputs,
+        arguments.made_up,
         &arguments.overrides,
         &[],
         budget,
@@ -35,88 +34,107 @@ pub(crate) fn run(
     else {
         return Ok(ExitCode::Input);
     };
-    if arguments.script.is_some() && subject.is_made_up() {
+    if arguments.script.is_some() && subject.has_generated_cluster() {
         return Err(io::Error::other(
             "--script needs your own cluster: add --against or --from-docker",
         ));
     }
     arguments.images.put_into(&mut subject.scenario);
-    let Subject {
-        input,
-        scenario,
-        name,
-        ..
-    } = &subject;
-    let (review, options) = (subject.review(budget)?, input.run_options(budget));
-    let question = MaintenanceOptions {
+
+    let scenario = &subject.scenario;
+    let review = subject.review(budget)?;
+    let options = subject.input.run_options(budget);
+    let rehearsal = match Rehearsal::prepare(scenario, &options, &maintenance_options(arguments)) {
+        Ok(rehearsal) => rehearsal,
+        Err(Error::Scenario(mistakes)) => {
+            subject.eprint_diagnostics(&mistakes, color);
+            return Ok(ExitCode::Input);
+        }
+        Err(error) => {
+            complain!("swarmlab: {}: {error}", subject.name);
+            return Ok(ExitCode::Input);
+        }
+    };
+
+    let played = many::map(rehearsal.orders(), |(ordered_by, nodes)| {
+        rehearsal.play(*ordered_by, nodes)
+    });
+    let (mut best, others) = maintenance::best(played);
+
+    if let Some(review) = &review {
+        review.judge(&mut best.verdict, scenario);
+    }
+    gate.apply(&mut best.verdict)?;
+    if !arguments.detail.no_remedies
+        && let Some(review) = &review
+    {
+        review.test_maintenance(&mut best, scenario, &options);
+    }
+
+    let accept_command =
+        gate.accepting_command(&best.verdict, &arguments.inputs, subject.project.as_ref());
+    let report = build_report(
+        arguments,
+        &subject,
+        review.as_ref(),
+        &best,
+        &others,
+        accept_command,
+    )?;
+    report::write("Maintenance", &report, &best, &arguments.reports, color)?;
+    Ok(ExitCode::ok_if(best.succeeds()))
+}
+
+fn maintenance_options(arguments: &args::Maintain) -> MaintenanceOptions {
+    MaintenanceOptions {
         reboot_ns: arguments.reboot,
         order: if arguments.order.is_empty() {
             Order::Best
         } else {
             Order::Given(arguments.order.clone())
         },
-    };
-    let rehearsal = match Rehearsal::prepare(scenario, &options, &question) {
-        Ok(rehearsal) => rehearsal,
-        Err(Error::Scenario(mistakes)) => {
-            input::report_with(&input.settings, &mistakes, &input.text, name, color);
-            return Ok(ExitCode::Input);
-        }
-        Err(error) => {
-            complain!("swarmlab: {name}: {error}");
-            return Ok(ExitCode::Input);
-        }
-    };
-    let played = many::map(rehearsal.orders(), |(by, nodes)| rehearsal.play(*by, nodes));
-    let (mut best, others) = maintenance::best(played);
-    if let Some(review) = &review {
-        review.judge(&mut best.verdict, scenario);
     }
-    gate.apply(&mut best.verdict)?;
-    if let Some(review) = review.as_ref().filter(|_| !arguments.detail.no_remedies) {
-        review.test_maintenance(&mut best, scenario, &options);
-    }
-    let mut document = if subject.is_made_up() {
-        maintenance::document_without_script(&best, &others)
+}
+
+/// Returns the report on the best order of nodes, after writing the file of `--script`.
+fn build_report(
+    arguments: &args::Maintain,
+    subject: &Subject,
+    review: Option<&StackReview<'_>>,
+    best: &Maintenance,
+    others: &[Maintenance],
+    accept_command: Option<String>,
+) -> io::Result<Report> {
+    let mut document = if subject.has_generated_cluster() {
+        maintenance::document_without_script(best, others)
     } else {
-        with_script(&best, &others, arguments.script.as_deref())?
+        document_with_script(best, others, arguments.script.as_deref())?
     };
+
+    // The review of stack files places the cases and folds the report itself.
+    let mut shorter = None;
     if review.is_none() {
-        cluster::place_cases(&mut document, subject.file.as_deref(), scenario);
+        cluster::place_cases(&mut document, subject.file.as_deref(), &subject.scenario);
+
+        let hides_script =
+            arguments.script.is_none() && !arguments.detail.all && !best.has_failed_setup();
+        if hides_script {
+            let note = "`--script FILE` writes a script that does this maintenance.";
+            shorter = Some(document_with_note(best, others, note.to_owned()));
+        }
     }
-    let hides_script =
-        arguments.script.is_none() && !arguments.detail.all && !best.has_failed_setup();
-    let shorter = (review.is_none() && hides_script).then(|| {
-        let mut document = maintenance::document_without_script(&best, &others);
-        let hint = "`--script FILE` writes a script that does this maintenance.";
-        document
-            .parts
-            .push(DocumentPart::Paragraph(hint.to_owned()));
-        document
-    });
-    let report = Report::new(
-        document,
-        review.as_ref(),
-        ReportSubject::Other(&best.verdict, ""),
-        arguments.detail,
+
+    let report_subject = ReportSubject::Other(&best.verdict, "");
+    Ok(
+        Report::new(document, review, report_subject, arguments.detail)
+            .with_accept_command(accept_command)
+            .or_folded(shorter),
     )
-    .with_accept_command(gate.accepting_command(
-        &best.verdict,
-        &arguments.inputs,
-        subject.project.as_ref(),
-    ))
-    .or_folded(shorter);
-    report::write("Maintenance", &report, &best, &arguments.reports, color)?;
-    Ok(if best.succeeds() {
-        ExitCode::Ok
-    } else {
-        ExitCode::Failed
-    })
 }
 
 /// Writes the script to its file, or else into the document. After a failed set-up, it does
 /// neither.
-fn with_script(
+fn document_with_script(
     best: &Maintenance,
     others: &[Maintenance],
     script: Option<&Path>,
@@ -124,22 +142,28 @@ fn with_script(
     if best.has_failed_setup() {
         return Ok(maintenance::document(best, others));
     }
+
     let has_values = best.script_has_hidden_values();
-    Ok(match script {
-        Some(script) => {
-            files::write_script(Readers::only_owner_if(has_values), script, best.script())?;
-            let mut document = maintenance::document_without_script(best, others);
-            document.parts.push(DocumentPart::Paragraph(format!(
-                "The script is in {}. Its first lines say how to run it.",
-                script.display()
-            )));
-            document
-        }
-        None => {
-            let mut document = maintenance::document(best, others);
-            let hint = || DocumentPart::Paragraph("--script FILE writes it.".to_owned());
-            document.parts.extend(has_values.then(hint));
-            document
-        }
-    })
+    if let Some(script) = script {
+        files::write_script(Readers::only_owner_if(has_values), script, best.script())?;
+        let note = format!(
+            "The script is in {}. Its first lines say how to run it.",
+            script.display()
+        );
+        return Ok(document_with_note(best, others, note));
+    }
+
+    let mut document = maintenance::document(best, others);
+    if has_values {
+        let hint = "--script FILE writes it.".to_owned();
+        document.parts.push(DocumentPart::Paragraph(hint));
+    }
+    Ok(document)
+}
+
+/// Returns the document with a note in place of the script.
+fn document_with_note(best: &Maintenance, others: &[Maintenance], note: String) -> Document {
+    let mut document = maintenance::document_without_script(best, others);
+    document.parts.push(DocumentPart::Paragraph(note));
+    document
 }

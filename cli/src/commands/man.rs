@@ -17,19 +17,23 @@ pub(crate) fn run(arguments: &Man) -> io::Result<ExitCode> {
             .map_err(|error| files::explained(directory, &error))?;
         return Ok(ExitCode::Ok);
     }
+
     command.build();
     if let Some(name) = &arguments.command {
-        let known: Vec<String> = command
-            .get_subcommands()
-            .map(|known| known.get_name().to_owned())
-            .collect();
-        let Some(found) = command.find_subcommand(name) else {
-            let known = known.join(", ");
-            complain!("swarmlab: there is no command {name}; there are {known}");
+        let Some(subcommand) = command.find_subcommand(name) else {
+            let names: Vec<&str> = command
+                .get_subcommands()
+                .map(clap::Command::get_name)
+                .collect();
+            complain!(
+                "swarmlab: there is no command {name}; there are {}",
+                names.join(", ")
+            );
             return Ok(ExitCode::Input);
         };
-        command = found.clone();
+        command = subcommand.clone();
     }
+
     // Render into memory first: the reader may close the pipe early.
     let mut page = Vec::new();
     clap_mangen::Man::new(command).render(&mut page)?;

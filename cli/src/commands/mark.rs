@@ -1,10 +1,11 @@
 //! `swarmlab mark`
 
+use std::borrow::Cow;
 use std::io::{self, Write as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use swarmlab_core::course::marks::{self, Mark, MarkedSession};
-use swarmlab_core::course::{Exercise, Goal, GoalState};
+use swarmlab_core::course::{Exercise, GoalState};
 use swarmlab_core::escape::cell;
 use swarmlab_core::report::document::{Document, DocumentPart, ListItem, Rating, Table, text};
 
@@ -24,16 +25,10 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
     if lessons.is_empty() {
         lessons = lessons::all_revisions();
     }
+
     let budget = arguments.limits.budget().for_lesson();
     let mut sessions = many::map(&arguments.files, |path| {
-        // The playground gives every learner's file the same name; then the folders tell them
-        // apart.
-        let is_namesake = |other: &PathBuf| other != path && other.file_stem() == path.file_stem();
-        let name = path
-            .file_stem()
-            .filter(|_| !arguments.files.iter().any(is_namesake));
-        let name = name.unwrap_or(path.as_os_str());
-        let name = name.to_string_lossy();
+        let name = session_name(path, &arguments.files);
         match files::read_at_most(path, marks::session_bytes_max(budget)) {
             Ok(Some(text)) => MarkedSession::of(&name, &text, &lessons, "en", budget),
             Ok(None) => Mark::too_large(&name, budget).into(),
@@ -41,12 +36,11 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
         }
     });
     MarkedSession::compare(&mut sessions);
+
     let mut out = output::stdout(color);
     match arguments.format {
         MarkFormat::Text => {
-            let mut document = document(&sessions, &lessons);
-            document.parts.extend(copies(&sessions));
-            document.parts.extend(not_simulated(&sessions));
+            let document = document(&sessions, &lessons);
             write!(out, "{}", text(&document, report::width()))?;
         }
         MarkFormat::Json => {
@@ -55,76 +49,39 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
         }
         MarkFormat::Csv => {
             write_csv(&mut out, &sessions)?;
-            for session in &sessions {
-                for what in &session.not_simulated {
-                    complain!("swarmlab: {}: {what}", session.mark.name);
-                }
-            }
+            eprint_not_simulated(&sessions);
         }
     }
     out.flush()?;
-    Ok(if sessions.iter().all(|it| it.mark.lesson.is_some()) {
-        ExitCode::Ok
-    } else {
-        ExitCode::Failed
-    })
+
+    let is_all_marked = sessions.iter().all(|session| session.mark.lesson.is_some());
+    Ok(ExitCode::ok_if(is_all_marked))
 }
 
-/// The marks as a document: a row for each file with a column for each goal, then what is not
-/// reached.
+/// Names a session after its file. The playground gives every learner's file the same name; then
+/// the whole path tells them apart.
+fn session_name<'p>(path: &'p Path, paths: &[PathBuf]) -> Cow<'p, str> {
+    let has_namesake = paths
+        .iter()
+        .any(|other| other != path && other.file_stem() == path.file_stem());
+    match path.file_stem() {
+        Some(stem) if !has_namesake => stem.to_string_lossy(),
+        _ => path.to_string_lossy(),
+    }
+}
+
+/// The marks as a document: a table, followed by sections on the files that need a closer look.
 fn document(sessions: &[MarkedSession], lessons: &[Exercise]) -> Document {
-    let marks: Vec<&Mark> = sessions.iter().map(|it| &it.mark).collect();
-    let mut table = Table::new(&["name", "lesson", "#goals", "#lines", "help"]);
-    let goal_count = marks.iter().map(|mark| mark.goals.len()).max().unwrap_or(0);
-    table
-        .columns
-        .extend((1..=goal_count).map(|number| (format!("goal {number}"), false)));
-    let mut items = Vec::new();
-    for session @ MarkedSession { mark, .. } in sessions {
-        let missing = mark.goals.iter();
-        let missing: Vec<&Goal> = missing
-            .filter(|goal| goal.state != GoalState::Reached)
-            .collect();
-        let reached = mark.goals.len() - missing.len();
-        let signs = (0..goal_count).map(|index| match mark.goals.get(index) {
-            Some(goal) if goal.state == GoalState::Reached => "✓".to_owned(),
-            Some(_) => "✗".to_owned(),
-            None => String::new(),
-        });
-        let cells = [
-            mark.name.clone(),
-            lesson_name(mark, lessons),
-            format!("{reached} of {}", mark.goals.len()),
-            mark.lines.to_string(),
-            help(session),
-        ];
-        table.row(cells.into_iter().chain(signs));
-        let mut whys = Vec::from_iter(mark.error.clone());
-        for goal in missing {
-            for why in goal
-                .differences
-                .iter()
-                .chain(goal.differences.is_empty().then_some(&goal.why))
-            {
-                if !whys.contains(why) {
-                    whys.push(why.clone());
-                }
-            }
-        }
-        if !whys.is_empty() {
-            items.push(ListItem::judged(Rating::Bad, &mark.name).with(whys));
-        }
-    }
-    let solved = marks.iter().filter(|mark| mark.is_solved()).count();
-    let mut parts = vec![DocumentPart::Table(table)];
-    if !items.is_empty() {
-        parts.push(DocumentPart::Heading("Not reached".to_owned()));
-        parts.push(DocumentPart::List(items));
-    }
+    let mut parts = vec![DocumentPart::Table(table(sessions, lessons))];
+    parts.extend(not_reached(sessions));
+    parts.extend(copies(sessions));
+    parts.extend(not_simulated(sessions));
+
+    let solved = sessions.iter().filter(|it| it.mark.is_solved()).count();
     Document {
         title: "Marks".to_owned(),
-        headline: format!("{solved} of {} are solved.", marks.len()),
-        verdict: if solved == marks.len() {
+        headline: format!("{solved} of {} are solved.", sessions.len()),
+        verdict: if solved == sessions.len() {
             Rating::Good
         } else {
             Rating::Warning
@@ -132,6 +89,88 @@ fn document(sessions: &[MarkedSession], lessons: &[Exercise]) -> Document {
         parts,
         cases: Vec::new(),
     }
+}
+
+/// A row for each file, with a column for each goal.
+fn table(sessions: &[MarkedSession], lessons: &[Exercise]) -> Table {
+    let goal_count = sessions
+        .iter()
+        .map(|session| session.mark.goals.len())
+        .max()
+        .unwrap_or(0);
+    let mut table = Table::new(&["name", "lesson", "#goals", "#lines", "help"]);
+    for number in 1..=goal_count {
+        let is_numeric = false;
+        table.columns.push((format!("goal {number}"), is_numeric));
+    }
+
+    for session in sessions {
+        let mark = &session.mark;
+        let reached = mark
+            .goals
+            .iter()
+            .filter(|goal| goal.state == GoalState::Reached)
+            .count();
+        let cells = [
+            mark.name.clone(),
+            lesson_name(mark, lessons),
+            format!("{reached} of {}", mark.goals.len()),
+            mark.lines.to_string(),
+            help(session),
+        ];
+        let signs = (0..goal_count).map(|index| match mark.goals.get(index) {
+            Some(goal) if goal.state == GoalState::Reached => "✓".to_owned(),
+            Some(_) => "✗".to_owned(),
+            None => String::new(),
+        });
+        table.row(cells.into_iter().chain(signs));
+    }
+    table
+}
+
+/// A list under a heading, or nothing if the list is empty.
+fn section(heading: &str, items: Vec<ListItem>) -> Vec<DocumentPart> {
+    if items.is_empty() {
+        return Vec::new();
+    }
+    vec![
+        DocumentPart::Heading(heading.to_owned()),
+        DocumentPart::List(items),
+    ]
+}
+
+/// The section with the files that do not solve their lesson.
+fn not_reached(sessions: &[MarkedSession]) -> Vec<DocumentPart> {
+    let mut items = Vec::new();
+    for MarkedSession { mark, .. } in sessions {
+        let reasons = reasons_unsolved(mark);
+        if !reasons.is_empty() {
+            items.push(ListItem::judged(Rating::Bad, &mark.name).with(reasons));
+        }
+    }
+    section("Not reached", items)
+}
+
+/// Returns the error of a mark and why its goals are not reached, each reason once.
+fn reasons_unsolved(mark: &Mark) -> Vec<String> {
+    let mut reasons = Vec::from_iter(mark.error.clone());
+    for goal in &mark.goals {
+        if goal.state == GoalState::Reached {
+            continue;
+        }
+
+        let goal_reasons = if goal.differences.is_empty() {
+            std::slice::from_ref(&goal.why)
+        } else {
+            &goal.differences
+        };
+        for reason in goal_reasons {
+            if !reasons.contains(reason) {
+                reasons.push(reason.clone());
+            }
+        }
+    }
+    reasons
 }
 
 /// The help that a learner has asked for.
@@ -153,9 +192,10 @@ fn help(session: &MarkedSession) -> String {
 
 /// The section with the files that have the same lines as another.
 fn copies(sessions: &[MarkedSession]) -> Vec<DocumentPart> {
-    let items = sessions.iter().filter_map(|it| {
-        let (name, other) = (&it.mark.name, it.same_lines_as.as_ref()?);
-        let text = match &it.identical_to {
+    let items = sessions.iter().filter_map(|session| {
+        let name = &session.mark.name;
+        let other = session.same_lines_as.as_ref()?;
+        let text = match &session.identical_to {
             Some(other) => {
                 format!("{name} is identical to {other}: the same lines at the same times")
             }
@@ -163,25 +203,29 @@ fn copies(sessions: &[MarkedSession]) -> Vec<DocumentPart> {
         };
         Some(ListItem::judged(Rating::Warning, &text))
     });
-    let items: Vec<ListItem> = items.collect();
-    if items.is_empty() {
-        return Vec::new();
-    }
-    let heading = "Identical work (short solutions can be alike by chance)".to_owned();
-    vec![DocumentPart::Heading(heading), DocumentPart::List(items)]
+    let heading = "Identical work (short solutions can be alike by chance)";
+    section(heading, items.collect())
 }
 
 /// The section with the commands that the simulation has not followed to their end.
 fn not_simulated(sessions: &[MarkedSession]) -> Vec<DocumentPart> {
-    let sessions = sessions.iter().filter(|it| !it.not_simulated.is_empty());
-    let items: Vec<ListItem> = sessions
-        .map(|it| ListItem::judged(Rating::Warning, &it.mark.name).with(it.not_simulated.clone()))
-        .collect();
-    if items.is_empty() {
-        return Vec::new();
+    let items = sessions
+        .iter()
+        .filter(|session| !session.not_simulated.is_empty())
+        .map(|session| {
+            ListItem::judged(Rating::Warning, &session.mark.name)
+                .with(session.not_simulated.clone())
+        });
+    section("Over a limit, or not simulated", items.collect())
+}
+
+/// Writes the commands of [`not_simulated`] to standard error, since CSV has no place for them.
+fn eprint_not_simulated(sessions: &[MarkedSession]) {
+    for session in sessions {
+        for what in &session.not_simulated {
+            complain!("swarmlab: {}: {what}", session.mark.name);
+        }
     }
-    let heading = DocumentPart::Heading("Over a limit, or not simulated".to_owned());
-    vec![heading, DocumentPart::List(items)]
 }
 
 /// The title of the lesson of a mark, with its revision if there is a newer one.
@@ -189,77 +233,99 @@ fn lesson_name(mark: &Mark, lessons: &[Exercise]) -> String {
     let (Some(title), Some(revision)) = (&mark.lesson, mark.revision) else {
         return "not marked".to_owned();
     };
-    let is_same = |it: &&Exercise| match &mark.id {
-        Some(id) => it.id() == Some(id),
-        None => it.source().title.as_ref() == Some(title),
+
+    let is_same_lesson = |lesson: &Exercise| match &mark.id {
+        Some(id) => lesson.id() == Some(id),
+        None => lesson.source().title.as_ref() == Some(title),
     };
-    if lessons
+    let has_newer_revision = lessons
         .iter()
-        .filter(is_same)
-        .any(|it| it.revision() > revision)
-    {
+        .any(|lesson| is_same_lesson(lesson) && lesson.revision() > revision);
+    if has_newer_revision {
         format!("{title} (revision {revision})")
     } else {
         title.clone()
     }
 }
 
-/// A record for each goal of each file.
+const CSV_COLUMNS: [&str; 12] = [
+    "name",
+    "lesson",
+    "lines",
+    "goal",
+    "reached",
+    "why",
+    "revision",
+    "differences",
+    "hints_used",
+    "solution_seen",
+    "identical_to",
+    "same_lines_as",
+];
+
+/// The cells that differ between the CSV records of one file.
+#[derive(Default)]
+struct GoalCells<'m> {
+    number: Option<usize>,
+    is_reached: bool,
+    why: &'m str,
+    revision: String,
+    differences: &'m [String],
+}
+
+/// Writes a record for each goal of each file, and one for the error of a file.
 fn write_csv(out: &mut impl io::Write, sessions: &[MarkedSession]) -> io::Result<()> {
     let mut csv = csv::Writer::from_writer(out);
-    csv.write_record([
-        "name",
-        "lesson",
-        "lines",
-        "goal",
-        "reached",
-        "why",
-        "revision",
-        "differences",
-        "hints_used",
-        "solution_seen",
-        "identical_to",
-        "same_lines_as",
-    ])?;
-    for session @ MarkedSession { mark, .. } in sessions {
-        let of_file = [
-            session.hints_used.map(|it| it.to_string()),
-            session
-                .solution_seen
-                .map(|it| if it { "yes" } else { "no" }.to_owned()),
-            session.identical_to.as_deref().map(|it| cell(it).into()),
-            session.same_lines_as.as_deref().map(|it| cell(it).into()),
-        ]
-        .map(Option::unwrap_or_default);
-        let mut write = |cells: [&str; 8]| {
-            csv.write_record(cells.into_iter().chain(of_file.iter().map(String::as_str)))
-        };
-        let (name, lines) = (cell(&mark.name), mark.lines.to_string());
-        let lesson = cell(mark.lesson.as_deref().unwrap_or_default());
-        let revision = mark.revision.map(|it| it.to_string()).unwrap_or_default();
+    csv.write_record(CSV_COLUMNS)?;
+
+    for session in sessions {
+        let mark = &session.mark;
         if let Some(error) = &mark.error {
-            write([&name, &lesson, &lines, "", "no", &cell(error), "", ""])?;
+            let cells = GoalCells {
+                why: error,
+                ..GoalCells::default()
+            };
+            csv.write_record(csv_record(session, cells))?;
         }
+
         for goal in &mark.goals {
             let is_reached = goal.state == GoalState::Reached;
-            let (reached, why) = if is_reached {
-                ("yes", "")
-            } else {
-                ("no", &*goal.why)
+            let cells = GoalCells {
+                number: Some(goal.index + 1),
+                is_reached,
+                why: if is_reached { "" } else { &goal.why },
+                revision: or_empty(mark.revision),
+                differences: &goal.differences,
             };
-            let number = (goal.index + 1).to_string();
-            let differences = goal.differences.join(" ");
-            write([
-                &name,
-                &lesson,
-                &lines,
-                &number,
-                reached,
-                &cell(why),
-                &revision,
-                &cell(&differences),
-            ])?;
+            csv.write_record(csv_record(session, cells))?;
         }
     }
     csv.flush()
+}
+
+/// Returns the cells of a record, in the order of [`CSV_COLUMNS`].
+fn csv_record(session: &MarkedSession, goal: GoalCells<'_>) -> [String; CSV_COLUMNS.len()] {
+    let mark = &session.mark;
+    [
+        cell(&mark.name).into_owned(),
+        or_empty(mark.lesson.as_deref().map(cell)),
+        mark.lines.to_string(),
+        or_empty(goal.number),
+        yes_or_no(goal.is_reached).to_owned(),
+        cell(goal.why).into_owned(),
+        goal.revision,
+        cell(&goal.differences.join(" ")).into_owned(),
+        or_empty(session.hints_used),
+        or_empty(session.solution_seen.map(yes_or_no)),
+        or_empty(session.identical_to.as_deref().map(cell)),
+        or_empty(session.same_lines_as.as_deref().map(cell)),
+    ]
+}
+
+fn or_empty(value: Option<impl ToString>) -> String {
+    value.map(|it| it.to_string()).unwrap_or_default()
+}
+
+fn yes_or_no(is_true: bool) -> &'static str {
+    if is_true { "yes" } else { "no" }
 }

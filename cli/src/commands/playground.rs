@@ -35,17 +35,18 @@ pub(crate) fn run(arguments: &Playground) -> io::Result<ExitCode> {
             None => NOT_BUILT_IN.to_owned(),
         }));
     }
+
     match &arguments.export {
         Some(directory) => {
             export(directory).map_err(|error| files::explained(directory, &error))?;
         }
-        None => tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()?
-            .block_on(serve(
-                from,
-                (arguments.listen.address, arguments.port).into(),
-            ))?,
+        None => {
+            let address = SocketAddr::new(arguments.listen.address, arguments.port);
+            let runtime = tokio::runtime::Builder::new_current_thread()
+                .enable_all()
+                .build()?;
+            runtime.block_on(serve(from, address))?;
+        }
     }
     Ok(ExitCode::Ok)
 }
@@ -55,6 +56,7 @@ fn export(directory: &Path) -> io::Result<()> {
     if directory.read_dir()?.next().is_some() {
         return Err(io::Error::other("not empty; name a new directory"));
     }
+
     for (name, content) in BUILT_IN {
         let path = directory.join(name);
         std::fs::create_dir_all(path.parent().unwrap_or(directory))?;
@@ -68,6 +70,7 @@ async fn serve(from: Option<PathBuf>, address: SocketAddr) -> io::Result<()> {
     let mut out = output::stdout(Color::Auto);
     writeln!(out, "http://{}/ (Ctrl-C ends)", listener.local_addr()?)?;
     out.flush()?;
+
     let handler = move |uri: Uri| async move { respond(from.as_deref(), uri.path()) };
     tokio::select! {
         ended = axum::serve(listener, Router::new().fallback(get(handler))) => ended,
@@ -83,6 +86,7 @@ fn respond(from: Option<&Path>, path: &str) -> Response {
     let Some(content) = read(from, name) else {
         return (StatusCode::NOT_FOUND, "not found\n").into_response();
     };
+
     // The names of assets contain a hash of their content.
     let cache = if name.starts_with("assets/") {
         "max-age=31536000, immutable"
@@ -99,9 +103,11 @@ fn respond(from: Option<&Path>, path: &str) -> Response {
 /// A file of the page in `from`, or of the built-in one.
 fn read(from: Option<&Path>, name: &str) -> Option<Cow<'static, [u8]>> {
     let Some(from) = from else {
-        let (_, content) = BUILT_IN.iter().find(|(own, _)| *own == name)?;
+        let (_, content) = BUILT_IN.iter().find(|(file_name, _)| *file_name == name)?;
         return Some(Cow::Borrowed(content));
     };
+
+    // A name with `..` or a root would lead out of the directory.
     let mut parts = Path::new(name).components();
     if !parts.all(|part| matches!(part, Component::Normal(_))) {
         return None;

@@ -8,6 +8,7 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal as _, Write};
 use std::path::Path;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use rustyline::completion::{Completer, FilenameCompleter, Pair};
@@ -26,6 +27,7 @@ use crate::files::Readers;
 use crate::output::complain;
 use crate::{files, input, output};
 use clock::TerminalClock;
+use editor::EditorCall;
 
 pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
     let beginning = |managers, workers| match arguments.machines {
@@ -35,15 +37,33 @@ pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
     let Some(console) = input::console_from(&arguments.swarm, beginning, color)? else {
         return Ok(ExitCode::Input);
     };
-    hold(console, &mut Unguided, arguments.strict)
+
+    let on_failure = if arguments.strict {
+        OnFailedLine::Stop
+    } else {
+        OnFailedLine::GoOn
+    };
+    run_session(console, &mut Unguided, on_failure)
+}
+
+/// What a session does after a line has failed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OnFailedLine {
+    GoOn,
+    /// The session ends with a failure, as `--strict` asks.
+    Stop,
 }
 
 /// Runs the lines that the user types, or those of a file or pipe.
-pub(super) fn hold(console: Console, guide: &mut impl Guide, strict: bool) -> io::Result<ExitCode> {
+pub(super) fn run_session(
+    console: Console,
+    guide: &mut impl Guide,
+    on_failure: OnFailedLine,
+) -> io::Result<ExitCode> {
     if io::stdin().is_terminal() {
-        run_interactive(console, guide, strict)
+        run_interactive(console, guide, on_failure)
     } else {
-        transcribe(console, guide, strict)
+        transcribe(console, guide, on_failure)
     }
 }
 
@@ -52,10 +72,10 @@ pub(super) trait Guide {
     /// The text above the first prompt.
     fn greeting(&self, console: &Console, is_terminal: bool) -> String;
 
-    /// Runs a command of its own. `None` if the line is for the console.
+    /// Runs a command of the guide. `None` if the line is for the console.
     fn answer(&mut self, console: &mut Console, line: &str) -> Option<String>;
 
-    /// What it says after a line for the console has run.
+    /// What the guide says after a line for the console has run.
     fn comment(&mut self, console: &Console) -> String;
 
     /// Whether waiting at this prompt could spoil a lesson. Then only the swarm's work on the last
@@ -65,7 +85,7 @@ pub(super) trait Guide {
     }
 }
 
-/// Nothing: a session without a guide.
+/// The guide of a plain session, which only greets.
 struct Unguided;
 
 impl Guide for Unguided {
@@ -87,7 +107,7 @@ impl Guide for Unguided {
 }
 
 /// Runs a line with a guide.
-fn guided(
+fn run_guided(
     console: &mut Console,
     guide: &mut impl Guide,
     line: &str,
@@ -99,12 +119,15 @@ fn guided(
         out.flush()?;
         return Ok(Next::Line);
     }
-    let next = match editor::called(line).filter(|_| !console.is_inside()) {
-        Some((editor, operands)) => edit(console, &editor, &operands)?,
-        None => enter(console, line, clock)?,
+
+    // Editors work on the files of a node, and not inside a container.
+    let next = match EditorCall::parse(line) {
+        Some(call) if !console.is_inside() => edit(console, &call)?,
+        _ => enter(console, line, clock)?,
     };
+
     if !matches!(next, Next::Exit) {
-        // On standard error, so that they change no transcript.
+        // Hints go to standard error, so that they change no transcript.
         for tip in console.take_tips() {
             complain!("hint: {tip}");
         }
@@ -115,12 +138,15 @@ fn guided(
 }
 
 /// Runs a line that calls an editor.
-fn edit(console: &mut Console, editor: &str, operands: &[String]) -> io::Result<Next> {
-    let edited = match operands {
+fn edit(console: &mut Console, call: &EditorCall) -> io::Result<Next> {
+    let editor = &call.editor;
+    let edited = match &call.operands[..] {
+        // The editor needs the same local file as `cat` would.
         [name] => bring_files(console, &format!("cat {}", shell::quoted(name)))
             .and_then(|()| editor::edit(console, editor, name).map_err(|why| why.to_string())),
         _ => Err(format!("usage: {editor} FILE")),
     };
+
     let Err(why) = edited else {
         return Ok(Next::Line);
     };
@@ -134,6 +160,17 @@ pub(super) enum Next {
     /// The line failed; go on unless `--strict`.
     Failed,
     Exit,
+}
+
+impl Next {
+    /// Returns the exit code of the session, if it ends after this line.
+    fn exit_code(self, on_failure: OnFailedLine) -> Option<ExitCode> {
+        match self {
+            Self::Failed if on_failure == OnFailedLine::Stop => Some(ExitCode::Failed),
+            Self::Line | Self::Failed => None,
+            Self::Exit => Some(ExitCode::Ok),
+        }
+    }
 }
 
 /// Runs a line, and saves or loads files if the console requests it.
@@ -150,56 +187,93 @@ pub(super) fn enter(
         out.flush()?;
         return Ok(Next::Failed);
     }
-    let mut answer = match clock {
+
+    let answer = match clock {
         Some(clock) => console.type_line_at(line, clock.clone()),
         None => console.type_line(line),
     };
     // What the line has printed before it asks for a file or ends the session.
-    output::write_shown(&mut out, &std::mem::take(&mut answer.text))?;
+    output::write_shown(&mut out, &answer.text)?;
     out.flush()?;
-    match answer.request.take() {
-        None => {}
+
+    let mut succeeds = answer.exit_code == 0;
+    let reply = match answer.request {
+        None => String::new(),
         Some(CallerRequest::Exit) => return Ok(Next::Exit),
         Some(CallerRequest::Save {
             path,
             text,
             overwrites,
         }) => {
-            if !overwrites
-                && Path::new(&path).exists()
-                && (clock.is_none() || !ask_to_overwrite(&path)?)
-            {
-                answer.text = format!("{path} exists; `save! {path}` overwrites it\n");
-                answer.exit_code = 1;
-            } else if let Err(error) =
-                files::write_for(Readers::of(&console.saved()), Path::new(&path), &text)
-            {
-                (answer.text, answer.exit_code) = (format!("{error}\n"), 1);
+            let is_terminal = clock.is_some();
+            let may_write = overwrites
+                || !Path::new(&path).exists()
+                || (is_terminal && ask_to_overwrite(&path)?);
+            let saved = if may_write {
+                save(console, &path, &text)
             } else {
-                answer.text = format!("saved in {path}\n");
-            }
+                FileReply::failure(format!("{path} exists; `save! {path}` overwrites it\n"))
+            };
+            succeeds &= saved.succeeds;
+            saved.text
         }
-        Some(CallerRequest::Load { path }) => match files::read_scenario(Path::new(&path)) {
-            Ok(text) => {
-                answer = console.load_with(&text, &path, &mut |scenario| {
-                    input::bring_files(scenario, Path::new(&path)).map_err(|why| why.to_string())
-                });
-            }
-            Err(error) => (answer.text, answer.exit_code) = (format!("{error}\n"), 1),
-        },
-    }
-    output::write_shown(&mut out, &answer.text)?;
+        Some(CallerRequest::Load { path }) => {
+            let loaded = load(console, &path);
+            succeeds = loaded.succeeds;
+            loaded.text
+        }
+    };
+
+    output::write_shown(&mut out, &reply)?;
     out.flush()?;
-    Ok(if answer.exit_code == 0 {
-        Next::Line
-    } else {
-        Next::Failed
-    })
+    Ok(if succeeds { Next::Line } else { Next::Failed })
+}
+
+/// What `save` or `load` prints, and whether it has worked.
+struct FileReply {
+    text: String,
+    succeeds: bool,
+}
+
+impl FileReply {
+    fn failure(text: String) -> Self {
+        Self {
+            text,
+            succeeds: false,
+        }
+    }
+}
+
+fn save(console: &Console, path: &str, text: &str) -> FileReply {
+    match files::write_for(Readers::of(&console.saved()), Path::new(path), text) {
+        Ok(()) => FileReply {
+            text: format!("saved in {path}\n"),
+            succeeds: true,
+        },
+        Err(error) => FileReply::failure(format!("{error}\n")),
+    }
+}
+
+fn load(console: &mut Console, path: &str) -> FileReply {
+    let text = match files::read_scenario(Path::new(path)) {
+        Ok(text) => text,
+        Err(error) => return FileReply::failure(format!("{error}\n")),
+    };
+
+    let answer = console.load_with(&text, path, &mut |scenario| {
+        input::bring_files(scenario, Path::new(path)).map_err(|why| why.to_string())
+    });
+    FileReply {
+        text: answer.text,
+        succeeds: answer.exit_code == 0,
+    }
 }
 
 /// Gives the console the local files that a line reads, as if they had been copied to the nodes.
 fn bring_files(console: &mut Console, line: &str) -> Result<(), String> {
-    let (mut asked, mut loader) = (BTreeSet::new(), input::loader());
+    let mut asked = BTreeSet::new();
+    let mut loader = input::loader();
+
     // A stack file can name further files, so look again after each one.
     while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
         let text = if console.is_typed(line, &name) {
@@ -217,44 +291,55 @@ fn bring_files(console: &mut Console, line: &str) -> Result<(), String> {
 
 /// Runs the lines of a file or a pipe, and echoes them, so that the output is a complete
 /// transcript.
-fn transcribe(mut console: Console, guide: &mut impl Guide, strict: bool) -> io::Result<ExitCode> {
+fn transcribe(
+    mut console: Console,
+    guide: &mut impl Guide,
+    on_failure: OnFailedLine,
+) -> io::Result<ExitCode> {
     let greeting = guide.greeting(&console, false);
     write!(output::stdout(Color::Auto), "{greeting}")?;
+
     let mut pending = String::new();
     for line in files::lines(io::stdin().lock()) {
         let line = line?;
-        writeln!(
-            output::stdout(Color::Auto),
-            "{}{line}",
-            prompt(&console, &pending)
-        )?;
-        pending.push_str(&line);
-        if is_open(&pending) {
-            pending.push('\n');
+        let prompt = prompt(&console, &pending);
+        writeln!(output::stdout(Color::Auto), "{prompt}{line}")?;
+
+        let Some(command) = finish_command(&mut pending, &line) else {
             continue;
-        }
-        match guided(&mut console, guide, &std::mem::take(&mut pending), None)? {
-            Next::Failed if strict => return Ok(ExitCode::Failed),
-            Next::Line | Next::Failed => {}
-            Next::Exit => return Ok(ExitCode::Ok),
+        };
+        let next = run_guided(&mut console, guide, &command, None)?;
+        if let Some(code) = next.exit_code(on_failure) {
+            return Ok(code);
         }
     }
+    if pending.is_empty() {
+        return Ok(ExitCode::Ok);
+    }
+
     // Run an unfinished command too, so that its syntax error is reported.
-    if !pending.is_empty() {
-        let next = guided(&mut console, guide, &pending, None)?;
-        if strict && matches!(next, Next::Failed) {
-            return Ok(ExitCode::Failed);
-        }
+    let next = run_guided(&mut console, guide, &pending, None)?;
+    Ok(next.exit_code(on_failure).unwrap_or(ExitCode::Ok))
+}
+
+/// Adds a line to the `pending` command, and takes the command if that finishes it.
+fn finish_command(pending: &mut String, line: &str) -> Option<String> {
+    pending.push_str(line);
+    if is_unfinished(pending) {
+        pending.push('\n');
+        return None;
     }
-    Ok(ExitCode::Ok)
+    Some(std::mem::take(pending))
 }
 
 /// Whether a command continues on the next line: after a backslash, or inside quotes, a loop or a
 /// here-document.
-fn is_open(line: &str) -> bool {
-    line.ends_with('\\')
-        || ((shell::is_script(line) || line.contains(['|', '&', ';']))
-            && shell::parse(line).is_err_and(|error| error.is_incomplete))
+fn is_unfinished(command: &str) -> bool {
+    if command.ends_with('\\') {
+        return true;
+    }
+    let has_shell_syntax = shell::is_script(command) || command.contains(['|', '&', ';']);
+    has_shell_syntax && shell::parse(command).is_err_and(|error| error.is_incomplete)
 }
 
 fn prompt(console: &Console, pending: &str) -> String {
@@ -268,22 +353,24 @@ fn prompt(console: &Console, pending: &str) -> String {
 
 /// The text above the first prompt.
 fn greeting(console: &Console) -> String {
-    let script = console.source();
-    let first = if script.steps.is_empty() {
+    let scenario = console.source();
+    let how_to_begin = if scenario.steps.is_empty() {
         "Type docker commands, such as\n`docker service create --name web --replicas 3 nginx`."
     } else {
         "`run until quiet` plays the scenario;\ndocker commands can be typed at any moment."
     };
-    let nodes = match script.nodes.len() {
+    let nodes = match scenario.nodes.len() {
         1 => "one node".to_owned(),
         count => format!("{count} nodes"),
     };
-    let cluster = if script.steps.is_empty() && script.nodes.iter().all(|node| !node.joined) {
+
+    let cluster = if scenario.steps.is_empty() && scenario.nodes.iter().all(|node| !node.joined) {
         format!(
-            "Docker on {nodes}, and no swarm yet. `docker swarm init` creates one;\n`ssh NODE` logs in to a node."
+            "Docker on {nodes}, and no swarm yet. `docker swarm init` creates one;\n\
+             `ssh NODE` logs in to a node."
         )
     } else {
-        format!("A simulated swarm of {nodes}. {first}")
+        format!("A simulated swarm of {nodes}. {how_to_begin}")
     };
     format!(
         "{cluster}\n\
@@ -292,83 +379,34 @@ fn greeting(console: &Console) -> String {
 }
 
 /// Runs the lines typed at a terminal.
-fn run_interactive(console: Console, guide: &mut impl Guide, strict: bool) -> io::Result<ExitCode> {
+fn run_interactive(
+    console: Console,
+    guide: &mut impl Guide,
+    on_failure: OnFailedLine,
+) -> io::Result<ExitCode> {
     let clock = Arc::new(TerminalClock::new(&console));
-    let pressed = Arc::clone(&clock);
+    let handler_clock = Arc::clone(&clock);
     // The line editor handles Ctrl-C while a line is typed; this handles it while a command runs.
-    ctrlc::set_handler(move || pressed.interrupt()).map_err(io::Error::other)?;
+    ctrlc::set_handler(move || handler_clock.interrupt()).map_err(io::Error::other)?;
     let greeting = format!(
         "{}\n{}",
         clock.greeting(guide.holds_clock(&console)),
         guide.greeting(&console, true)
     );
-    // Complete as bash does: the common prefix first, then a list.
-    let config = Config::builder().completion_type(CompletionType::List);
-    let editor = Editor::with_config(config.build());
-    let mut editor: Editor<LineEditorHelper, FileHistory> = editor.map_err(io::Error::other)?;
-    editor.set_helper(Some(LineEditorHelper {
-        console: RefCell::new(console),
-        clock: Arc::clone(&clock),
-        hinter: HistoryHinter::new(),
-        files: FilenameCompleter::new(),
-    }));
+
+    let console = Rc::new(RefCell::new(console));
+    let mut editor = line_editor(&console, &clock)?;
     let history = files::state("history");
     if let Some(path) = &history {
         // The file does not exist on first use.
         let _ = editor.load_history(path);
     }
+
     let mut out = output::stdout(Color::Auto);
     write!(out, "{greeting}")?;
     out.flush()?;
-    let mut pending = String::new();
-    let mut code = ExitCode::Ok;
-    while let Some(typist) = editor.helper() {
-        let prompt = prompt(&typist.console.borrow(), &pending);
-        clock.start(
-            &typist.console.borrow(),
-            guide.holds_clock(&typist.console.borrow()),
-        );
-        let read = editor.readline(&prompt);
-        if let Some(typist) = editor.helper_mut() {
-            clock.catch_up(typist.console.get_mut());
-        }
-        match read {
-            Ok(line) => {
-                pending.push_str(&line);
-                if is_open(&pending) {
-                    pending.push('\n');
-                    continue;
-                }
-                let line = std::mem::take(&mut pending);
-                let _ = editor.add_history_entry(&line);
-                let Some(typist) = editor.helper_mut() else {
-                    break;
-                };
-                match guided(typist.console.get_mut(), guide, &line, Some(&clock))? {
-                    Next::Failed if strict => {
-                        code = ExitCode::Failed;
-                        break;
-                    }
-                    Next::Line | Next::Failed => {}
-                    Next::Exit => break,
-                }
-            }
-            // Ctrl-C discards the line, as in any shell.
-            Err(ReadlineError::Interrupted) => pending.clear(),
-            // Ctrl-D leaves a container or an ssh connection first.
-            Err(ReadlineError::Eof)
-                if editor
-                    .helper()
-                    .is_some_and(|it| it.console.borrow().is_nested()) =>
-            {
-                if let Some(typist) = editor.helper_mut() {
-                    typist.console.get_mut().type_line("exit");
-                }
-            }
-            Err(ReadlineError::Eof) => break,
-            Err(error) => return Err(io::Error::other(error)),
-        }
-    }
+    let code = prompt_loop(&mut editor, &console, &clock, guide, on_failure)?;
+
     if let Some(path) = &history {
         if let Some(folder) = path.parent() {
             let _ = std::fs::create_dir_all(folder);
@@ -376,6 +414,64 @@ fn run_interactive(console: Console, guide: &mut impl Guide, strict: bool) -> io
         let _ = editor.save_history(path);
     }
     Ok(code)
+}
+
+fn line_editor(
+    console: &Rc<RefCell<Console>>,
+    clock: &Arc<TerminalClock>,
+) -> io::Result<Editor<LineEditorHelper, FileHistory>> {
+    // Complete as bash does: the common prefix first, then a list.
+    let config = Config::builder().completion_type(CompletionType::List);
+    let mut editor = Editor::with_config(config.build()).map_err(io::Error::other)?;
+    editor.set_helper(Some(LineEditorHelper {
+        console: Rc::clone(console),
+        clock: Arc::clone(clock),
+        hinter: HistoryHinter::new(),
+        files: FilenameCompleter::new(),
+    }));
+    Ok(editor)
+}
+
+/// Reads and runs commands until the session ends.
+fn prompt_loop(
+    editor: &mut Editor<LineEditorHelper, FileHistory>,
+    console: &RefCell<Console>,
+    clock: &Arc<TerminalClock>,
+    guide: &mut impl Guide,
+    on_failure: OnFailedLine,
+) -> io::Result<ExitCode> {
+    let mut pending = String::new();
+    loop {
+        let prompt = prompt(&console.borrow(), &pending);
+        let is_held = guide.holds_clock(&console.borrow());
+        clock.start(&console.borrow(), is_held);
+
+        // The console must not be borrowed here, because completion needs it.
+        let input = editor.readline(&prompt);
+        let mut console = console.borrow_mut();
+        clock.catch_up(&mut console);
+
+        match input {
+            Ok(line) => {
+                let Some(command) = finish_command(&mut pending, &line) else {
+                    continue;
+                };
+                let _ = editor.add_history_entry(&command);
+                let next = run_guided(&mut console, guide, &command, Some(clock))?;
+                if let Some(code) = next.exit_code(on_failure) {
+                    return Ok(code);
+                }
+            }
+            // Ctrl-C discards the line, as in any shell.
+            Err(ReadlineError::Interrupted) => pending.clear(),
+            // Ctrl-D leaves a container or an ssh connection first.
+            Err(ReadlineError::Eof) if console.is_nested() => {
+                console.type_line("exit");
+            }
+            Err(ReadlineError::Eof) => return Ok(ExitCode::Ok),
+            Err(error) => return Err(io::Error::other(error)),
+        }
+    }
 }
 
 /// Asks the user whether to overwrite a file.
@@ -390,8 +486,8 @@ fn ask_to_overwrite(path: &str) -> io::Result<bool> {
 
 /// The helper of the line editor: completion and hints.
 struct LineEditorHelper {
-    /// Time passes in it before a completion, for which the editor lends it only to read.
-    console: RefCell<Console>,
+    /// The console of the session. Time passes in it before a completion.
+    console: Rc<RefCell<Console>>,
     clock: Arc<TerminalClock>,
     hinter: HistoryHinter,
     files: FilenameCompleter,
@@ -409,25 +505,27 @@ impl Completer for LineEditorHelper {
         cursor: usize,
         _: &Context<'_>,
     ) -> rustyline::Result<(usize, Vec<Pair>)> {
-        if ["load ", "save ", "save! "]
+        let takes_path = ["load ", "save ", "save! "]
             .iter()
-            .any(|word| line.starts_with(word))
-        {
+            .any(|word| line.starts_with(word));
+        if takes_path {
             return self.files.complete_path(line, cursor);
         }
+
         self.clock.catch_up(&mut self.console.borrow_mut());
-        let found = self.console.borrow().complete(line, cursor);
+        let completions = self.console.borrow().complete(line, cursor);
+
         // Add a space after a unique completion, so that the next word can be typed.
-        let end = match found.words.as_slice() {
+        let end = match completions.words.as_slice() {
             [word] if !word.ends_with('=') => " ",
             _ => "",
         };
-        let words = found.words.into_iter();
+        let words = completions.words.into_iter();
         let pairs = words.map(|word| Pair {
             replacement: format!("{word}{end}"),
             display: word,
         });
-        Ok((found.range.start, pairs.collect()))
+        Ok((completions.range.start, pairs.collect()))
     }
 }
 

@@ -15,79 +15,94 @@ use crate::report::{self, Report};
 use crate::stacks::PlainFiles;
 use crate::subject::{self, Sources};
 
+// The defaults for a new cluster.
+const DEFAULT_MANAGER_COUNT: u32 = 3;
+const DEFAULT_CPUS: &str = "4";
+const DEFAULT_MEMORY: &str = "16GB";
+
 pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> {
     let gate = Gate::read(&arguments.gate, color)?;
     let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::Stacks, &[], color)?
     else {
         return Ok(ExitCode::Input);
     };
-    let is_described =
+
+    let describes_new_cluster =
         arguments.managers.is_some() || arguments.cpus.is_some() || arguments.memory.is_some();
-    sources.refuse_beside_cluster(is_described, "--managers, --cpus and --memory")?;
-    let Some(scenario) = sources.base_cluster(color, |it| new_cluster(arguments, it))? else {
+    sources.refuse_beside_cluster(describes_new_cluster, "--managers, --cpus and --memory")?;
+    let Some(scenario) = sources.base_cluster(color, |project| new_cluster(arguments, project))?
+    else {
         return Ok(ExitCode::Input);
     };
+
     let mut cluster = ResizableCluster::of(scenario.clone(), &arguments.limits.budget().into());
     let (mut sizing, review) = match &sources.project {
         Some(project) => {
             let client = project.client().clone();
-            cluster = match &arguments.lose {
-                _ if sources.cluster.is_some() => cluster.deployed_by(client),
-                Lose::Zone(label) => cluster.assuming(client, Some(label.clone())),
-                _ => cluster.assuming(client, None),
+            cluster = if sources.cluster.is_some() {
+                cluster.deployed_by(client)
+            } else {
+                cluster.assuming(client, zone_label(&arguments.lose))
             };
             let (sizing, review) = project
                 .size(&cluster, &arguments.lose)
-                .map_err(|it| subject::refusal(project, &it.to_string()))?;
+                .map_err(|error| subject::refusal(project, &error.to_string()))?;
             (sizing, Some(review))
         }
-        None => (
-            sizing::size(&cluster, &[], &arguments.lose).map_err(mask::error_of)?,
-            None,
-        ),
+        None => {
+            let sizing = sizing::size(&cluster, &[], &arguments.lose).map_err(mask::error_of)?;
+            (sizing, None)
+        }
     };
+
     gate.apply(&mut sizing.verdict)?;
-    if let Some(review) = review.as_ref().filter(|_| !arguments.detail.no_remedies) {
+    if !arguments.detail.no_remedies
+        && let Some(review) = &review
+    {
         review.test_size(&mut sizing, &cluster, &arguments.lose);
     }
+
     let mut document = sizing::document(&sizing);
-    if let (Some(given), None) = (&sources.cluster, &review) {
+    if review.is_none()
+        && let Some(given) = &sources.cluster
+    {
         cluster::place_cases(&mut document, given.path.as_deref(), &scenario);
     }
-    let report = Report::new(
-        document,
-        review.as_ref(),
-        ReportSubject::Size(&sizing),
-        arguments.detail,
-    );
-    report::write(
-        &report.whole.title,
-        &report,
-        &sizing,
-        &arguments.reports,
-        color,
-    )?;
-    Ok(if sizing.succeeds() {
-        ExitCode::Ok
-    } else {
-        ExitCode::Failed
-    })
+    let subject = ReportSubject::Size(&sizing);
+    let report = Report::new(document, review.as_ref(), subject, arguments.detail);
+    let suite = &report.whole.title;
+    report::write(suite, &report, &sizing, &arguments.reports, color)?;
+    Ok(ExitCode::ok_if(sizing.succeeds()))
 }
 
-/// The managers and one worker.
+/// Returns the label of `--lose zone=LABEL`.
+fn zone_label(lose: &Lose) -> Option<String> {
+    match lose {
+        Lose::Zone(label) => Some(label.clone()),
+        _ => None,
+    }
+}
+
+/// Returns the cluster that sizing starts from if the user has none: the managers and one worker.
 fn new_cluster(arguments: &args::Size, project: &mut StackProject) -> io::Result<ParsedScenario> {
     let stated = project.stated_nodes().map(|(managers, _)| managers);
-    let managers = arguments.managers.or(stated).unwrap_or(3);
-    let cpus = arguments.cpus.map_or("4".to_owned(), |it| it.to_string());
+    let managers = arguments
+        .managers
+        .or(stated)
+        .unwrap_or(DEFAULT_MANAGER_COUNT);
+    let cpus = arguments
+        .cpus
+        .map_or(DEFAULT_CPUS.to_owned(), |cpus| cpus.to_string());
     let memory = arguments
         .memory
-        .map_or("16GB".to_owned(), |it| it.to_string());
+        .map_or(DEFAULT_MEMORY.to_owned(), |bytes| bytes.to_string());
+
     let text = format!(
         "cluster:\n  managers: [{{count: {managers}, cpus: {cpus}, memory: {memory}}}]\n  \
          workers: [{{cpus: {cpus}, memory: {memory}}}]\n"
     );
     let (mut scenario, _) = ParsedScenario::parse(&text)
-        .map_err(|it| io::Error::other(format!("--cpus and --memory: {it}")))?;
+        .map_err(|mistakes| io::Error::other(format!("--cpus and --memory: {mistakes}")))?;
     project.place_on_new(&mut scenario);
     Ok(scenario)
 }

@@ -10,6 +10,7 @@ use serde_json::value::RawValue;
 use swarmlab_core::escape;
 use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch};
 use swarmlab_core::report::json::SCHEMA_VERSION;
+use swarmlab_core::report::verdict::Assumption;
 
 use crate::args::{self, Color, SweepFormat};
 use crate::batch::{self, End, Sink};
@@ -24,13 +25,16 @@ const DIM: Style = Style::new().dimmed();
 pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode> {
     let sweep = Sweep::new(arguments.vary.clone(), arguments.seeds).map_err(io::Error::other)?;
     let args::Sweep { parts, format, .. } = arguments;
-    let is_document = matches!(format, SweepFormat::Csv | SweepFormat::Json);
-    batch::check_shard(parts, *format == SweepFormat::Jsonl, is_document)?;
+    let streams_records = *format == SweepFormat::Jsonl;
+    let wants_report = matches!(format, SweepFormat::Csv | SweepFormat::Json);
+    batch::check_shard(parts, streams_records, wants_report)?;
     mask::show_varied(&arguments.vary);
     batch::check_snapshot(parts, &arguments.inputs.engine)?;
+
     let budget = arguments.limits.budget();
     let Some(subject) = Subject::read(
-        (&arguments.inputs, arguments.made_up),
+        &arguments.inputs,
+        arguments.made_up,
         &arguments.overrides,
         &sweep.settings(0),
         budget,
@@ -39,86 +43,134 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
     else {
         return Ok(ExitCode::Input);
     };
-    for line in subject
-        .review(budget)?
-        .iter()
-        .flat_map(|it| it.warnings(&subject.scenario))
-    {
-        output::complain!("swarmlab: warning: {line}");
+    if let Some(review) = subject.review(budget)? {
+        for line in review.warnings(&subject.scenario) {
+            output::complain!("swarmlab: warning: {line}");
+        }
     }
-    let (scenario, text, name) = (&subject.scenario, &subject.input.text, &subject.name);
+    subject.eprint_stack_notes();
+
     let batch =
         SweepBatch::prepare(subject.input.clone(), sweep, budget).masked_by(mask::current());
+    let played = play(&batch, arguments)?;
+    if let End::Invalid(invalid) = &played.end {
+        input::report_with(
+            &invalid.settings,
+            &invalid.diagnostics,
+            &subject.input.text,
+            &subject.name,
+            color,
+        );
+        return Ok(ExitCode::Input);
+    }
+
     let sweep = batch.sweep();
-    let (mut runs, mut records, mut fails) =
-        (Vec::new(), String::new(), !subject.eprint_stack_notes());
-    let sink: Option<Sink<'_>> = match format {
+    let mut out = output::stdout(color);
+    match format {
+        SweepFormat::Text => write_text(&mut out, arguments, &subject, sweep, &played)?,
+        SweepFormat::Csv => {
+            out.write_all(csv_table(sweep, &played.runs)?.as_bytes())?;
+            output::eprint_assumptions(&played.assumed);
+        }
+        SweepFormat::Json => out.write_json(&json(&subject, sweep, &played.records)?)?,
+        // The records were printed as the runs finished.
+        SweepFormat::Jsonl => {}
+    }
+    out.flush()?;
+
+    let is_complete = matches!(played.end, End::Complete) && !subject.has_refused_stacks();
+    Ok(ExitCode::ok_if(is_complete && !played.has_failed_run))
+}
+
+/// What is kept of the runs of a sweep, which depends on its format.
+struct PlayedSweep {
+    end: End,
+    /// The summaries, for a table. A shard has none.
+    runs: Vec<Summary>,
+    /// One line for each run, for `--format json`.
+    records: String,
+    assumed: Vec<Assumption>,
+    /// Whether a run has a wrong command, or any failure with `--strict`.
+    has_failed_run: bool,
+}
+
+fn play(batch: &SweepBatch, arguments: &args::Sweep) -> io::Result<PlayedSweep> {
+    let mut records = String::new();
+    let sink: Option<Sink<'_>> = match arguments.format {
         SweepFormat::Text | SweepFormat::Csv => None,
         SweepFormat::Jsonl => Some(&mut output::write_document),
-        SweepFormat::Json => Some(&mut |more| {
-            records.push_str(more);
+        SweepFormat::Json => Some(&mut |lines| {
+            records.push_str(lines);
             Ok(())
         }),
     };
-    let tabulates = sink.is_none() && parts.shard.is_none();
+    let has_table = sink.is_none() && arguments.parts.shard.is_none();
+
+    let mut runs = Vec::new();
     let mut assumed = Vec::new();
-    let end = batch::run(&batch, parts, sink, |mut run| {
-        for it in std::mem::take(&mut run.assumed) {
-            it.merge_into(&mut assumed);
+    let mut has_failed_run = false;
+    let end = batch::run(batch, &arguments.parts, sink, |mut run| {
+        for assumption in std::mem::take(&mut run.assumed) {
+            assumption.merge_into(&mut assumed);
         }
-        fails |= !run.mistakes.is_empty() || arguments.strict && !run.failed.is_empty();
-        runs.extend(tabulates.then_some(run));
+        has_failed_run |= !run.mistakes.is_empty() || (arguments.strict && !run.failed.is_empty());
+        if has_table {
+            runs.push(run);
+        }
     })?;
-    if let End::Invalid(invalid) = end {
-        input::report_with(&invalid.settings, &invalid.diagnostics, text, name, color);
-        return Ok(ExitCode::Input);
+
+    Ok(PlayedSweep {
+        end,
+        runs,
+        records,
+        assumed,
+        has_failed_run,
+    })
+}
+
+fn write_text(
+    out: &mut impl Write,
+    arguments: &args::Sweep,
+    subject: &Subject,
+    sweep: &Sweep,
+    played: &PlayedSweep,
+) -> io::Result<()> {
+    let runs = &played.runs;
+    if runs.is_empty() {
+        return Ok(());
     }
-    let mut out = output::stdout(color);
-    match format {
-        SweepFormat::Text if !runs.is_empty() => {
-            let title = scenario.title.as_deref().unwrap_or("Untitled");
-            writeln!(out, "{HEADING}{title}{HEADING:#}  {DIM}{name}{DIM:#}\n")?;
-            write!(out, "{}", sweep.table(&runs, report::width()))?;
-            write_mistakes(&mut out, &runs)?;
-            output::write_assumptions(&mut out, &assumed)?;
-            let again = again(arguments, &subject, sweep, &runs);
-            let which = if runs.iter().all(|it| it.failed.is_empty()) {
-                "The first run"
-            } else {
-                "A run that fails"
-            };
-            writeln!(out, "\n{DIM}{which}, in full: {again}{DIM:#}")?;
-        }
-        SweepFormat::Csv => {
-            out.write_all(csv_table(sweep, &runs)?.as_bytes())?;
-            output::eprint_assumptions(&assumed);
-        }
-        SweepFormat::Json => {
-            let variations = sweep.variations().iter();
-            let record = Record {
-                schema_version: SCHEMA_VERSION,
-                file: name,
-                title: scenario.title.as_deref(),
-                variations: variations
-                    .map(|one| Varied {
-                        name: &one.name,
-                        values: one.json_values(),
-                    })
-                    .collect(),
-                runs: records
-                    .lines()
-                    .map(serde_json::from_str)
-                    .collect::<Result<_, _>>()?,
-            };
-            out.write_json(&serde_json::to_string(&record)?)?;
-        }
-        SweepFormat::Text | SweepFormat::Jsonl => {}
-    }
-    out.flush()?;
-    Ok(if fails || matches!(end, End::Interrupted) {
-        ExitCode::Failed
+
+    let title = subject.scenario.title.as_deref().unwrap_or("Untitled");
+    let name = &subject.name;
+    writeln!(out, "{HEADING}{title}{HEADING:#}  {DIM}{name}{DIM:#}\n")?;
+    write!(out, "{}", sweep.table(runs, report::width()))?;
+    write_mistakes(out, runs)?;
+    output::write_assumptions(out, &played.assumed)?;
+
+    let command = rerun_command(arguments, subject, sweep, runs);
+    let which = if runs.iter().all(|run| run.failed.is_empty()) {
+        "The first run"
     } else {
-        ExitCode::Ok
+        "A run that fails"
+    };
+    writeln!(out, "\n{DIM}{which}, in full: {command}{DIM:#}")
+}
+
+/// Returns the whole sweep as one JSON object, around the records of its runs.
+fn json(subject: &Subject, sweep: &Sweep, records: &str) -> serde_json::Result<String> {
+    let variations = sweep.variations().iter().map(|variation| Varied {
+        name: &variation.name,
+        values: variation.json_values(),
+    });
+    serde_json::to_string(&Record {
+        schema_version: SCHEMA_VERSION,
+        file: &subject.name,
+        title: subject.scenario.title.as_deref(),
+        variations: variations.collect(),
+        runs: records
+            .lines()
+            .map(serde_json::from_str)
+            .collect::<Result<_, _>>()?,
     })
 }
 
@@ -135,9 +187,10 @@ fn csv_table(sweep: &Sweep, runs: &[Summary]) -> io::Result<String> {
 
 /// Writes each wrong command once, with the number of runs that have it.
 fn write_mistakes(out: &mut impl Write, runs: &[Summary]) -> io::Result<()> {
+    let total = runs.len();
     for (mistake, count) in sweep::mistakes(runs) {
-        let (text, all) = (&mistake.text, runs.len());
-        writeln!(out, "{BAD}✗ {text} (in {count} of {all} runs){BAD:#}")?;
+        let text = &mistake.text;
+        writeln!(out, "{BAD}✗ {text} (in {count} of {total} runs){BAD:#}")?;
         if let Some(remedy) = &mistake.remedy {
             writeln!(out, "    {DIM}→ {remedy}{DIM:#}")?;
         }
@@ -174,18 +227,26 @@ struct Varied<'s> {
 }
 
 /// The command that repeats one of the runs: one that fails, if there is one.
-fn again(arguments: &args::Sweep, subject: &Subject, sweep: &Sweep, runs: &[Summary]) -> String {
+fn rerun_command(
+    arguments: &args::Sweep,
+    subject: &Subject,
+    sweep: &Sweep,
+    runs: &[Summary],
+) -> String {
     let number = runs
         .iter()
         .position(|run| !run.failed.is_empty())
         .unwrap_or_default();
+
     let mut overrides = arguments.overrides.clone();
     overrides.set.extend(sweep.settings(number));
+    // `--seeds` runs with the tie rule for odds, which a single run has to be told.
     if arguments.seeds.is_some() && overrides.ties.is_none() {
         let variant = subject.input.parse(&sweep.settings(number)).ok();
         overrides.ties = variant.and_then(|it| args::Ties::of(it.tie_rule_for_odds()));
     }
-    let line = input::again(
+
+    let line = input::rerun_command(
         subject.file.as_deref().unwrap_or(Path::new("FILE")),
         runs[number].seed,
         &overrides,

@@ -11,23 +11,23 @@ use crate::batch::RunFeedback;
 use crate::output::complain;
 use crate::{args, batch};
 
-/// A log that is no terminal hears of a search from this many cases or sequences on, which take a
-/// while.
+/// From this many cases or sequences on, a search takes a while, so it reports as it runs even if
+/// standard error is no terminal.
 const LONG_COUNT: usize = 2_000;
 
 /// Tells on standard error what a search is going to cover, and each finding once.
-pub(super) struct Live {
+pub(super) struct LiveFindings {
     is_wanted: bool,
     is_on: bool,
-    told: BTreeSet<usize>,
+    reported_requirements: BTreeSet<usize>,
 }
 
-impl Live {
+impl LiveFindings {
     pub(super) fn new(arguments: &args::Check) -> Self {
         Self {
             is_wanted: !arguments.quiet && arguments.parts.shard.is_none(),
             is_on: false,
-            told: BTreeSet::new(),
+            reported_requirements: BTreeSet::new(),
         }
     }
 
@@ -39,30 +39,41 @@ impl Live {
         }
     }
 
-    /// The lines for what a run has found first.
-    pub(super) fn lines(&mut self, news: impl Iterator<Item = (usize, String)>) -> Vec<String> {
+    /// Returns a line for each requirement that a run is the first to break.
+    pub(super) fn lines(
+        &mut self,
+        violations: impl Iterator<Item = (usize, String)>,
+    ) -> Vec<String> {
         if !self.is_on {
             return Vec::new();
         }
-        let news = news.filter(|it| self.told.insert(it.0));
-        news.map(|it| format!("swarmlab: found: {}", it.1))
-            .collect()
+
+        let mut lines = Vec::new();
+        for (requirement, text) in violations {
+            if self.reported_requirements.insert(requirement) {
+                lines.push(format!("swarmlab: found: {text}"));
+            }
+        }
+        lines
     }
 }
 
 /// The runs of a search that have to be played before more can be listed.
-struct Level<'b, S>(&'b S, Range<usize>);
+struct Level<'b, S> {
+    search: &'b S,
+    turns: Range<usize>,
+}
 
 impl<S: ListedSearch> Batch for Level<'_, S> {
     type Player = S::Player;
     type Summary = S::Turn;
 
     fn id(&self) -> &str {
-        self.0.id()
+        self.search.id()
     }
 
     fn run_count(&self) -> usize {
-        self.1.len()
+        self.turns.len()
     }
 
     fn play(
@@ -71,7 +82,7 @@ impl<S: ListedSearch> Batch for Level<'_, S> {
         number: usize,
         _: Option<&mut String>,
     ) -> Result<S::Turn, Invalid> {
-        Ok(self.0.play_level(player, self.1.start + number))
+        Ok(self.search.play_level(player, self.turns.start + number))
     }
 
     fn read(&self, _: &str) -> Result<S::Turn, String> {
@@ -80,29 +91,31 @@ impl<S: ListedSearch> Batch for Level<'_, S> {
 }
 
 /// Plays the runs that the search needs to list the others.
-pub(super) fn list(
+pub(super) fn list_runs(
     search: &mut impl ListedSearch,
     arguments: &args::Check,
-    live: &mut Live,
+    live: &mut LiveFindings,
 ) -> io::Result<()> {
     batch::catch_ctrl_c()?;
-    while let Some(level) = search.level() {
+    while let Some(turns) = search.level() {
+        let first_turn = turns.start;
+        let level = Level {
+            search: &*search,
+            turns,
+        };
+        let unit = format!("runs, after {first_turn} earlier ones");
+
         let mut played = Vec::new();
-        let unit = format!("runs, after {} earlier ones", level.start);
-        batch::run_plain(
-            &Level(search, level.clone()),
-            &arguments.parts,
-            unit,
-            |run| {
-                let news = search.turn_violations(level.start + played.len(), &run);
-                let lines = live.lines(news.into_iter());
-                played.push(run);
-                RunFeedback {
-                    lines,
-                    is_enough: false,
-                }
-            },
-        )?;
+        batch::run_plain(&level, &arguments.parts, unit, |turn| {
+            let violations = search.turn_violations(first_turn + played.len(), &turn);
+            let lines = live.lines(violations.into_iter());
+            played.push(turn);
+            RunFeedback {
+                lines,
+                is_decided: false,
+            }
+        })?;
+
         if let Some((count, outlook)) = search.add_level(played) {
             live.begin(count, &outlook);
         }

@@ -19,7 +19,7 @@ use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
 
-use self::live::Live;
+use self::live::LiveFindings;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, RunFeedback, Sink};
 use crate::exit_code::ExitCode;
@@ -27,30 +27,29 @@ use crate::gate::Gate;
 use crate::output::{self, complain};
 use crate::report::{self, Report};
 use crate::subject::Subject;
-use crate::{claims, cluster, files, input};
+use crate::{claims, cluster, files, records};
 
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
-pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io::Result<ExitCode> {
-    let args::Check { parts, format, .. } = arguments;
-    let gate = Gate::read(&arguments.gate, color)?.of_line(typed);
-    let streams = *format == CheckFormat::Jsonl;
-    let writes_files = !arguments.report.is_empty() || arguments.keep.is_some();
-    batch::check_shard(parts, streams, writes_files || !streams && *format != TEXT)?;
-    if parts.shard.is_some() && gate.is_given() {
-        return Err(io::Error::other(
-            "a shard has no findings of its own: pass --accepted and --fail-on to the run that resumes the merged file",
-        ));
-    }
-    if arguments.depth.is_some() && arguments.faults == 0 && !arguments.kind.is_empty() {
-        return Err(io::Error::other(
-            "with --depth, --kind chooses among the failures of --faults: add --faults 1",
-        ));
-    }
-    batch::check_snapshot(parts, &arguments.inputs.engine)?;
+/// The default of `--runs` for a search of failures.
+const FAILURE_RUN_COUNT: u32 = 1_000;
+/// The default of `--runs` with `--depth`.
+const SEQUENCE_RUN_COUNT: u32 = 100_000;
+/// A full search of sequences takes minutes, and a sample is enough for a generated cluster.
+const GENERATED_SEQUENCE_RUN_COUNT: u32 = 10_000;
+
+pub(crate) fn run(
+    arguments: &args::Check,
+    command_line: &[String],
+    color: Color,
+) -> io::Result<ExitCode> {
+    let gate = Gate::read(&arguments.gate, color)?.with_command_line(command_line);
+    check_arguments(arguments, &gate)?;
+
     let budget = arguments.limits.budget();
     let Some(subject) = Subject::read(
-        (&arguments.inputs, arguments.made_up),
+        &arguments.inputs,
+        arguments.made_up,
         &arguments.overrides,
         &[],
         budget,
@@ -59,72 +58,95 @@ pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io
     else {
         return Ok(ExitCode::Input);
     };
-    let Subject {
-        input,
-        scenario,
-        name,
-        ..
-    } = &subject;
+
+    // A scenario without stack files is reviewed as an empty project.
     let no_stacks = StackProject::default();
+    let review = match subject.review(budget)? {
+        Some(review) => Some(review),
+        // The search reports a scenario that cannot start.
+        None => no_stacks
+            .review(&subject.scenario, &subject.input.run_options(budget))
+            .ok(),
+    };
+
+    let needs_report =
+        writes_files(arguments) || arguments.format != CheckFormat::Jsonl || gate.is_given();
     let report = CheckReport {
         arguments,
         subject: &subject,
-        review: match subject.review(budget)? {
-            Some(review) => Some(review),
-            // The search reports a scenario that cannot start.
-            None => no_stacks.review(scenario, &input.run_options(budget)).ok(),
-        },
-        is_written: parts.shard.is_none() && (writes_files || !streams || gate.is_given()),
+        review,
+        is_written: needs_report && arguments.parts.shard.is_none(),
         gate,
         color,
     };
-    let refuse = |mistakes| {
-        input::report_with(&input.settings, &mistakes, &input.text, name, color);
-        Ok(ExitCode::Input)
+
+    let first_record = match &arguments.parts.resume {
+        Some(path) => records::first_record(path),
+        None => String::new(),
     };
-    let first_record = parts
-        .resume
-        .as_deref()
-        .map(crate::records::first_record)
-        .unwrap_or_default();
-    let mut live = Live::new(arguments);
-    if let Some(depth) = arguments.depth {
-        let search = sequence_search(arguments, depth, subject.is_made_up());
-        let mut batch = match SequenceBatch::begin(input, scenario, &search, &first_record) {
-            Ok(batch) => batch,
-            Err(mistakes) => return refuse(mistakes),
-        };
-        live::list(&mut batch, arguments, &mut live)?;
-        return report.run(&batch, live);
+    match arguments.depth {
+        Some(depth) => report.search_sequences(depth, &first_record),
+        None => report.search_failures(&first_record),
     }
-    let mut search = search(arguments);
-    if arguments.kind.is_empty() && subject.is_made_up() {
-        // Nodes that share a generated label do not fail together.
-        search.kinds.retain(|it| *it != Kind::Zone);
-    }
-    let wanted = (&search, arguments.random_runs.map(|it| it as usize));
-    let mut batch = match CaseBatch::begin(input, scenario, wanted, &first_record, budget) {
-        Ok(batch) => batch,
-        Err(mistakes) => return refuse(mistakes),
-    };
-    if arguments.runs.is_none() {
-        batch.allow_proof();
-    }
-    live::list(&mut batch, arguments, &mut live)?;
-    if let Some(shortfall) = batch.check().shortfall(&search) {
-        complain!("swarmlab: warning: {shortfall} with --runs");
-    }
-    live.begin(batch.check().cases().len(), &batch.check().outlook());
-    report.run(&batch, live)
 }
 
-fn sequence_search(arguments: &args::Check, depth: u8, is_made_up: bool) -> SequenceSearch {
+/// Refuses options that do not go together.
+fn check_arguments(arguments: &args::Check, gate: &Gate<'_>) -> io::Result<()> {
+    let args::Check { parts, format, .. } = arguments;
+    let streams_records = *format == CheckFormat::Jsonl;
+    // Text is the default format, so it does not ask for a report.
+    let wants_report = writes_files(arguments) || (!streams_records && *format != TEXT);
+    batch::check_shard(parts, streams_records, wants_report)?;
+
+    if parts.shard.is_some() && gate.is_given() {
+        return Err(io::Error::other(
+            "a shard has no findings of its own: pass --accepted and --fail-on to the run that \
+             resumes the merged file",
+        ));
+    }
+    if arguments.depth.is_some() && arguments.faults == 0 && !arguments.kind.is_empty() {
+        return Err(io::Error::other(
+            "with --depth, --kind chooses among the failures of --faults: add --faults 1",
+        ));
+    }
+    batch::check_snapshot(parts, &arguments.inputs.engine)
+}
+
+fn writes_files(arguments: &args::Check) -> bool {
+    !arguments.report.is_empty() || arguments.keep.is_some()
+}
+
+fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
+    let mut kinds = arguments.kind.clone();
+    if kinds.is_empty() {
+        kinds = Kind::DEFAULT.to_vec();
+        if subject.has_generated_cluster() {
+            // Nodes that share a generated label do not fail together.
+            kinds.retain(|kind| *kind != Kind::Zone);
+        }
+    }
+
+    Search {
+        kinds,
+        fault_count_max: arguments.faults.into(),
+        lasting_ns: arguments.lasting,
+        moment_count_max: arguments.moments.into(),
+        run_count_max: arguments.runs.unwrap_or(FAILURE_RUN_COUNT) as usize,
+        seed_count: arguments.seeds.into(),
+        only_expected: arguments.only_expected,
+    }
+}
+
+fn sequence_search(arguments: &args::Check, subject: &Subject, depth: u8) -> SequenceSearch {
+    let default_run_count = if subject.has_generated_cluster() {
+        GENERATED_SEQUENCE_RUN_COUNT
+    } else {
+        SEQUENCE_RUN_COUNT
+    };
+
     let mut search = SequenceSearch::new(depth.into());
     search.lasting_ns = arguments.lasting;
-    // A full search takes minutes, and a sample is enough for a generated cluster.
-    search.run_count_max = arguments
-        .runs
-        .unwrap_or(if is_made_up { 10_000 } else { 100_000 }) as usize;
+    search.run_count_max = arguments.runs.unwrap_or(default_run_count) as usize;
     search.sample_count_max = arguments.runs.map(|it| it as usize);
     search.random_run_count = arguments.random_runs.map(|it| it as usize);
     search.seed_count = arguments.seeds.into();
@@ -153,10 +175,8 @@ impl ReportRequest for CheckReport<'_> {
     fn extent(&self) -> Extent {
         let arguments = self.arguments;
         // The short report details only its leading findings, which every extent has.
-        let is_short = arguments.format == TEXT
-            && arguments.report.is_empty()
-            && arguments.keep.is_none()
-            && !arguments.detail.all;
+        let is_short =
+            arguments.format == TEXT && !writes_files(arguments) && !arguments.detail.all;
         if !self.is_written || is_short {
             Extent::BRIEF
         } else {
@@ -196,54 +216,134 @@ impl ReportRequest for CheckReport<'_> {
 }
 
 impl CheckReport<'_> {
-    /// Runs a search or a shard of it, and writes the report if there is one.
-    fn run<S: ListedSearch>(&self, search: &S, mut live: Live) -> io::Result<ExitCode> {
-        let args::Check { parts, format, .. } = self.arguments;
-        let print: Sink<'_> = &mut output::write_document;
-        let sink = (*format == CheckFormat::Jsonl).then_some(print);
-        let (mut results, mut shard_holds) = (Vec::new(), true);
-        let see = |result| {
-            if parts.shard.is_some() {
-                shard_holds &= S::broken(&result).next().is_none();
-                return RunFeedback::default();
+    /// Searches the sequences of up to `depth` operations. `first_record` is that of the file to
+    /// resume.
+    fn search_sequences(&self, depth: u8, first_record: &str) -> io::Result<ExitCode> {
+        let Subject {
+            input, scenario, ..
+        } = self.subject;
+        let search = sequence_search(self.arguments, self.subject, depth);
+        let mut batch = match SequenceBatch::begin(input, scenario, &search, first_record) {
+            Ok(batch) => batch,
+            Err(mistakes) => {
+                self.subject.eprint_diagnostics(&mistakes, self.color);
+                return Ok(ExitCode::Input);
             }
+        };
+
+        let mut live = LiveFindings::new(self.arguments);
+        live::list_runs(&mut batch, self.arguments, &mut live)?;
+        self.run(&batch, live)
+    }
+
+    /// Injects failures into the scenario. `first_record` is that of the file to resume.
+    fn search_failures(&self, first_record: &str) -> io::Result<ExitCode> {
+        let arguments = self.arguments;
+        let search = failure_search(arguments, self.subject);
+        let random_run_count = arguments.random_runs.map(|count| count as usize);
+
+        let begun = CaseBatch::begin(
+            &self.subject.input,
+            &self.subject.scenario,
+            (&search, random_run_count),
+            first_record,
+            arguments.limits.budget(),
+        );
+        let mut batch = match begun {
+            Ok(batch) => batch,
+            Err(mistakes) => {
+                self.subject.eprint_diagnostics(&mistakes, self.color);
+                return Ok(ExitCode::Input);
+            }
+        };
+        // Without a limit from the user, the search may take more runs if that covers every choice.
+        if arguments.runs.is_none() {
+            batch.allow_proof();
+        }
+
+        let mut live = LiveFindings::new(arguments);
+        live::list_runs(&mut batch, arguments, &mut live)?;
+        if let Some(shortfall) = batch.check().shortfall(&search) {
+            complain!("swarmlab: warning: {shortfall} with --runs");
+        }
+
+        live.begin(batch.check().cases().len(), &batch.check().outlook());
+        self.run(&batch, live)
+    }
+
+    fn run(&self, search: &impl ListedSearch, live: LiveFindings) -> io::Result<ExitCode> {
+        if self.arguments.parts.shard.is_some() {
+            self.run_shard(search)
+        } else {
+            self.run_whole(search, live)
+        }
+    }
+
+    /// Runs a shard, which has records and an exit code, but no report.
+    fn run_shard<S: ListedSearch>(&self, search: &S) -> io::Result<ExitCode> {
+        let mut requirements_hold = true;
+        let is_complete = self.play(search, |result| {
+            requirements_hold &= S::broken(&result).next().is_none();
+            RunFeedback::default()
+        })?;
+
+        let baseline = search.baseline();
+        self.subject.eprint_stack_notes();
+        eprint_verdict(&baseline);
+
+        let passes = requirements_hold && baseline.passes && !self.subject.has_refused_stacks();
+        Ok(ExitCode::ok_if(passes && is_complete))
+    }
+
+    /// Runs a whole search, and writes the report if there is one.
+    fn run_whole<S: ListedSearch>(
+        &self,
+        search: &S,
+        mut live: LiveFindings,
+    ) -> io::Result<ExitCode> {
+        let mut results = Vec::new();
+        let is_complete = self.play(search, |result| {
             let lines = live.lines(search.violations(results.len(), &result));
             results.push(result);
             RunFeedback {
                 lines,
-                is_enough: search.is_decided(&results),
+                is_decided: search.is_decided(&results),
             }
-        };
-        let is_complete = search.is_listed()
-            && matches!(
-                batch::run_with_feedback(search, parts, sink, see)?,
-                End::Complete
+        })?;
+
+        let findings = conclude(search, &results, self)?;
+        let verdict = findings.verdict();
+        let has_fixed_draws = verdict.certainty.is_some_and(|it| it.seeds.is_some());
+        if has_fixed_draws && self.arguments.random_runs.is_some_and(|count| count > 0) {
+            complain!(
+                "swarmlab: warning: --random-runs has no effect, because --ties, the key `ties` or \
+                 --seeds fixes the draws"
             );
-        let passes = if parts.shard.is_some() {
-            let verdict = search.baseline();
-            shard_holds &= self.subject.eprint_stack_notes();
-            eprint_verdict(&verdict);
-            shard_holds && verdict.passes
+        }
+
+        if self.is_written {
+            self.write(&findings)?;
         } else {
-            let findings = conclude(search, &results, self)?;
-            let is_fixed = (findings.verdict().certainty).is_some_and(|it| it.seeds.is_some());
-            if is_fixed && self.arguments.random_runs.is_some_and(|it| it > 0) {
-                complain!(
-                    "swarmlab: warning: --random-runs has no effect, because --ties, the key `ties` or --seeds fixes the draws"
-                );
-            }
-            if self.is_written {
-                self.write(&findings)?;
-            } else {
-                eprint_verdict(findings.verdict());
-            }
-            findings.verdict().passes
-        };
-        Ok(if passes && is_complete {
-            ExitCode::Ok
-        } else {
-            ExitCode::Failed
-        })
+            eprint_verdict(verdict);
+        }
+        Ok(ExitCode::ok_if(verdict.passes && is_complete))
+    }
+
+    /// Plays the runs, and prints their records for `--format jsonl`. Returns whether the search
+    /// has come to its end.
+    fn play<S: ListedSearch>(
+        &self,
+        search: &S,
+        on_run: impl FnMut(S::Summary) -> RunFeedback,
+    ) -> io::Result<bool> {
+        if !search.is_listed() {
+            return Ok(false);
+        }
+
+        let print: Sink<'_> = &mut output::write_document;
+        let sink = (self.arguments.format == CheckFormat::Jsonl).then_some(print);
+        let end = batch::run_with_feedback(search, &self.arguments.parts, sink, on_run)?;
+        Ok(matches!(end, End::Complete))
     }
 
     fn printed_extent(&self) -> Extent {
@@ -255,29 +355,36 @@ impl CheckReport<'_> {
         }
     }
 
-    fn write(&self, findings: &impl SearchReport) -> io::Result<()> {
-        let (arguments, file) = (self.arguments, self.subject.file.as_deref());
-        let verdict = findings.verdict();
-        let mut document = findings.to_document(
-            &file.map(Path::to_string_lossy).unwrap_or_default(),
-            self.printed_extent(),
-        );
-        if self.subject.project.is_none() {
+    fn build_report(&self, findings: &impl SearchReport) -> Report {
+        let arguments = self.arguments;
+        let project = self.subject.project.as_ref();
+        let file = self.subject.file.as_deref();
+
+        let file_name = file.map(Path::to_string_lossy).unwrap_or_default();
+        let mut document = findings.to_document(&file_name, self.printed_extent());
+        if project.is_none() {
             cluster::place_cases(&mut document, file, &self.subject.scenario);
         }
-        let report = Report::new(
-            document,
-            self.review
-                .as_ref()
-                .filter(|_| self.subject.project.is_some() || !arguments.quiet),
-            ReportSubject::Other(verdict, &findings.scope()),
-            arguments.detail,
-        )
-        .with_accept_command(self.gate.accepting_command(
-            verdict,
-            &arguments.inputs,
-            self.subject.project.as_ref(),
-        ));
+
+        let review = if project.is_none() && arguments.quiet {
+            None
+        } else {
+            self.review.as_ref()
+        };
+        let verdict = findings.verdict();
+        let scope = findings.scope();
+        let report_subject = ReportSubject::Other(verdict, &scope);
+        let accept_command = self
+            .gate
+            .accepting_command(verdict, &arguments.inputs, project);
+        Report::new(document, review, report_subject, arguments.detail)
+            .with_accept_command(accept_command)
+    }
+
+    /// Writes the report to its files and to standard output, and the scenarios of `--keep`.
+    fn write(&self, findings: &impl SearchReport) -> io::Result<()> {
+        let arguments = self.arguments;
+        let report = self.build_report(findings);
 
         for file in &arguments.report {
             let document = with_verdict_first(&report.whole, file.format);
@@ -291,13 +398,16 @@ impl CheckReport<'_> {
                 report::print(&mut out, &document, findings, format)?;
             }
             CheckFormat::Prometheus => {
-                out.write_all(prometheus(verdict).as_bytes())?;
+                out.write_all(prometheus(findings.verdict()).as_bytes())?;
             }
             CheckFormat::Jsonl => {}
         }
         out.flush()?;
+
         match &arguments.keep {
-            Some(directory) => keep(findings.counterexamples(), directory, arguments.force),
+            Some(directory) => {
+                write_counterexamples(findings.counterexamples(), directory, arguments.force)
+            }
             None => Ok(()),
         }
     }
@@ -321,31 +431,21 @@ fn eprint_verdict(verdict: &Verdict) {
         complain!("swarmlab: not known: {what}");
     }
     output::eprint_races_and_assumptions(verdict);
-    if let Some(certainty) = verdict.certainty.filter(|_| verdict.passes) {
+    if verdict.passes
+        && let Some(certainty) = verdict.certainty
+    {
         complain!("swarmlab: no requirement broke {certainty}");
     }
 }
 
-fn search(arguments: &args::Check) -> Search {
-    Search {
-        kinds: if arguments.kind.is_empty() {
-            Kind::DEFAULT.to_vec()
-        } else {
-            arguments.kind.clone()
-        },
-        fault_count_max: arguments.faults.into(),
-        lasting_ns: arguments.lasting,
-        moment_count_max: arguments.moments.into(),
-        run_count_max: arguments.runs.unwrap_or(1_000) as usize,
-        seed_count: arguments.seeds.into(),
-        only_expected: arguments.only_expected,
-    }
-}
-
 /// Writes scenarios, each named after its requirement: `web-is-served-at-every-moment.yaml`.
-fn keep(kept: Vec<(String, ParsedScenario)>, directory: &Path, forced: bool) -> io::Result<()> {
+fn write_counterexamples(
+    counterexamples: Vec<(String, ParsedScenario)>,
+    directory: &Path,
+    forced: bool,
+) -> io::Result<()> {
     std::fs::create_dir_all(directory).map_err(|error| files::explained(directory, &error))?;
-    for (requirement, scenario) in kept {
+    for (requirement, scenario) in counterexamples {
         let words: Vec<&str> = requirement
             .split(|c: char| !c.is_alphanumeric())
             .filter(|word| !word.is_empty())

@@ -23,7 +23,7 @@ pub(super) struct Phrases {
 }
 
 /// The phrases in a language, or else in English.
-pub(super) fn of(language: &str) -> &'static Phrases {
+pub(super) fn in_language(language: &str) -> &'static Phrases {
     if language == "ko" { &KOREAN } else { &ENGLISH }
 }
 

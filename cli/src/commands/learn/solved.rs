@@ -12,7 +12,7 @@ const FILE: &str = "lessons.json";
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct SolvedLessons {
-    /// Their IDs.
+    /// The IDs of the solved lessons.
     solved: Vec<String>,
     /// Where lessons were left in the playground.
     #[serde(default)]
@@ -20,7 +20,7 @@ pub(super) struct SolvedLessons {
 }
 
 impl SolvedLessons {
-    /// What is kept; nothing on first use.
+    /// Reads the file. On first use, no lesson is solved.
     pub(super) fn read() -> io::Result<Self> {
         let Some(path) = files::state(FILE) else {
             return Ok(Self::default());
@@ -34,21 +34,22 @@ impl SolvedLessons {
     }
 
     pub(super) fn has(&self, id: &str) -> bool {
-        self.solved.iter().any(|known| known == id)
+        self.solved.iter().any(|solved| solved == id)
     }
 
     /// Adds a lesson to the file, which another terminal may have changed meanwhile.
     pub(super) fn keep(id: &str) -> io::Result<()> {
-        let mut all = Self::read()?;
-        if all.has(id) {
+        let mut progress = Self::read()?;
+        if progress.has(id) {
             return Ok(());
         }
-        all.solved.push(id.to_owned());
+        progress.solved.push(id.to_owned());
+
         let path: PathBuf = files::state(FILE)
             .ok_or_else(|| io::Error::other("neither XDG_STATE_HOME nor HOME is set"))?;
         if let Some(folder) = path.parent() {
             std::fs::create_dir_all(folder).map_err(|why| files::explained(folder, &why))?;
         }
-        files::write(&path, &serde_json::to_string(&all)?)
+        files::write(&path, &serde_json::to_string(&progress)?)
     }
 }

@@ -15,16 +15,16 @@ use super::pager::{Pager, prose};
 use super::phrases::{self, Phrases};
 use super::solved::SolvedLessons;
 use crate::commands::shell::Guide;
-use crate::lessons::Named;
+use crate::lessons::NamedLesson;
 use crate::output::complain;
 
 /// Each verdict plays the whole session again, so a terminal that is left open must not use up the
 /// budget.
 const OVERTIME_NS_MAX: u64 = HOUR;
-const WORDS: &str = "`hint`, `exercise`, `goal`, `solution`, `undo`, `reset`, `next`, `lessons`";
+const COMMANDS: &str = "`hint`, `exercise`, `goal`, `solution`, `undo`, `reset`, `next`, `lessons`";
 
 pub(super) struct Teacher {
-    lessons: Vec<Named>,
+    lessons: Vec<NamedLesson>,
     language: String,
     budget: Budget,
     open: OpenLesson,
@@ -34,44 +34,48 @@ pub(super) struct Teacher {
 
 /// The lesson that the learner is in.
 struct OpenLesson {
-    number: usize,
+    /// The position of the lesson in the course.
+    index: usize,
     view: LessonView,
     /// The session at its beginning.
     start: Console,
     hint_count: u32,
     /// The goals whose reason the learner has read.
-    explained: Vec<usize>,
+    explained_goals: Vec<usize>,
     /// The missed goal that the learner was told last. It is repeated when its subject changes.
     missed: Option<(Goal, GoalSubject)>,
-    /// Whether its question waits for an answer.
+    /// Whether the lesson's question waits for an answer.
     is_asking: bool,
     is_solved: bool,
     /// The undo steps at the last verdict. A line that leaves them as they are has only looked.
     undo_counts: (usize, usize),
     /// The findings that the learner has been told.
-    told: Vec<(FindingKind, FindingSubject)>,
+    reported_findings: Vec<(FindingKind, FindingSubject)>,
 }
 
 impl OpenLesson {
     fn begin(
-        lessons: &[Named],
-        number: usize,
+        lessons: &[NamedLesson],
+        index: usize,
         language: &str,
         budget: Budget,
     ) -> Result<Self, Error> {
-        let exercise = &lessons[number].exercise;
-        let (view, mut start) = (exercise.view(language)?, exercise.begin(budget)?);
+        let exercise = &lessons[index].exercise;
+        let view = exercise.view(language)?;
+        let mut start = exercise.begin(budget)?;
+        // The hand-in then says that no help was used, instead of leaving that unknown.
         start.note_help(0, false);
+
         Ok(Self {
-            number,
+            index,
             is_asking: !view.question.is_empty(),
             undo_counts: start.undo_counts(),
             view,
             start,
             hint_count: 0,
-            explained: Vec::new(),
+            explained_goals: Vec::new(),
             missed: None,
-            told: Vec::new(),
+            reported_findings: Vec::new(),
             is_solved: false,
         })
     }
@@ -79,13 +83,13 @@ impl OpenLesson {
 
 impl Teacher {
     pub(super) fn new(
-        lessons: Vec<Named>,
-        number: usize,
+        lessons: Vec<NamedLesson>,
+        index: usize,
         language: String,
         budget: Budget,
     ) -> Result<Self, Error> {
         let mut teacher = Self {
-            open: OpenLesson::begin(&lessons, number, &language, budget)?,
+            open: OpenLesson::begin(&lessons, index, &language, budget)?,
             lessons,
             language,
             budget,
@@ -102,7 +106,7 @@ impl Teacher {
     }
 
     fn phrases(&self) -> &'static Phrases {
-        phrases::of(&self.language)
+        phrases::in_language(&self.language)
     }
 
     fn show(&mut self, text: &str) -> String {
@@ -110,12 +114,14 @@ impl Teacher {
     }
 
     fn exercise(&self) -> &Exercise {
-        &self.lessons[self.open.number].exercise
+        &self.lessons[self.open.index].exercise
     }
 
     /// Title, concept and demonstration, then the question or the exercise.
     fn opening(&self) -> String {
-        let (view, phrases) = (&self.open.view, self.phrases());
+        let view = &self.open.view;
+        let phrases = self.phrases();
+
         let mut text = format!("{}\n\n", view.title);
         if !view.concept.is_empty() {
             let _ = writeln!(text, "{}", prose("", &view.concept));
@@ -126,11 +132,9 @@ impl Teacher {
         if !self.open.is_asking {
             return text + &self.task();
         }
-        let _ = writeln!(
-            text,
-            "{}",
-            prose("", &format!("{} {}", phrases.question, view.question))
-        );
+
+        let question = format!("{} {}", phrases.question, view.question);
+        let _ = writeln!(text, "{}", prose("", &question));
         for (number, answer) in (1..).zip(&view.answers) {
             text += &prose(&format!("  {number}. "), answer);
         }
@@ -139,13 +143,22 @@ impl Teacher {
 
     /// The lines of the demonstration with their output, indented.
     fn demonstration(&self) -> String {
-        let (mut console, mut text) = (self.start(), String::new());
-        for (index, line) in self.open.view.demo.iter().enumerate() {
-            text.extend(self.open.view.captions.get(index).map(|it| prose("  ", it)));
-            let typed = format!("{}{line}\n", console.prompt());
-            for row in (typed + &console.type_line(line).text).lines() {
+        let view = &self.open.view;
+        let mut console = self.start();
+        let mut text = String::new();
+
+        for (index, line) in view.demo.iter().enumerate() {
+            if let Some(caption) = view.captions.get(index) {
+                text += &prose("  ", caption);
+            }
+
+            let mut transcript = format!("{}{line}\n", console.prompt());
+            transcript += &console.type_line(line).text;
+            for row in transcript.lines() {
                 // A table keeps its columns.
-                if row.is_empty() || row.contains("  ") || row.starts_with(char::is_whitespace) {
+                let keeps_layout =
+                    row.is_empty() || row.contains("  ") || row.starts_with(char::is_whitespace);
+                if keeps_layout {
                     let _ = writeln!(text, "{}", format!("    {row}").trim_end());
                 } else {
                     text += &prose("    ", row);
@@ -156,32 +169,33 @@ impl Teacher {
         text
     }
 
+    /// The exercise, and the commands that help with it.
     fn task(&self) -> String {
-        let (Phrases { exercise, also, .. }, view) = (self.phrases(), &self.open.view);
-        [
-            format!("{exercise} {}", view.task),
-            format!("{also} {WORDS}."),
-        ]
-        .map(|it| prose("", &it) + "\n")
-        .concat()
+        let Phrases { exercise, also, .. } = self.phrases();
+        let task = prose("", &format!("{exercise} {}", self.open.view.task));
+        let commands = prose("", &format!("{also} {COMMANDS}."));
+        format!("{task}\n{commands}\n")
     }
 
-    /// What the run makes of an answer to the question, by its position.
-    fn outcome(&self, chosen: usize) -> String {
-        let right = match self.exercise().prediction() {
+    /// Says whether the answer at this index is right, and why.
+    fn judge_answer(&self, chosen: usize) -> String {
+        let right_indexes = match self.exercise().prediction() {
             Ok(prediction) => prediction.map(|it| it.right).unwrap_or_default(),
             Err(error) => return format!("{error}\n\n"),
         };
-        let (view, phrases) = (&self.open.view, self.phrases());
-        let mut text = if right.contains(&chosen) {
+        let view = &self.open.view;
+        let phrases = self.phrases();
+
+        let mut text = if right_indexes.contains(&chosen) {
             format!("✓ {}\n", phrases.guessed_right)
         } else {
-            let right = right.iter().filter_map(|&index| view.answers.get(index));
-            let right: Vec<&str> = right.map(String::as_str).collect();
-            prose(
-                "✗ ",
-                &format!("{} {}", phrases.guessed_wrong, right.join("; ")),
-            )
+            let right_answers: Vec<&str> = right_indexes
+                .iter()
+                .filter_map(|&index| view.answers.get(index))
+                .map(String::as_str)
+                .collect();
+            let correction = format!("{} {}", phrases.guessed_wrong, right_answers.join("; "));
+            prose("✗ ", &correction)
         };
         if !view.because.is_empty() {
             text += &prose("", &view.because);
@@ -193,7 +207,7 @@ impl Teacher {
     fn take_answer(&mut self, line: &str) -> Option<String> {
         let outcome = match line.parse::<usize>() {
             Ok(number) if (1..=self.open.view.answers.len()).contains(&number) => {
-                self.outcome(number - 1)
+                self.judge_answer(number - 1)
             }
             Ok(_) => return Some(format!("{}\n", self.phrases().how_to_answer)),
             Err(_) if line.is_empty() => String::new(),
@@ -215,100 +229,126 @@ impl Teacher {
             };
             text += &prose(&format!("  {sign} "), &goal.title);
         }
-        self.open.explained.clear();
+
+        // The learner has asked, so the verdict is given in full once more.
+        self.open.explained_goals.clear();
         self.open.missed = None;
         text + &self.report_goals(&goals, console)
     }
 
+    /// Reports new findings and the verdict. A missed goal is not repeated while it stays the same.
     fn report_goals(&mut self, goals: &[Goal], console: &Console) -> String {
         let verdict = LessonVerdict::of(goals);
         let has_changed = self.open.undo_counts != console.undo_counts();
         self.open.undo_counts = console.undo_counts();
         self.open.is_solved = verdict.is_solved();
-        let Phrases { undo, astray, .. } = self.phrases();
-        let harm = self.harm(console);
-        let told = self.open.missed.take();
+        let findings = self.report_new_findings(console);
+
+        let previously_missed = self.open.missed.take();
         if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = &verdict {
             self.open.missed = Some((goal.clone(), self.exercise().subject_of(goal, console)));
         }
-        let text = match verdict {
+
+        let Phrases { undo, astray, .. } = self.phrases();
+        let verdict_text = match verdict {
             LessonVerdict::Solved => self.congratulate(console),
             LessonVerdict::Open(goal) if has_changed && !self.exercise().is_repairable(console) => {
-                self.missed("· ", &goal) + &prose("  ", &format!("{astray} {undo}"))
+                self.explain_missed("· ", &goal) + &prose("  ", &format!("{astray} {undo}"))
             }
-            _ if told == self.open.missed => String::new(),
-            LessonVerdict::Open(goal) => self.missed("· ", &goal),
-            LessonVerdict::Lost(goal) => self.missed("✗ ", &goal) + &prose("  ", undo),
+            _ if previously_missed == self.open.missed => String::new(),
+            LessonVerdict::Open(goal) => self.explain_missed("· ", &goal),
+            LessonVerdict::Lost(goal) => self.explain_missed("✗ ", &goal) + &prose("  ", undo),
         };
-        match harm + &text {
-            nothing if nothing.is_empty() => nothing,
-            text => format!("\n{text}"),
+
+        let text = findings + &verdict_text;
+        if text.is_empty() {
+            text
+        } else {
+            format!("\n{text}")
         }
     }
 
-    /// How the swarm differs from a goal. The lesson's own text about it is said once.
-    fn missed(&mut self, sign: &str, goal: &Goal) -> String {
-        let is_new = !self.open.explained.contains(&goal.index);
+    /// Says how the swarm differs from a goal. The lesson's own text about it is said once.
+    fn explain_missed(&mut self, sign: &str, goal: &Goal) -> String {
+        let is_new = !self.open.explained_goals.contains(&goal.index);
         if is_new {
-            self.open.explained.push(goal.index);
+            self.open.explained_goals.push(goal.index);
         }
-        match goal.differences.join(" ") {
-            none if none.is_empty() => prose(sign, &goal.why),
-            text if is_new => prose(sign, &text) + &prose("  ", &goal.why),
-            text => prose(sign, &text),
+
+        let differences = goal.differences.join(" ");
+        if differences.is_empty() {
+            prose(sign, &goal.why)
+        } else if is_new {
+            prose(sign, &differences) + &prose("  ", &goal.why)
+        } else {
+            prose(sign, &differences)
         }
     }
 
-    /// What has gone badly wrong in the learner's swarm since the lesson began, and since this was
-    /// last asked.
-    fn harm(&mut self, console: &Console) -> String {
-        let mut found = finding::since(self.open.start.simulation(), console.simulation());
-        found.retain(|it| it.severity >= FindingSeverity::High);
-        let all = found.iter().map(|it| (it.kind, it.subject.clone()));
-        let told = std::mem::replace(&mut self.open.told, all.collect());
-        found.retain(|it| !told.contains(&(it.kind, it.subject.clone())));
-        found
-            .iter()
-            .map(|it| prose("! ", &it.to_string()))
-            .collect()
+    /// Says what has gone badly wrong in the learner's swarm since the lesson began, except what
+    /// was already so at the last call.
+    fn report_new_findings(&mut self, console: &Console) -> String {
+        let mut findings = finding::since(self.open.start.simulation(), console.simulation());
+        findings.retain(|finding| finding.severity >= FindingSeverity::High);
+
+        let reported_before = std::mem::take(&mut self.open.reported_findings);
+        let mut text = String::new();
+        for finding in &findings {
+            let key = (finding.kind, finding.subject.clone());
+            if !reported_before.contains(&key) {
+                text += &prose("! ", &finding.to_string());
+            }
+            self.open.reported_findings.push(key);
+        }
+        text
     }
 
+    /// Saves that the lesson is solved, and returns the text that ends it.
     fn congratulate(&self, console: &Console) -> String {
-        if let Some(Err(error)) = self.exercise().id().map(SolvedLessons::keep) {
+        if let Some(id) = self.exercise().id()
+            && let Err(error) = SolvedLessons::keep(id)
+        {
             complain!("swarmlab: your progress is not kept: {error}");
         }
-        let (view, phrases) = (&self.open.view, self.phrases());
+
+        let view = &self.open.view;
+        let phrases = self.phrases();
         let mut text = prose("✓ ", &format!("{} {}", phrases.solved, view.idea));
-        let account = self.exercise().account(console, &self.language);
-        for part in account.chunk_by(|one, next| one.is_ahead == next.is_ahead) {
-            let _ = writeln!(
-                text,
-                "\n{}",
-                if part[0].is_ahead {
-                    phrases.ahead
-                } else {
-                    phrases.happened
-                }
-            );
-            text.extend(
-                part.iter()
-                    .map(|it| prose(&format!("{:>5}s  ", it.at_ns / SECOND), &it.text)),
-            );
-        }
+        text += &self.events(console);
         text.push('\n');
         if !view.explanation.is_empty() {
             let _ = writeln!(text, "{}", prose("", &view.explanation));
         }
-        let is_last = self.open.number + 1 == self.lessons.len();
+
+        let is_last = self.open.index + 1 == self.lessons.len();
         let next = if is_last { phrases.last } else { phrases.next };
         format!("{text}{next}\n")
     }
 
+    /// Lists what has happened in the learner's session, and what is still going to.
+    fn events(&self, console: &Console) -> String {
+        let Phrases {
+            happened, ahead, ..
+        } = self.phrases();
+        let events = self.exercise().account(console, &self.language);
+
+        let mut text = String::new();
+        for section in events.chunk_by(|event, next| event.is_ahead == next.is_ahead) {
+            let heading = if section[0].is_ahead { ahead } else { happened };
+            let _ = writeln!(text, "\n{heading}");
+            for event in section {
+                text += &prose(&format!("{:>5}s  ", event.at_ns / SECOND), &event.text);
+            }
+        }
+        text
+    }
+
+    /// Records the help that was used for the hand-in. The start of the lesson gets it too, so that
     /// `reset` does not take it back.
     fn note_help(&mut self, console: &mut Console, has_seen_solution: bool) {
-        for it in [console, &mut self.open.start] {
-            it.note_help(self.open.hint_count, has_seen_solution);
-        }
+        let hint_count = self.open.hint_count;
+        console.note_help(hint_count, has_seen_solution);
+        self.open.start.note_help(hint_count, has_seen_solution);
     }
 
     fn hint(&mut self) -> String {
@@ -320,12 +360,13 @@ impl Teacher {
         prose(&format!("{}/{}  ", self.open.hint_count, hints.len()), hint)
     }
 
-    fn next(&mut self, console: &mut Console) -> String {
-        let number = self.open.number + 1;
-        if number == self.lessons.len() {
+    fn begin_next_lesson(&mut self, console: &mut Console) -> String {
+        let index = self.open.index + 1;
+        if index == self.lessons.len() {
             return format!("{}\n", self.phrases().last);
         }
-        match OpenLesson::begin(&self.lessons, number, &self.language, self.budget) {
+
+        match OpenLesson::begin(&self.lessons, index, &self.language, self.budget) {
             Ok(open) => {
                 self.open = open;
                 *console = self.start();
@@ -344,22 +385,33 @@ impl Teacher {
         }
     }
 
-    /// Runs a command of the lesson.
-    fn obey(&mut self, console: &mut Console, line: &str) -> Option<String> {
+    /// Returns the title and the exercise, and gives up on the question.
+    fn repeat_task(&mut self) -> String {
+        self.open.is_asking = false;
+        format!("{}\n\n{}", self.open.view.title, self.task())
+    }
+
+    fn reset(&mut self, console: &mut Console) {
+        *console = self.start();
+        self.open.missed = None;
+        self.open.is_solved = false;
+        self.open.undo_counts = console.undo_counts();
+    }
+
+    /// Runs a command of the lesson, or takes the answer to its question. `None` if the line is for
+    /// the console.
+    fn run_command(&mut self, console: &mut Console, line: &str) -> Option<String> {
         if self.open.is_asking
             && let Some(text) = self.take_answer(line)
         {
             return Some(text);
         }
+
         Some(match line {
-            "exercise" | "task" | "reset" => {
-                if line == "reset" {
-                    *console = self.start();
-                    self.open.missed = None;
-                    (self.open.is_solved, self.open.undo_counts) = (false, console.undo_counts());
-                }
-                self.open.is_asking = false;
-                format!("{}\n\n{}", self.open.view.title, self.task())
+            "exercise" | "task" => self.repeat_task(),
+            "reset" => {
+                self.reset(console);
+                self.repeat_task()
             }
             "goal" => self.skip_question() + &self.goals(console),
             "hint" => {
@@ -372,7 +424,7 @@ impl Teacher {
                 self.skip_question() + &self.open.view.solution.join("\n") + "\n"
             }
             "lessons" => super::list(&self.lessons, &self.language),
-            "next" => self.next(console),
+            "next" => self.begin_next_lesson(console),
             _ => return None,
         })
     }
@@ -387,25 +439,25 @@ impl Guide for Teacher {
         if line.is_empty() && self.pager.has_more() {
             return Some(self.show(""));
         }
-        let text = self.obey(console, line)?;
-        Some(self.pager.rest() + &self.show(&text))
+        let text = self.run_command(console, line)?;
+        Some(self.pager.take_unread() + &self.show(&text))
     }
 
     fn holds_clock(&self, console: &Console) -> bool {
-        let (view, now) = (&self.open.view, console.simulation().moment().time);
+        let view = &self.open.view;
+        let now = console.simulation().moment().time;
         let harmless_ns =
             view.deadline_ns.unwrap_or(0)..view.ends_ns.saturating_add(OVERTIME_NS_MAX);
         self.open.is_asking || !harmless_ns.contains(&now.as_nanos())
     }
 
     fn comment(&mut self, console: &Console) -> String {
-        let (unread, goals) = (
-            self.pager.rest(),
-            self.exercise().goals(console, &self.language),
-        );
+        let unread = self.pager.take_unread();
+        let goals = self.exercise().goals(console, &self.language);
         if self.open.is_solved && LessonVerdict::of(&goals).is_solved() {
             return unread;
         }
+
         let text = self.skip_question() + &self.report_goals(&goals, console);
         unread + &self.show(&text)
     }

@@ -9,7 +9,7 @@ use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::report::json::SCHEMA_VERSION;
 
 use super::source::RunInput;
-use crate::args::{Color, Live, ReportFormat, Run};
+use crate::args::{Color, Live, ReportFormat, Run, RunOutputMode};
 use crate::exit_code::ExitCode;
 use crate::output::{SafeStdout, complain};
 use crate::{input, many, mask, report};
@@ -36,43 +36,30 @@ pub(super) fn run(
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    let (path, input) = (&source.path, &mut source.batch);
     let is_for_one_run = !arguments.show.is_empty() || !arguments.picture.is_empty();
     if arguments.what_if || (is_for_one_run && arguments.replay.is_none()) {
         complain!(
-            "swarmlab: --show, --picture and --what-if are for one run, and {} has variants: choose one with --set variant=NAME or --replay NAME",
-            path.display()
+            "swarmlab: --show, --picture and --what-if are for one run, and {} has variants: \
+             choose one with --set variant=NAME or --replay NAME",
+            source.path.display()
         );
         return Ok(ExitCode::Input);
     }
-    let file = path.to_string_lossy();
+
     mask::show_varied(&arguments.vary);
     let variations = arguments.variations();
-    // A value may name a file that the scenario does not read without it.
-    for setting in variations
-        .iter()
-        .flat_map(Variation::settings)
-        .take(Experiment::VARIANT_COUNT_MAX)
-    {
-        if let Ok(mut scenario) = input.parse(&[setting]) {
-            input::bring_files(&mut scenario, path)?;
-            mask::learn(|values| values.add_scenario(&scenario));
-            input.files = scenario.scenario.files;
-        }
-    }
-    let experiment = match Experiment::varying_masked(
-        input,
-        &variations,
-        arguments.limits.budget(),
-        &mask::current(),
-    ) {
+    bring_varied_files(source, &variations)?;
+
+    let budget = arguments.limits.budget();
+    let prepared = Experiment::varying_masked(&source.batch, &variations, budget, &mask::current());
+    let experiment = match prepared {
         Ok(experiment) => experiment,
         Err(invalid) => {
             input::report_with(
                 &invalid.settings,
                 &invalid.diagnostics,
-                &input.text,
-                &file,
+                &source.batch.text,
+                &source.path.to_string_lossy(),
                 color,
             );
             return Ok(ExitCode::Input);
@@ -81,27 +68,49 @@ pub(super) fn run(
     if arguments.replay.is_some() {
         return replay(&experiment, source, arguments, color, out);
     }
+
     let result = play(experiment, source, arguments);
+    write_result(out, &result, source, arguments)?;
+    Ok(ExitCode::ok_if(result.verdict.passes))
+}
+
+/// Reads the files of the variants, and hides their values. A varied value may name a file that the
+/// scenario does not read without it.
+fn bring_varied_files(source: &mut RunInput, variations: &[Variation]) -> io::Result<()> {
+    let settings = variations.iter().flat_map(Variation::settings);
+    for setting in settings.take(Experiment::VARIANT_COUNT_MAX) {
+        if let Ok(mut variant) = source.batch.parse(&[setting]) {
+            input::bring_files(&mut variant, &source.path)?;
+            mask::learn(|values| values.add_scenario(&variant));
+            source.batch.files = variant.scenario.files;
+        }
+    }
+    Ok(())
+}
+
+/// Writes a result to the files of `--report`, and to standard output.
+fn write_result(
+    out: &mut SafeStdout,
+    result: &ExperimentResult,
+    source: &RunInput,
+    arguments: &Run,
+) -> io::Result<()> {
     let record = Record {
         schema_version: SCHEMA_VERSION,
         kind: "experiment",
-        file,
-        result: &result,
+        file: source.path.to_string_lossy(),
+        result,
     };
     let document = result.document();
     report::write_files(&document, &record, &arguments.report)?;
-    match arguments.format.live() {
-        Ok(Live::Text) => print_text(out, &result, arguments)?,
-        Ok(Live::Json | Live::Jsonl) => {
-            out.write_json(&serde_json::to_value(&record)?.to_string())?;
+
+    match arguments.format.output_mode() {
+        RunOutputMode::Live(Live::Text) => print_text(out, result, arguments),
+        RunOutputMode::Live(Live::Json | Live::Jsonl) => {
+            out.write_json(&serde_json::to_value(&record)?.to_string())
         }
-        Err(format) => report::print(out, &document, &record, format)?,
+        RunOutputMode::Report(format) => report::print(out, &document, &record, format),
     }
-    Ok(if result.verdict.passes {
-        ExitCode::Ok
-    } else {
-        ExitCode::Failed
-    })
 }
 
 /// Prints as much of the report as the arguments ask for.
@@ -131,11 +140,13 @@ pub(super) fn replay(
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
     let wanted = arguments.replay.as_deref().unwrap_or_default();
-    let found = experiment.replay(wanted, None).or_else(|| {
+    // The whole text is tried as a name before it is read as `VARIANT#SEED`.
+    let replayed = experiment.replay(wanted, None).or_else(|| {
         let (name, seed) = wanted.rsplit_once('#')?;
         experiment.replay(name, Some(seed.parse().ok()?))
     });
-    let Some((scenario, options)) = found else {
+
+    let Some((scenario, options)) = replayed else {
         let names: Vec<String> = experiment
             .variants()
             .map(|(name, _)| format!("`{name}`"))
@@ -146,13 +157,17 @@ pub(super) fn replay(
         );
         return Ok(ExitCode::Input);
     };
-    super::scenario::play(source, (&scenario, options), arguments, color, out)
+
+    super::scenario::play(source, &scenario, options, arguments, color, out)
 }
 
 /// Returns the command that has the same variants.
 pub(super) fn command(source: &RunInput, arguments: &Run) -> String {
-    source.command(&arguments.overrides, arguments)
-        + if arguments.what_if { " --what-if" } else { "" }
+    let mut command = source.command(&arguments.overrides, arguments);
+    if arguments.what_if {
+        command += " --what-if";
+    }
+    command
 }
 
 /// Plays all runs, on all processors.
@@ -165,8 +180,10 @@ pub(super) fn play(
     if let Some(count) = arguments.seeds {
         experiment = experiment.seeds(count);
     }
+
     let numbers: Vec<usize> = (0..experiment.run_count()).collect();
-    let mut result = experiment.result(&many::map(&numbers, |&it| experiment.play(it)));
+    let outcomes = many::map(&numbers, |&number| experiment.play(number));
+    let mut result = experiment.result(&outcomes);
     result.command = Some(command(source, arguments));
     result
 }

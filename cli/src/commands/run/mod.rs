@@ -2,9 +2,11 @@
 //! `scenario`.
 //!
 //! `source` reads an input. A scenario prints its `timeline` as it runs, and then its `result`.
+//! A page ends with a `page_report`.
 
 pub(super) mod experiment;
 mod page;
+mod page_report;
 pub(super) mod result;
 mod scenario;
 mod source;
@@ -12,7 +14,7 @@ mod timeline;
 
 use std::io::{self, Write as _};
 
-use self::scenario::{options, play, usual_changes};
+use self::scenario::what_if_variants;
 use self::source::RunInput;
 use self::timeline::{BAD, HEADING};
 use crate::args::{Color, Format, Run};
@@ -27,16 +29,20 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
         complain!("swarmlab: --write-marked copies one Markdown page: run it alone");
         return Ok(ExitCode::Input);
     }
+
     if source::is_one_cluster(arguments) {
-        let code = dispatch(
-            RunInput::of_cluster(arguments, color),
-            true,
-            arguments,
-            color,
-            &mut out,
-        )?;
-        return out.flush().map(|()| code);
+        let code = match playable(RunInput::from_cluster(arguments, color), arguments) {
+            Some(source) => play_input(source, arguments, color, &mut out)?,
+            None => ExitCode::Input,
+        };
+        out.flush()?;
+        return Ok(code);
     }
+    run_files(arguments, color, &mut out)
+}
+
+/// Plays scenario files and pages one after the other, and returns the worst exit code.
+fn run_files(arguments: &Run, color: Color, out: &mut SafeStdout) -> io::Result<ExitCode> {
     let files = &arguments.inputs.files;
     if !arguments.picture.is_empty() && files.len() > 1 {
         complain!("swarmlab: --picture draws one scenario, and there are several: run it alone");
@@ -47,23 +53,26 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
         complain!("swarmlab: a report has one scenario, and there are several: run it alone");
         return Ok(ExitCode::Input);
     }
+
     let mut tally = Tally::default();
     for (index, path) in files.iter().enumerate() {
-        let is_first = index == 0;
         mask::next_file();
-        tally.count(if page::is_page(path) {
-            page::run(path, arguments, color, &mut out)?
+        let code = if page::is_page(path) {
+            page::run(path, arguments, color, out)?
+        } else if let Some(source) =
+            playable(RunInput::from_file(path, arguments, color), arguments)
+        {
+            if index > 0 && arguments.format == Format::Text {
+                writeln!(out)?;
+            }
+            play_input(source, arguments, color, out)?
         } else {
-            dispatch(
-                RunInput::of_file(path, arguments, color),
-                is_first,
-                arguments,
-                color,
-                &mut out,
-            )?
-        });
+            ExitCode::Input
+        };
+        tally.count(code);
         out.flush()?;
     }
+
     if files.len() > 1 && arguments.format == Format::Text {
         writeln!(out, "\n{tally}")?;
     }
@@ -74,14 +83,19 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
 /// The number of files by exit code, and the worst code.
 #[derive(Default)]
 struct Tally {
-    counts: [usize; 3],
+    ok: usize,
+    failed: usize,
+    invalid: usize,
     worst: ExitCode,
 }
 
 impl Tally {
     fn count(&mut self, code: ExitCode) {
-        if let Some(count) = self.counts.get_mut(code as usize) {
-            *count += 1;
+        match code {
+            ExitCode::Ok => self.ok += 1,
+            ExitCode::Failed => self.failed += 1,
+            ExitCode::Input => self.invalid += 1,
+            ExitCode::Changes | ExitCode::PipeClosed => {}
         }
         self.worst = self.worst.max(code);
     }
@@ -89,71 +103,79 @@ impl Tally {
 
 impl std::fmt::Display for Tally {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let [ok, failed, wrong] = self.counts;
+        let Self {
+            ok,
+            failed,
+            invalid,
+            ..
+        } = *self;
         write!(
             f,
             "{HEADING}{} files{HEADING:#}: {ok} as expected",
-            ok + failed + wrong
+            ok + failed + invalid
         )?;
         if failed > 0 {
             write!(f, ", {BAD}{failed} that fail{BAD:#}")?;
         }
-        if wrong > 0 {
-            write!(f, ", {BAD}{wrong} that cannot be simulated{BAD:#}")?;
+        if invalid > 0 {
+            write!(f, ", {BAD}{invalid} that cannot be simulated{BAD:#}")?;
         }
         Ok(())
     }
 }
 
+/// Returns an input that has been loaded and fits the options. Otherwise it prints why not, so that
+/// the command can go on with the next file.
+fn playable(loaded: io::Result<Option<RunInput>>, arguments: &Run) -> Option<RunInput> {
+    let source = match loaded {
+        Ok(source) => source?,
+        Err(error) => {
+            complain!("swarmlab: {error}");
+            return None;
+        }
+    };
+
+    if arguments.repair {
+        let name = source.path.display();
+        complain!("swarmlab: {name}: --repair is for Markdown pages; run a scenario without it");
+        return None;
+    }
+    Some(source)
+}
+
 /// Plays an input: alone, or as an experiment.
-fn dispatch(
-    loaded: io::Result<Option<RunInput>>,
-    is_first: bool,
+fn play_input(
+    mut source: RunInput,
     arguments: &Run,
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    let Ok(Some(mut source)) = loaded.inspect_err(|error| complain!("swarmlab: {error}")) else {
-        return Ok(ExitCode::Input);
-    };
     let name = source.path.display();
-    if arguments.repair {
-        complain!("swarmlab: {name}: --repair is for Markdown pages; run a scenario without it");
-        return Ok(ExitCode::Input);
-    }
-    if !is_first && arguments.format == Format::Text {
-        writeln!(out)?;
-    }
-    let code = if !arguments.variations().is_empty()
-        || source.scenario.variant_names().next().is_some()
-    {
+    let has_variants =
+        !arguments.variations().is_empty() || source.scenario.variant_names().next().is_some();
+
+    let code = if has_variants {
         experiment::run(&mut source, arguments, color, out)?
     } else if arguments.replay.is_some() {
-        match usual_changes(arguments, &source.scenario) {
-            Some(variants) => experiment::replay(&variants, &source, arguments, color, out)?,
-            None => {
-                return Err(io::Error::other(format!(
-                    "--replay is for variants, and {name} has none: add --vary"
-                )));
-            }
-        }
+        let Some(variants) = what_if_variants(arguments, &source.scenario) else {
+            return Err(io::Error::other(format!(
+                "--replay is for variants, and {name} has none: add --vary"
+            )));
+        };
+        experiment::replay(&variants, &source, arguments, color, out)?
     } else if arguments.seeds.is_some() && !arguments.what_if {
         complain!(
-            "swarmlab: --seeds is for variants, and {name} has none: add --vary, or use `swarmlab sweep --seeds`"
+            "swarmlab: --seeds is for variants, and {name} has none: add --vary, or use `swarmlab \
+             sweep --seeds`"
         );
         ExitCode::Input
     } else {
-        play(
-            &source,
-            (&source.scenario, options(arguments)),
-            arguments,
-            color,
-            out,
-        )?
+        let options = scenario::options(arguments);
+        scenario::play(&source, &source.scenario, options, arguments, color, out)?
     };
-    Ok(if source.lacks_stacks {
-        code.max(ExitCode::Failed)
-    } else {
-        code
-    })
+
+    if source.has_refused_stacks {
+        return Ok(code.max(ExitCode::Failed));
+    }
+    Ok(code)
 }

@@ -16,16 +16,20 @@ use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
 use swarmlab_core::report::problems::Problem;
 use swarmlab_core::report::stalls::StallKind;
+use swarmlab_core::report::timeline::TimelineEntry;
+use swarmlab_core::report::traffic::TrafficView;
 use swarmlab_core::report::what_if::Cases;
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{End, Simulation};
-use swarmlab_core::view::{RaftView, raft, raft_table};
+use swarmlab_core::view::{RaftView, picture, raft, raft_table};
 
 use super::experiment;
 use super::source::RunInput;
 use super::timeline::{BAD, DIM, GOOD, HEADING, TROUBLE};
-use crate::args::{Live, Overrides, Run, Show};
+use crate::args::{Live, Overrides, Run, RunOutputMode, Show};
 use crate::output::{self, SafeStdout};
+use crate::report;
 
 /// At most this many requests of a client are listed.
 const REQUEST_COUNT_MAX: usize = 20;
@@ -64,15 +68,22 @@ pub(crate) struct Record<'r> {
     kind: Option<&'static str>,
 }
 
+/// The result of `--what-if`.
+pub(super) struct WhatIfResult {
+    /// The requests that would fail with other settings.
+    pub(super) cases: Cases,
+    /// All that these settings change.
+    pub(super) experiment: ExperimentResult,
+}
+
 /// A scenario that has been played to the end.
 pub(super) struct Played<'p> {
     pub(super) source: &'p RunInput,
-    pub(super) title: Option<&'p str>,
+    pub(super) scenario: &'p ParsedScenario,
     pub(super) simulation: &'p Simulation,
     /// The outcome, which lacks the services if the run kept no records (`--quiet`).
     pub(super) outcome: Outcome,
-    /// The result of `--what-if`, if requested.
-    pub(super) what_if: Option<(Cases, ExperimentResult)>,
+    pub(super) what_if: Option<WhatIfResult>,
 }
 
 impl Played<'_> {
@@ -82,9 +93,11 @@ impl Played<'_> {
 
     /// The entries of `choices` that repeat the run, if they are asked for.
     fn choices(&self, arguments: &Run) -> Option<Vec<String>> {
-        let made = self.simulation.choices_made().iter();
-        let made = made.map(|it| it.choice.to_string());
-        (arguments.show.contains(&Show::Choices)).then(|| made.collect())
+        if !arguments.show.contains(&Show::Choices) {
+            return None;
+        }
+        let choices = self.simulation.choices_made().iter();
+        Some(choices.map(|made| made.choice.to_string()).collect())
     }
 
     /// Writes the problems. Expectations are skipped if the timeline has shown them already.
@@ -109,32 +122,51 @@ impl Played<'_> {
     }
 
     /// Writes the result, unless it is to be a report.
-    pub(super) fn write(
+    pub(super) fn write(&self, out: &mut SafeStdout, arguments: &Run) -> io::Result<()> {
+        match arguments.format.output_mode() {
+            RunOutputMode::Live(Live::Text) => self.write_text(out, arguments),
+            RunOutputMode::Live(Live::Json) => write_json(out, &self.record(arguments)),
+            RunOutputMode::Live(Live::Jsonl) => {
+                let mut record = self.record(arguments);
+                record.kind = Some("result");
+                write_json(out, &record)
+            }
+            RunOutputMode::Report(_) => Ok(()),
+        }
+    }
+
+    /// Writes the report to the files of `--report`, and to standard output if `--format` asks for
+    /// one.
+    pub(super) fn write_reports(
         &self,
         out: &mut SafeStdout,
-        live: Option<Live>,
+        timeline: &[TimelineEntry],
         arguments: &Run,
     ) -> io::Result<()> {
-        match live {
-            Some(Live::Text) => self.write_text(out, arguments)?,
-            Some(Live::Json) => write_json(out, &self.result(arguments))?,
-            Some(Live::Jsonl) => {
-                let mut result = self.result(arguments);
-                result.kind = Some("result");
-                write_json(out, &result)?;
-            }
-            None => {}
+        let document = self.document(timeline, arguments);
+        let record = self.record(arguments);
+        report::write_files(&document, &record, &arguments.report)?;
+        if let RunOutputMode::Report(format) = arguments.format.output_mode() {
+            report::print(out, &document, &record, format)?;
         }
         Ok(())
     }
 
-    pub(super) fn document(&self, story: Story<'_>, arguments: &Run) -> Document {
+    fn document(&self, timeline: &[TimelineEntry], arguments: &Run) -> Document {
+        let story = Story {
+            scenario: self.scenario,
+            file: &self.source.path.to_string_lossy(),
+            lines: timeline,
+            picture: picture::svg(self.simulation, self.scenario),
+        };
         let mut document = outcome_document::document(&self.outcome, story, arguments.strict);
-        if let Some((_, result)) = &self.what_if {
-            let heading = result.question.clone().map(DocumentPart::Heading);
+
+        // The answer to `--what-if` comes first.
+        if let Some(WhatIfResult { experiment, .. }) = &self.what_if {
+            let heading = experiment.question.clone().map(DocumentPart::Heading);
             document
                 .parts
-                .splice(..0, heading.into_iter().chain(result.parts()));
+                .splice(..0, heading.into_iter().chain(experiment.parts()));
         }
         document
     }
@@ -144,6 +176,26 @@ impl Played<'_> {
         if !arguments.quiet {
             writeln!(out)?;
         }
+        self.write_shown_details(out, arguments)?;
+
+        self.write_problems(out, arguments.quiet)?;
+        self.write_findings(out, arguments.quiet)?;
+        self.write_stalls(out)?;
+        for client in &self.outcome.traffic {
+            write_traffic(out, client, arguments.quiet)?;
+        }
+        if let Some(what_if) = &self.what_if {
+            writeln!(out)?;
+            experiment::print_text(out, &what_if.experiment, arguments)?;
+            writeln!(out)?;
+        }
+
+        self.write_verdict(out)?;
+        self.write_footer(out, arguments)
+    }
+
+    /// Writes what `--show` asks for.
+    fn write_shown_details(&self, out: &mut impl Write, arguments: &Run) -> io::Result<()> {
         if arguments.show.contains(&Show::Raft) {
             writeln!(out, "{}", raft_table(&self.simulation.swarm().kernel))?;
         }
@@ -151,15 +203,14 @@ impl Played<'_> {
             writeln!(out, "{}", uptime::chart(&self.outcome.verdict.uptime))?;
         }
         if let Some(choices) = self.choices(arguments) {
-            writeln!(
-                out,
-                "choices:{}",
-                if choices.is_empty() { " []" } else { "" }
-            )?;
-            choices.iter().try_for_each(|it| writeln!(out, "- {it}"))?;
+            let empty_list = if choices.is_empty() { " []" } else { "" };
+            writeln!(out, "choices:{empty_list}")?;
+            for choice in choices {
+                writeln!(out, "- {choice}")?;
+            }
             writeln!(out)?;
         }
-        self.write_end(out, arguments)
+        Ok(())
     }
 
     /// Writes what has gone wrong with the swarm, and why. A quiet run leaves out the loss of only
@@ -167,38 +218,33 @@ impl Played<'_> {
     fn write_findings(&self, out: &mut impl Write, is_quiet: bool) -> io::Result<()> {
         for finding in self.outcome.incidents() {
             writeln!(out, "{TROUBLE}! {}{TROUBLE:#}", finding.text)?;
-            finding
-                .cause_lines()
-                .iter()
-                .try_for_each(|it| writeln!(out, "    {it}"))?;
+            for line in &finding.cause_lines() {
+                writeln!(out, "    {line}")?;
+            }
             if let Some(remedy) = finding.fitting_remedy() {
                 writeln!(out, "    {DIM}{}{DIM:#}", untested(remedy))?;
             }
         }
-        for chain in self
-            .outcome
-            .other_causes()
-            .filter(|it| !is_quiet || it.effect != EffectKind::Shortfall)
-        {
+
+        for chain in self.outcome.other_causes() {
+            if is_quiet && chain.effect == EffectKind::Shortfall {
+                continue;
+            }
             writeln!(out, "{TROUBLE}! {}{TROUBLE:#}", chain.message)?;
-            chain
-                .part_lines()
-                .iter()
-                .try_for_each(|it| writeln!(out, "    {it}"))?;
+            for line in &chain.part_lines() {
+                writeln!(out, "    {line}")?;
+            }
         }
-        for service in self
-            .outcome
-            .totals()
-            .filter(|it| !is_quiet || it.outages.len() > 1)
-        {
-            writeln!(out, "{TROUBLE}! {service}{TROUBLE:#}")?;
+
+        for service in self.outcome.totals() {
+            if !is_quiet || service.outages.len() > 1 {
+                writeln!(out, "{TROUBLE}! {service}{TROUBLE:#}")?;
+            }
         }
         Ok(())
     }
 
-    fn write_end(&self, out: &mut SafeStdout, arguments: &Run) -> io::Result<()> {
-        self.write_problems(out, arguments.quiet)?;
-        self.write_findings(out, arguments.quiet)?;
+    fn write_stalls(&self, out: &mut impl Write) -> io::Result<()> {
         for stall in &self.outcome.stalls {
             writeln!(out, "{TROUBLE}! {stall}{TROUBLE:#}")?;
             // How to stop a command is no advice about the swarm.
@@ -208,41 +254,11 @@ impl Played<'_> {
             };
             writeln!(out, "    {DIM}{way_out}{DIM:#}")?;
         }
-        for client in &self.outcome.traffic {
-            let (mark, style) = if client.counts.failed() > 0 {
-                ('!', TROUBLE)
-            } else {
-                ('·', Style::new())
-            };
-            writeln!(out, "{style}{mark} {client}{style:#}")?;
-            for failure in &client.failures {
-                writeln!(out, "    {TROUBLE}{failure}{TROUBLE:#}")?;
-            }
-            for failure in &client.upstream {
-                writeln!(out, "      {TROUBLE}{failure}{TROUBLE:#}")?;
-            }
-            for share in client.tasks.iter().filter(|_| !arguments.quiet) {
-                let node = share.node.as_deref().unwrap_or_default();
-                let (name, count) = (&share.name, share.count);
-                writeln!(out, "    {DIM}{name} on {node} answered {count}{DIM:#}")?;
-            }
-            let requests = client.requests.iter().filter(|_| !arguments.quiet);
-            for request in requests.take(REQUEST_COUNT_MAX) {
-                writeln!(out, "    {DIM}{request}{DIM:#}")?;
-            }
-            if client.requests.len() > REQUEST_COUNT_MAX && !arguments.quiet {
-                let rest = client.requests.len() - REQUEST_COUNT_MAX;
-                writeln!(
-                    out,
-                    "    {DIM}and {rest} more (--format json has all){DIM:#}"
-                )?;
-            }
-        }
-        if let Some((_, result)) = &self.what_if {
-            writeln!(out)?;
-            experiment::print_text(out, result, arguments)?;
-            writeln!(out)?;
-        }
+        Ok(())
+    }
+
+    /// Writes what the verdict leaves open or depends on, and whether the expectations hold.
+    fn write_verdict(&self, out: &mut impl Write) -> io::Result<()> {
         let verdict = &self.outcome.verdict;
         for what in &verdict.cut_short {
             writeln!(out, "{TROUBLE}! not known: {what}{TROUBLE:#}")?;
@@ -252,6 +268,7 @@ impl Played<'_> {
         }
         output::write_races(out, &verdict.races)?;
         output::write_assumptions(out, &verdict.assumed)?;
+
         let count = self.outcome.expectations.len();
         let failed = self.outcome.failed().count();
         if failed > 0 {
@@ -264,6 +281,11 @@ impl Played<'_> {
         } else if count > 0 {
             writeln!(out, "{GOOD}✓ {count} of {count} expectations hold{GOOD:#}")?;
         }
+        Ok(())
+    }
+
+    /// Writes why the run has ended, its fingerprint, and the command that repeats it.
+    fn write_footer(&self, out: &mut impl Write, arguments: &Run) -> io::Result<()> {
         let now = self.outcome.ended_at_ns;
         let why = match self.outcome.end {
             End::Until => "as asked",
@@ -272,43 +294,84 @@ impl Played<'_> {
             End::TooManyEvents => "over its budget",
         };
         writeln!(out, "{DIM}ended at {now}: {why}{DIM:#}")?;
-        let again = match &arguments.replay {
-            Some(run) => format!(
-                "{} --replay {}",
-                experiment::command(self.source, arguments),
-                quoted(run)
-            ),
-            None => self.source.command(
-                &Overrides {
-                    seed: Some(self.seed()),
-                    ..arguments.overrides.clone()
-                },
-                arguments,
-            ),
-        };
+
+        let command = self.rerun_command(arguments);
         let fingerprint = self.outcome.fingerprint;
         writeln!(
             out,
-            "fingerprint {HEADING}{fingerprint}{HEADING:#}  {DIM}→ {again}{DIM:#}"
+            "fingerprint {HEADING}{fingerprint}{HEADING:#}  {DIM}→ {command}{DIM:#}"
         )
     }
 
-    pub(super) fn result(&self, arguments: &Run) -> Record<'_> {
+    fn rerun_command(&self, arguments: &Run) -> String {
+        if let Some(variant) = &arguments.replay {
+            let command = experiment::command(self.source, arguments);
+            return format!("{command} --replay {}", quoted(variant));
+        }
+
+        let overrides = Overrides {
+            seed: Some(self.seed()),
+            ..arguments.overrides.clone()
+        };
+        self.source.command(&overrides, arguments)
+    }
+
+    fn record(&self, arguments: &Run) -> Record<'_> {
         let shows_raft = arguments.show.contains(&Show::Raft);
         Record {
             outcome: &self.outcome,
             schema_version: json::SCHEMA_VERSION,
             file: self.source.path.to_string_lossy(),
-            title: self.title,
+            title: self.scenario.title.as_deref(),
             seed: self.seed(),
             failed: self.outcome.failed().count(),
-            what_if: self.what_if.as_ref().map(|it| &it.0),
-            experiment: self.what_if.as_ref().map(|it| &it.1),
+            what_if: self.what_if.as_ref().map(|it| &it.cases),
+            experiment: self.what_if.as_ref().map(|it| &it.experiment),
             raft: shows_raft.then(|| raft(&self.simulation.swarm().kernel)),
             choices: self.choices(arguments),
             kind: None,
         }
     }
+}
+
+/// Writes what became of the requests of a client. A quiet run has only the total and the failures.
+fn write_traffic(out: &mut impl Write, client: &TrafficView, is_quiet: bool) -> io::Result<()> {
+    let (mark, style) = if client.counts.failed() > 0 {
+        ('!', TROUBLE)
+    } else {
+        ('·', Style::new())
+    };
+    writeln!(out, "{style}{mark} {client}{style:#}")?;
+    for failure in &client.failures {
+        writeln!(out, "    {TROUBLE}{failure}{TROUBLE:#}")?;
+    }
+    for failure in &client.upstream {
+        writeln!(out, "      {TROUBLE}{failure}{TROUBLE:#}")?;
+    }
+    if is_quiet {
+        return Ok(());
+    }
+
+    for task in &client.tasks {
+        let node = task.node.as_deref().unwrap_or_default();
+        writeln!(
+            out,
+            "    {DIM}{} on {node} answered {}{DIM:#}",
+            task.name, task.count
+        )?;
+    }
+
+    for request in client.requests.iter().take(REQUEST_COUNT_MAX) {
+        writeln!(out, "    {DIM}{request}{DIM:#}")?;
+    }
+    if client.requests.len() > REQUEST_COUNT_MAX {
+        let omitted = client.requests.len() - REQUEST_COUNT_MAX;
+        writeln!(
+            out,
+            "    {DIM}and {omitted} more (--format json has all){DIM:#}"
+        )?;
+    }
+    Ok(())
 }
 
 fn write_json(out: &mut SafeStdout, record: &Record<'_>) -> io::Result<()> {

@@ -9,16 +9,16 @@ use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::project::StackProject;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::shell::quoted;
+use swarmlab_core::simulation::Budget;
 
 use super::page;
 use crate::args::{Color, GeneratedClusterArgs, Inputs, Overrides, Run};
+use crate::input::DEFAULT_NODES;
 use crate::output::complain;
 use crate::subject::Subject;
 use crate::{batch, files, input, mask, stacks};
 
-/// The managers and workers of a question that names no cluster.
-const DEFAULT_NODES: (u32, u32) = (1, 2);
-/// What runs on them.
+/// What runs in the swarm of a question that names no cluster.
 const DEFAULT_SERVICE: &str =
     "docker service create --detach --name web --replicas 3 --publish 80:80 nginx";
 
@@ -26,59 +26,55 @@ const DEFAULT_SERVICE: &str =
 pub(super) struct RunInput {
     pub(super) batch: BatchInput,
     pub(super) scenario: ParsedScenario,
-    /// What messages call it. Its commands read the files beside this path.
+    /// What messages call the scenario. Its commands read the files beside this path.
     pub(super) path: PathBuf,
-    /// The arguments that name it.
+    /// The arguments that name the scenario.
     pub(super) words: String,
-    /// Whether some of its stack files could not be deployed.
-    pub(super) lacks_stacks: bool,
+    /// Whether some stack files could not be deployed.
+    pub(super) has_refused_stacks: bool,
 }
 
 /// Whether the arguments describe one cluster together, and are not files to play one after the
 /// other.
-pub(super) fn is_one_cluster(
-    Run {
-        inputs, made_up, ..
-    }: &Run,
-) -> bool {
-    let other_count = inputs
-        .files
+pub(super) fn is_one_cluster(arguments: &Run) -> bool {
+    let files = &arguments.inputs.files;
+    let non_stack_count = files
         .iter()
-        .filter(|it| page::is_page(it) || !stacks::names_stacks(it))
+        .filter(|path| page::is_page(path) || !stacks::names_stacks(path))
         .count();
-    inputs.files.is_empty()
-        || inputs.engine.from_docker
-        || inputs.against.is_some()
-        || inputs.name.is_some()
-        || !inputs.compose_file.is_empty()
-        || made_up.nodes.is_some()
-        || other_count < inputs.files.len().min(2)
+    let has_stacks = non_stack_count < files.len();
+
+    // Beside stack files, one scenario may be the cluster to deploy them to.
+    (has_stacks && non_stack_count <= 1)
+        || files.is_empty()
+        || has_input_option(&arguments.inputs)
+        || arguments.made_up.nodes.is_some()
 }
 
 impl RunInput {
     /// Reads a file, or else the example with that name. None if its errors have been printed.
-    pub(super) fn of_file(path: &Path, arguments: &Run, color: Color) -> io::Result<Option<Self>> {
+    pub(super) fn from_file(
+        path: &Path,
+        arguments: &Run,
+        color: Color,
+    ) -> io::Result<Option<Self>> {
         let words = quoted(&path.to_string_lossy());
-        Self::of_text(files::read_scenario(path)?, path, words, arguments, color)
+        Self::from_text(files::read_scenario(path)?, path, words, arguments, color)
     }
 
-    /// Makes up the scenario for a question that names none.
-    fn of_default_swarm(arguments: &Run, color: Color) -> io::Result<Option<Self>> {
+    /// Generates the scenario for a question that names none.
+    fn for_default_swarm(arguments: &Run, color: Color) -> io::Result<Option<Self>> {
         let (managers, workers) = arguments.made_up.nodes.unwrap_or(DEFAULT_NODES);
         let text = format!(
-            "cluster: {{managers: {managers}, workers: {workers}}}\nsteps:\n  - run: {DEFAULT_SERVICE}\n"
+            "cluster: {{managers: {managers}, workers: {workers}}}\n\
+             steps:\n  - run: {DEFAULT_SERVICE}\n"
         );
         let words = format!("--nodes {managers}+{workers}");
-        Self::of_text(
-            text,
-            Path::new("the default swarm"),
-            words,
-            arguments,
-            color,
-        )
+        let path = Path::new("the default swarm");
+        Self::from_text(text, path, words, arguments, color)
     }
 
-    fn of_text(
+    fn from_text(
         text: String,
         path: &Path,
         words: String,
@@ -92,25 +88,24 @@ impl RunInput {
             scenario,
             path: path.to_owned(),
             words,
-            lacks_stacks: false,
+            has_refused_stacks: false,
         }))
     }
 
     /// Reads stack files, a cluster, or both. The error is also docker's refusal of a stack.
-    pub(super) fn of_cluster(arguments: &Run, color: Color) -> io::Result<Option<Self>> {
-        if names_nothing(&arguments.inputs) {
-            return Self::of_default_swarm(arguments, color);
+    pub(super) fn from_cluster(arguments: &Run, color: Color) -> io::Result<Option<Self>> {
+        let inputs = &arguments.inputs;
+        if inputs.files.is_empty() && !has_input_option(inputs) {
+            return Self::for_default_swarm(arguments, color);
         }
 
-        let (inputs, budget) = (
-            (&arguments.inputs, arguments.made_up),
-            arguments.limits.budget(),
-        );
+        let budget = arguments.limits.budget();
         let varied = varied_settings(arguments);
         mask::show_varied(&arguments.vary);
         let Some(subject) = Subject::read_with(
             StackProject::list_when_started,
             inputs,
+            arguments.made_up,
             &arguments.overrides,
             &varied,
             budget,
@@ -119,38 +114,27 @@ impl RunInput {
         else {
             return Ok(None);
         };
-        // The review is about the files as they are, without the failures that settings add.
-        if let Some(project) = &subject.project {
-            let unchanged = BatchInput {
-                settings: Vec::new(),
-                ..subject.input.clone()
-            };
-            let mut scenario = unchanged.parse(&[]).map_err(mask::error_of)?;
-            scenario.set_mask(mask::current());
-            let review = project
-                .review(&scenario, &budget.into())
-                .map_err(|why| crate::subject::refusal(project, &why))?;
-            for line in review.warnings(&scenario) {
-                complain!("swarmlab: warning: {line}");
-            }
-        }
+
+        eprint_review_warnings(&subject, budget)?;
+        subject.eprint_stack_notes();
+
         Ok(Some(Self {
-            lacks_stacks: !subject.eprint_stack_notes(),
+            has_refused_stacks: subject.has_refused_stacks(),
             batch: subject.input,
             scenario: subject.scenario,
             path: subject.name.into(),
-            words: words(inputs),
+            words: input_words(inputs, arguments.made_up),
         }))
     }
 
-    /// Returns the command that plays it again with these overrides.
+    /// Returns the command that plays the scenario again with these overrides.
     pub(super) fn command(&self, overrides: &Overrides, arguments: &Run) -> String {
         let mut line = format!("swarmlab run {}{}", self.words, input::flags(overrides));
         for variation in &arguments.vary {
             let values: Vec<String> = variation
                 .values
                 .iter()
-                .map(|it| it.replace(',', "\\,"))
+                .map(|value| value.replace(',', "\\,"))
                 .collect();
             let word = quoted(&format!("{}={}", variation.name, values.join(",")));
             let _ = write!(line, " --vary {}", mask::current().text(&word));
@@ -162,13 +146,35 @@ impl RunInput {
     }
 }
 
-/// Whether the inputs have no file, no stack and no real cluster.
-fn names_nothing(inputs: &Inputs) -> bool {
-    inputs.files.is_empty()
-        && inputs.compose_file.is_empty()
-        && inputs.name.is_none()
-        && inputs.against.is_none()
-        && !inputs.engine.from_docker
+/// Deploys the stack files, if there are any, and prints the warnings about them.
+fn eprint_review_warnings(subject: &Subject, budget: Budget) -> io::Result<()> {
+    let Some(project) = &subject.project else {
+        return Ok(());
+    };
+
+    // The review is about the files as they are, without the failures that settings add.
+    let unchanged = BatchInput {
+        settings: Vec::new(),
+        ..subject.input.clone()
+    };
+    let mut scenario = unchanged.parse(&[]).map_err(mask::error_of)?;
+    scenario.set_mask(mask::current());
+
+    let review = project
+        .review(&scenario, &budget.into())
+        .map_err(|why| crate::subject::refusal(project, &why))?;
+    for line in review.warnings(&scenario) {
+        complain!("swarmlab: warning: {line}");
+    }
+    Ok(())
+}
+
+/// Whether an option names a stack or the user's cluster.
+fn has_input_option(inputs: &Inputs) -> bool {
+    !inputs.compose_file.is_empty()
+        || inputs.name.is_some()
+        || inputs.against.is_some()
+        || inputs.engine.from_docker
 }
 
 /// Returns the first value of each `--vary`, and all lines of `--if`.
@@ -179,32 +185,35 @@ fn varied_settings(arguments: &Run) -> Vec<Setting> {
 }
 
 /// Writes inputs as they are typed.
-fn words((inputs, made_up): (&Inputs, GeneratedClusterArgs)) -> String {
-    let text = |path: &PathBuf| path.to_string_lossy().into_owned();
-    let options = [
-        ("--name", inputs.name.clone()),
-        ("--against", inputs.against.as_ref().map(text)),
-        ("--context", inputs.engine.context.clone()),
-        ("--host", inputs.engine.host.clone()),
-        (
-            "--nodes",
-            made_up
-                .nodes
-                .map(|(managers, workers)| format!("{managers}+{workers}")),
-        ),
-    ];
-    let options = inputs
-        .compose_file
+fn input_words(inputs: &Inputs, generated: GeneratedClusterArgs) -> String {
+    let mut words: Vec<String> = inputs
+        .files
         .iter()
-        .map(|it| ("-c", Some(text(it))))
-        .chain(options);
-    let mut words: Vec<String> = inputs.files.iter().map(|it| quoted(&text(it))).collect();
-    words.extend(
-        inputs
-            .engine
-            .from_docker
-            .then(|| "--from-docker".to_owned()),
-    );
-    words.extend(options.filter_map(|(flag, value)| Some(format!("{flag} {}", quoted(&value?)))));
+        .map(|path| quoted(&path.to_string_lossy()))
+        .collect();
+    if inputs.engine.from_docker {
+        words.push("--from-docker".to_owned());
+    }
+
+    let mut add_option = |flag: &str, value: &str| words.push(format!("{flag} {}", quoted(value)));
+    for path in &inputs.compose_file {
+        add_option("-c", &path.to_string_lossy());
+    }
+    if let Some(name) = &inputs.name {
+        add_option("--name", name);
+    }
+    if let Some(path) = &inputs.against {
+        add_option("--against", &path.to_string_lossy());
+    }
+    if let Some(context) = &inputs.engine.context {
+        add_option("--context", context);
+    }
+    if let Some(host) = &inputs.engine.host {
+        add_option("--host", host);
+    }
+    if let Some((managers, workers)) = generated.nodes {
+        add_option("--nodes", &format!("{managers}+{workers}"));
+    }
+
     words.join(" ")
 }

@@ -7,8 +7,7 @@ use swarmlab_core::report::document::wrapped;
 use swarmlab_core::report::timeline::{EntryKind, TimelineEntry};
 use swarmlab_core::time::SimTime;
 
-use crate::args::Live;
-use crate::input::HistoryRetention;
+use crate::args::{Format, Run, RunOutputMode};
 use crate::report;
 
 pub(super) const HEADING: Style = Style::new().bold();
@@ -20,23 +19,28 @@ const TYPED: Style = AnsiColor::Cyan.on_default();
 
 /// Where the lines of the timeline go.
 pub(super) struct TimelineSink {
-    /// Whether they are printed.
+    /// Whether the lines are printed.
     pub(super) prints: bool,
-    /// Whether they are kept for a report.
+    /// Whether the lines are kept for a report.
     pub(super) keeps: bool,
     pub(super) kept: Vec<TimelineEntry>,
     /// The time of the last line that was printed.
-    pub(super) last: Option<SimTime>,
+    last_time: Option<SimTime>,
 }
 
 impl TimelineSink {
-    /// How much of the history it needs.
-    pub(super) fn past(&self, live: Option<Live>) -> HistoryRetention {
-        if live == Some(Live::Text) && !self.prints && !self.keeps {
-            HistoryRetention::Forgotten
-        } else {
-            HistoryRetention::Passing
+    pub(super) fn new(arguments: &Run) -> Self {
+        let prints_report = matches!(arguments.format.output_mode(), RunOutputMode::Report(_));
+        Self {
+            prints: arguments.format == Format::Text && !arguments.quiet,
+            keeps: prints_report || !arguments.report.is_empty(),
+            kept: Vec::new(),
+            last_time: None,
         }
+    }
+
+    pub(super) fn is_wanted(&self) -> bool {
+        self.prints || self.keeps
     }
 
     pub(super) fn write_entries(
@@ -46,7 +50,7 @@ impl TimelineSink {
     ) -> io::Result<()> {
         for line in lines {
             if self.prints {
-                write_line(out, &line, &mut self.last)?;
+                write_line(out, &line, &mut self.last_time)?;
             }
             if self.keeps {
                 self.kept.push(line);
@@ -63,9 +67,9 @@ const INDENT: &str = "             ";
 fn write_line(
     out: &mut impl Write,
     line: &TimelineEntry,
-    last: &mut Option<SimTime>,
+    last_time: &mut Option<SimTime>,
 ) -> io::Result<()> {
-    let at = if last.replace(line.at) == Some(line.at) {
+    let at = if last_time.replace(line.at) == Some(line.at) {
         String::new()
     } else {
         line.at.to_string()
@@ -78,12 +82,14 @@ fn write_line(
         EntryKind::Holds => GOOD,
         EntryKind::Fails => BAD,
     };
+
     for (index, text) in line.text.lines().enumerate() {
         let (at, mark) = if index == 0 {
             (at.as_str(), line.kind.mark())
         } else {
             ("", ' ')
         };
+
         // Tables that docker prints lose their columns when they are wrapped.
         let is_table = matches!(line.kind, EntryKind::Command | EntryKind::Output);
         let width = report::terminal_width().unwrap_or(usize::MAX);

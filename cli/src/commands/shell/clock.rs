@@ -21,8 +21,9 @@ pub(in crate::commands) struct TerminalClock(Mutex<TerminalClockState>);
 
 #[derive(Debug)]
 struct TerminalClockState {
-    runs: bool,
-    percent: u64,
+    is_running: bool,
+    /// The speed of simulated time; 100 is that of real time.
+    speed_percent: u64,
     /// Whether the user has asked for this pace, so that it also holds before the deadline of a
     /// lesson.
     is_chosen: bool,
@@ -30,23 +31,23 @@ struct TerminalClockState {
     is_held: bool,
     /// Up to when real time has been passed on.
     counted_at: Instant,
-    /// That of the current console: each lesson has its own.
+    /// The interrupter of the current console: each lesson has its own.
     interrupter: Interrupter,
 }
 
 impl TerminalClockState {
     fn scaled_ns(&self, real: Duration) -> u64 {
-        u64::try_from(real.as_nanos() * u128::from(self.percent) / 100).unwrap_or(u64::MAX)
+        u64::try_from(real.as_nanos() * u128::from(self.speed_percent) / 100).unwrap_or(u64::MAX)
     }
 }
 
 impl TerminalClock {
-    /// A scenario with steps waits before the first one.
+    /// Creates the clock of a session. A scenario with steps waits before the first one.
     pub(super) fn new(console: &Console) -> Self {
         let scenario = console.source();
         Self(Mutex::new(TerminalClockState {
-            runs: scenario.steps.is_empty() || scenario.lesson.is_some(),
-            percent: 100,
+            is_running: scenario.steps.is_empty() || scenario.lesson.is_some(),
+            speed_percent: 100,
             is_chosen: false,
             is_held: false,
             counted_at: Instant::now(),
@@ -60,7 +61,7 @@ impl TerminalClock {
 
     /// What the clock does, for the start of a session.
     pub(super) fn greeting(&self, is_held: bool) -> &'static str {
-        if !self.pace().0 {
+        if !self.state().is_running {
             "The clock is paused before the first step; `resume` starts it."
         } else if is_held {
             "The clock runs while the swarm works on your commands; `resume` lets it run on."
@@ -69,7 +70,7 @@ impl TerminalClock {
         }
     }
 
-    /// Ctrl-C while a command runs.
+    /// Interrupts the running command, as Ctrl-C does.
     pub(super) fn interrupt(&self) {
         self.state().interrupter.press();
     }
@@ -77,17 +78,18 @@ impl TerminalClock {
     /// Begins to count at a prompt. A command has taken its own simulated time.
     pub(super) fn start(&self, console: &Console, is_held: bool) {
         let mut state = self.state();
-        (state.counted_at, state.interrupter) = (Instant::now(), console.interrupter());
+        state.counted_at = Instant::now();
+        state.interrupter = console.interrupter();
         state.is_held = is_held && !state.is_chosen;
         state.interrupter.release();
     }
 
-    /// Lets the time since then pass in the console.
+    /// Lets the real time that has not been counted yet pass in the console.
     pub(super) fn catch_up(&self, console: &mut Console) {
         let mut duration_ns = {
             let mut state = self.state();
             let since = std::mem::replace(&mut state.counted_at, Instant::now());
-            if !state.runs {
+            if !state.is_running {
                 return;
             }
             state.scaled_ns(since.elapsed())
@@ -97,8 +99,9 @@ impl TerminalClock {
         } else if console.source().lesson.is_some() {
             duration_ns = duration_ns.min(LESSON_IDLE_NS_MAX);
         }
+
         if let Err(why) = console.pass_time(duration_ns) {
-            self.state().runs = false;
+            self.state().is_running = false;
             complain!("the clock is paused: {why}; `resume` starts it");
         }
     }
@@ -109,16 +112,16 @@ impl LiveTerminal for TerminalClock {
         if text.is_empty() {
             return;
         }
+
         let mut out = output::stdout(Color::Auto);
         if is_screen && io::stdout().is_terminal() {
             // Unlike `clear`, this keeps the scrollback.
             let _ = write!(io::stdout(), "\u{1b}[H\u{1b}[2Jwatch: Ctrl-C ends it\n\n");
         }
-        // The output is closed, so the command ends. The next write reports the error.
-        if output::write_shown(&mut out, text)
-            .and_then(|()| out.flush())
-            .is_err()
-        {
+
+        let written = output::write_shown(&mut out, text).and_then(|()| out.flush());
+        if written.is_err() {
+            // The output is closed, so the command ends. The next write reports the error.
             self.interrupt();
         }
     }
@@ -130,11 +133,13 @@ impl LiveTerminal for TerminalClock {
 
     fn pace(&self) -> (bool, u64) {
         let state = self.state();
-        (state.runs, state.percent)
+        (state.is_running, state.speed_percent)
     }
 
     fn set_pace(&self, runs: bool, percent: u64) {
         let mut state = self.state();
-        (state.runs, state.percent, state.is_chosen) = (runs, percent, true);
+        state.is_running = runs;
+        state.speed_percent = percent;
+        state.is_chosen = true;
     }
 }
