@@ -137,7 +137,7 @@ fn depends_on_client(old: &ServiceSpec, new: &ServiceSpec) -> bool {
 }
 
 /// Adds the findings to the verdict, and the assumptions about images, existing objects and
-/// placement ([`assume_unseen`] adds others). `problems` are the problems of the stack's own
+/// placement ([`assume_unseen`] adds others). `problems` are those of the stack's own
 /// services, and `observed` has the findings that the deployment has caused anywhere in the
 /// cluster.
 pub(super) fn judge(

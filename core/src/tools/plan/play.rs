@@ -442,8 +442,8 @@ impl DeploymentRun {
             return Some(now);
         }
 
-        // The swarm is still busy. See whether that is only due to services that never rest.
-        self.ignored = self.restless_services(before, stack);
+        // The swarm is busy. See whether that is only due to services that keep restarting.
+        self.ignored = self.services_to_ignore(before, stack);
         let swarm = self.fork.swarm();
         let is_updating = swarm.kernel.store.services().any(|service| {
             !self.ignored.contains(&service.id) && ServiceStatus::of(swarm, service).is_updating
@@ -458,7 +458,7 @@ impl DeploymentRun {
 
     /// Returns the periodic services of the stack, and the other services that kept restarting
     /// before the deployment.
-    fn restless_services(&self, before: &Simulation, stack: &str) -> FlatSet<ServiceId> {
+    fn services_to_ignore(&self, before: &Simulation, stack: &str) -> FlatSet<ServiceId> {
         let swarm = self.fork.swarm();
         let restarting_before = rehearse::restarting_services(before);
 

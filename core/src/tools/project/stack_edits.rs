@@ -214,7 +214,7 @@ impl EditWriter<'_> {
             match self.outline.key(&below) {
                 Some(existing) if existing.is_map && value.is_object() => self.merge(&below, value),
                 Some(existing) if existing.is_list && value.is_array() => {
-                    self.push(&below, value, None)
+                    self.push(&below, value, None);
                 }
                 _ => {
                     new_keys.insert(key.clone(), value.clone());

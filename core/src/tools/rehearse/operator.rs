@@ -162,7 +162,7 @@ impl ConvergenceRule {
     }
 }
 
-/// Whether a service is at rest, apart from its tasks that fit on no node.
+/// Whether a service has settled, apart from its tasks that fit on no node.
 fn has_converged(swarm: &Swarm, service: &Service) -> bool {
     let tasks = swarm.kernel.store.tasks_of_service(service.id);
     let starting_count = tasks

@@ -23,8 +23,8 @@ const PLACEHOLDER_PREFIX: &str = "unset-";
 /// The length of a made-up port number.
 const PLACEHOLDER_PORT_DIGITS: usize = 5;
 
-/// All files that a stack names get a placeholder if they are missing, so that the rest of it can be
-/// checked.
+/// All files that a stack names get a placeholder if they are missing, so that the rest of it can
+/// be checked.
 pub(super) const FILE_USES: [FileUse; 3] = [FileUse::Secret, FileUse::Config, FileUse::Variables];
 
 /// One stack of a project.
