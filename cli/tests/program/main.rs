@@ -11,7 +11,7 @@ mod teaching;
 mod variants;
 
 use std::io::Write as _;
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use expect_test::Expect;
 
@@ -26,7 +26,7 @@ expect:
 - {at: end, node: worker1, tasks: 5, why: It has one.}
 ";
 
-/// The program, in an environment that says nothing.
+/// Returns a command for the program, without the variables that would change its output.
 fn program(arguments: &[&str]) -> Command {
     let mut program = Command::new(env!("CARGO_BIN_EXE_swarmlab"));
     program.args(arguments);
@@ -45,6 +45,13 @@ fn program(arguments: &[&str]) -> Command {
     program
 }
 
+/// Returns the standard output, the standard error and the exit code of a finished program.
+fn decode_output(output: Output) -> (String, String, Option<i32>) {
+    let stdout = String::from_utf8(output.stdout).expect("text");
+    let stderr = String::from_utf8(output.stderr).expect("text");
+    (stdout, stderr, output.status.code())
+}
+
 /// Runs the program with a text on its standard input.
 fn run(arguments: &[&str], input: &str) -> (String, String, Option<i32>) {
     let mut child = program(arguments)
@@ -53,19 +60,15 @@ fn run(arguments: &[&str], input: &str) -> (String, String, Option<i32>) {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the program starts");
+
     // A program that does not read its input has closed it: not a failure.
     let _ = child
         .stdin
         .take()
         .expect("an input")
         .write_all(input.as_bytes());
-    let output = child.wait_with_output().expect("the program ends");
-    let text = |bytes| String::from_utf8(bytes).expect("text");
-    (
-        text(output.stdout),
-        text(output.stderr),
-        output.status.code(),
-    )
+
+    decode_output(child.wait_with_output().expect("the program ends"))
 }
 
 /// Runs the program in a directory, with variables.
@@ -74,27 +77,26 @@ fn run_in(
     arguments: &[&str],
     variables: &[(&str, &str)],
 ) -> (String, String, Option<i32>) {
-    let mut program = program(arguments);
-    program
+    let output = program(arguments)
         .current_dir(directory)
-        .envs(variables.iter().copied());
-    let output = program.output().expect("the program runs");
-    let text = |bytes| String::from_utf8(bytes).expect("text");
-    (
-        text(output.stdout),
-        text(output.stderr),
-        output.status.code(),
-    )
+        .envs(variables.iter().copied())
+        .output()
+        .expect("the program runs");
+    decode_output(output)
 }
 
+/// Runs the program, and asserts what it prints on both streams and its exit code.
 fn check(arguments: &[&str], input: &str, code: i32, expected: &Expect) {
     let (stdout, stderr, status) = run(arguments, input);
     expected.assert_eq(&format!("{stdout}{stderr}"));
     assert_eq!(status, Some(code));
 }
 
-/// How many cases a law gets whose cases start the program. `PROPTEST_CASES` asks for more.
-fn law_case_count(usual: u32) -> u32 {
-    let asked = std::env::var("PROPTEST_CASES").ok();
-    asked.and_then(|it| it.parse().ok()).unwrap_or(usual)
+/// Returns the number of cases for a property test that starts the program: `PROPTEST_CASES`, or
+/// else `default`.
+fn law_case_count(default: u32) -> u32 {
+    std::env::var("PROPTEST_CASES")
+        .ok()
+        .and_then(|count| count.parse().ok())
+        .unwrap_or(default)
 }

@@ -15,13 +15,16 @@ mod search;
 use proptest::prelude::*;
 use swarmlab_core::context::{Components, Settings, Ties};
 
-/// The number of cases, of which `cargo xtask test` runs a quarter. No regression files: the output of a failure is
-/// enough to write a test.
+/// A short run still has this many cases, unless the full run has fewer.
+const SHORT_CASE_COUNT_MIN: u32 = 24;
+
+/// Configures a test with `count` cases, of which `cargo xtask test` runs a quarter. It keeps no
+/// regression files, because the output of a failure is enough to write a test.
 fn cases(count: u32) -> ProptestConfig {
     let is_short = std::env::var_os("SWARMLAB_SHORT_TESTS").is_some();
     ProptestConfig {
         cases: if is_short {
-            count.div_ceil(4).max(count.min(24))
+            count.div_ceil(4).max(count.min(SHORT_CASE_COUNT_MIN))
         } else {
             count
         },

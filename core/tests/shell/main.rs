@@ -8,36 +8,53 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use swarmlab_core::shell::{Files, Process, ProcessStep, Shell, parse};
 
-/// The output of a script and its exit code.
-type Ended = (String, i32);
+const EXIT_SYNTAX_ERROR: i32 = 2;
 
-fn simulated(text: &str) -> Ended {
+#[derive(Debug, PartialEq, Eq)]
+struct ScriptResult {
+    stdout: String,
+    exit_code: i32,
+}
+
+/// Runs a script in the simulated shell, which finds no programs beyond its own.
+fn run_simulated(text: &str) -> ScriptResult {
     let Ok(script) = parse(text) else {
-        return (String::new(), 2);
+        return ScriptResult {
+            stdout: String::new(),
+            exit_code: EXIT_SYNTAX_ERROR,
+        };
     };
+
     let mut files = Files::default();
     let mut process = Process::new(Arc::new(script), Shell::default());
-    let (mut now_ns, mut out) = (0, String::new());
+    let mut now_ns = 0;
     loop {
         match process.next(&mut files, now_ns) {
             ProcessStep::Run(call) => {
-                let why = format!("{}: not found\n", call.words[0]);
-                process.resume(&mut files, "", &why, 127);
+                let error = format!("{}: not found\n", call.words[0]);
+                process.resume(&mut files, "", &error, 127);
             }
             ProcessStep::Sleep(ns) => now_ns += ns.expect("the scripts end"),
             ProcessStep::Watch(ns) => now_ns += ns,
             ProcessStep::Ended => break,
         }
     }
+
+    let mut stdout = String::new();
     for (is_error, text) in process.take_printed() {
         if !is_error {
-            out += &text;
+            stdout += &text;
         }
     }
-    (out, i32::from(process.shell().status))
+    ScriptResult {
+        stdout,
+        exit_code: i32::from(process.shell().status),
+    }
 }
 
-fn real(text: &str, number: usize) -> Option<Ended> {
+/// Runs a script in dash, in an empty directory that is named after `number`. Returns `None` if
+/// dash cannot be started.
+fn run_in_dash(text: &str, number: usize) -> Option<ScriptResult> {
     let directory = std::env::temp_dir().join(format!("shell-{}-{number}", std::process::id()));
     std::fs::create_dir(&directory).expect("a new directory");
     let output = Command::new("dash")
@@ -49,9 +66,12 @@ fn real(text: &str, number: usize) -> Option<Ended> {
         .stdin(Stdio::null())
         .output();
     std::fs::remove_dir_all(&directory).expect("the directory is there");
+
     let output = output.ok()?;
-    let out = String::from_utf8_lossy(&output.stdout).into_owned();
-    Some((out, output.status.code().unwrap_or(-1)))
+    Some(ScriptResult {
+        stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
+        exit_code: output.status.code().unwrap_or(-1),
+    })
 }
 
 #[test]
@@ -60,10 +80,11 @@ fn real(text: &str, number: usize) -> Option<Ended> {
     reason = "a test that compares nothing has to say so"
 )]
 fn scripts_print_the_same_as_in_dash() {
-    if real("true", 0).is_none() {
+    if run_in_dash("true", 0).is_none() {
         eprintln!("dash is not installed: nothing is compared");
         return;
     }
+
     let lines = include_str!("lines.sh").lines();
     let lines = lines.filter(|line| !line.is_empty() && !line.starts_with("# "));
     let scripts = include_str!("scripts.sh").split("\n\n");
@@ -71,7 +92,8 @@ fn scripts_print_the_same_as_in_dash() {
     let mut count = 0;
     for text in lines.chain(scripts) {
         count += 1;
-        let (real, simulated) = (real(text, count).expect("it is there"), simulated(text));
+        let real = run_in_dash(text, count).expect("dash is installed");
+        let simulated = run_simulated(text);
         if real != simulated {
             let _ = writeln!(
                 different,
@@ -79,6 +101,7 @@ fn scripts_print_the_same_as_in_dash() {
             );
         }
     }
+
     assert!(count > 250, "{count} scripts");
     assert!(different.is_empty(), "{different}");
 }

@@ -20,7 +20,7 @@ use swarmlab_core::lab::{Lab, Outcome, Session, Verdict};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, Simulation};
 
-/// A simulation at its start.
+/// Parses a scenario and starts its simulation. Panics with the diagnostics if either fails.
 fn simulation(text: &str, options: Options) -> (ParsedScenario, Simulation) {
     let (scenario, _) = ParsedScenario::parse(text).unwrap_or_else(|mistakes| {
         panic!("{}", mistakes.render(text, "test.yaml", false));
@@ -38,13 +38,17 @@ struct Played {
 }
 
 impl Played {
+    /// Runs a scenario for its verdict, and advances a session to the end of that run.
     fn of(text: &str) -> Self {
         let (scenario, _) = simulation(text, Options::default());
         let outcome = Outcome::of_run(&scenario, &Options::default().into()).expect("a run");
+
         let mut session = Lab::new(scenario).start().expect("a session");
         session.advance(Duration::from_nanos(outcome.ended_at_ns.0));
-        let verdict = outcome.verdict;
-        Self { session, verdict }
+        Self {
+            session,
+            verdict: outcome.verdict,
+        }
     }
 
     /// What a line prints on the first manager, with its lines sorted.

@@ -14,7 +14,7 @@ use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{RootCertStore, ServerConfig, ServerConnection, StreamOwned};
 
 use crate::cluster::plan::directory;
-use crate::{program, run_in};
+use crate::{decode_output, program, run_in};
 
 /// The answers of a real engine, by path.
 pub(crate) fn recorded() -> Value {
@@ -51,6 +51,7 @@ fn answer(mut stream: impl Read + Write, answers: &Value) {
                 format!("{{\"message\": \"unexpected: {head:?}\"}}"),
             ),
         };
+
         let length = body.len();
         let written = write!(
             stream,
@@ -100,17 +101,12 @@ pub(crate) fn import(
     ] {
         program.env_remove(format!("DOCKER_{variable}"));
     }
+
     program
         .current_dir(home)
         .env("HOME", &*home_text)
         .envs(variables.iter().copied());
-    let output = program.output().expect("the program runs");
-    let text = |bytes| String::from_utf8(bytes).expect("text");
-    (
-        text(output.stdout),
-        text(output.stderr),
-        output.status.code(),
-    )
+    decode_output(program.output().expect("the program runs"))
 }
 
 fn refused(arguments: &[&str], variables: &[(&str, &str)], expected: &Expect) {

@@ -8,6 +8,7 @@ use expect_test::expect;
 
 use crate::cluster::plan::directory;
 
+/// The shell commands that leave a program 1 GB of memory and a minute of processor time.
 pub(crate) const CAP: &str = "ulimit -v 1000000; ulimit -t 60";
 
 /// Names and contents.
@@ -21,7 +22,7 @@ pub(crate) fn run_capped(name: &str, arguments: &str, files: Files<'_>) -> (Stri
 fn run_under(cap: &str, name: &str, arguments: &str, files: Files<'_>) -> (String, i32) {
     let folder = directory(&format!("limit-{}", name.replace(' ', "-")), files);
     let line = format!("{cap}; exec \"$0\" {arguments} 2>&1");
-    let ended = Command::new("sh")
+    let output = Command::new("sh")
         .args(["-c", &line, env!("CARGO_BIN_EXE_swarmlab")])
         .current_dir(&folder)
         .env("XDG_STATE_HOME", &folder)
@@ -30,9 +31,12 @@ fn run_under(cap: &str, name: &str, arguments: &str, files: Files<'_>) -> (Strin
         .output()
         .expect("a shell");
     std::fs::remove_dir_all(&folder).expect("the folder");
-    let code = ended.status.code().filter(|it| *it <= 2);
-    let code = code.unwrap_or_else(|| panic!("{name}: {}", ended.status));
-    (String::from_utf8_lossy(&ended.stdout).into_owned(), code)
+
+    // A signal or a higher exit code means that the program has crashed or hit the cap.
+    let Some(code @ ..=2) = output.status.code() else {
+        panic!("{name}: {}", output.status);
+    };
+    (String::from_utf8_lossy(&output.stdout).into_owned(), code)
 }
 
 /// Runs it on a file `f`, and returns the end of the line that says which limit has stopped it.

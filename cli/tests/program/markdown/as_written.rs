@@ -8,6 +8,7 @@ use swarmlab_core::simulation::Budget;
 
 use crate::markdown::pages::play;
 
+/// Returns a Markdown page with these shell blocks.
 pub(crate) fn page(blocks: &[&str]) -> String {
     format!("```sh\n{}\n```\n", blocks.join("\n```\n```sh\n"))
 }

@@ -18,6 +18,7 @@ pub(crate) struct Owner {
 }
 
 impl Owner {
+    /// Writes a stack file around `services`, the entries of a YAML flow mapping.
     pub(crate) fn of(services: &str) -> Self {
         // The oldest version that has the keys, so that a fix may need a newer one.
         let version = if services.contains("max_replicas") {
@@ -25,6 +26,7 @@ impl Owner {
         } else {
             "3.4"
         };
+
         let text =
             format!("{{version: '{version}', services: {{{services}}}, volumes: {{data: {{}}}}}}");
         Self {
@@ -53,74 +55,71 @@ impl Owner {
     fn follow(&self, fix: &str) -> Self {
         let mut owner = self.clone();
         owner.has_password |= one_line(fix).contains("export POSTGRES_PASSWORD");
-        for part in fix
-            .replace("At the top level", "Under ``")
-            .split("Under `")
-            .skip(1)
-        {
-            let (path, rest) = part.split_once('`').expect("a path");
-            let (action, rest) = rest.split_once('\n').unwrap_or((rest, ""));
-            let code: Vec<&str> = rest
-                .lines()
-                .map_while(|it| it.strip_prefix("          "))
-                .collect();
-            let place = path
-                .split_terminator('.')
-                .fold(&mut owner.stack, |node, key| {
-                    node.get_mut(key).expect("the file has the key")
-                });
-            if let Some((_, item)) = action.split_once("item ") {
-                let item: usize = item
-                    .split([' ', '.'])
-                    .next()
-                    .expect("a word")
-                    .parse()
-                    .expect("a number");
-                place.as_array_mut().expect("a list").remove(item - 1);
-            }
-            match serde_yaml::from_str(&code.join("\n")).expect(fix) {
-                Value::Array(items) => place.as_array_mut().expect("a list").extend(items),
-                Value::Object(keys) => place.as_object_mut().expect("a mapping").extend(keys),
-                other => assert!(other.is_null(), "{fix}"),
-            }
+
+        let instructions = fix.replace("At the top level", "Under ``");
+        for instruction in instructions.split("Under `").skip(1) {
+            owner.edit_stack(instruction);
         }
         owner
     }
 
+    /// Carries out one instruction of a fix. The instruction begins with a dotted path and its closing
+    /// backtick. The rest of that line may name an item to remove, and the YAML below it is added.
+    fn edit_stack(&mut self, instruction: &str) {
+        const CODE_INDENT: &str = "          ";
+
+        let (path, after_path) = instruction.split_once('`').expect("a path");
+        let (action, body) = after_path.split_once('\n').unwrap_or((after_path, ""));
+        let mut place = &mut self.stack;
+        for key in path.split_terminator('.') {
+            place = place.get_mut(key).expect("the file has the key");
+        }
+
+        if let Some((_, after_item)) = action.split_once("item ") {
+            let word = after_item.split([' ', '.']).next().expect("a word");
+            let number: usize = word.parse().expect("a number");
+            place.as_array_mut().expect("a list").remove(number - 1);
+        }
+
+        let code: Vec<&str> = body
+            .lines()
+            .map_while(|line| line.strip_prefix(CODE_INDENT))
+            .collect();
+        match serde_yaml::from_str(&code.join("\n")).expect(instruction) {
+            Value::Array(items) => place.as_array_mut().expect("a list").extend(items),
+            Value::Object(keys) => place.as_object_mut().expect("a mapping").extend(keys),
+            other => assert!(other.is_null(), "{instruction}"),
+        }
+    }
+
     /// Follows the first fix of each report until none is left, and checks each fix on the way. Returns those that it followed.
     fn follow_all(mut self, command: &str) -> Vec<String> {
-        let (mut followed, mut seen) = (Vec::new(), Vec::new());
+        let mut followed = Vec::new();
+        let mut seen = Vec::new();
         loop {
             assert!(
                 !seen.contains(&self.stack) && seen.len() < 20,
                 "{followed:#?}"
             );
             seen.push(self.stack.clone());
+
             let (report, before) = self.ask(command);
             let mut next = None;
-            for fix in report.split("→ Fix, tested").skip(1) {
-                let fix = fix.split(['✗', '!']).next().expect("a text");
+            for fix in tested_fixes(&report) {
                 let changed = self.follow(fix);
                 let (_, after) = changed.ask(&format!("{command} --no-remedies"));
                 let (id, finding) = assert_cured(&report, fix, &before, &after);
-                changed.assert_update_ends(
-                    finding["review"]["service"].as_str().expect("a service"),
-                    command,
-                );
-                next.get_or_insert((
-                    changed,
-                    format!(
-                        "{id}: {}",
-                        finding["review"]["change"]["stack_line"]
-                            .as_str()
-                            .expect("a line")
-                    ),
-                ));
+                let review = &finding["review"];
+                changed.assert_update_ends(review["service"].as_str().expect("a service"), command);
+
+                let stack_line = review["change"]["stack_line"].as_str().expect("a line");
+                next.get_or_insert((changed, format!("{id}: {stack_line}")));
             }
-            let Some((changed, told)) = next else {
+
+            let Some((changed, summary)) = next else {
                 return followed;
             };
-            followed.push(told);
+            followed.push(summary);
             self = changed;
         }
     }
@@ -136,6 +135,14 @@ impl Owner {
 }
 
 pub(crate) type FindingsById = BTreeMap<String, Value>;
+
+/// Returns the text of each tested fix in a printed report, up to the mark of the next finding.
+fn tested_fixes(report: &str) -> impl Iterator<Item = &str> {
+    report
+        .split("→ Fix, tested")
+        .skip(1)
+        .map(|fix| fix.split(['✗', '!']).next().expect("a text"))
+}
 
 /// Reads the findings that a command has written to `out.json`.
 fn findings_in(project: &Project, printed: &str) -> FindingsById {
@@ -161,40 +168,54 @@ fn assert_cured<'f>(
     after: &FindingsById,
 ) -> (&'f String, &'f Value) {
     let fix = one_line(fix);
-    let is_cured = |(_, it): &(&String, &Value)| {
-        let what = it["review"]["change"]["what"].as_str();
-        what.is_some_and(|it| fix.contains(&format!(": {it}.")))
+    let is_cured = |finding: &Value| {
+        let change = finding["review"]["change"]["what"].as_str();
+        change.is_some_and(|change| fix.contains(&format!(": {change}.")))
     };
-    let cured: Vec<_> = before.iter().filter(is_cured).collect();
+    let cured: Vec<_> = before
+        .iter()
+        .filter(|(_, finding)| is_cured(finding))
+        .collect();
     assert!(
         cured.iter().all(|(id, _)| !after.contains_key(*id)),
         "a finding stays:\n{report}"
     );
-    // The ID of a requirement can pass from one kind of finding to another.
-    let is_known = |new: &Value| {
-        let is_like = |it: &Value| (&it["kind"], &it["subject"]) == (&new["kind"], &new["subject"]);
-        let mut known = before.values().filter(|it| is_like(it));
-        known.any(|it| it["id"] == new["id"] || new["fails"] == false)
-    };
-    // A change to a service cannot lose the quorum. It can reach the other service of these tests only through a volume.
-    let service = &cured[0].1["review"]["service"];
-    let is_apart = |new: &Value| {
-        let (other, kind) = (&new["review"]["service"], &new["kind"]);
-        let is_of_other = other.is_string() && other != service;
-        service.is_string()
-            && (kind == "quorum" || is_of_other && kind != "shared-data" && kind != "two-writers")
-    };
-    for (id, new) in after
-        .iter()
-        .filter(|(_, it)| !is_known(it) && !is_apart(it))
-    {
+
+    let (first_id, first_finding) = cured[0];
+    let service = &first_finding["review"]["service"];
+    for (id, new) in after {
+        if existed_before(new, before) || is_unrelated_to(new, service) {
+            continue;
+        }
         let text = new["text"].as_str().expect("a text");
         assert!(
             fix.contains(&format!("Cost: {text}")),
             "{id}, `{text}`, is no cost in:\n{report}"
         );
     }
-    cured[0]
+    (first_id, first_finding)
+}
+
+fn existed_before(finding: &Value, before: &FindingsById) -> bool {
+    // The ID of a requirement can pass from one kind of finding to another.
+    before
+        .values()
+        .filter(|old| old["kind"] == finding["kind"] && old["subject"] == finding["subject"])
+        .any(|old| old["id"] == finding["id"] || finding["fails"] == false)
+}
+
+/// Whether a change to `service` cannot have caused a finding. Such a change cannot lose the
+/// quorum, and can reach the other service of these tests only through a volume.
+fn is_unrelated_to(finding: &Value, service: &Value) -> bool {
+    if !service.is_string() {
+        return false;
+    }
+
+    let kind = &finding["kind"];
+    let affected = &finding["review"]["service"];
+    let is_of_other_service = affected.is_string() && affected != service;
+    let is_about_volume = kind == "shared-data" || kind == "two-writers";
+    kind == "quorum" || (is_of_other_service && !is_about_volume)
 }
 
 pub(crate) fn one_line(text: &str) -> String {
@@ -335,10 +356,10 @@ pub(crate) fn follow_settings(project: &Project, command: &str) -> Vec<String> {
         );
         (out, findings_in(project, &err))
     };
+
     let (report, before) = ask("");
     let mut followed = Vec::new();
-    for fix in report.split("→ Fix, tested").skip(1) {
-        let fix = fix.split(['✗', '!']).next().expect("a text");
+    for fix in tested_fixes(&report) {
         let Some(flags) = fix
             .lines()
             .map(str::trim)
@@ -348,12 +369,9 @@ pub(crate) fn follow_settings(project: &Project, command: &str) -> Vec<String> {
             assert!(one_line(fix).contains("after each maintenance"), "{report}");
             continue;
         };
-        assert_cured(
-            &report,
-            fix,
-            &before,
-            &ask(&format!("--no-remedies {flags}")).1,
-        );
+
+        let (_, after) = ask(&format!("--no-remedies {flags}"));
+        assert_cured(&report, fix, &before, &after);
         followed.push(flags.to_owned());
     }
     followed

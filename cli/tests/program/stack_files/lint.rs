@@ -41,23 +41,25 @@ pub(crate) const ON_MANAGERS: &str =
 pub(crate) const RULE: &str = "'traefik.http.routers.web.rule=Host(`shop.example`)'";
 pub(crate) const PORT: &str = "traefik.http.services.web.loadbalancer.server.port=80";
 
-/// The kinds of the findings that `is_meant` selects, each with its service.
-pub(crate) fn kinds_of(project: &Project, line: &str, is_meant: fn(&Value) -> bool) -> String {
+/// The kinds of the findings that `predicate` selects, each with its service.
+pub(crate) fn kinds_of(project: &Project, line: &str, predicate: fn(&Value) -> bool) -> String {
     let (out, _) = project.run(&format!("{line} --format json"));
     let report: Value = serde_json::from_str(&out).expect(&out);
     let findings = report["verdict"]["findings"]
         .as_array()
         .into_iter()
         .flatten()
-        .filter(|it| is_meant(it));
-    let names = findings.map(|it| {
-        [&it["kind"], &it["review"]["service"]]
-            .map(|it| it.as_str().unwrap_or("-"))
-            .join(" ")
+        .filter(|finding| predicate(finding));
+
+    let names = findings.map(|finding| {
+        let kind = finding["kind"].as_str().unwrap_or("-");
+        let service = finding["review"]["service"].as_str().unwrap_or("-");
+        format!("{kind} {service}")
     });
     names.collect::<Vec<_>>().join(", ")
 }
 
+/// The kinds of the findings that fail the command, each with its service.
 pub(crate) fn mistakes(project: &Project, line: &str) -> String {
     kinds_of(project, line, |it| it["fails"] == true)
 }

@@ -20,6 +20,7 @@ pub(crate) const COMMANDS: [&str; 6] = [
     "check --depth 1 --ties by-name --no-remedies",
 ];
 
+/// A temporary folder with files, in which the program is run.
 pub(crate) struct Project(pub(crate) tempfile::TempDir);
 
 impl Project {
@@ -41,11 +42,8 @@ impl Project {
 
     /// The output in one line.
     pub(crate) fn words(&self, line: &str) -> String {
-        self.run(line)
-            .0
-            .split_whitespace()
-            .collect::<Vec<_>>()
-            .join(" ")
+        let (output, _) = self.run(line);
+        output.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
     fn json(&self, line: &str) -> Value {
@@ -53,25 +51,23 @@ impl Project {
         serde_json::from_str(&out).expect(&out)
     }
 
+    /// The IDs of the findings, in one line.
     pub(crate) fn findings(&self, line: &str) -> String {
-        let all = self.json(line)["verdict"]["findings"]
+        let findings = self.json(line)["verdict"]["findings"]
             .as_array()
             .cloned()
             .unwrap_or_default();
-        all.iter()
-            .filter_map(|it| it["id"].as_str())
+        findings
+            .iter()
+            .filter_map(|finding| finding["id"].as_str())
             .collect::<Vec<_>>()
             .join(" ")
     }
 
     /// The last paragraph of a report.
     pub(crate) fn answer(&self, line: &str) -> String {
-        self.run(line)
-            .0
-            .rsplit("\n\n")
-            .next()
-            .expect("a line")
-            .to_owned()
+        let (output, _) = self.run(line);
+        output.rsplit("\n\n").next().expect("a line").to_owned()
     }
 }
 

@@ -97,6 +97,7 @@ volumes: {data: {}}",
     ),
 ];
 
+/// Returns the report of `swarmlab run` in a folder with [`FILES`]. The run has to pass.
 pub(crate) fn report(arguments: &str) -> String {
     let folder = tempfile::tempdir().expect("a folder");
     for (name, text) in FILES {
@@ -114,29 +115,45 @@ fn in_one_line<'t>(lines: impl Iterator<Item = &'t str>) -> String {
         .join(" ")
 }
 
+/// The answer of each variant begins with one of these marks.
+const ANSWER_MARKS: [char; 3] = ['✓', '!', '✗'];
+
+/// Splits a list of answers before each mark.
+fn split_answers(list: &str) -> Vec<&str> {
+    let mut bounds: Vec<usize> = list.match_indices(ANSWER_MARKS).map(|(at, _)| at).collect();
+    bounds.push(list.len());
+    bounds
+        .windows(2)
+        .map(|pair| &list[pair[0]..pair[1]])
+        .collect()
+}
+
+/// Whether `text` contains `pattern`, in which a `*` stands for any text.
+fn contains_pattern(mut text: &str, pattern: &str) -> bool {
+    for part in pattern.split('*') {
+        let Some((_, after_part)) = text.split_once(part) else {
+            return false;
+        };
+        text = after_part;
+    }
+    true
+}
+
 /// Asserts that the list of answers has each of `answers`, and that the report has `cause`. A `*`
 /// stands for any text within one variant's answer.
 #[track_caller]
 pub(crate) fn ask(arguments: &str, answers: &[&str], cause: &str) {
     let report = report(&format!("--seeds 10 {arguments}"));
-    let list = report
+    let paragraph = report
         .split("\n\n")
-        .find(|it| it.trim_start().starts_with(['✓', '!', '✗']));
-    let top = in_one_line(list.expect(&report).lines());
+        .find(|paragraph| paragraph.trim_start().starts_with(ANSWER_MARKS))
+        .expect(&report);
+    let list = in_one_line(paragraph.lines());
+    let printed = split_answers(&list);
+
     for answer in answers {
-        let has_it = |item: &str| {
-            answer
-                .split('*')
-                .try_fold(item, |rest, part| Some(rest.split_once(part)?.1))
-                .is_some()
-        };
-        let marks = top
-            .match_indices(['✓', '!', '✗'])
-            .map(|(at, _)| at)
-            .chain([top.len()])
-            .collect::<Vec<_>>();
         assert!(
-            marks.windows(2).any(|it| has_it(&top[it[0]..it[1]])),
+            printed.iter().any(|item| contains_pattern(item, answer)),
             "no `{answer}` in:\n{report}"
         );
     }

@@ -19,16 +19,16 @@ variants:
 
 /// Splits a command line that has only single quotes.
 pub(crate) fn words(line: &str) -> Vec<&str> {
-    let parts = line.split('\'').enumerate();
-    parts
-        .flat_map(|(index, part)| {
-            if index % 2 == 0 {
-                part.split_whitespace().collect()
-            } else {
-                vec![part]
-            }
-        })
-        .collect()
+    let mut words = Vec::new();
+    for (index, part) in line.split('\'').enumerate() {
+        let is_quoted = index % 2 == 1;
+        if is_quoted {
+            words.push(part);
+        } else {
+            words.extend(part.split_whitespace());
+        }
+    }
+    words
 }
 
 /// `rows` are like `quorum | kept | lost for *`.

@@ -59,29 +59,43 @@ const PIECES: [&str; 46] = [
     "\\ud83d",
 ];
 
-/// A corruption: its position, the inserted fragment, and how much is removed.
-type Break = (prop::sample::Index, usize, usize);
-
-pub(crate) fn breaks() -> impl Strategy<Value = Vec<Break>> {
-    let one = (any::<prop::sample::Index>(), 0..PIECES.len(), 0..12usize);
-    prop::collection::vec(one, 1..5)
+/// Replaces some characters of a text with one of [`PIECES`].
+#[derive(Clone, Debug)]
+pub(crate) struct TextCorruption {
+    position: prop::sample::Index,
+    inserted: &'static str,
+    removed_chars: usize,
 }
 
-pub(crate) fn broken(text: &str, breaks: &[Break]) -> String {
+pub(crate) fn breaks() -> impl Strategy<Value = Vec<TextCorruption>> {
+    let parts = (any::<prop::sample::Index>(), 0..PIECES.len(), 0..12usize);
+    let corruption = parts.prop_map(|(position, piece, removed_chars)| TextCorruption {
+        position,
+        inserted: PIECES[piece],
+        removed_chars,
+    });
+    prop::collection::vec(corruption, 1..5)
+}
+
+pub(crate) fn broken(text: &str, breaks: &[TextCorruption]) -> String {
     let mut text: Vec<char> = text.chars().collect();
-    for (at, piece, length) in breaks {
-        let at = at.index(text.len() + 1);
-        let end = (at + length).min(text.len());
-        text.splice(at..end, PIECES[*piece].chars());
+    for corruption in breaks {
+        let start = corruption.position.index(text.len() + 1);
+        let end = (start + corruption.removed_chars).min(text.len());
+        text.splice(start..end, corruption.inserted.chars());
     }
     text.into_iter().collect()
 }
 
 /// The number of cases from the environment, or this default.
-pub(crate) fn config(usual: u32) -> ProptestConfig {
-    let asked = ProptestConfig::default().cases;
-    let is_asked = asked != 256;
-    crate::cases(if is_asked { asked } else { usual })
+pub(crate) fn config(default: u32) -> ProptestConfig {
+    /// The number of cases that proptest runs unless `PROPTEST_CASES` is set.
+    const PROPTEST_DEFAULT: u32 = 256;
+
+    match ProptestConfig::default().cases {
+        PROPTEST_DEFAULT => crate::cases(default),
+        requested => crate::cases(requested),
+    }
 }
 
 const SCENARIOS: [&str; 8] = [

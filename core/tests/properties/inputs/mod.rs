@@ -3,6 +3,7 @@
 pub(crate) mod broken;
 mod events;
 mod hostile;
+mod import_histories;
 mod pages;
 mod secrets;
 mod stack_files;

@@ -82,10 +82,10 @@ pub(crate) fn scenario() -> impl Strategy<Value = String> {
     let clients = vec(client(), SERVICES);
     let steps = vec((5..30_u64, step()), 0..8);
     (replicas, clients, vec(image(), 2), steps, any::<u64>()).prop_map(
-        |(replicas, clients, images, steps, seed)| {
+        |(replicas, clients, images, mut steps, seed)| {
             let mut text = format!(
-                "seed: {seed}\nuntil: 60s\ncluster: {{managers: 1, workers: {WORKERS}}}\nimages:\n  \
-                 app:1: {}\n  app:2: {}\ntraffic:\n",
+                "seed: {seed}\nuntil: 60s\ncluster: {{managers: 1, workers: {WORKERS}}}\n\
+                 images:\n  app:1: {}\n  app:2: {}\ntraffic:\n",
                 images[0], images[1]
             );
             for (index, client) in clients.iter().enumerate() {
@@ -95,9 +95,10 @@ pub(crate) fn scenario() -> impl Strategy<Value = String> {
                     8080 + index
                 );
             }
+
             text.push_str("steps:\n");
             for (index, replicas) in replicas.iter().enumerate() {
-                let mode = if index == 2 {
+                let publish_flag = if index == 2 {
                     "--publish mode=host,target=80,published="
                 } else {
                     "-p target=80,published="
@@ -105,11 +106,11 @@ pub(crate) fn scenario() -> impl Strategy<Value = String> {
                 let _ = writeln!(
                     text,
                     "- {{at: 1s, run: 'docker service create -d --name s{index} --replicas \
-                     {replicas} {mode}{} app:1'}}",
+                     {replicas} {publish_flag}{} app:1'}}",
                     8080 + index
                 );
             }
-            let mut steps = steps;
+
             steps.sort();
             for (at, step) in steps {
                 let _ = writeln!(text, "- at: {at}s\n  {step}");

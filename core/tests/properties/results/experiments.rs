@@ -27,6 +27,7 @@ steps:
 - {at: 1s, run: docker service create -d --name web --replicas 2 -p 80:80 app}
 - {at: 10s, run: docker service update -d --force web}
 ";
+/// Values for `--set`, separated by spaces.
 pub(crate) const CHANGES: &str = "managers=1 managers=5 workers=+2 workers=-1 workers=0 add-worker=w1 add-worker=w2@20s \
     remove-node=w2 node-label=w1:zone=b down=w1 down=zone=a@12s down=w2@update drain=w1 drain=zone=a update=web skip=10s slow-image=7s traffic=3x \
     web.replicas=0 web.replicas=5 web.replicas=1@30s web.update-order=start-first web.health-check=on \
@@ -38,13 +39,11 @@ pub(crate) const CHANGES: &str = "managers=1 managers=5 workers=+2 workers=-1 wo
     partition=w1@12s..30s reboot=w2@15s..25s down=leader drain=w2@8s..30s kill=web.1 timing.heartbeat_period=1s \
     images.app.warm_up=2s";
 
+/// Parses a scenario with some values of `--set`. Returns `None` if the result is invalid.
 pub(crate) fn parsed(text: &str, changes: &[&str]) -> Option<ParsedScenario> {
     let settings: Vec<Setting> = changes.iter().map(|it| it.parse().unwrap()).collect();
-    Some(
-        ParsedScenario::parse(ScenarioText::new(text, &settings))
-            .ok()?
-            .0,
-    )
+    let (scenario, _) = ParsedScenario::parse(ScenarioText::new(text, &settings)).ok()?;
+    Some(scenario)
 }
 
 proptest! {

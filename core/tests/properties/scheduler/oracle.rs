@@ -25,40 +25,56 @@ pub(crate) struct Picture {
     ids: IdTexts,
 }
 
-/// The filters in pipeline order, with their texts for one node and for several.
-const TEXTS: [(&str, &str); 7] = [
-    (
-        "1 node not available for new tasks",
-        " nodes not available for new tasks",
-    ),
-    (
-        "insufficient resources on 1 node",
-        "insufficient resources on # nodes",
-    ),
-    ("missing plugin on 1 node", "missing plugin on # nodes"),
-    (
-        "scheduling constraints not satisfied on 1 node",
-        "scheduling constraints not satisfied on # nodes",
-    ),
-    (
-        "unsupported platform on 1 node",
-        "unsupported platform on # nodes",
-    ),
-    (
-        "host-mode port already in use on 1 node",
-        "host-mode port already in use on # nodes",
-    ),
-    (
-        "max replicas per node limit exceed",
-        "max replicas per node limit exceed",
-    ),
+/// From this many recent failures of a service on, the scheduler prefers other nodes.
+const FAULTY_NODE_FAILURES: u32 = 5;
+
+const FILTER_COUNT: usize = 7;
+
+/// How a filter explains that it has rejected nodes.
+struct FilterTexts {
+    one_node: &'static str,
+    /// `#` stands for the number of nodes.
+    several_nodes: &'static str,
+}
+
+/// The filters in pipeline order.
+const FILTER_TEXTS: [FilterTexts; FILTER_COUNT] = [
+    FilterTexts {
+        one_node: "1 node not available for new tasks",
+        several_nodes: "# nodes not available for new tasks",
+    },
+    FilterTexts {
+        one_node: "insufficient resources on 1 node",
+        several_nodes: "insufficient resources on # nodes",
+    },
+    FilterTexts {
+        one_node: "missing plugin on 1 node",
+        several_nodes: "missing plugin on # nodes",
+    },
+    FilterTexts {
+        one_node: "scheduling constraints not satisfied on 1 node",
+        several_nodes: "scheduling constraints not satisfied on # nodes",
+    },
+    FilterTexts {
+        one_node: "unsupported platform on 1 node",
+        several_nodes: "unsupported platform on # nodes",
+    },
+    FilterTexts {
+        one_node: "host-mode port already in use on 1 node",
+        several_nodes: "host-mode port already in use on # nodes",
+    },
+    FilterTexts {
+        one_node: "max replicas per node limit exceed",
+        several_nodes: "max replicas per node limit exceed",
+    },
 ];
 
-fn text(filter: usize, count: usize) -> String {
-    match (filter, count) {
-        (_, 1) => TEXTS[filter].0.to_owned(),
-        (0, _) => format!("{count}{}", TEXTS[0].1),
-        _ => TEXTS[filter].1.replace('#', &count.to_string()),
+fn filter_text(filter: usize, node_count: usize) -> String {
+    let texts = &FILTER_TEXTS[filter];
+    if node_count == 1 {
+        texts.one_node.to_owned()
+    } else {
+        texts.several_nodes.replace('#', &node_count.to_string())
     }
 }
 
@@ -118,7 +134,7 @@ impl Picture {
     }
 
     /// Assigns generic resources to placed tasks as a new scheduler does when it starts.
-    pub(crate) fn claim_for_standing(&mut self) {
+    pub(crate) fn claim_for_placed_tasks(&mut self) {
         let tasks: Vec<Arc<Task>> = self.tasks.values().cloned().collect();
         for task in tasks.iter().filter(|task| is_tracked(task)) {
             let Some(node) = task.node_id else { continue };
@@ -130,12 +146,13 @@ impl Picture {
             {
                 continue;
             }
+
             let mut held = Amounts::new();
             for request in requests {
-                let there = free[&request.kind];
-                let taken = if self.has_names(node, &request.kind) {
-                    there.min(request.value)
-                } else if there >= request.value {
+                let available = free[&request.kind];
+                let taken = if self.has_named_resources(node, &request.kind) {
+                    available.min(request.value)
+                } else if available >= request.value {
                     request.value
                 } else {
                     0
@@ -146,10 +163,13 @@ impl Picture {
         }
     }
 
-    fn has_names(&self, node: NodeId, kind: &str) -> bool {
-        self.described_generic(node).iter().any(
-            |resource| matches!(resource, GenericResource::Named { kind: found, .. } if found == kind),
-        )
+    fn has_named_resources(&self, node: NodeId, wanted_kind: &str) -> bool {
+        self.described_generic(node)
+            .iter()
+            .any(|resource| match resource {
+                GenericResource::Named { kind, .. } => kind == wanted_kind,
+                GenericResource::Discrete { .. } => false,
+            })
     }
 
     pub(crate) fn described_generic(&self, node: NodeId) -> Vec<GenericResource> {
@@ -178,14 +198,25 @@ impl Picture {
             .count()
     }
 
+    fn reserved_cpu_nano(&self, node: NodeId) -> i64 {
+        self.on_node(node)
+            .map(|task| task.spec.resources.reservations.cpu_nano)
+            .sum()
+    }
+
+    fn reserved_memory_bytes(&self, node: NodeId) -> i64 {
+        self.on_node(node)
+            .map(|task| task.spec.resources.reservations.memory_bytes)
+            .sum()
+    }
+
     /// Unreserved CPU and memory, if the node reports resources.
     pub(crate) fn free(&self, node: NodeId) -> Option<(i64, i64)> {
         let description = self.nodes[&node].description.as_ref()?;
         let resources = description.resources.as_ref()?;
-        let reserved = |of: fn(&Task) -> i64| self.on_node(node).map(|task| of(task)).sum::<i64>();
         Some((
-            resources.cpu_nano - reserved(|task| task.spec.resources.reservations.cpu_nano),
-            resources.memory_bytes - reserved(|task| task.spec.resources.reservations.memory_bytes),
+            resources.cpu_nano - self.reserved_cpu_nano(node),
+            resources.memory_bytes - self.reserved_memory_bytes(node),
         ))
     }
 
@@ -205,24 +236,23 @@ impl Picture {
         if wanted.is_empty() {
             return true;
         }
+
         // A node without resources counts as having none, less what was reserved before it was
         // first evaluated.
         let (cpu, memory) = self.free(node).unwrap_or_else(|| {
-            let reserved =
-                |of: fn(&Task) -> i64| -> i64 { self.on_node(node).map(|t| of(t)).sum() };
             (
-                -reserved(|task| task.spec.resources.reservations.cpu_nano),
-                -reserved(|task| task.spec.resources.reservations.memory_bytes),
+                -self.reserved_cpu_nano(node),
+                -self.reserved_memory_bytes(node),
             )
         });
+
         let generic = self.free_generic(node);
-        let has = |kind: &str| generic.get(kind).copied();
-        wanted.cpu_nano <= cpu
-            && wanted.memory_bytes <= memory
-            && wanted
-                .generic
-                .iter()
-                .all(|request| has(&request.kind).is_some_and(|there| there >= request.value))
+        let has_generic = wanted.generic.iter().all(|request| {
+            generic
+                .get(&request.kind)
+                .is_some_and(|&available| available >= request.value)
+        });
+        wanted.cpu_nano <= cpu && wanted.memory_bytes <= memory && has_generic
     }
 
     fn has_plugins(task: &Task, node: &Node) -> bool {
@@ -230,34 +260,40 @@ impl Picture {
         let Some(engine) = description.and_then(|description| description.engine.as_ref()) else {
             return true;
         };
-        let has = |kind: &str, name: &str| {
+        let has_plugin = |kind: &str, name: &str| {
             engine.plugins.iter().any(|plugin| {
                 plugin.kind == kind
                     && (plugin.name == name || plugin.name == format!("{name}:latest"))
             })
         };
+
         let mounts = &task.spec.container.mounts;
-        let has_volumes = mounts.iter().all(|mount| {
+        let has_volume_drivers = mounts.iter().all(|mount| {
             let driver = mount.volume_driver.as_str();
             mount.kind != MountType::Volume
                 || driver.is_empty()
                 || driver == "local"
-                || has("Volume", driver)
+                || has_plugin("Volume", driver)
         });
-        let has_log = task.spec.log_driver.as_ref().is_none_or(|driver| {
-            let is_silent = engine.plugins.iter().all(|plugin| plugin.kind != "Log");
-            driver.name.is_empty() || driver.name == "none" || is_silent || has("Log", &driver.name)
+
+        let has_log_driver = task.spec.log_driver.as_ref().is_none_or(|driver| {
+            let lists_no_log_plugins = engine.plugins.iter().all(|plugin| plugin.kind != "Log");
+            driver.name.is_empty()
+                || driver.name == "none"
+                || lists_no_log_plugins
+                || has_plugin("Log", &driver.name)
         });
-        has_volumes && has_log
+        has_volume_drivers && has_log_driver
     }
 
-    /// Only supports the constraints that the strategies generate.
-    fn holds(&self, constraint: &str, node: &Node) -> bool {
+    /// Whether a node satisfies a constraint. Supports only those that the strategies generate.
+    fn satisfies(&self, constraint: &str, node: &Node) -> bool {
         let is_equal = constraint.contains("==");
-        let (key, value) = constraint
-            .split_once(if is_equal { "==" } else { "!=" })
-            .expect("an operator");
-        let (key, value) = (key.trim().to_ascii_lowercase(), value.trim());
+        let operator = if is_equal { "==" } else { "!=" };
+        let (key, value) = constraint.split_once(operator).expect("an operator");
+        let key = key.trim().to_ascii_lowercase();
+        let value = value.trim();
+
         let description = node.description.as_ref();
         let label = |labels: &BTreeMap<String, String>, name: &str| {
             labels.get(name).cloned().unwrap_or_default()
@@ -279,9 +315,9 @@ impl Picture {
                 "node.ip" => {
                     // Only the first four addresses are in the tested network.
                     assert_eq!(value, "10.0.0.0/30");
-                    let last = node.status.addr.rsplit('.').next().expect("an address");
-                    let is_in = last.parse::<u8>().expect("a number") < 4;
-                    return is_in == is_equal;
+                    let last_octet = node.status.addr.rsplit('.').next().expect("an address");
+                    let is_in_network = last_octet.parse::<u8>().expect("a number") < 4;
+                    return is_in_network == is_equal;
                 }
                 _ => return false,
             }
@@ -291,12 +327,13 @@ impl Picture {
 
     fn has_platform(task: &Task, node: &Node) -> bool {
         let wanted = &task.spec.placement.platforms;
-        let same = |name: &str| name.replace("x86_64", "amd64").replace("aarch64", "arm64");
+        let normalize = |name: &str| name.replace("x86_64", "amd64").replace("aarch64", "arm64");
         let fits = |wanted: &Platform, actual: &Platform| {
             (wanted.os.is_empty() || wanted.os == actual.os)
                 && (wanted.architecture.is_empty()
-                    || same(&wanted.architecture) == same(&actual.architecture))
+                    || normalize(&wanted.architecture) == normalize(&actual.architecture))
         };
+
         let description = node.description.as_ref();
         let actual = description.and_then(|description| description.platform.as_ref());
         wanted.is_empty()
@@ -310,7 +347,8 @@ impl Picture {
             node.status.state == NodeState::Ready && node.spec.availability == Availability::Active;
         let placement = &task.spec.placement;
         let wanted_ports = host_ports(task);
-        let most = usize::try_from(placement.max_replicas).expect("fits");
+        let max_replicas = usize::try_from(placement.max_replicas).expect("fits");
+
         let passes = [
             is_ready,
             self.has_room(task, id),
@@ -318,15 +356,16 @@ impl Picture {
             placement
                 .constraints
                 .iter()
-                .all(|text| self.holds(text, node)),
+                .all(|constraint| self.satisfies(constraint, node)),
             Self::has_platform(task, node),
             self.on_node(id)
                 .all(|other| host_ports(other).is_disjoint(&wanted_ports)),
-            most == 0 || self.active_of_service(task.service_id, id) < most,
+            max_replicas == 0 || self.active_of_service(task.service_id, id) < max_replicas,
         ];
         passes.iter().position(|passes| !passes)
     }
 
+    /// The nodes that pass all filters for a task.
     pub(crate) fn passing(&self, task: &Task) -> Vec<NodeId> {
         let nodes = self.nodes.keys().copied();
         nodes
@@ -335,8 +374,8 @@ impl Picture {
     }
 
     /// The number of nodes that fail each filter first.
-    pub(crate) fn failing(&self, task: &Task) -> [usize; 7] {
-        let mut counts = [0; 7];
+    pub(crate) fn failing(&self, task: &Task) -> [usize; FILTER_COUNT] {
+        let mut counts = [0; FILTER_COUNT];
         for &node in self.nodes.keys() {
             if let Some(filter) = self.first_failure(task, node) {
                 counts[filter] += 1;
@@ -348,11 +387,13 @@ impl Picture {
     /// The complete error for a task that fits on no node.
     pub(crate) fn no_suitable_node(&self, task: &Task) -> String {
         let counts = self.failing(task);
-        let mut filters: Vec<usize> = (0..7).filter(|&filter| counts[filter] > 0).collect();
+        let mut filters: Vec<usize> = (0..FILTER_COUNT)
+            .filter(|&filter| counts[filter] > 0)
+            .collect();
         filters.sort_by_key(|&filter| std::cmp::Reverse(counts[filter]));
         let parts: Vec<String> = filters
             .into_iter()
-            .map(|filter| text(filter, counts[filter]))
+            .map(|filter| filter_text(filter, counts[filter]))
             .collect();
         if parts.is_empty() {
             "no suitable node".to_owned()
@@ -363,7 +404,7 @@ impl Picture {
 
     /// The error for a preassigned task that its node cannot run.
     pub(crate) fn not_on_its_node(&self, task: &Task, node: NodeId) -> Option<String> {
-        Some(text(self.first_failure(task, node)?, 1))
+        Some(filter_text(self.first_failure(task, node)?, 1))
     }
 
     pub(crate) fn recent_failures(&self, task: &Task, node: NodeId) -> u32 {
@@ -376,7 +417,11 @@ impl Picture {
     pub(crate) fn key(&self, task: &Task, node: NodeId) -> (u32, usize, usize) {
         let failures = self.recent_failures(task, node);
         (
-            if failures >= 5 { failures } else { 0 },
+            if failures >= FAULTY_NODE_FAILURES {
+                failures
+            } else {
+                0
+            },
             self.active_of_service(task.service_id, node),
             self.active_tasks(node),
         )

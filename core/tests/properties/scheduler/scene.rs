@@ -12,13 +12,26 @@ use swarmlab_core::time::SimTime;
 
 use crate::scheduler::oracle::Picture;
 
-/// A scene, the settings, and whether the scheduler finds the tasks when it starts or is notified
-/// by events.
-pub(crate) fn any_case() -> impl Strategy<Value = (Scene, Settings, bool)> {
+/// A scene, and how the scheduler is run on it.
+#[derive(Clone, Debug)]
+pub(crate) struct SceneCase {
+    pub(crate) scene: Scene,
+    pub(crate) settings: Settings,
+    /// Whether the scheduler finds the tasks when it starts. Otherwise events notify it of them.
+    pub(crate) at_start: bool,
+}
+
+pub(crate) fn any_case() -> impl Strategy<Value = SceneCase> {
     let demanding =
         strategies::scene_with(strategies::cluster(0..=6), strategies::demanding_service());
     let scene = prop_oneof![strategies::scene(), demanding];
-    (scene, crate::settings(Components::SCHEDULER), any::<bool>())
+    (scene, crate::settings(Components::SCHEDULER), any::<bool>()).prop_map(
+        |(scene, settings, at_start)| SceneCase {
+            scene,
+            settings,
+            at_start,
+        },
+    )
 }
 
 /// A write to a task by the scheduler.
@@ -66,30 +79,39 @@ pub(crate) fn picture(swarm: &Swarm) -> Picture {
     Picture::of(&swarm.kernel.store, &swarm.kernel.ids)
 }
 
-/// Lets the scheduler decide about a scene.
-pub(crate) fn decide((scene, settings, at_start): &(Scene, Settings, bool)) -> Outcome {
-    let mut swarm = scene.stage(settings.clone());
-    let mut before = picture(&swarm);
-    before.claim_for_standing();
-    // A new scheduler does not know about earlier failures.
-    let failures = scene.groups.iter().zip(swarm.kernel.store.services());
-    for (group, service) in failures.filter(|_| !at_start) {
+/// Adds the recent task failures of a scene to the picture of its swarm.
+fn add_failures(picture: &mut Picture, scene: &Scene, swarm: &Swarm) {
+    let store = &swarm.kernel.store;
+    for (group, service) in scene.groups.iter().zip(store.services()) {
         for &(node, count) in &group.failures {
             if let Some(index) = node.checked_rem(scene.nodes.len()) {
-                let node = swarm.kernel.store.nodes().nth(index).expect("a node").id;
-                *before.failures.entry((service.id, node)).or_default() += count;
+                let node = store.nodes().nth(index).expect("a node").id;
+                *picture.failures.entry((service.id, node)).or_default() += count;
             }
         }
     }
+}
+
+/// Lets the scheduler decide about a scene.
+pub(crate) fn decide(case: &SceneCase) -> Outcome {
+    let mut swarm = case.scene.stage(case.settings.clone());
+    let mut before = picture(&swarm);
+    before.claim_for_placed_tasks();
+    // A new scheduler does not know about earlier failures.
+    if !case.at_start {
+        add_failures(&mut before, &case.scene, &swarm);
+    }
+
     swarm.settle();
     swarm.kernel.trace.take_records();
-    if *at_start {
+    if case.at_start {
         swarm.restart_leader();
     }
     assert!(
         swarm.run_until_idle(SimTime::from_secs(60)),
         "the scheduler comes to rest"
     );
+
     let writes = task_writes(&swarm.kernel.trace.take_records());
     let mut after = before.clone();
     for write in &writes {

@@ -13,7 +13,7 @@ use swarmlab_core::model::{
 use swarmlab_core::strategies::{self, Scene, StandingTask, TaskGroup};
 
 use crate::scheduler::oracle::Picture;
-use crate::scheduler::scene::decide;
+use crate::scheduler::scene::{SceneCase, decide};
 use crate::{cases, settings};
 
 /// A node that fits every task.
@@ -86,7 +86,7 @@ proptest! {
         let standing = (0..nodes.len()).flat_map(|node| std::iter::repeat_n(node, each));
         let groups = vec![group(&[], standing, waiting), group(&[], others, 0)];
         let scene = Scene { nodes, groups };
-        let outcome = decide(&(scene, settings, at_start));
+        let outcome = decide(&SceneCase { scene, settings, at_start });
         prop_assert_eq!(outcome.left_over().count(), 0);
         let counts = counts(&outcome.after);
         prop_assert!(differ_by_one_at_most(&counts), "{:?}", counts);
@@ -104,7 +104,7 @@ proptest! {
             node.spec.annotations.labels.get("zone").cloned().unwrap_or_default()
         };
         let scene = Scene { nodes, groups: vec![group(&["node.labels.zone"], standing, waiting)] };
-        let outcome = decide(&(scene, settings, at_start));
+        let outcome = decide(&SceneCase { scene, settings, at_start });
         let totals = |picture: &Picture| {
             let mut totals: BTreeMap<String, usize> = BTreeMap::new();
             for (node, count) in picture.nodes.values().zip(counts(picture)) {

@@ -32,32 +32,40 @@ steps:
     --label tier=front --env A=1 --constraint node.role==worker nginx:latest
 ";
 
-/// The output of a command and its exit code.
+/// Runs a command on a node until it exits. Returns its transcript.
 pub(crate) fn typed_at(run: &mut Simulation, on: &str, line: &str) -> String {
-    let before = run.records().len();
+    let first_record = run.records().len();
     run.act(Action::Run {
         on: on.to_owned(),
         line: line.to_owned(),
     });
-    let (mut texts, mut exit) = (String::new(), None);
-    while exit.is_none() {
-        for record in &run.records()[before..] {
-            match &record.what {
-                RecordKind::Output { is_error, text, .. } => {
-                    for line in text.lines() {
-                        let _ = writeln!(texts, "{}|{line}", if *is_error { 2 } else { 1 });
-                    }
-                }
-                RecordKind::Exit { code, .. } => exit = Some(*code),
-                _ => {}
-            }
+
+    loop {
+        if let Some(transcript) = transcript_since(run, first_record) {
+            return transcript;
         }
-        if exit.is_none() {
-            texts.clear();
-            assert!(run.step(), "{line}: never returns");
+        assert!(run.step(), "{line}: never returns");
+    }
+}
+
+/// Returns the exit code of a command, and each line that it has printed after the number of its
+/// stream. Returns `None` while the command is running.
+fn transcript_since(run: &Simulation, first_record: usize) -> Option<String> {
+    let mut output = String::new();
+    let mut exit_code = None;
+    for record in &run.records()[first_record..] {
+        match &record.what {
+            RecordKind::Output { is_error, text, .. } => {
+                let stream = if *is_error { 2 } else { 1 };
+                for line in text.lines() {
+                    let _ = writeln!(output, "{stream}|{line}");
+                }
+            }
+            RecordKind::Exit { code, .. } => exit_code = Some(*code),
+            _ => {}
         }
     }
-    format!("exit {}\n{}", exit.unwrap_or(-1), masked(&texts))
+    exit_code.map(|code| format!("exit {code}\n{}", masked(&output)))
 }
 
 /// The output of a command, on both streams.
@@ -70,6 +78,7 @@ pub(crate) fn printed_by(run: &Simulation, terminal: u32) -> String {
     texts.collect()
 }
 
+/// Runs a command on `manager1` until it exits. Returns its transcript.
 pub(crate) fn typed(run: &mut Simulation, line: &str) -> String {
     typed_at(run, "manager1", line)
 }
@@ -80,9 +89,9 @@ pub(crate) fn differences(transcripts: &str, mut typed: impl FnMut(&str) -> Stri
     for block in transcripts.trim_end().split("\n\n") {
         let (command, expected) = block.split_once('\n').expect("a command and its end");
         let line = command.strip_prefix("$ ").expect("a command");
-        let found = typed(line);
-        if found.trim_end() != expected {
-            let _ = writeln!(differences, "{command}\n{expected}\n--- but here\n{found}");
+        let actual = typed(line);
+        if actual.trim_end() != expected {
+            let _ = writeln!(differences, "{command}\n{expected}\n--- but here\n{actual}");
         }
     }
     differences
@@ -91,20 +100,21 @@ pub(crate) fn differences(transcripts: &str, mut typed: impl FnMut(&str) -> Stri
 /// Masks IDs: words of 25 letters and digits.
 pub(crate) fn masked(text: &str) -> String {
     let is_in_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
-    let mut all = String::new();
+    let mut result = String::new();
     let mut word = String::new();
+    // The extra character ends the last word.
     for c in text.chars().chain(['\0']) {
         if is_in_id(c) {
             word.push(c);
             continue;
         }
-        all += if word.len() == 25 { "<ID>" } else { &word };
+        result += if word.len() == 25 { "<ID>" } else { &word };
         word.clear();
         if c != '\0' {
-            all.push(c);
+            result.push(c);
         }
     }
-    all
+    result
 }
 
 fn started() -> Simulation {
@@ -130,33 +140,33 @@ fn transcripts_of_the_real_client() {
 }
 
 /// Executes a line of a story: a command or something in between.
-fn tell(run: &mut Simulation, line: &str) -> String {
-    let (what, rest) = line.split_once(' ').unwrap_or((line, ""));
-    match what {
+fn run_story_line(run: &mut Simulation, line: &str) -> String {
+    let (marker, argument) = line.split_once(' ').unwrap_or((line, ""));
+    match marker {
         // Ignore the output.
         "." => {
-            let ended = typed(run, rest);
-            assert!(ended.starts_with("exit 0"), "{rest}: {ended}");
+            let transcript = typed(run, argument);
+            assert!(transcript.starts_with("exit 0"), "{argument}: {transcript}");
             String::new()
         }
         // Let seconds pass.
         ">" => {
-            let seconds: u64 = rest.parse().expect("seconds");
+            let seconds: u64 = argument.parse().expect("seconds");
             run.run_until(run.moment().time + seconds * SECOND);
             String::new()
         }
         // Power a node off.
         "!" => {
-            let node = rest.to_owned();
+            let node = argument.to_owned();
             run.act(Action::Crash { node });
             String::new()
         }
         // Run a command on another node.
         "@" => {
-            let (on, line) = rest.split_once(' ').expect("a node and a line");
+            let (on, line) = argument.split_once(' ').expect("a node and a line");
             without_ages(&typed_at(run, on, line))
         }
-        _ => without_ages(&typed(run, rest)),
+        _ => without_ages(&typed(run, argument)),
     }
 }
 
@@ -164,31 +174,39 @@ fn tell(run: &mut Simulation, line: &str) -> String {
 fn without_ages(text: &str) -> String {
     let lines = text.lines().map(|line| {
         let words: Vec<&str> = line.split(' ').collect();
-        let mut masked: Vec<&str> = Vec::new();
-        for (index, word) in words.iter().enumerate() {
-            let is_in_id = |c: char| c.is_ascii_digit() || c.is_ascii_lowercase();
-            let bare = word.trim_start_matches("1|");
-            let has_digit = bare.contains(|c: char| c.is_ascii_digit());
-            let is_id = matches!(bare.len(), 12 | 64) && has_digit && bare.chars().all(is_in_id);
-            let is_moment = bare.len() == "2026-01-01T00:00:00.000000000Z".len()
-                && bare.ends_with('Z')
-                && bare.starts_with("20");
-            let is_age = words.get(index + 1).is_some_and(|unit| {
-                ["second", "minute", "hour"].contains(&unit.trim_end_matches('s'))
-            });
-            masked.push(match word {
-                _ if is_id => "<SHORT ID>",
-                _ if is_moment => "<MOMENT>",
-                _ if is_age => "<N>",
-                word => word
-                    .trim_end_matches('s')
-                    .strip_prefix("second")
-                    .map_or(word, |_| "seconds"),
-            });
-        }
+        let masked: Vec<&str> = words
+            .iter()
+            .enumerate()
+            .map(|(index, word)| mask_word(word, words.get(index + 1).copied()))
+            .collect();
         masked.join(" ") + "\n"
     });
     lines.collect()
+}
+
+/// Returns the placeholder for a word that differs from run to run, or else the word.
+fn mask_word<'a>(word: &'a str, next_word: Option<&str>) -> &'a str {
+    let bare = word.trim_start_matches("1|");
+    let is_in_id = |c: char| c.is_ascii_digit() || c.is_ascii_lowercase();
+    let has_digit = bare.contains(|c: char| c.is_ascii_digit());
+    let is_id = matches!(bare.len(), 12 | 64) && has_digit && bare.chars().all(is_in_id);
+    let is_moment = bare.len() == "2026-01-01T00:00:00.000000000Z".len()
+        && bare.ends_with('Z')
+        && bare.starts_with("20");
+    let is_age = next_word
+        .is_some_and(|unit| ["second", "minute", "hour"].contains(&unit.trim_end_matches('s')));
+
+    if is_id {
+        "<SHORT ID>"
+    } else if is_moment {
+        "<MOMENT>"
+    } else if is_age {
+        "<N>"
+    } else if word.starts_with("second") {
+        "seconds"
+    } else {
+        word
+    }
 }
 
 #[test]
@@ -196,42 +214,49 @@ fn stories_of_the_real_client() {
     check_stories(STORIES);
 }
 
-/// Runs stories and compares their output. A heading can end with the cluster of its swarm, a seed, and the outcomes
-/// that races had in the recording.
+/// Starts the swarm of a story. Its heading can end with a cluster, a seed, and the outcomes that
+/// races had in the recording.
+fn start_story(heading: &str) -> Simulation {
+    let (heading, choices) = heading.split_once(", choices ").unwrap_or((heading, "[]"));
+    let (heading, seed) = heading.split_once(", seed ").unwrap_or((heading, "1"));
+    let cluster = heading
+        .find('{')
+        .map_or("{managers: 1, workers: 2}", |at| &heading[at..]);
+
+    let scenario = format!("{{cluster: {cluster}, until: 900s, seed: {seed}, choices: {choices}}}");
+    let (_, run) = simulation(&scenario, Options::default());
+    run
+}
+
+/// Runs stories, and compares their output with the recorded output between their lines.
 pub(crate) fn check_stories(stories: &str) {
-    let mut found = String::new();
+    let mut actual = String::new();
     let mut run = None;
     for line in stories.lines() {
-        let kind = line.split(' ').next().unwrap_or("");
-        match kind {
-            "#" => {
-                let (line, choices) = line.split_once(", choices ").unwrap_or((line, "[]"));
-                let (line, seed) = line.split_once(", seed ").unwrap_or((line, "1"));
-                let cluster = line
-                    .find('{')
-                    .map_or("{managers: 1, workers: 2}", |at| &line[at..]);
-                let scenario = format!(
-                    "{{cluster: {cluster}, until: 900s, seed: {seed}, choices: {choices}}}"
-                );
-                run = Some(simulation(&scenario, Options::default()).1);
+        match line.split(' ').next() {
+            Some("#") => {
+                let _ = writeln!(actual, "{line}");
+                run = Some(start_story(line));
             }
-            "." | ">" | "!" | "@" | "$" => {}
+            Some("." | ">" | "!" | "@" | "$") => {
+                let _ = writeln!(actual, "{line}");
+                if let Some(run) = &mut run {
+                    actual += &run_story_line(run, line);
+                }
+            }
             // The lines of the recorded output are compared below.
-            _ => continue,
-        }
-        let _ = writeln!(found, "{line}");
-        if let Some(run) = run.as_mut().filter(|_| kind != "#") {
-            found += &tell(run, line);
+            _ => {}
         }
     }
-    let mut found = found.lines().map(str::trim_end);
+
+    let mut actual = actual.lines().map(str::trim_end);
     for (number, line) in stories.lines().enumerate() {
         // The file has no trailing blanks.
         if !line.is_empty() {
-            assert_eq!(found.next(), Some(line.trim_end()), "line {}", number + 1);
+            assert_eq!(actual.next(), Some(line.trim_end()), "line {}", number + 1);
         }
     }
-    assert_eq!(found.next(), None);
+    assert_eq!(actual.next(), None);
 }
 
 #[test]

@@ -6,7 +6,7 @@ macro_rules! stack_files {
     };
 }
 
-/// Their names and contents.
+/// The names and contents of the sample stack files.
 pub(crate) const STACK_FILES: &[(&str, &str)] = &stack_files!(
     "airflow.yml",
     "elk.yml",

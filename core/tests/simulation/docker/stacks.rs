@@ -14,7 +14,7 @@ use crate::docker::commands::typed_at;
 use crate::docker::stack_files::STACK_FILES;
 use crate::simulation;
 
-/// Runs commands one after the other, on manager1 or on the node before a colon, and waits 30 s
+/// Runs commands one after the other, on manager1 or on the node before a `>`, and waits 30 s
 /// after a line that ends in `# wait`.
 fn session(run: &mut Simulation, lines: &str) -> String {
     let mut text = String::new();
@@ -357,6 +357,7 @@ pub(crate) fn with_files(files: &[(&str, &str)]) -> Simulation {
     scenario
         .environment
         .insert("TAG".to_owned(), "v1".to_owned());
+
     let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a simulation");
     run.run_until(SimTime::from_secs(1));
     run

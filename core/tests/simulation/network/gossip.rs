@@ -12,23 +12,24 @@ use crate::simulation;
 pub(crate) fn requests(text: &str) -> String {
     let (_, mut run) = simulation(text, Options::default());
     run.run_to_end();
-    let mut told = String::new();
+
+    let mut summary = String::new();
     for client in traffic::sums(&run) {
         let counts = client.counts;
-        let ways = traffic::failures(&counts);
+        let failure_kinds = traffic::failures(&counts);
         let _ = writeln!(
-            told,
-            "{}: {} of {} ok; {ways}",
+            summary,
+            "{}: {} of {} ok; {failure_kinds}",
             client.client, counts.ok, counts.sent
         );
         for failure in &client.failures {
-            let _ = writeln!(told, "  {}", failure.message());
+            let _ = writeln!(summary, "  {}", failure.message());
         }
         for failure in &client.upstream {
-            let _ = writeln!(told, "  {failure}");
+            let _ = writeln!(summary, "  {failure}");
         }
     }
-    told.replace("; \n", "\n")
+    summary.replace("; \n", "\n")
 }
 
 /// One task of `web` on `b`, and a client at each node and in a container on `a`.

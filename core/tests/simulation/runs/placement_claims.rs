@@ -21,19 +21,21 @@ steps:
 expect:
 ";
 
+/// Runs a scenario. Returns a line with the result of each expectation, and the parsed scenario.
 pub(crate) fn judge(text: &str) -> (String, ParsedScenario) {
     let (scenario, mut run) = simulation(text, Options::default());
     run.run_to_end();
-    let mut told = String::new();
-    for (one, judged) in scenario.expectations.iter().zip(run.judgements()) {
-        let at = judged.at.expect("a decision");
+
+    let mut results = String::new();
+    for (expectation, judgement) in scenario.expectations.iter().zip(run.judgements()) {
+        let at = judgement.at.expect("a decision");
         let _ = writeln!(
-            told,
+            results,
             "{at} {:?} {} | {}",
-            judged.outcome, one.claim, judged.seen
+            judgement.outcome, expectation.claim, judgement.seen
         );
     }
-    (told, scenario)
+    (results, scenario)
 }
 
 #[test]

@@ -12,6 +12,7 @@ use swarmlab_core::time::SimTime;
 
 use crate::simulation;
 
+/// The name and the text of each file in `scenarios/`, by name.
 pub(crate) fn files() -> Vec<(String, String)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
     let entries = std::fs::read_dir(folder).expect("the folder of scenarios");

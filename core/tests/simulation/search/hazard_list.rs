@@ -55,7 +55,8 @@ impl Hazard {
         for number in 0..10 {
             let _ = writeln!(
                 self.text,
-                "- {{at: 1{number}s, run: docker service create -d --name other{number} --replicas {} --constraint engine.labels.pool==other other:1}}",
+                "- {{at: 1{number}s, run: docker service create -d --name other{number} \
+                 --replicas {} --constraint engine.labels.pool==other other:1}}",
                 number % 3 + 1
             );
         }
@@ -75,10 +76,14 @@ impl Hazard {
             let findings = lab.check(&search).expect("a valid scenario");
             return findings.kept(0, 0).map(|it| it.to_yaml());
         }
+
         let mut search = SequenceSearch::new(self.depth).only_expected();
-        (search.kinds, search.fault_count_max) = (self.kinds.to_vec(), self.kinds.len().min(1));
+        search.kinds = self.kinds.to_vec();
+        search.fault_count_max = self.kinds.len().min(1);
         search.run_count_max = run_count.unwrap_or(search.run_count_max);
-        (search.sample_count_max, search.tries_remedies) = (run_count, false);
+        search.sample_count_max = run_count;
+        search.tries_remedies = false;
+
         let findings = lab.search(&search).expect("a valid scenario");
         let counterexample = findings.requirements[0].counterexample.as_ref();
         counterexample.map(|it| it.kept.to_yaml())

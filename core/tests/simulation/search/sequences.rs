@@ -23,8 +23,9 @@ fn search(text: &str, search: &SequenceSearch) -> SequenceFindings {
     Lab::new(text).search(search).expect("a valid scenario")
 }
 
-/// With ties by name, each scenario in `data/hazards` survives any single operation.
-/// Returns a hazard with fixed ties. Its cluster is nearly full, so no single remedy would also bear `grow` and `drain`.
+/// Returns a scenario of `data/hazards` with ties by name, so that it survives any single
+/// operation. `grow` and `drain` are left out: the cluster is nearly full, so no single remedy
+/// would cope with them too.
 pub(crate) fn in_one_draw(hazard: &str) -> String {
     let operations = if hazard.contains("\noperations:") {
         ""

@@ -51,10 +51,10 @@ impl Jobs {
         self.swarm.write(write)
     }
 
-    /// The tasks for which `is_meant` is true, in order of creation.
-    pub(crate) fn tasks(&self, is_meant: impl Fn(&Task) -> bool) -> Vec<Arc<Task>> {
+    /// The tasks for which `predicate` is true, in order of creation.
+    pub(crate) fn tasks(&self, predicate: impl Fn(&Task) -> bool) -> Vec<Arc<Task>> {
         let tasks = self.swarm.kernel.store.tasks();
-        tasks.filter(|task| is_meant(task)).cloned().collect()
+        tasks.filter(|task| predicate(task)).cloned().collect()
     }
 
     /// The tasks with this desired state.

@@ -27,7 +27,7 @@ impl Scene {
         Self::with(components, write)
     }
 
-    /// The same with the task reaper.
+    /// Fills the store, then starts a leader that also runs the task reaper.
     pub(crate) fn reaped(write: impl FnOnce(&mut Transaction<'_>)) -> Self {
         let components = Components {
             orchestrators: true,
@@ -51,6 +51,7 @@ impl Scene {
         self.swarm.write(write)
     }
 
+    /// Lets time pass.
     pub(crate) fn pass(&mut self, delay_ms: u64) {
         let moment = self.swarm.kernel.now + delay_ms * MILLISECOND;
         self.swarm.run_until(moment);
@@ -74,9 +75,12 @@ impl Scene {
 
     /// The tasks that should run, oldest first.
     pub(crate) fn live(&self, service: ServiceId) -> Vec<TaskId> {
-        let tasks = self.swarm.kernel.store.tasks_of_service(service);
-        let live = tasks.filter(|task| task.desired_state <= TaskState::Running);
-        let mut live: Vec<TaskId> = live.map(|task| task.id).collect();
+        let store = &self.swarm.kernel.store;
+        let mut live: Vec<TaskId> = store
+            .tasks_of_service(service)
+            .filter(|task| task.desired_state <= TaskState::Running)
+            .map(|task| task.id)
+            .collect();
         live.sort_unstable();
         live
     }

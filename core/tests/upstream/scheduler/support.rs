@@ -27,18 +27,18 @@ impl Cluster {
         let mut cluster = Self {
             swarm: Swarm::founded(settings, write),
         };
-        cluster.rest();
+        cluster.run_until_idle();
         cluster
     }
 
     /// Runs a transaction, then the scheduler until it is idle.
     pub(crate) fn write<R>(&mut self, write: impl FnOnce(&mut Transaction<'_>) -> R) -> R {
         let result = self.swarm.write(write);
-        self.rest();
+        self.run_until_idle();
         result
     }
 
-    fn rest(&mut self) {
+    fn run_until_idle(&mut self) {
         let limit = self.swarm.kernel.now + MINUTE;
         assert!(self.swarm.run_until_idle(limit), "the scheduler goes on");
     }
@@ -95,8 +95,8 @@ pub(crate) fn node_in_state(state: NodeState) -> Node {
 }
 
 pub(crate) fn labels(pairs: &[(&str, &str)]) -> Labels {
-    let pairs = pairs.iter();
     pairs
+        .iter()
         .map(|&(key, value)| (key.to_owned(), value.to_owned()))
         .collect()
 }
@@ -146,8 +146,10 @@ pub(crate) fn discrete(kind: &str, value: i64) -> GenericResource {
 }
 
 pub(crate) fn named(kind: &str, value: &str) -> GenericResource {
-    let (kind, value) = (kind.to_owned(), value.to_owned());
-    GenericResource::Named { kind, value }
+    GenericResource::Named {
+        kind: kind.to_owned(),
+        value: value.to_owned(),
+    }
 }
 
 pub(crate) fn request(kind: &str, value: i64) -> GenericRequest {
@@ -187,7 +189,7 @@ pub(crate) fn pending_of(service: ServiceId, version: Option<u64>) -> Task {
     task
 }
 
-/// The same task on a node, in a given state.
+/// Puts a task that is not in the store yet on a node, in a given state.
 pub(crate) fn on(mut task: Task, node: NodeId, state: TaskState) -> Task {
     task.node_id = Some(node);
     task.status.state = state;

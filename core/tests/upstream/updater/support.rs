@@ -39,6 +39,7 @@ impl Scene {
             components,
             ..Settings::default()
         };
+
         let mut swarm = Swarm::new(settings);
         let service = control::create_service(&mut swarm.kernel, spec).expect("a valid spec");
         let mut scene = Self { swarm, service };
@@ -46,6 +47,7 @@ impl Scene {
         for task in scene.live() {
             scene.observe(task.id, TaskState::Running);
         }
+
         // Agents ignore earlier changes.
         scene.swarm.kernel.trace.take_records();
         scene
@@ -70,15 +72,8 @@ impl Scene {
         let end = self.swarm.kernel.now + delay_ms * MILLISECOND;
         loop {
             self.swarm.settle();
-            let records = self.swarm.kernel.trace.take_records();
-            let updated = records.into_iter().filter_map(|record| match record.what {
-                RecordKind::Change(Change::Task(delta)) if delta.before().is_some() => {
-                    Some(delta.object().id)
-                }
-                _ => None,
-            });
             let mut has_acted = false;
-            for id in updated.collect::<Vec<_>>() {
+            for id in self.take_updated_tasks() {
                 let task = self.swarm.kernel.store.task(id).cloned();
                 if let Some(state) = task.and_then(|task| agent(&task)) {
                     self.write(|tx| tx.update_task(id, |task| task.status.state = state));
@@ -88,6 +83,7 @@ impl Scene {
             if has_acted {
                 continue;
             }
+
             if self.swarm.kernel.queue.next_at().is_none_or(|at| at > end) {
                 break;
             }
@@ -96,6 +92,21 @@ impl Scene {
         self.swarm.wait_until(end);
     }
 
+    /// Empties the trace. Returns the ID of a task for each change to it after its creation.
+    fn take_updated_tasks(&mut self) -> Vec<TaskId> {
+        let records = self.swarm.kernel.trace.take_records();
+        records
+            .into_iter()
+            .filter_map(|record| match record.what {
+                RecordKind::Change(Change::Task(delta)) if delta.before().is_some() => {
+                    Some(delta.object().id)
+                }
+                _ => None,
+            })
+            .collect()
+    }
+
+    /// The service as it is in the store.
     pub(crate) fn object(&self) -> Arc<Service> {
         let service = self.swarm.kernel.store.service(self.service);
         Arc::clone(service.expect("the service exists"))
@@ -131,17 +142,15 @@ impl Scene {
     }
 
     pub(crate) fn live_with(&self, image: &str) -> usize {
-        let tasks = self.live();
-        let tasks = tasks.iter();
-        tasks
+        self.live()
+            .iter()
             .filter(|task| task.spec.container.image == image)
             .count()
     }
 
     pub(crate) fn created_with(&self, image: &str) -> usize {
-        let tasks = self.tasks();
-        let tasks = tasks.iter();
-        tasks
+        self.tasks()
+            .iter()
             .filter(|task| task.spec.container.image == image)
             .count()
     }
