@@ -1,5 +1,6 @@
 //! Rules about source files that lints cannot check.
 
+mod inherent_impls;
 mod layers;
 mod type_names;
 
@@ -77,6 +78,7 @@ pub fn check() -> anyhow::Result<usize> {
         process::checkout_files().context("the rules are about the files that git knows")?;
     let layers = layers::Layers::read(|name| std::fs::read_to_string(process::root().join(name)))?;
     let mut type_names = type_names::TypeNames::default();
+    let mut impls = inherent_impls::InherentImpls::default();
 
     let mut violations = Vec::new();
     let mut count = 0;
@@ -91,8 +93,10 @@ pub fn check() -> anyhow::Result<usize> {
             violations.extend(findings(name, &text));
             violations.extend(layers.findings(name, &text));
             violations.extend(type_names.findings(name, &text));
+            impls.read(name, &text);
         }
     }
+    violations.extend(impls.findings());
 
     anyhow::ensure!(violations.is_empty(), "{}", violations.join("\n"));
     anyhow::ensure!(count > 0, "git knows no files here");

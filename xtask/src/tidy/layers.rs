@@ -36,6 +36,12 @@ struct Layer {
     modules: Option<Vec<String>>,
 }
 
+/// Returns the layer that a file is part of.
+pub(super) fn layer_of(file: &str) -> Option<&'static str> {
+    let (folder, _) = file.strip_prefix(CORE)?.split_once('/')?;
+    FOLDERS.into_iter().find(|&layer| layer == folder)
+}
+
 impl Layers {
     /// Reads the headers of the folders.
     pub(super) fn read(read: impl Fn(&str) -> io::Result<String>) -> anyhow::Result<Self> {

@@ -37,7 +37,7 @@ impl TypeNames {
 }
 
 /// Returns the name of the type whose definition begins at the start of a line.
-fn defined_type(line: &str) -> Option<&str> {
+pub(super) fn defined_type(line: &str) -> Option<&str> {
     let item = if line.starts_with("pub(") {
         let (_visibility, item) = line.split_once(") ")?;
         item
