@@ -89,11 +89,11 @@ mod tests {
         }
         assert_eq!(
             affected_by("cli/tests/docs.rs"),
-            "setup tidy fmt clippy test"
+            "setup tidy fmt clippy build-tests test"
         );
         assert_eq!(
             affected_by("wasm/playground/src/App.svelte"),
-            "setup tidy fmt generate page playground python install dist"
+            "setup tidy fmt build generate page playground python install dist"
         );
     }
 

@@ -57,9 +57,16 @@ pub(super) const STAGES: &[Stage] = &[
         run: check_format,
     },
     Stage {
+        name: "build",
+        about: "the core and the program compile",
+        after: &["fmt"],
+        ignores: &[CORE_TESTS, PROGRAM_TESTS],
+        run: |shared| shared.build.program("swarmlab").map(|_| String::new()),
+    },
+    Stage {
         name: "generate",
         about: "the generated files are current",
-        after: &["fmt"],
+        after: &["fmt", "build"],
         ignores: &[CORE_TESTS, PROGRAM_TESTS],
         run: check_generated,
     },
@@ -71,9 +78,16 @@ pub(super) const STAGES: &[Stage] = &[
         run: clippy,
     },
     Stage {
+        name: "build-tests",
+        about: "the tests and the laws compile",
+        after: &["generate"],
+        ignores: &[PAGE, PYTHON],
+        run: build_tests,
+    },
+    Stage {
         name: "test",
         about: "the tests of all crates, except the laws",
-        after: &["generate"],
+        after: &["generate", "build-tests"],
         ignores: &[PAGE, PYTHON],
         run: tests,
     },
@@ -227,6 +241,12 @@ fn runner(shared: &Shared) -> anyhow::Result<&'static [&'static str]> {
     } else {
         Ok(&["test", "--quiet"])
     }
+}
+
+/// Compiles the tests ahead of their stages, so that those report only the time of running.
+fn build_tests(shared: &Shared) -> anyhow::Result<String> {
+    let mut cargo = shared.build.cargo(&["test", "--no-run", "--tests"]);
+    process::run(&mut cargo).map(|_| String::new())
 }
 
 fn tests(shared: &Shared) -> anyhow::Result<String> {
