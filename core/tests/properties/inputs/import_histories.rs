@@ -106,7 +106,9 @@ fn output_of(line: &str, scenario: &ParsedScenario, simulation: &Simulation) -> 
 
 fn imported(outputs: &[String]) -> ParsedScenario {
     let outputs: Vec<_> = outputs.iter().map(|text| InspectOutput { text }).collect();
-    IMPORT
+    let result = import(&outputs, false);
+    let diagnostics = format!("{:?}", result.diagnostics);
+    result.scenario.expect(&diagnostics).into()
 }
 
 fn planned(scenario: &ParsedScenario, simulation: &Simulation) -> DeploymentPlan {

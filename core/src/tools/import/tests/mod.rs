@@ -1,7 +1,6 @@
 //! Round trips: the output of the simulated docker is imported, and the imported cluster prints the
 //! same.
 
-mod histories;
 mod tasks;
 
 use expect_test::expect;
