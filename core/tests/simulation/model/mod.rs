@@ -1,6 +1,7 @@
 //! The simulated swarm: agents, managers, engines and their races.
 
 mod agents;
+mod assertions;
 mod choices;
 mod contests;
 mod convergence;
