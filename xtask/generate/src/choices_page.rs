@@ -57,20 +57,29 @@ machine; yours may have others. The first outcome is the default.
 pub(super) fn text() -> String {
     let mut text = CHOICES.to_owned();
     for kind in ChoiceKind::ALL {
-        let (name, of) = (kind.as_str(), kind.subject_word().unwrap_or_default());
-        let (what, options) = (kind.what(), kind.options_text());
-        let _ = writeln!(text, "| `{name}` | {of} | {what} | {options} |");
+        let name = kind.as_str();
+        let subject = kind.subject_word().unwrap_or_default();
+        let what = kind.what();
+        let options = kind.options_text();
+        let _ = writeln!(text, "| `{name}` | {subject} | {what} | {options} |");
     }
+
     text += RACES;
     for race in Race::ALL {
-        let name = format!("`{}`", race.kind.as_str());
-        let heads = [(name.as_str(), race.evidence), ("", "")];
-        for (outcome, (name, evidence)) in race.outcomes.iter().zip(heads) {
-            let (word, percent, what) = (outcome.word, race.percent(outcome), outcome.what);
+        // Only the first row of a race has its name and its evidence.
+        let mut name = format!("`{}`", race.kind.as_str());
+        let mut evidence = race.evidence;
+        for outcome in &race.outcomes {
+            let word = outcome.word;
+            let percent = race.percent(outcome);
+            let what = outcome.what;
             let _ = writeln!(
                 text,
                 "| {name} | `{word}` | {percent} % | {what} | {evidence} |"
             );
+
+            name.clear();
+            evidence = "";
         }
     }
     text

@@ -33,25 +33,31 @@ No image is run, so swarmlab has to assume what its programs do. A result has on
 pub(super) fn text() -> String {
     let mut text = FINDINGS.to_owned();
     for kind in FindingKind::ALL {
-        let others: Vec<String> = kind.names().skip(1).map(|it| format!("`{it}`")).collect();
-        let others = match others.join(", ") {
-            none if none.is_empty() => none,
-            names => format!(" ({names})"),
+        let aliases: Vec<String> = kind.names().skip(1).map(|it| format!("`{it}`")).collect();
+        let aliases = if aliases.is_empty() {
+            String::new()
+        } else {
+            format!(" ({})", aliases.join(", "))
         };
         let severity = match kind.severities() {
             [least, most] if least == most => most.to_string(),
             [least, most] => format!("{least} to {most}"),
         };
+
         let subject = format!("{:?}", kind.subject()).to_lowercase();
-        let (name, about) = (kind.as_str(), kind.about());
+        let name = kind.as_str();
+        let about = kind.about();
         let _ = writeln!(
             text,
-            "| `{name}`{others} | {subject} | {severity} | {about} |"
+            "| `{name}`{aliases} | {subject} | {severity} | {about} |"
         );
     }
+
     text += ASSUMPTIONS;
     for kind in AssumptionKind::ALL {
-        let (name, what, remedy) = (kind.as_str(), kind.what(), kind.remedy());
+        let name = kind.as_str();
+        let what = kind.what();
+        let remedy = kind.remedy();
         let _ = writeln!(text, "| `{name}` | {what} | {remedy} |");
     }
     text

@@ -28,16 +28,16 @@ pub struct Arguments {
 
 /// The root directory of the project.
 fn root() -> &'static Path {
-    let own = Path::new(env!("CARGO_MANIFEST_DIR"));
-    own.ancestors().nth(2).unwrap_or(own)
+    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
+    package.ancestors().nth(2).unwrap_or(package)
 }
 
 /// A generated file.
 #[derive(Clone, Debug)]
 pub struct Page {
-    /// Its path.
+    /// Where the file belongs.
     pub path: PathBuf,
-    /// Its expected contents.
+    /// What the file should contain.
     pub text: String,
 }
 
@@ -55,7 +55,7 @@ impl Page {
 
     /// Whether the file in the repository is up to date.
     pub fn is_current(&self) -> bool {
-        std::fs::read_to_string(&self.path).is_ok_and(|kept| kept == self.text)
+        std::fs::read_to_string(&self.path).is_ok_and(|on_disk| on_disk == self.text)
     }
 }
 
@@ -82,6 +82,7 @@ pub fn pages() -> Vec<Page> {
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
         Page::new(message_codes::PATH, message_codes::text(&codes)),
     ];
+
     for (name, schema) in swarmlab::derive_schemas() {
         pages.push(Page::new(
             &format!("cli/schemas/{name}.json"),
@@ -93,12 +94,15 @@ pub fn pages() -> Vec<Page> {
 
 /// Fails with the names of all files that are out of date.
 pub fn check(pages: &[Page]) -> anyhow::Result<()> {
-    let old = pages.iter().filter(|page| !page.is_current());
-    let old: Vec<String> = old.map(Page::name).collect();
+    let outdated: Vec<String> = pages
+        .iter()
+        .filter(|page| !page.is_current())
+        .map(Page::name)
+        .collect();
     anyhow::ensure!(
-        old.is_empty(),
+        outdated.is_empty(),
         "out of date: {}; run `cargo xtask generate`",
-        old.join(", ")
+        outdated.join(", ")
     );
     Ok(())
 }

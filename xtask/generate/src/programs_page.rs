@@ -29,14 +29,20 @@ pub(super) fn text() -> String {
         let usage = format!("{} {}", program.name, program.usage).replace('|', "\\|");
         let _ = writeln!(text, "| `{}` | {} |", usage.trim_end(), program.about);
     }
-    let (scenario, _) = ParsedScenario::parse("cluster: {managers: 1}").expect("a valid scenario");
-    let mut console =
-        Console::start(scenario, Budget::RUN).expect("a cluster that can be simulated");
-    let help = console.type_line("help").text;
-    let commands = help.split("\n\n").next().unwrap_or_default();
+
+    let commands = console_commands();
     let _ = writeln!(
         text,
         "\n## Only in the shell and the playground\n\n```text\n{commands}\n```"
     );
     text
+}
+
+/// The first paragraph of the console's `help`, which lists its commands.
+fn console_commands() -> String {
+    let (scenario, _) = ParsedScenario::parse("cluster: {managers: 1}").expect("a valid scenario");
+    let mut console =
+        Console::start(scenario, Budget::RUN).expect("a cluster that can be simulated");
+    let help = console.type_line("help").text;
+    help.split("\n\n").next().unwrap_or_default().to_owned()
 }

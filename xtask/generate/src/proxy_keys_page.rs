@@ -20,41 +20,53 @@ misspelled ones. The first row that fits counts.
 | `name+` | may be repeated |
 ";
 
-/// The heading, the columns and the rows of each table.
-const TABLES: [[&str; 3]; 3] = [
-    [
-        "Options of Traefik",
-        "versions | below | keys",
-        include_str!("../../../core/src/node/proxy_config/traefik_options.txt"),
-    ],
-    [
-        "Labels of Traefik",
-        "versions | below `traefik.` | keys",
-        include_str!("../../../core/src/node/proxy_config/traefik_labels.txt"),
-    ],
-    [
-        "Directives of nginx",
-        "blocks | arguments | directives",
-        include_str!("../../../core/src/node/proxy_config/nginx_directives.txt"),
-    ],
+struct ProxyKeyTable {
+    heading: &'static str,
+    /// The titles of the columns after `role`.
+    columns: &'static str,
+    /// A line for each row: a role, a scope, a shape and any number of keys, separated by spaces.
+    rows: &'static str,
+}
+
+const TABLES: [ProxyKeyTable; 3] = [
+    ProxyKeyTable {
+        heading: "Options of Traefik",
+        columns: "versions | below | keys",
+        rows: include_str!("../../../core/src/node/proxy_config/traefik_options.txt"),
+    },
+    ProxyKeyTable {
+        heading: "Labels of Traefik",
+        columns: "versions | below `traefik.` | keys",
+        rows: include_str!("../../../core/src/node/proxy_config/traefik_labels.txt"),
+    },
+    ProxyKeyTable {
+        heading: "Directives of nginx",
+        columns: "blocks | arguments | directives",
+        rows: include_str!("../../../core/src/node/proxy_config/nginx_directives.txt"),
+    },
 ];
 
 pub(super) fn text() -> String {
     let mut text = START.to_owned();
-    for [heading, columns, rows] in TABLES {
-        let _ = writeln!(
-            text,
-            "\n## {heading}\n\n| role | {columns} |\n|---|---|---|---|"
-        );
-        for row in rows.lines() {
-            let mut cells = row.splitn(4, ' ');
-            let [role, scope, shape, keys] = [(); 4].map(|()| cells.next().unwrap_or_default());
-            let (scope, keys) = (
-                scope.replace(',', ", "),
-                keys.replace(' ', "`, `").replace('|', "\\|"),
-            );
-            let _ = writeln!(text, "| {role} | {scope} | `{shape}` | `{keys}` |");
+    for table in TABLES {
+        let _ = writeln!(text, "\n## {}\n", table.heading);
+        let _ = writeln!(text, "| role | {} |\n|---|---|---|---|", table.columns);
+        for row in table.rows.lines() {
+            write_row(&mut text, row);
         }
     }
+
+    // A dash stands for an empty cell.
     text.replace("`-`", "")
+}
+
+fn write_row(text: &mut String, row: &str) {
+    let mut cells = row.splitn(4, ' ');
+    let mut next_cell = || cells.next().unwrap_or_default();
+
+    let role = next_cell();
+    let scope = next_cell().replace(',', ", ");
+    let shape = next_cell();
+    let keys = next_cell().replace(' ', "`, `").replace('|', "\\|");
+    let _ = writeln!(text, "| {role} | {scope} | `{shape}` | `{keys}` |");
 }

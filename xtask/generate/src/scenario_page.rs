@@ -29,9 +29,12 @@ pub(super) fn text(schema: &Value) -> String {
         waiting: VecDeque::new(),
         seen: BTreeSet::new(),
     };
+
     page.text.push_str("\n## The whole file\n");
     page.table(schema);
     page.example("Scenario");
+
+    // The definitions follow in the order of their first links.
     while let Some(name) = page.waiting.pop_front() {
         let _ = writeln!(page.text, "\n## {name}");
         let definition = &schema["$defs"][&name];
@@ -57,14 +60,15 @@ impl Page {
             self.table(schema);
             return;
         }
-        let kinds = ["oneOf", "anyOf"].map(|key| schema[key].as_array());
-        for kind in kinds.into_iter().flatten().flatten() {
-            let shape = self.shape(kind);
-            let what = sentence(kind);
+
+        let alternative_lists = [schema["oneOf"].as_array(), schema["anyOf"].as_array()];
+        for alternative in alternative_lists.into_iter().flatten().flatten() {
+            let shape = self.shape(alternative);
+            let what = sentence(alternative);
             let separator = if what.is_empty() { "" } else { ": " };
             let _ = write!(self.text, "\n- {shape}{separator}{what}");
         }
-        if kinds.iter().any(Option::is_some) {
+        if alternative_lists.iter().any(Option::is_some) {
             self.text.push('\n');
         }
     }
@@ -77,11 +81,12 @@ impl Page {
     fn table(&mut self, schema: &Value) {
         self.text
             .push_str("\n| key | value | meaning |\n| --- | --- | --- |\n");
+
         let required = schema["required"].as_array();
         for (key, property) in schema["properties"].as_object().into_iter().flatten() {
             let shape = self.shape(property).replace('|', "\\|");
             let mut meaning = sentence(property).replace('|', "\\|");
-            if required.is_some_and(|keys| keys.iter().any(|one| one == key)) {
+            if required.is_some_and(|keys| keys.iter().any(|it| it == key)) {
                 meaning.push_str(" Required.");
             }
             if let Some(default) = property.get("default") {
@@ -102,21 +107,30 @@ impl Page {
         if let Some(words) = schema["enum"].as_array() {
             return words.iter().map(code).collect::<Vec<_>>().join(", ");
         }
-        if let Some(kinds) = schema["anyOf"].as_array() {
-            let kinds = kinds.iter().filter(|kind| kind["type"] != "null");
-            let kinds: Vec<String> = kinds.map(|kind| self.shape(kind)).collect();
-            return kinds.join(" or ");
+        if let Some(alternatives) = schema["anyOf"].as_array() {
+            let shapes: Vec<String> = alternatives
+                .iter()
+                .filter(|alternative| alternative["type"] != "null")
+                .map(|alternative| self.shape(alternative))
+                .collect();
+            return shapes.join(" or ");
         }
+
         let types = match &schema["type"] {
-            Value::Array(types) => types.iter().filter_map(Value::as_str).collect(),
-            one => one.as_str().into_iter().collect::<Vec<_>>(),
+            Value::Array(types) => types.as_slice(),
+            single => std::slice::from_ref(single),
         };
-        let types = types.into_iter().filter(|kind| *kind != "null");
-        let types: Vec<String> = types.map(|kind| self.plain(kind, schema)).collect();
-        types.join(" or ")
+        let shapes: Vec<String> = types
+            .iter()
+            .filter_map(Value::as_str)
+            .filter(|kind| *kind != "null")
+            .map(|kind| self.shape_of_type(kind, schema))
+            .collect();
+        shapes.join(" or ")
     }
 
-    fn plain(&mut self, kind: &str, schema: &Value) -> String {
+    /// Describes a schema as one of its JSON types, such as `integer`.
+    fn shape_of_type(&mut self, kind: &str, schema: &Value) -> String {
         match kind {
             "string" => "text".to_owned(),
             "boolean" => "`true` or `false`".to_owned(),
@@ -133,6 +147,7 @@ impl Page {
         }
     }
 
+    /// Returns a link to a definition, and queues the definition if this is its first link.
     fn link(&mut self, name: &str) -> String {
         if self.seen.insert(name.to_owned()) {
             self.waiting.push_back(name.to_owned());
