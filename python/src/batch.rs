@@ -20,6 +20,7 @@ use swarmlab_core::explore::sequences::{GoOn, SequenceBatch, SequenceResult, Seq
 use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
 use swarmlab_core::project::conclude_reviewed;
 use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Budget;
 
 use crate::error;
 use crate::lab::Lab;
@@ -43,10 +44,12 @@ impl<B: batch::Batch> Pool<B> {
     fn play(&self, numbers: Range<usize>) -> Result<String, Invalid> {
         let idle = || self.idle.lock().unwrap_or_else(PoisonError::into_inner);
         let mut player = idle().pop().unwrap_or_default();
+
         let mut records = String::new();
         for number in numbers {
             self.batch.play(&mut player, number, Some(&mut records))?;
         }
+
         idle().push(player);
         Ok(records)
     }
@@ -88,6 +91,24 @@ struct Wanted {
     only_expected: bool,
 }
 
+impl Wanted {
+    fn into_search(self) -> PyResult<Search> {
+        let kinds = match self.kinds {
+            Some(names) => fault_kinds(&names)?,
+            None => Kind::DEFAULT.to_vec(),
+        };
+        Ok(Search {
+            kinds,
+            fault_count_max: self.faults,
+            lasting_ns: error::duration_ns(&self.lasting)?,
+            moment_count_max: self.moments,
+            run_count_max: self.runs,
+            seed_count: self.seeds.into(),
+            only_expected: self.only_expected,
+        })
+    }
+}
+
 /// `docker_swarmlab.SequenceSearch`, with its duration as text.
 #[derive(FromPyObject)]
 struct WantedSequences {
@@ -102,7 +123,29 @@ struct WantedSequences {
     kinds: Option<Vec<String>>,
 }
 
-/// Unlike the method, it takes a token of any lifetime.
+impl WantedSequences {
+    fn into_search(self, budget: Budget) -> PyResult<SequenceSearch> {
+        let mut search = SequenceSearch::new(self.depth);
+        search.budget = budget;
+        search.fault_count_max = self.faults;
+        search.random_run_count = self.random_runs;
+        search.kinds = fault_kinds(&self.kinds.unwrap_or_default())?;
+        search.lasting_ns = error::duration_ns(&self.lasting)?;
+        search.seed_count = self.seeds;
+        search.only_expected = self.only_expected;
+        search.tries_remedies = self.remedies;
+
+        // The default stands for no `--runs`, with which a sample ends sooner than a search of
+        // every choice.
+        let has_run_limit = self.runs != search.run_count_max;
+        search.sample_count_max = has_run_limit.then_some(self.runs);
+        search.run_count_max = self.runs;
+        Ok(search)
+    }
+}
+
+/// Unlike the method [`Python::check_signals`], this function takes a token of any lifetime, as
+/// [`Python::attach`] requires.
 fn check_signals(py: Python<'_>) -> PyResult<()> {
     py.check_signals()
 }
@@ -117,7 +160,11 @@ fn interruptible<T: Send>(py: Python<'_>, work: impl FnOnce(GoOn<'_>) -> T + Sen
             }
             interrupt.get().is_none()
         });
-        interrupt.into_inner().map_or(Ok(result), Err)
+
+        match interrupt.into_inner() {
+            Some(error) => Err(error),
+            None => Ok(result),
+        }
     })
 }
 
@@ -133,23 +180,21 @@ pub(crate) struct Batch {
 
 /// The parameters of a sweep or an experiment.
 pub(crate) fn variations(vary: Vec<(String, Values)>) -> Result<Vec<Variation>, String> {
-    let all = vary.into_iter().map(|(name, values)| match values {
-        Values::Written(text) => format!("{name}={text}").parse(),
-        Values::Listed(values) => Ok(Variation::new(&name, &values)),
-    });
-    all.collect()
+    vary.into_iter()
+        .map(|(name, values)| match values {
+            Values::Written(text) => format!("{name}={text}").parse(),
+            Values::Listed(values) => Ok(Variation::new(&name, &values)),
+        })
+        .collect()
 }
 
 #[pymethods]
 impl Batch {
     #[staticmethod]
     fn sweep(lab: Py<Lab>, vary: Vec<(String, Values)>, seeds: Option<u32>) -> PyResult<Self> {
-        let sweep = variations(vary).and_then(|all| Sweep::new(all, seeds));
-        let batch = SweepBatch::prepare(
-            lab.get().input.clone(),
-            sweep.map_err(error::of_value)?,
-            lab.get().budget,
-        );
+        let variations = variations(vary).map_err(error::of_value)?;
+        let sweep = Sweep::new(variations, seeds).map_err(error::of_value)?;
+        let batch = SweepBatch::prepare(lab.get().input.clone(), sweep, lab.get().budget);
         Ok(Self {
             lab,
             run_count: batch.run_count(),
@@ -165,27 +210,12 @@ impl Batch {
 
     #[staticmethod]
     fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted, first_record: String) -> PyResult<Self> {
-        let random_runs = search.random_runs;
-        let search = Search {
-            kinds: match search.kinds {
-                Some(names) => names
-                    .iter()
-                    .map(|name| kind(name))
-                    .collect::<PyResult<_>>()?,
-                None => Kind::DEFAULT.to_vec(),
-            },
-            fault_count_max: search.faults,
-            lasting_ns: error::duration_ns(&search.lasting)?,
-            moment_count_max: search.moments,
-            run_count_max: search.runs,
-            seed_count: search.seeds.into(),
-            only_expected: search.only_expected,
-        };
         let request = CheckRequest {
-            search,
-            random_runs,
+            random_runs: search.random_runs,
+            search: search.into_search()?,
             first_record,
         };
+
         let batch = prepare_check(py, lab.get(), &lab.get().scenario, &request)?;
         Ok(Self {
             lab,
@@ -197,31 +227,7 @@ impl Batch {
 
     #[staticmethod]
     fn sequences(py: Python<'_>, lab: Py<Lab>, wanted: WantedSequences) -> PyResult<Self> {
-        let WantedSequences {
-            depth,
-            lasting,
-            seeds,
-            runs,
-            random_runs,
-            only_expected,
-            remedies,
-            faults,
-            kinds,
-        } = wanted;
-        let mut search = SequenceSearch::new(depth);
-        search.budget = lab.get().budget;
-        (search.fault_count_max, search.random_run_count) = (faults, random_runs);
-        search.kinds = kinds
-            .iter()
-            .flatten()
-            .map(|name| kind(name))
-            .collect::<PyResult<_>>()?;
-        search.lasting_ns = error::duration_ns(&lasting)?;
-        // The default stands for no `--runs`, with which a sample ends sooner than a search of
-        // every choice.
-        search.sample_count_max = (runs != search.run_count_max).then_some(runs);
-        (search.seed_count, search.run_count_max) = (seeds, runs);
-        (search.only_expected, search.tries_remedies) = (only_expected, remedies);
+        let search = wanted.into_search(lab.get().budget)?;
         let batch = prepare_sequences(py, lab.get(), &lab.get().scenario, &search)?;
         Ok(Self {
             lab,
@@ -239,6 +245,7 @@ impl Batch {
             Runs::Check(pool, _) => pool.play(numbers),
             Runs::Sequences(pool, _) => pool.play(numbers),
         });
+
         let Lab { name, input, .. } = self.lab.get();
         records.map_err(|invalid| {
             error::of_scenario(&invalid.diagnostics, &input.text, name, &invalid.settings)
@@ -254,6 +261,7 @@ fn prepare_check(
 ) -> PyResult<CaseBatch> {
     let search = &request.search;
     let Lab { name, input, .. } = lab;
+
     let mut batch = py
         .detach(|| {
             CaseBatch::begin(
@@ -265,7 +273,9 @@ fn prepare_check(
             )
         })
         .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
+
     batch.number_runs_like(&request.first_record);
+    // The default stands for no `--runs`, so the check may take more runs to try every choice.
     if search.run_count_max == Search::default().run_count_max {
         batch.allow_proof();
     }
@@ -286,10 +296,14 @@ fn prepare_sequences(
     .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))
 }
 
-fn kind(name: &str) -> PyResult<Kind> {
-    let all = || Kind::ALL.iter().copied();
+fn fault_kinds(names: &[String]) -> PyResult<Vec<Kind>> {
+    names.iter().map(|name| fault_kind(name)).collect()
+}
+
+fn fault_kind(name: &str) -> PyResult<Kind> {
     Kind::named(name).ok_or_else(|| {
-        let names = all().map(Kind::as_str).collect::<Vec<_>>().join(", ");
+        let names: Vec<&str> = Kind::ALL.iter().copied().map(Kind::as_str).collect();
+        let names = names.join(", ");
         error::of_value(format!(
             "there is no kind of fault `{name}`; there are {names}"
         ))
@@ -305,11 +319,14 @@ pub(crate) struct Results {
     journal: Option<Journal>,
     /// Says that the runs of the file were set aside.
     notice: Option<String>,
+    /// The results so far, if the batch is a sweep.
     summaries: Vec<Summary>,
+    /// The results so far, if the batch is a check.
     verdicts: Vec<CaseResult>,
+    /// The results so far, if the batch is a search for sequences.
     sequences: Vec<SequenceResult>,
-    /// The runs of a search whose records contain a value.
-    quoting: Vec<usize>,
+    /// The numbers of the runs whose records contain a value that the mask hides.
+    runs_with_values: Vec<usize>,
 }
 
 impl Results {
@@ -338,10 +355,24 @@ impl Results {
         Ok(())
     }
 
+    /// Notes the next run if its record contains a value to hide. A sweep has no masked report.
     fn note_values(&mut self, record: &str) {
-        if !matches!(self.runs, Runs::Sweep(_)) && self.lab.get().mask().json(record) != record {
-            self.quoting.push(self.cursor.position());
+        let is_sweep = matches!(self.runs, Runs::Sweep(_));
+        if !is_sweep && self.lab.get().mask().json(record) != record {
+            self.runs_with_values.push(self.cursor.position());
         }
+    }
+
+    /// Reads new records, and appends them to the file if there is one.
+    fn read_and_store(&mut self, records: &str) -> io::Result<()> {
+        for record in records.lines() {
+            self.read(record)
+                .map_err(|why| io::Error::new(io::ErrorKind::InvalidData, why))?;
+        }
+        if let Some(journal) = &mut self.journal {
+            journal.append(records)?;
+        }
+        Ok(())
     }
 
     /// Returns the results that a batch with the mask has. Only the runs that contain a value are
@@ -352,11 +383,12 @@ impl Results {
         batch: &B,
         plain: &[B::Summary],
     ) -> PyResult<Vec<B::Summary>> {
-        let (mut results, mut player) = (plain.to_vec(), B::Player::default());
-        for &number in self.quoting.iter().filter(|it| **it < plain.len()) {
+        let mut results = plain.to_vec();
+        let mut player = B::Player::default();
+        for &number in self.runs_with_values.iter().filter(|it| **it < plain.len()) {
             py.check_signals()?;
             let played = py.detach(|| batch.play(&mut player, number, None));
-            results[number] = played.map_err(|it| error::of_value(it.diagnostics))?;
+            results[number] = played.map_err(|invalid| error::of_value(invalid.diagnostics))?;
         }
         Ok(results)
     }
@@ -382,8 +414,9 @@ impl Results {
             summaries: Vec::new(),
             verdicts: Vec::new(),
             sequences: Vec::new(),
-            quoting: Vec::new(),
+            runs_with_values: Vec::new(),
         };
+
         if let Some(path) = resume {
             let notice = match &batch.runs {
                 Runs::Sweep(_) => Ok(None),
@@ -391,6 +424,7 @@ impl Results {
                 Runs::Sequences(pool, _) => set_aside_superseded(&path, &pool.batch),
             };
             results.notice = notice.map_err(error::of_records)?;
+
             let journal = py.detach(|| Journal::open(&path, |record| results.resume(record)));
             results.journal = Some(journal.map_err(error::of_records)?);
         }
@@ -406,14 +440,8 @@ impl Results {
     }
 
     fn add(&mut self, py: Python<'_>, records: &str) -> PyResult<()> {
-        let added = py.detach(|| {
-            let read = records.lines().try_for_each(|record| self.read(record));
-            read.map_err(|why| io::Error::new(io::ErrorKind::InvalidData, why))?;
-            self.journal
-                .as_mut()
-                .map_or(Ok(()), |journal| journal.append(records))
-        });
-        added.map_err(error::of_records)
+        py.detach(|| self.read_and_store(records))
+            .map_err(error::of_records)
     }
 
     /// Unlocks the file.
@@ -432,13 +460,13 @@ impl Results {
     /// For each parameter, its values as texts and as JSON.
     fn values(&self) -> PyResult<String> {
         let variations = self.sweep()?.variations().iter();
-        let values = variations.map(|one| (&one.values, one.json_values()));
+        let values = variations.map(|variation| (&variation.values, variation.json_values()));
         Ok(json!(values.collect::<Vec<_>>()).to_string())
     }
 
     fn mistakes(&self) -> Vec<(&str, usize)> {
-        let mistakes = sweep::mistakes(&self.summaries).into_iter();
-        mistakes
+        sweep::mistakes(&self.summaries)
+            .into_iter()
             .map(|(mistake, count)| (&*mistake.text, count))
             .collect()
     }
@@ -447,11 +475,13 @@ impl Results {
         let Runs::Sequences(pool, search) = &self.runs else {
             return Err(error::of_value("only a search has stories"));
         };
+
         let lab = self.lab.get();
         let conclude = |batch: &SequenceBatch, results: &[SequenceResult]| {
             interruptible(py, |go_on| conclude_reviewed(batch, results, Some(go_on)))
         };
         let plain = conclude(&pool.batch, &self.sequences)?;
+
         Answer::of_search(&plain, lab.mask(), || {
             let masked = lab.masked_scenario();
             let batch = prepare_sequences(py, lab, &masked, search)?;
@@ -460,28 +490,31 @@ impl Results {
     }
 
     fn findings(&self, py: Python<'_>, remedies: bool) -> PyResult<Findings> {
-        let Runs::Check(pool, search) = &self.runs else {
+        let Runs::Check(pool, request) = &self.runs else {
             return Err(error::of_value("a sweep has no findings"));
         };
+
         let lab = self.lab.get();
         let conclude = |batch: &CaseBatch, results: &[CaseResult]| {
             interruptible(py, |go_on| {
                 conclude_reviewed(batch, results, remedies.then_some(go_on))
             })
         };
-        let again = || {
+
+        let conclude_masked = || {
             let masked = lab.masked_scenario();
-            let batch = prepare_check(py, lab, &masked, search)?;
+            let batch = prepare_check(py, lab, &masked, request)?;
             conclude(&batch, &self.masked(py, &batch, &self.verdicts)?)
         };
+
         let plain = conclude(&pool.batch, &self.verdicts)?;
-        Masked::new(
+        let findings = Masked::new(
             plain,
             lab.mask(),
-            |it| document(it, "", Extent::FULL),
-            again,
-        )
-        .map(Findings)
+            |findings| document(findings, "", Extent::FULL),
+            conclude_masked,
+        )?;
+        Ok(Findings(findings))
     }
 }
 
@@ -504,7 +537,7 @@ impl Findings {
             .plain
             .promises
             .iter()
-            .map(|one| one.promise.to_string())
+            .map(|finding| finding.promise.to_string())
             .collect()
     }
 

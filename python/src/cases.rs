@@ -26,14 +26,23 @@ impl PlacementCases {
         max_operations: usize,
         operations: Option<Vec<String>>,
     ) -> PyResult<Self> {
-        let cases = lab.map_or_else(cases::placements, |it| cases::placements_on(&it.lab()));
+        let (min_workers, max_workers) = workers;
+        let (min_services, max_services) = services;
+        let cases = match lab {
+            Some(lab) => cases::placements_on(&lab.lab()),
+            None => cases::placements(),
+        };
+
+        let features = parse_names(features, ServiceFeature::ALL)?;
+        let required_features = parse_names(Some(require), &[])?;
+        let operations = parse_names(operations, DrawnOperation::ALL)?;
         Ok(Self(
             cases
-                .workers(workers.0..=workers.1)
-                .services(services.0..=services.1)
-                .features(&named(features, ServiceFeature::ALL)?)
-                .require(&named(Some(require), &[])?)
-                .operations(max_operations, &named(operations, DrawnOperation::ALL)?),
+                .workers(min_workers..=max_workers)
+                .services(min_services..=max_services)
+                .features(&features)
+                .require(&required_features)
+                .operations(max_operations, &operations),
         ))
     }
 
@@ -49,16 +58,17 @@ impl PlacementCases {
     #[expect(clippy::needless_pass_by_value, reason = "PyO3 extracts no slices")]
     fn case(&self, numbers: Vec<Vec<usize>>) -> PyResult<String> {
         let case = self.0.case(&numbers).map_err(error::of_value)?;
-        let machines = case.machines().into_iter().map(|it| {
+        let machines = case.machines().into_iter().map(|machine| {
             json!({
-                "name": it.name,
-                "role": it.role,
-                "labels": it.labels,
-                "cpu_nano": it.cpu_nano,
-                "memory_bytes": it.memory_bytes,
-                "availability": it.availability,
+                "name": machine.name,
+                "role": machine.role,
+                "labels": machine.labels,
+                "cpu_nano": machine.cpu_nano,
+                "memory_bytes": machine.memory_bytes,
+                "availability": machine.availability,
             })
         });
+
         let case = json!({
             "machines": machines.collect::<Value>(),
             "services": case.services,
@@ -69,11 +79,14 @@ impl PlacementCases {
     }
 }
 
-/// Returns the values with these names, or all values.
-fn named<T: Clone + DeserializeOwned>(names: Option<Vec<String>>, all: &[T]) -> PyResult<Vec<T>> {
+/// Returns the values with these names, or `default` for `None`.
+fn parse_names<T: Clone + DeserializeOwned>(
+    names: Option<Vec<String>>,
+    default: &[T],
+) -> PyResult<Vec<T>> {
     match names {
         Some(names) => serde_json::from_value(names.into()).map_err(error::of_value),
-        None => Ok(all.to_vec()),
+        None => Ok(default.to_vec()),
     }
 }
 

@@ -71,11 +71,11 @@ impl OpenChoice {
         self.0.of.as_deref()
     }
 
-    /// The node that it is about, if any.
+    /// The node that the choice is about, if any.
     #[getter]
     fn node(&self) -> Option<&str> {
         let is_node = self.0.kind.subject_word() == Some("node");
-        self.0.of.as_deref().filter(|_| is_node)
+        if is_node { self.0.of.as_deref() } else { None }
     }
 
     #[getter]
@@ -99,6 +99,8 @@ pub(crate) fn parse(entries: &[String], scenario: &ParsedScenario) -> PyResult<V
     if entries.is_empty() {
         return Ok(Vec::new());
     }
+
+    // The entries take the place of the scenario's choices, so that its parser checks them.
     let bare = scenario.edited(|it| it.choices = ChoiceList::default());
     let text = format!("choices:\n- {}\n{}", entries.join("\n- "), bare.to_yaml());
     let (parsed, _warnings) = ParsedScenario::parse(&text)

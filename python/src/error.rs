@@ -42,12 +42,20 @@ pub(crate) fn of_scenario(
     if settings.is_empty() {
         return ScenarioError::new_err(errors.render(text, name, false));
     }
-    let errors = errors.iter().map(|error| match &error.help {
-        _ if !Setting::is_meant(error, text) => error.render(text, name, false),
-        Some(help) => format!("{}; {help}", error.message),
-        None => error.message.clone(),
-    });
-    let errors: Vec<String> = errors.collect();
+
+    let errors: Vec<String> = errors
+        .iter()
+        .map(|error| {
+            let is_in_setting = Setting::is_meant(error, text);
+            if !is_in_setting {
+                return error.render(text, name, false);
+            }
+            match &error.help {
+                Some(help) => format!("{}; {help}", error.message),
+                None => error.message.clone(),
+            }
+        })
+        .collect();
     let settings: Vec<String> = settings.iter().map(ToString::to_string).collect();
     ScenarioError::new_err(format!(
         "with {}: {}",

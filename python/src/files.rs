@@ -18,8 +18,9 @@ thread_local! {
 
 /// A command that the user has passed to a session.
 struct Command {
-    /// The files that it names itself.
+    /// The files that the user has named in the command, which are trusted.
     typed: Vec<String>,
+    /// Why the first file that was refused could not be read.
     refusal: Option<Refusal>,
 }
 
@@ -34,16 +35,21 @@ pub(crate) fn read(loader: &Loader, name: &str) -> Option<String> {
         let Some(Command { typed, refusal }) = command else {
             return loader.read(name).ok()?;
         };
+
         let mut loader = loader.clone();
         for name in &*typed {
             loader.trust(Path::new(name));
         }
-        let text = if typed.iter().any(|own| own == name) {
+
+        let text = if typed.iter().any(|it| it == name) {
             loader.read_typed(name)
         } else {
             loader.read(name)
         };
-        text.map_err(|why| refusal.get_or_insert(why)).ok()?
+        text.unwrap_or_else(|why| {
+            refusal.get_or_insert(why);
+            None
+        })
     })
 }
 
@@ -52,7 +58,7 @@ pub(crate) fn with_command<T>(line: &str, run: impl FnOnce() -> PyResult<T>) -> 
     with_files(files_of(&line.into(), &HostShells::default()), run)
 }
 
-/// The same for a function to which the user has passed these files.
+/// Runs a function to which the user has passed these files. A file that is refused is its error.
 pub(crate) fn with_files<T>(typed: Vec<String>, run: impl FnOnce() -> PyResult<T>) -> PyResult<T> {
     COMMAND.set(Some(Command {
         typed,

@@ -9,6 +9,7 @@ use pyo3::prelude::*;
 use serde::Deserialize;
 use swarmlab::loader::Loader;
 use swarmlab_core::chance::TieRule;
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
 use swarmlab_core::mask::ValueMask;
@@ -59,36 +60,27 @@ impl Lab {
     fn new(py: Python<'_>, source: Source) -> PyResult<Self> {
         let Source { text, name, .. } = source;
         let loader = files::loader(source.directory.as_deref(), &source.allow_read);
-        let settings = source
+
+        let tie_rule = source.ties.map(parse_tie_rule).transpose()?;
+        let (ties, ties_setting) = tie_rule.map(TieRule::to_override).unwrap_or_default();
+        let settings: Vec<Setting> = source
             .settings
             .into_iter()
-            .map(|(name, value)| Setting { name, value });
-        let ties = source
-            .ties
-            .map(|ties| TieRule::deserialize(serde_json::Value::String(ties)));
-        let rule = ties.transpose().map_err(error::of_value)?;
-        let (ties, setting) = rule.map(TieRule::to_override).unwrap_or_default();
-        let settings: Vec<Setting> = settings.chain(setting).collect();
-        let until = source.until.as_deref().map(error::duration_ns);
+            .map(|(name, value)| Setting { name, value })
+            .chain(ties_setting)
+            .collect();
+
+        let until_ns = source.until.as_deref().map(error::duration_ns);
         let options = Options {
             seed: source.seed,
             ties,
-            until: until.transpose()?.map(SimTime),
+            until: until_ns.transpose()?.map(SimTime),
             ..Options::default()
         };
+
         py.detach(|| {
-            let brought = RefCell::new(Ok(()));
-            let bring = |scenario: &mut Scenario| {
-                for (name, content) in source.files.clone() {
-                    scenario.files.entry(name).or_insert(content);
-                }
-                if let Some(Err(refusal)) = loader.as_ref().map(|it| it.bring(scenario)) {
-                    *brought.borrow_mut() = Err(refusal);
-                }
-            };
-            let (scenario, warnings) = batch::load(&text, &settings, bring)
-                .map_err(|errors| error::of_scenario(&errors, &text, &name, &settings))?;
-            brought.into_inner().map_err(|why| files::refused(&why))?;
+            let (scenario, warnings) =
+                load_scenario(&text, &name, &settings, &source.files, loader.as_ref())?;
             Ok(Self {
                 warnings: warnings.render(&text, &name, false),
                 input: BatchInput {
@@ -138,8 +130,9 @@ impl Lab {
     }
 
     /// The text of a scenario with these choices, and with these services, which are given as JSON.
-    /// The expectations with the indices `settling` begin when the steps have settled, which both
-    /// may delay: they get a new beginning, and come last.
+    ///
+    /// The expectations with the indices `settling` begin when the steps have settled. Choices and
+    /// services may delay that, so these expectations are added anew, after all others.
     fn amended(
         &self,
         py: Python<'_>,
@@ -151,22 +144,24 @@ impl Lab {
             let mut scenario = self.scenario.clone();
             scenario.override_with(&RunOptions::from(self.input.options));
             let chosen = choices::parse(&entries, &scenario)?;
+
+            let expectations = std::mem::take(&mut scenario.expectations);
             let mut always = Vec::new();
-            for (index, expectation) in std::mem::take(&mut scenario.expectations)
-                .into_iter()
-                .enumerate()
-            {
+            for (index, expectation) in expectations.into_iter().enumerate() {
                 if settling.contains(&index) {
                     always.push(lab::Property::from(expectation.claim));
                 } else {
                     scenario.expectations.push(expectation);
                 }
             }
+
             let mut lab = self.lab_of(scenario).choose(chosen);
             for service in &services {
                 lab = lab.service(&cases::service(service)?);
             }
-            let lab = always.into_iter().fold(lab, lab::Lab::always);
+            for property in always {
+                lab = lab.always(property);
+            }
             lab.to_yaml().map_err(error::of_lab)
         })
     }
@@ -188,8 +183,8 @@ impl Lab {
     }
 
     fn operations(&self, py: Python<'_>) -> PyResult<Vec<String>> {
-        let all = py.detach(|| self.lab().operations().map_err(error::of_lab))?;
-        Ok(all.into_iter().map(String::from).collect())
+        let operations = py.detach(|| self.lab().operations().map_err(error::of_lab))?;
+        Ok(operations.into_iter().map(String::from).collect())
     }
 
     /// How full the cluster is after the steps; none if a task has found no node.
@@ -197,14 +192,14 @@ impl Lab {
         py.detach(|| self.lab().reserved_percent().map_err(error::of_lab))
     }
 
-    /// Those of all operations that can follow the ones that are done.
+    /// Returns the `operations` that can follow the ones that are `done`.
     #[staticmethod]
     fn following(done: Vec<String>, operations: Vec<String>) -> PyResult<Vec<String>> {
-        let (done, all) = (
-            property::operations(done)?,
-            property::operations(operations)?,
-        );
-        let valid = all.iter().filter(|it| it.can_follow(&done, &all));
+        let done = property::operations(done)?;
+        let operations = property::operations(operations)?;
+        let valid = operations
+            .iter()
+            .filter(|operation| operation.can_follow(&done, &operations));
         Ok(valid.map(ToString::to_string).collect())
     }
 
@@ -238,7 +233,8 @@ impl Lab {
         py.detach(|| {
             let result = lab.get().lab().run();
             let failure = result.as_ref().err().map(ToString::to_string);
-            Ok((Report(report_of(result)?, lab), failure))
+            let report = report_of(result)?;
+            Ok((Report { report, lab }, failure))
         })
     }
 }
@@ -263,41 +259,85 @@ impl Lab {
     }
 
     fn lab_of(&self, source: impl Into<lab::Source>) -> lab::Lab {
-        let (given, loader) = (self.input.files.clone(), self.loader.clone());
+        let given_files = self.input.files.clone();
+        let loader = self.loader.clone();
         lab::Lab::new(source)
             .within(self.budget)
             .with_drawn_labels(self.drawn_labels.clone())
             .files(move |name| {
-                let given = given.get(name).cloned();
+                let given = given_files.get(name).cloned();
                 given.or_else(|| files::read(loader.as_ref()?, name))
             })
     }
 }
 
+fn parse_tie_rule(name: String) -> PyResult<TieRule> {
+    TieRule::deserialize(serde_json::Value::String(name)).map_err(error::of_value)
+}
+
+/// Parses a scenario, and returns it with its warnings. A file that the scenario does not contain
+/// comes from `given_files`, or else from the loader.
+fn load_scenario(
+    text: &str,
+    name: &str,
+    settings: &[Setting],
+    given_files: &BTreeMap<String, String>,
+    loader: Option<&Loader>,
+) -> PyResult<(ParsedScenario, Diagnostics)> {
+    // The callback of `batch::load` cannot return an error.
+    let refusal = RefCell::new(None);
+    let add_files = |scenario: &mut Scenario| {
+        for (file, content) in given_files.clone() {
+            scenario.files.entry(file).or_insert(content);
+        }
+        if let Some(loader) = loader
+            && let Err(why) = loader.bring(scenario)
+        {
+            *refusal.borrow_mut() = Some(why);
+        }
+    };
+
+    let loaded = batch::load(text, settings, add_files)
+        .map_err(|errors| error::of_scenario(&errors, text, name, settings))?;
+    match refusal.into_inner() {
+        Some(why) => Err(files::refused(&why)),
+        None => Ok(loaded),
+    }
+}
+
 #[pyclass(frozen, module = "docker_swarmlab._native")]
-pub(crate) struct Report(lab::Report, Py<Lab>);
+pub(crate) struct Report {
+    report: lab::Report,
+    /// The lab of the run, which repeats it with the mask.
+    lab: Py<Lab>,
+}
 
 #[pymethods]
 impl Report {
     fn json(&self) -> PyResult<String> {
-        serde_json::to_string(&self.0.outcome).map_err(error::of_value)
+        serde_json::to_string(&self.report.outcome).map_err(error::of_value)
     }
 
     fn end(&self) -> Session {
-        Session::new(self.0.end.fork())
+        Session::new(self.report.end.fork())
     }
 
     fn render(&self, py: Python<'_>, format: &str, show_values: bool) -> PyResult<String> {
         py.detach(|| {
-            let lab = self.1.get();
-            let again = || Ok(report_of(lab.masked_lab().run())?.document());
-            let document = Masked::new(self.0.document(), lab.mask(), Clone::clone, again)?;
+            let lab = self.lab.get();
+            let make_masked = || Ok(report_of(lab.masked_lab().run())?.document());
+            let document = Masked::new(
+                self.report.document(),
+                lab.mask(),
+                Clone::clone,
+                make_masked,
+            )?;
             render(document.get(show_values), format)
         })
     }
 }
 
-/// A run that has failed has a report too.
+/// Returns the report of a run, also of one that has failed.
 fn report_of(result: Result<lab::Report, lab::Error>) -> PyResult<lab::Report> {
     match result {
         Err(lab::Error::Failed(report)) => Ok(*report),

@@ -9,7 +9,6 @@
 mod batch;
 mod cases;
 mod choices;
-
 mod error;
 mod files;
 mod grouping;

@@ -34,6 +34,7 @@ impl PropertyFields {
         let bound = |limit: Option<u64>| limit.map_or(Bound::Unbounded, Bound::Included);
         let count = (bound(self.at_least), bound(self.at_most));
         let nodes = self.nodes.as_deref().unwrap_or_default();
+
         let mut property = match self.kind.as_str() {
             "serving" => Property::serving(service, count),
             "serving_per" => Property::serving_per(service, per, count),
@@ -48,13 +49,16 @@ impl PropertyFields {
             "max_reserved" => Property::max_reserved(nodes, self.cpu_percent, self.memory_percent),
             kind => return Err(error::of_value(format!("there is no property `{kind}`"))),
         };
-        if self.nodes.is_some() && !matches!(self.kind.as_str(), "tasks" | "max_reserved") {
+
+        // For a property of services, `nodes` narrows where it looks.
+        let is_about_nodes = matches!(self.kind.as_str(), "tasks" | "max_reserved");
+        if self.nodes.is_some() && !is_about_nodes {
             property = property.on(nodes);
         }
-        Ok(match &self.tolerance {
-            Some(text) => property.tolerate(Duration::from_nanos(error::duration_ns(text)?)),
-            None => property,
-        })
+        if let Some(tolerance) = &self.tolerance {
+            property = property.tolerate(Duration::from_nanos(error::duration_ns(tolerance)?));
+        }
+        Ok(property)
     }
 }
 

@@ -6,6 +6,7 @@ use pyo3::prelude::*;
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
 use swarmlab_core::explore::document::Extent;
+use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::lab::{Lose, SequenceFindings};
 use swarmlab_core::mask::{KnownValues, ValueMask};
 use swarmlab_core::report::document::{Document, DocumentPart};
@@ -27,23 +28,24 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    /// `again` makes the result with the mask.
+    /// `make_masked` makes the result with the mask.
     fn new<R: Serialize>(
         result: &R,
         document: fn(&R) -> Document,
         mask: &ValueMask,
-        again: impl FnOnce() -> PyResult<R>,
+        make_masked: impl FnOnce() -> PyResult<R>,
     ) -> PyResult<Self> {
         Ok(Self {
             json: serde_json::to_string(result).map_err(error::of_value)?,
             document: Masked::new(document(result), mask, Clone::clone, || {
-                Ok(document(&again()?))
+                Ok(document(&make_masked()?))
             })?,
             render,
             scenarios: Vec::new(),
         })
     }
 
+    /// Asks a question of a lab, and again with the mask if the report contains a value.
     fn of_lab<R: Serialize>(
         lab: &Lab,
         document: fn(&R) -> Document,
@@ -57,16 +59,25 @@ impl Answer {
     pub(crate) fn of_search(
         findings: &SequenceFindings,
         mask: &ValueMask,
-        again: impl FnOnce() -> PyResult<SequenceFindings>,
+        make_masked: impl FnOnce() -> PyResult<SequenceFindings>,
     ) -> PyResult<Self> {
-        let stories = findings
+        let scenarios = findings
             .requirements
             .iter()
-            .map(|it| it.counterexample.as_ref());
+            .map(|requirement| {
+                let counterexample = requirement.counterexample.as_ref()?;
+                Some(counterexample.kept.to_yaml())
+            })
+            .collect();
         Ok(Self {
             render: render_search,
-            scenarios: stories.map(|story| Some(story?.kept.to_yaml())).collect(),
-            ..Self::new(findings, |it| it.document("", Extent::FULL), mask, again)?
+            scenarios,
+            ..Self::new(
+                findings,
+                |it| it.document("", Extent::FULL),
+                mask,
+                make_masked,
+            )?
         })
     }
 }
@@ -77,9 +88,9 @@ impl Answer {
     fn plan(py: Python<'_>, lab: &Lab, file: &str, stack: &str) -> PyResult<Self> {
         Self::of_lab(lab, plan::document, |lab| {
             let ask = || py.detach(|| lab.plan(file, stack).map_err(error::of_lab));
-            let mut found = crate::files::with_files(vec![file.to_owned()], ask)?;
-            found.relative_to(&std::env::current_dir()?.to_string_lossy());
-            Ok(found)
+            let mut plan = crate::files::with_files(vec![file.to_owned()], ask)?;
+            plan.relative_to(&std::env::current_dir()?.to_string_lossy());
+            Ok(plan)
         })
     }
 
@@ -109,31 +120,17 @@ impl Answer {
         seeds: Option<u16>,
     ) -> PyResult<Self> {
         let vary = variations(vary).map_err(error::of_value)?;
+
         let mut values = KnownValues::default();
         values.add_scenario(&lab.scenario);
         for variation in &vary {
             variation.show_in(&mut values);
         }
         let mask = values.mask();
-        let ask = |mask: &ValueMask| {
-            let result = py.detach(|| {
-                Experiment::varying_masked(&lab.input, &vary, lab.budget, mask).map(
-                    |it| match seeds {
-                        Some(count) => it.seeds(count).run(),
-                        None => it.run(),
-                    },
-                )
-            });
-            result.map_err(|it| {
-                error::of_scenario(&it.diagnostics, &lab.input.text, &lab.name, &it.settings)
-            })
-        };
-        Self::new(
-            &ask(&ValueMask::default())?,
-            ExperimentResult::document,
-            &mask,
-            || ask(&mask),
-        )
+
+        let run = |mask: &ValueMask| py.detach(|| run_experiment(lab, &vary, seeds, mask));
+        let plain = run(&ValueMask::default())?;
+        Self::new(&plain, ExperimentResult::document, &mask, || run(&mask))
     }
 
     fn json(&self) -> &str {
@@ -149,12 +146,30 @@ impl Answer {
     }
 }
 
-/// Returns the report, with Python's way to a script that it leaves out.
+fn run_experiment(
+    lab: &Lab,
+    variations: &[Variation],
+    seeds: Option<u16>,
+    mask: &ValueMask,
+) -> PyResult<ExperimentResult> {
+    let Lab { name, input, .. } = lab;
+    let experiment =
+        Experiment::varying_masked(input, variations, lab.budget, mask).map_err(|invalid| {
+            error::of_scenario(&invalid.diagnostics, &input.text, name, &invalid.settings)
+        })?;
+
+    Ok(match seeds {
+        Some(count) => experiment.seeds(count).run(),
+        None => experiment.run(),
+    })
+}
+
+/// Returns the report. If it leaves out the script to hide values, it says how Python shows it.
 fn maintenance_report(result: &maintenance::Maintenance) -> Document {
     let mut document = maintenance::document(result, &[]);
-    let hint = || DocumentPart::Paragraph("`render(show_values=True)` shows it.".to_owned());
-    document
-        .parts
-        .extend(result.script_has_hidden_values().then(hint));
+    if result.script_has_hidden_values() {
+        let hint = "`render(show_values=True)` shows it.".to_owned();
+        document.parts.push(DocumentPart::Paragraph(hint));
+    }
     document
 }

@@ -12,36 +12,42 @@ use crate::error;
 /// The width of reports as text.
 pub(crate) const WIDTH: usize = 100;
 
-/// A result, and the same with a mask if that can change its report.
+/// A result, and its masked version if the mask can change its report.
 pub(crate) struct Masked<T> {
     pub(crate) plain: T,
     hidden: Option<T>,
 }
 
 impl<T> Masked<T> {
-    /// `report` is the whole report about `plain`, and `again` makes the result with the mask.
+    /// `report` writes the whole report about `plain`. `make_masked` makes the result with the
+    /// mask, and is only called if that report contains a value.
     pub(crate) fn new(
         plain: T,
         mask: &ValueMask,
         report: impl FnOnce(&T) -> Document,
-        again: impl FnOnce() -> PyResult<T>,
+        make_masked: impl FnOnce() -> PyResult<T>,
     ) -> PyResult<Self> {
-        let has_value = !mask.is_empty() && {
-            let report = report(&plain);
-            let mut searched = report.clone();
-            mask.document(&mut searched);
-            searched != report
+        let has_value = !mask.is_empty() && contains_value(&report(&plain), mask);
+        let hidden = if has_value {
+            Some(make_masked()?)
+        } else {
+            None
         };
-        let hidden = has_value.then(again).transpose()?;
         Ok(Self { plain, hidden })
     }
 
     pub(crate) fn get(&self, shows_values: bool) -> &T {
-        self.hidden
-            .as_ref()
-            .filter(|_| !shows_values)
-            .unwrap_or(&self.plain)
+        match &self.hidden {
+            Some(hidden) if !shows_values => hidden,
+            _ => &self.plain,
+        }
     }
+}
+
+fn contains_value(report: &Document, mask: &ValueMask) -> bool {
+    let mut masked = report.clone();
+    mask.document(&mut masked);
+    masked != *report
 }
 
 pub(crate) fn render(document: &Document, format: &str) -> PyResult<String> {

@@ -25,7 +25,8 @@ impl Session {
         call: impl FnOnce(&mut lab::Session) -> Result<T, Error> + Send,
     ) -> PyResult<T> {
         py.detach(|| {
-            call(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner)).map_err(error::of_lab)
+            let mut session = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            call(&mut session).map_err(error::of_lab)
         })
     }
 }
@@ -71,19 +72,16 @@ impl Session {
     }
 
     fn tasks(&self, py: Python<'_>, service: &str) -> PyResult<String> {
-        let tasks = self.with(py, |session| session.tasks(service))?.into_iter();
-        let tasks = tasks.map(
-            |lab::Task {
-                 name,
-                 node,
-                 state,
-                 error,
-                 ..
-             }| {
-                json!({"name": name, "node": node, "state": state.as_str(), "error": error})
-            },
-        );
-        Ok(tasks.collect::<Value>().to_string())
+        let tasks = self.with(py, |session| session.tasks(service))?;
+        let rows = tasks.iter().map(|task| {
+            json!({
+                "name": task.name,
+                "node": task.node,
+                "state": task.state.as_str(),
+                "error": task.error,
+            })
+        });
+        Ok(rows.collect::<Value>().to_string())
     }
 
     fn running(&self, py: Python<'_>, service: &str) -> PyResult<usize> {
@@ -111,12 +109,12 @@ impl Session {
         self.with(py, |session| session.apply(&operation))
     }
 
-    /// `holds` gets the cluster as JSON.
+    /// Adds an invariant. The callable `holds` gets the cluster as JSON.
     fn invariant(&self, py: Python<'_>, name: &str, holds: Py<PyAny>) -> PyResult<()> {
         self.with(py, |session| {
             session.invariant(name, move |cluster| {
                 let cluster = json!({"services": cluster.services(), "nodes": cluster.nodes()});
-                Python::attach(|py| ask(py, &holds, cluster.to_string()))
+                Python::attach(|py| call_invariant(py, &holds, cluster.to_string()))
             });
             Ok(())
         })
@@ -165,14 +163,14 @@ impl Session {
 
 /// Calls an invariant. An exception cannot pass through the simulation, so it becomes the text of a
 /// violation.
-fn ask(py: Python<'_>, holds: &Py<PyAny>, cluster: String) -> Result<bool, Error> {
+fn call_invariant(py: Python<'_>, holds: &Py<PyAny>, cluster: String) -> Result<bool, Error> {
     let answer = holds.call1(py, (cluster,)).and_then(|it| it.is_truthy(py));
     answer.map_err(|error| {
         if error.is_instance_of::<PyKeyboardInterrupt>(py) {
-            // Python raises it again as soon as it runs.
+            // Make Python raise the interrupt again as soon as it runs.
             let _ = py
                 .import("_thread")
-                .and_then(|it| it.call_method0("interrupt_main"));
+                .and_then(|module| module.call_method0("interrupt_main"));
         }
         Error::Unknown(error.to_string())
     })
