@@ -381,7 +381,7 @@ impl Process {
                 }
                 Frame::Restore(saved) => self.restore(*saved),
                 Frame::While(_) | Frame::WhileCondition { .. } | Frame::For { .. } if loops > 1 => {
-                    loops -= 1
+                    loops -= 1;
                 }
                 Frame::WhileCondition { command, .. } => return Some(Frame::While(command)),
                 Frame::While(_) | Frame::For { .. } => return Some(frame),
