@@ -194,9 +194,6 @@ pub(crate) fn run_with_feedback<B: Batch>(
 ) -> io::Result<End> {
     let shard = parts.shard.unwrap_or(Shard::ALL);
     let total = shard.run_count(batch.run_count());
-    let has_records = sink.is_some() || parts.resume.is_some();
-    // A bar would get in the way of records that are printed on the terminal.
-    let shows_progress = sink.is_none() || !output::is_stdout_terminal();
 
     let mut writer = RecordWriter {
         journal: None,
@@ -215,40 +212,13 @@ pub(crate) fn run_with_feedback<B: Batch>(
     let work = Work {
         batch,
         shard,
-        has_records,
+        has_records: writer.has_output(),
         untaken: Mutex::new(done..total),
         is_stopped: AtomicBool::new(false),
     };
-    let counter = Counter::new(done, total);
-
     let end = work.on_threads(job_count(parts).min(total - done), |chunks| {
-        for chunk in chunks {
-            writer.write(&chunk.records)?;
-            done += chunk.summaries.len();
-            if shows_progress {
-                counter.add(chunk.summaries.len());
-            }
-
-            for summary in chunk.summaries {
-                let feedback = on_run(summary);
-                counter.print_above(&feedback.lines);
-                // Records are wanted for their own sake, so a batch that has them goes on.
-                if feedback.is_decided && !has_records {
-                    return Ok(End::Complete);
-                }
-            }
-
-            if !chunk.is_complete {
-                return Ok(chunk.invalid.map_or(End::Interrupted, End::Invalid));
-            }
-        }
-        Ok(if done < total {
-            End::Interrupted
-        } else {
-            End::Complete
-        })
+        read_chunks(chunks, &mut writer, &mut done, total, &mut on_run)
     })?;
-    drop(counter);
 
     match end {
         End::Complete => eprint_shard_complete(parts, total, batch),
@@ -256,6 +226,50 @@ pub(crate) fn run_with_feedback<B: Batch>(
         End::Invalid(_) => {}
     }
     Ok(end)
+}
+
+/// Passes on the results of the runs as they arrive, with a progress bar. `done` counts them
+/// towards `total`.
+fn read_chunks<B: Batch>(
+    chunks: &mut dyn Iterator<Item = Chunk<B>>,
+    writer: &mut RecordWriter<'_>,
+    done: &mut usize,
+    total: usize,
+    mut on_run: impl FnMut(B::Summary) -> RunFeedback,
+) -> io::Result<End> {
+    let counter = Counter::new(*done, total);
+    // A bar would get in the way of records that are printed on the terminal.
+    let shows_progress = writer.sink.is_none() || !output::is_stdout_terminal();
+
+    for chunk in chunks {
+        writer.write(&chunk.records)?;
+        *done += chunk.summaries.len();
+        if shows_progress {
+            counter.add(chunk.summaries.len());
+        }
+
+        for summary in chunk.summaries {
+            let feedback = on_run(summary);
+            counter.print_above(&feedback.lines);
+            // Records are wanted for their own sake, so a batch that has them goes on.
+            if feedback.is_decided && !writer.has_output() {
+                return Ok(End::Complete);
+            }
+        }
+
+        if let Some(invalid) = chunk.invalid {
+            return Ok(End::Invalid(invalid));
+        }
+        if !chunk.is_complete {
+            break;
+        }
+    }
+
+    Ok(if *done < total {
+        End::Interrupted
+    } else {
+        End::Complete
+    })
 }
 
 /// Says where the `total` runs of a shard are, if the batch is split and has a file to resume.
@@ -284,6 +298,10 @@ struct RecordWriter<'s> {
 }
 
 impl RecordWriter<'_> {
+    fn has_output(&self) -> bool {
+        self.journal.is_some() || self.sink.is_some()
+    }
+
     /// Opens the file to resume, and moves the cursor past its runs. `on_run` gets their
     /// summaries, and the sink their records.
     fn resume<B: Batch>(

@@ -47,8 +47,6 @@ pub(crate) fn loader() -> Loader {
 pub(crate) enum HistoryRetention {
     /// The whole history is kept.
     Kept,
-    /// Each record is handed over once, as it is written.
-    Passing,
     /// No record is needed.
     Forgotten,
 }
@@ -57,8 +55,7 @@ impl HistoryRetention {
     /// The options of a run that needs this much.
     pub(crate) fn options(self, overrides: &Overrides, budget: Budget) -> RunOptions {
         let mut options = RunOptions::from(options(overrides));
-        options.forget_past = self != Self::Kept;
-        options.hand_over_records = self == Self::Passing;
+        options.forget_past = self == Self::Forgotten;
         options.budget = budget;
         options
     }

@@ -166,7 +166,7 @@ impl StackReader {
                 self.take_facts_for(&group.paths)?;
                 self.add_stack(group.name, &group.paths)?;
             } else if let Some(text) = self.read_named(path)? {
-                // A file that follows a stack file may be its override, whatever it shows.
+                // An unclear file that follows a stack file may be its override.
                 let is_stack_by_default = plain != PlainFiles::Scenario || !plain_files.is_empty();
                 if is_stack_file(&text).unwrap_or(is_stack_by_default) {
                     self.take_facts_for(std::slice::from_ref(path))?;

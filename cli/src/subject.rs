@@ -2,7 +2,7 @@
 //! or a real engine gives the cluster, and stack files are deployed to it or to a generated one.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::batch::BatchInput;
@@ -43,7 +43,8 @@ impl Sources {
         refuse_several_clusters(&clusters, inputs)?;
 
         if inputs.engine.from_docker {
-            let Some(snapshot) = cluster::snapshot(&inputs.engine, false, color)? else {
+            let redact = false;
+            let Some(snapshot) = cluster::snapshot(&inputs.engine, redact, color)? else {
                 return Ok(None);
             };
             clusters.push(ClusterText {

@@ -40,7 +40,7 @@ impl Command {
             Self::Lint(lint) => outputs.add_reports(&lint.reports.report),
             Self::Sweep(sweep) => outputs.add(sweep.parts.resume.as_ref(), WriteMode::Journal),
             Self::Import(import) => {
-                outputs.add(import.output.as_ref(), scenario_mode(import.force))
+                outputs.add(import.output.as_ref(), scenario_mode(import.force));
             }
             Self::Man(man) => outputs.add(man.out_dir.as_ref(), WriteMode::Folder),
             Self::Playground(page) => outputs.add(page.export.as_ref(), WriteMode::Folder),

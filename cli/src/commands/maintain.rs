@@ -41,6 +41,17 @@ pub(crate) fn run(
     }
     arguments.images.put_into(&mut subject.scenario);
 
+    rehearse_and_report(&subject, &gate, arguments, color)
+}
+
+/// Plays each order of the nodes, and judges and reports the best one.
+fn rehearse_and_report(
+    subject: &Subject,
+    gate: &Gate<'_>,
+    arguments: &args::Maintain,
+    color: Color,
+) -> io::Result<ExitCode> {
+    let budget = arguments.limits.budget();
     let scenario = &subject.scenario;
     let review = subject.review(budget)?;
     let options = subject.input.run_options(budget);
@@ -75,7 +86,7 @@ pub(crate) fn run(
         gate.accepting_command(&best.verdict, &arguments.inputs, subject.project.as_ref());
     let report = build_report(
         arguments,
-        &subject,
+        subject,
         review.as_ref(),
         &best,
         &others,

@@ -31,28 +31,34 @@ pub(super) fn run(
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    let opened = open(path, arguments, color).unwrap_or_else(|why| {
-        complain!("swarmlab: {why}");
-        None
-    });
-    let Some(OpenedPage {
-        text,
-        page,
-        console,
-    }) = opened
-    else {
-        return Ok(ExitCode::Input);
+    let opened = match open(path, arguments, color) {
+        Ok(Some(opened)) => opened,
+        Ok(None) => return Ok(ExitCode::Input),
+        Err(why) => {
+            complain!("swarmlab: {why}");
+            return Ok(ExitCode::Input);
+        }
     };
+    play_and_report(opened, path, arguments, out)
+}
 
+/// Plays an opened page, and writes its report and the copy of `--write-marked`.
+fn play_and_report(
+    opened: OpenedPage,
+    path: &Path,
+    arguments: &Run,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    let text = opened.text;
     let PlayedPage {
         page,
         start,
         session,
         mut runs,
         ..
-    } = page.play_with_fallback(
+    } = opened.page.play_with_fallback(
         Some(&text),
-        console,
+        opened.console,
         &|yaml| start_console(yaml, path, arguments).ok()?.ok(),
         &|page, console| play(page, path, console, arguments.repair),
     );

@@ -25,7 +25,7 @@ pub(super) fn refusal(
     for text in header_texts(request, HOST).chain(host_in_uri) {
         match text.parse() {
             Ok(host) if is_local(&host, listen_address) || is_allowed(&host) => {
-                engine_port = host.port_u16()
+                engine_port = host.port_u16();
             }
             // No browser sends an empty host.
             Err(_) if text.is_empty() => {}
