@@ -37,7 +37,7 @@ struct RequestSchedule {
     /// When the stack is deployed, and requests to the routes that worked before begin.
     begins_at: SimTime,
     /// From when on a failed request means that its route is broken.
-    probes_at: SimTime,
+    probes_from: SimTime,
     ends_at: SimTime,
 }
 
@@ -55,11 +55,11 @@ impl RequestSchedule {
             .unwrap_or(0);
         let warm_at = settled_at.unwrap_or(after.moment().time) + warm_up_ns;
 
-        let probes_at = begins_at + warm_at.since(before.moment().time) + wait_ns(after);
+        let probes_from = begins_at + warm_at.since(before.moment().time) + wait_ns(after);
         Self {
             begins_at,
-            probes_at,
-            ends_at: probes_at + PROBE_NS,
+            probes_from,
+            ends_at: probes_from + PROBE_NS,
         }
     }
 }
@@ -86,15 +86,15 @@ pub(super) fn send(
     // Each entrance gets two clients: one counts the failed requests, and one probes at the end.
     let RequestSchedule {
         begins_at,
-        probes_at,
+        probes_from,
         ends_at,
     } = RequestSchedule::new(before, after, settled_at);
     let mut clients = Vec::new();
     for entrance in &entrances {
         let worked = working_before.contains(&entrance.unmasked_name.as_str());
-        let from = if worked { begins_at } else { probes_at };
+        let from = if worked { begins_at } else { probes_from };
         clients.push(ClientProfile::STRICT.client(entrance, from, ends_at));
-        clients.push(ClientProfile::STRICT.client(entrance, probes_at, ends_at));
+        clients.push(ClientProfile::STRICT.client(entrance, probes_from, ends_at));
     }
 
     let timeout_ns = clients.iter().map(|it| it.timeout.0).max().unwrap_or(0);
