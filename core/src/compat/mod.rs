@@ -12,6 +12,7 @@ mod entry_points;
 mod functions;
 #[doc(hidden)]
 mod members;
+mod methods;
 pub(crate) mod modules;
 mod names;
 mod plain_errors;

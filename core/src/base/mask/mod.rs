@@ -1,5 +1,6 @@
 //! Hides known values in a quoted text. `run::mask` collects the values.
 
+mod finished;
 mod search;
 
 use std::borrow::Cow;

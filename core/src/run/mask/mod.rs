@@ -11,7 +11,6 @@
 //!
 //! Left out: a value that a program has encoded or computed with.
 
-mod finished;
 mod ordinary;
 mod scenario;
 mod stack;
@@ -22,15 +21,26 @@ mod values;
 
 pub(crate) use stack::{StackWords, is_apart};
 pub use values::KnownValues;
+pub(crate) use values::mask_for_field;
 
 pub use crate::base::mask::ValueMask;
 use crate::run::scenario::ParsedScenario;
 
-impl ValueMask {
-    /// The mask for reports about a scenario.
-    pub fn of(scenario: &ParsedScenario) -> Self {
+impl ParsedScenario {
+    /// Builds the mask for reports about the scenario.
+    pub(crate) fn build_mask(&self) -> ValueMask {
         let mut values = KnownValues::default();
-        values.add_scenario(scenario);
+        values.add_scenario(self);
         values.mask()
+    }
+
+    /// Returns the mask that may have been applied to the stored results of a sweep's or a check's
+    /// runs.
+    pub(crate) fn mask_of_records(&self) -> ValueMask {
+        if self.mask.is_empty() {
+            self.build_mask()
+        } else {
+            self.mask.clone()
+        }
     }
 }

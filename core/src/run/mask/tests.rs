@@ -16,7 +16,7 @@ fn of_stack(stack: &Value, variables: &Value) -> ValueMask {
         "files": {"s.yml": stack.to_string(), "web.env": "FROM_FILE=in-the-file\n"},
         "steps": [{"run": "docker stack deploy -c s.yml shop"}],
     });
-    ValueMask::of(
+    ParsedScenario::build_mask(
         &ParsedScenario::parse(&text.to_string())
             .expect("a scenario")
             .0,
@@ -91,7 +91,7 @@ steps:
 - run: docker service update --mount-add type=bind,src=/srv/$WORD,dst=/data shop
 - run: docker service update --env-add B=added-word --bogus shop
 ";
-    let mask = ValueMask::of(&ParsedScenario::parse(text).expect("a scenario").0);
+    let mask = ParsedScenario::build_mask(&ParsedScenario::parse(text).expect("a scenario").0);
     let texts = [
         "declared-word exported-word option-word pattern-word added-word",
         "shop first-round redis",

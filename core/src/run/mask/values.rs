@@ -402,23 +402,21 @@ fn escaped_forms(value: &str) -> Vec<String> {
     ]
 }
 
-impl ValueMask {
-    /// Creates a mask that shows `${NAME}` for the values of `variables` and for each of their
-    /// words, however short. Apply it only to the field into which the variables are substituted.
-    pub(crate) fn of_field<'v>(variables: impl Iterator<Item = (&'v str, &'v str)>) -> Self {
-        let mut needles = Needles::default();
-        for (name, value) in variables {
-            let unquoted = value.replace(['"', '\'', '\\'], "");
-            let parts = value.split(|it: char| super::is_apart(it) || it == '\\');
-            for part in parts.chain(unquoted.split_whitespace()).chain([value]) {
-                let fit = if part.len() < FIELD_PART_BYTES_MIN {
-                    Fit::Word
-                } else {
-                    Fit::Anywhere
-                };
-                needles.add(part, fit, &format!("${{{name}}}"));
-            }
+/// Creates a mask that shows `${NAME}` for the values of `variables` and for each of their
+/// words, however short. Apply it only to the field into which the variables are substituted.
+pub(crate) fn mask_for_field<'v>(variables: impl Iterator<Item = (&'v str, &'v str)>) -> ValueMask {
+    let mut needles = Needles::default();
+    for (name, value) in variables {
+        let unquoted = value.replace(['"', '\'', '\\'], "");
+        let parts = value.split(|it: char| super::is_apart(it) || it == '\\');
+        for part in parts.chain(unquoted.split_whitespace()).chain([value]) {
+            let fit = if part.len() < FIELD_PART_BYTES_MIN {
+                Fit::Word
+            } else {
+                Fit::Anywhere
+            };
+            needles.add(part, fit, &format!("${{{name}}}"));
         }
-        Self::new(needles)
     }
+    ValueMask::new(needles)
 }

@@ -86,7 +86,7 @@ fn kind_and_fields(what: &RecordKind, ids: &IdTexts) -> (&'static str, Value) {
 
 /// Like [`record`], but hides the values of `mask` in commands, outputs, errors and specs.
 pub fn masked_record(plain: &Record, ids: &IdTexts, mask: &ValueMask) -> Value {
-    let mut masked = record(&mask.record(plain), ids);
+    let mut masked = record(&plain.masked(mask), ids);
 
     if !mask.is_empty()
         && let Some(Value::Object(fields)) = masked.get_mut("value")

@@ -1,19 +1,18 @@
-//! Hides values in a document or a verdict that a library's caller has made without a mask.
+//! Hides values in a document that a library's caller has made without a mask.
 
 use super::document::{Document, DocumentPart};
-use super::verdict::Verdict;
 use crate::run::mask::ValueMask;
 
-impl ValueMask {
-    /// Hides the values in a document, before a format wraps and escapes its texts.
-    pub fn document(&self, document: &mut Document) {
-        let mut texts = vec![&mut document.title, &mut document.headline];
-        for case in &mut document.cases {
+impl Document {
+    /// Hides the values in the document, before a format wraps and escapes its texts.
+    pub(crate) fn hide_values(&mut self, mask: &ValueMask) {
+        let mut texts = vec![&mut self.title, &mut self.headline];
+        for case in &mut self.cases {
             texts.extend([&mut case.name, &mut case.text]);
             texts.extend(case.place.iter_mut().map(|it| &mut it.file));
         }
 
-        for part in &mut document.parts {
+        for part in &mut self.parts {
             match part {
                 DocumentPart::Heading(text) | DocumentPart::Paragraph(text) => texts.push(text),
                 DocumentPart::List(items) => {
@@ -30,19 +29,14 @@ impl ValueMask {
                     texts.extend(chart.lines.iter_mut().map(|it| &mut it.name));
                 }
                 DocumentPart::Picture { svg, caption } => {
-                    *svg = self.drawing(svg);
+                    *svg = mask.drawing(svg);
                     texts.push(caption);
                 }
             }
         }
 
         for text in texts {
-            self.edit(text);
+            mask.edit(text);
         }
-    }
-
-    /// Hides the values in a verdict.
-    pub fn verdict(&self, verdict: &mut Verdict) {
-        verdict.edit_texts(&|text| self.edit(text));
     }
 }

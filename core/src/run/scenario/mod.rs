@@ -90,6 +90,7 @@ pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, Import
 pub(crate) use spec_patch::SpecPatch;
 pub use step::Step;
 pub(crate) use teaching::{AnswerKind, FIRST_REVISION, HelpUsed, Teaching};
+pub(crate) use ties::tie_override;
 pub use timing::Timing;
 pub(crate) use traffic::CLIENT_COUNT_MAX;
 pub(crate) use variant::{ScenarioVariant, VARIANT_COUNT_MAX};

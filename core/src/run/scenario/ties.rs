@@ -39,19 +39,17 @@ impl ParsedScenario {
     }
 }
 
-impl TieRule {
-    /// Returns the override that gives the input of a batch this rule: a value for `Options::ties`
-    /// if [`Ties`] has one, or else a setting of the key `ties`.
-    pub fn to_override(self) -> (Option<Ties>, Option<Setting>) {
-        match self {
-            Self::ByName | Self::Seeded => (Some(self.into()), None),
-            Self::Realistic => {
-                let setting = Setting {
-                    name: "ties".to_owned(),
-                    value: "realistic".to_owned(),
-                };
-                (None, Some(setting))
-            }
+/// Returns the override that gives the input of a batch this rule: a value for `Options::ties`
+/// if [`Ties`] has one, or else a setting of the key `ties`.
+pub(crate) fn tie_override(rule: TieRule) -> (Option<Ties>, Option<Setting>) {
+    match rule {
+        TieRule::ByName | TieRule::Seeded => (Some(rule.into()), None),
+        TieRule::Realistic => {
+            let setting = Setting {
+                name: "ties".to_owned(),
+                value: "realistic".to_owned(),
+            };
+            (None, Some(setting))
         }
     }
 }

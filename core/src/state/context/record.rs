@@ -126,26 +126,28 @@ impl super::Context {
     }
 }
 
-impl ValueMask {
-    /// Returns a record with the values hidden in its line, its output, its message or the error of
+impl Record {
+    /// Returns the record with the values hidden in its line, its output, its message or the error of
     /// its task.
-    pub(crate) fn record<'r>(&self, record: &'r Record) -> Cow<'r, Record> {
-        if self.is_empty() {
-            return Cow::Borrowed(record);
+    pub(crate) fn masked(&self, mask: &ValueMask) -> Cow<'_, Self> {
+        if mask.is_empty() {
+            return Cow::Borrowed(self);
         }
 
-        let mut shown = record.clone();
+        let mut shown = self.clone();
         match &mut shown.what {
             RecordKind::Command { line: text, .. } | RecordKind::Output { text, .. } => {
-                self.edit(text);
+                mask.edit(text);
             }
             RecordKind::Fault { what: message, .. }
-            | RecordKind::Expectation { seen: message, .. } => *message = message.masked(self),
+            | RecordKind::Expectation { seen: message, .. } => *message = message.masked(mask),
             RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. } => match change {
-                Change::Task(Delta::Created(task) | Delta::Deleted(task)) => self.task_error(task),
+                Change::Task(Delta::Created(task) | Delta::Deleted(task)) => {
+                    mask_task_error(mask, task)
+                }
                 Change::Task(Delta::Updated { old, new }) => {
-                    self.task_error(old);
-                    self.task_error(new);
+                    mask_task_error(mask, old);
+                    mask_task_error(mask, new);
                 }
                 _ => {}
             },
@@ -153,11 +155,11 @@ impl ValueMask {
         }
         Cow::Owned(shown)
     }
+}
 
-    fn task_error(&self, task: &mut Arc<Task>) {
-        if let Cow::Owned(error) = task.shown_error(self) {
-            Arc::make_mut(task).status.err = error.into();
-        }
+fn mask_task_error(mask: &ValueMask, task: &mut Arc<Task>) {
+    if let Cow::Owned(error) = task.shown_error(mask) {
+        Arc::make_mut(task).status.err = error.into();
     }
 }
 

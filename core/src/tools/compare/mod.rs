@@ -184,7 +184,7 @@ impl<'s> Comparing<'s> {
             run.watch.see(&record);
             let pieces = run.timeline_builder.add_unmerged(&record);
             self.alignment
-                .see(side, &run.scenario.mask.record(&record), pieces);
+                .see(side, &record.masked(&run.scenario.mask), pieces);
         }
         true
     }

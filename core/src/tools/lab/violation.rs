@@ -2,7 +2,6 @@
 
 use super::{Counterexample, Error, Lab, Operation, Session, rivals};
 use crate::base::collections::StableSort as _;
-use crate::base::mask::ValueMask;
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
 use crate::tools::explore::conclusion::account::{Breach, RunAccount};
@@ -34,7 +33,7 @@ impl Session {
         kept.description = Some(effect.clone());
 
         // A session hides nothing from its test, but this text ends up in the logs of CI.
-        let mask = ValueMask::of_records(&kept);
+        let mask = kept.mask_of_records();
         let mut end = self.simulation().with_mask(&mask);
         end.finish();
         let mut scenario = self.without_operations();

@@ -11,7 +11,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::credentials::{self, MASK, TextKind};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
-use crate::run::mask::{KnownValues, StackWords, ValueMask, is_apart};
+use crate::run::mask::{KnownValues, StackWords, ValueMask, is_apart, mask_for_field};
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 
@@ -120,7 +120,7 @@ impl HiddenValues {
         } else {
             Vec::new()
         };
-        let field_mask = ValueMask::of_field(variables.iter().copied());
+        let field_mask = mask_for_field(variables.iter().copied());
 
         each_text(
             field.before.iter_mut().chain(&mut field.after),

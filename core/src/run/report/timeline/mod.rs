@@ -366,7 +366,7 @@ impl<'s> TimelineBuilder<'s> {
     }
 
     fn add_record(&mut self, record: &Record) {
-        let record = &*self.mask.record(record);
+        let record = &*record.masked(&self.mask);
         let at = record.at;
         self.now = at;
         self.switch_to_swarm_of(record);

@@ -96,7 +96,7 @@ fn explain(simulation: &Simulation, task: &Task) -> Why {
     let masked: Vec<_> = simulation
         .records()
         .iter()
-        .map(|record| context.mask.record(record).into_owned())
+        .map(|record| record.masked(&context.mask).into_owned())
         .collect();
     why.life = life::of(&masked, task.id, &context.ids);
 

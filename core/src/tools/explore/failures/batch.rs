@@ -127,7 +127,7 @@ impl CaseBatch {
             None => json!({ "check": search }),
             Some(count) => json!({ "check": search, "random_runs": count }),
         };
-        let mask = ValueMask::of_records(scenario);
+        let mask = scenario.mask_of_records();
         let mut batch = Self::of(input.ids(&parameters), mask, check);
         batch.number_runs_like(first_record);
         Ok(batch)

@@ -73,7 +73,7 @@ impl SequenceBatch {
         _first_record: &str,
     ) -> Result<Self, Diagnostics> {
         let space = SearchSpace::new(scenario, &input.options.into(), search)?;
-        Ok(Self::of(input, ValueMask::of_records(scenario), space))
+        Ok(Self::of(input, scenario.mask_of_records(), space))
     }
 
     /// Returns the numbers of the turns that must be played before the search can list more runs.

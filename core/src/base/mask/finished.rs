@@ -9,7 +9,6 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use super::ValueMask;
-use crate::run::scenario::ParsedScenario;
 
 /// The JSON keys whose values swarmlab generates itself. They are never masked, even if they match
 /// a hidden value.
@@ -18,16 +17,6 @@ const GENERATED_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"
 type HideValues = for<'t> fn(&ValueMask, &'t str) -> Cow<'t, str>;
 
 impl ValueMask {
-    /// Returns the mask that may have been applied to the stored results of a sweep's or a check's
-    /// runs.
-    pub(crate) fn of_records(scenario: &ParsedScenario) -> Self {
-        if scenario.mask.is_empty() {
-            Self::of(scenario)
-        } else {
-            scenario.mask.clone()
-        }
-    }
-
     /// Returns an SVG drawing with the values hidden in its text. Attributes and styles are
     /// unchanged.
     pub fn drawing(&self, svg: &str) -> String {
