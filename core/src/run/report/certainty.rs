@@ -1,6 +1,7 @@
 //! How completely a search has covered the possible placements and timings, and how often a finding
 //! occurs.
 
+use crate::base::plural::counted;
 use std::fmt;
 
 use serde::Serialize;
@@ -93,19 +94,19 @@ impl Certainty {
     /// Says which runs a search has played.
     pub(crate) fn played(self) -> String {
         let covered = match (self.kind, self.seeds) {
-            (_, Some(seeds)) => return format!("a sample of {}", counted(seeds, "seed")),
+            (_, Some(seeds)) => return format!("a sample of {}", counted(grouped(seeds), "seed")),
             (CertaintyKind::EveryChoice, None) => "every placement, earliest and latest timings",
             (_, None) => "a sample of placements and timings",
         };
 
-        let directed = counted(self.runs, "directed run");
-        let random = counted(self.random_runs, "random run");
+        let directed = counted(grouped(self.runs), "directed run");
+        let random = counted(grouped(self.random_runs), "random run");
         format!("{directed} ({covered}) and {random}")
     }
 
     /// Says in a few words how a fix was tested.
     pub(crate) fn brief(self) -> String {
-        let runs = counted(self.runs + self.random_runs, "run");
+        let runs = counted(grouped(self.runs + self.random_runs), "run");
         match (self.kind, self.seeds) {
             (CertaintyKind::EveryChoice, _) => format!("with every placement in {runs}"),
             (CertaintyKind::Sample, None) => format!("in a sample of {runs}"),
@@ -136,15 +137,6 @@ impl fmt::Display for Certainty {
             CertaintyKind::EveryChoice | CertaintyKind::Sample => write!(f, "in {}", self.played()),
         }
     }
-}
-
-/// Returns a number with its noun, as in `1,240 runs`.
-fn counted(count: u64, noun: &str) -> String {
-    format!(
-        "{} {noun}{}",
-        grouped(count),
-        if count == 1 { "" } else { "s" }
-    )
 }
 
 impl fmt::Display for Odds {

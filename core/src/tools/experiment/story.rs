@@ -3,6 +3,7 @@
 
 use super::ExperimentRun;
 use crate::base::collections::FlatSet;
+use crate::base::plural::counted;
 use crate::base::time::{SimTime, format_duration};
 use crate::run::report::steps::{NodePhrase, event, sets_up, whole_event};
 use crate::run::scenario::{Action, NodeSetup, ParsedScenario, SHUTDOWN_NS, Setting, Step};
@@ -54,10 +55,6 @@ fn joined(mut clauses: Vec<String>) -> Option<String> {
     Some(format!("{}, and {last}", clauses.join(", ")))
 }
 
-fn counted(count: u64, word: &str) -> String {
-    format!("{count} {word}{}", if count == 1 { "" } else { "s" })
-}
-
 /// Returns the range of a count over the variants, such as `3 to 5 managers`, or `None` if it is
 /// always 0.
 fn count_range(
@@ -83,7 +80,7 @@ fn set_up(variants: &[PlayedVariant<'_>]) -> Option<String> {
     let swarm = variants.first()?.run.simulation.swarm();
     let services: Vec<_> = swarm.kernel.store.services().collect();
     if services.len() > SERVICE_COUNT_MAX {
-        parts.push(counted(services.len() as u64, "service"));
+        parts.push(counted(services.len(), "service"));
     } else {
         parts.extend(services.iter().map(|it| describe_service(variants, it)));
     }

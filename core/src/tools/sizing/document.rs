@@ -3,6 +3,7 @@
 use super::trial::QUORUM;
 use super::{ADDED_MAX, Obstacle, Sizing};
 use crate::base::collections::FlatSet;
+use crate::base::plural::counted;
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, Table, TestCase};
@@ -98,34 +99,28 @@ fn title(sizing: &Sizing) -> String {
     format!("The smallest cluster that survives the loss of a {lost}")
 }
 
-fn workers(count: usize) -> String {
-    let plural = if count == 1 { "" } else { "s" };
-    format!("{count} worker{plural}")
-}
-
 /// Says how many workers are enough.
 fn size_sentence(sizing: &Sizing) -> String {
-    let plural = if sizing.managers == 1 { "" } else { "s" };
-    let managers = format!("{} manager{plural}", sizing.managers);
+    let managers = counted(sizing.managers, "manager");
 
     match (sizing.workers, sizing.present_workers) {
         (None, _) => format!("No number of workers is enough, with up to {ADDED_MAX} added."),
         (Some(0), None) if sizing.managers == 1 => format!("{managers} without workers is enough."),
         (Some(0), None) => format!("{managers} without workers are enough."),
-        (Some(count), None) => format!("{managers} and {} are enough.", workers(count)),
+        (Some(count), None) => format!("{managers} and {} are enough.", counted(count, "worker")),
         (Some(count), Some(present)) if count < present => format!(
             "The cluster is large enough: {} would do, and it has {present}.",
-            workers(count)
+            counted(count, "worker")
         ),
         (Some(count), Some(present)) if count == present => {
             format!(
                 "The cluster is just large enough with its {}.",
-                workers(count)
+                counted(count, "worker")
             )
         }
         (Some(count), Some(present)) => format!(
             "The cluster is too small: it needs {}, and has {present}.",
-            workers(count)
+            counted(count, "worker")
         ),
     }
 }

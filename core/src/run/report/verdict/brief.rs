@@ -4,6 +4,7 @@
 use super::ranking::WORST_COUNT;
 use super::{Assumption, AssumptionKind, Certainty, CertaintyKind, Verdict};
 use crate::base::collections::FlatSet;
+use crate::base::plural::counted;
 use crate::run::cause::CauseChain;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, code_of, text};
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding, untested};
@@ -588,10 +589,6 @@ fn service_names<'f>(
         .filter_map(|finding| finding.service())
         .collect();
     names.into_iter().collect()
-}
-
-fn counted(count: usize, what: &str) -> String {
-    format!("{count} {what}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Joins names as `a, b and c`. A long list is cut off, and ends with `and 3 more`.

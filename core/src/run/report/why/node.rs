@@ -8,8 +8,9 @@ use super::ABSENCE_COUNT_MAX;
 use super::absence::{AbsenceFinder, TaskAbsence, unavailability};
 use super::caveats::outdated_view;
 use super::history::counted_node;
-use super::summary::{PlacementHistory, counted_tasks};
+use super::summary::PlacementHistory;
 use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::plural::counted;
 use crate::base::time::{SimTime, format_briefly};
 use crate::manager::scheduler::filters::host_port::port_text;
 use crate::manager::scheduler::filters::resource::{bytes, cpus};
@@ -153,7 +154,7 @@ fn summarize(node: &Node, tenants: &[NodeTenant]) -> String {
         0 => format!("{name} has no task."),
         count => format!(
             "{name} has {}: {}.",
-            counted_tasks(count),
+            counted(count, "task"),
             listed(&services)
         ),
     };

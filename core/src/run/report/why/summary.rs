@@ -6,6 +6,7 @@ use super::balance::{Distribution, Imbalance, NodeLoad};
 use super::history::{self, AssignedTask, Episode, PlacementEventKind as Kind};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{IdTexts, NodeId};
+use crate::base::plural::counted;
 use crate::base::time::{SimTime, format_briefly};
 use crate::docker::cli::print::natural;
 use crate::manager::orchestrator::task::parse_constraints;
@@ -114,7 +115,7 @@ impl<'r> PlacementHistory<'r> {
                 let completed = ended.filter(|it| it.status.state == TaskState::Complete);
                 format!(
                     "{name} is a job that has completed {}, and now has {}",
-                    counted_tasks(completed.count()),
+                    counted(completed.count(), "task"),
                     locations(placement)
                 )
             }
@@ -447,7 +448,7 @@ fn extremes(placement: &Distribution, imbalance: &Imbalance<'_>) -> String {
     let mut text = format!(
         "{} of its {} {preposition} {} and {} {preposition} {}",
         fullest.task_count(),
-        counted_tasks(placement.task_count()),
+        counted(placement.task_count(), "task"),
         fullest.name,
         emptiest.task_count(),
         emptiest.name
@@ -500,14 +501,14 @@ fn locations(placement: &Distribution) -> String {
         let places = if is_by_node { "nodes" } else { "groups" };
         return format!(
             "{} {preposition} {} {places}",
-            counted_tasks(placement.task_count()),
+            counted(placement.task_count(), "task"),
             groups.len()
         );
     }
 
     let mut text = format!(
         "{} {preposition} {}",
-        counted_tasks(first.task_count()),
+        counted(first.task_count(), "task"),
         first.name
     );
     for group in others {
@@ -519,11 +520,4 @@ fn locations(placement: &Distribution) -> String {
         );
     }
     text
-}
-
-pub(super) fn counted_tasks(count: usize) -> String {
-    match count {
-        1 => "1 task".to_owned(),
-        _ => format!("{count} tasks"),
-    }
 }

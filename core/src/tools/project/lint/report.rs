@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use super::LintReport;
 use super::deploy::LoneStack;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::plural::counted;
 use crate::docker::compose;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
@@ -65,10 +66,6 @@ fn reword_advice(advice: &mut Advice, stack: &LoneStack) {
 
 pub(super) fn tested_fix(finding: &RatedFinding) -> Option<&Advice> {
     finding.review.as_ref()?.change.as_ref()
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Returns the tested fix of a finding, or else its general advice.
