@@ -274,7 +274,7 @@ impl Meter {
     }
 
     /// Whether [`Self::forgive`] would give back more than a tenth of the budget.
-    pub(crate) const fn is_worn(&self) -> bool {
+    pub(crate) const fn is_worth_forgiving(&self) -> bool {
         let limit = self.limit();
         let spent = self.spent.saturating_sub(self.forgiven);
         spent.work_bytes > limit.work_bytes / 10 || spent.memory_bytes > limit.memory_bytes / 10
@@ -310,7 +310,7 @@ impl Allowance {
         let mut spent = self.spent.get();
         spent.add(expense);
         self.spent.set(spent);
-        self.lasts()
+        self.can_continue()
     }
 
     /// Pays for comparing each of `count` things with each of `other_count` things.
@@ -324,7 +324,7 @@ impl Allowance {
         if bytes > TEXT_BYTES_MAX {
             self.refuse("stopped: a program reads or writes more than 16 MiB");
         }
-        self.lasts()
+        self.can_continue()
     }
 
     /// Stops the step at a fixed limit. The first reason is kept.
@@ -333,7 +333,7 @@ impl Allowance {
     }
 
     /// Whether the step may go on.
-    pub(crate) fn lasts(&self) -> bool {
+    pub(crate) fn can_continue(&self) -> bool {
         self.reason().is_none()
     }
 

@@ -165,7 +165,7 @@ impl<'e> Expander<'e> {
     }
 
     fn check_budget(&self) -> Result<(), Stop> {
-        if self.made_bytes.get() > MADE_BYTES_MAX || !self.allowance.lasts() {
+        if self.made_bytes.get() > MADE_BYTES_MAX || !self.allowance.can_continue() {
             return Err(Stop::too_long());
         }
         Ok(())

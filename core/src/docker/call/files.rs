@@ -161,7 +161,7 @@ impl DryRun {
 
 /// The files that a program reads, as its arguments name them.
 fn read_by_call(call: Call, client: &HostShells) -> Vec<String> {
-    if let Some(AttendedCommand::Compose(Ok(command))) = AttendedCommand::of(&call) {
+    if let Some(AttendedCommand::Compose(Ok(command))) = AttendedCommand::from_call(&call) {
         return compose::files_for(&command);
     }
     if let [program, arguments @ .., _target] = call.words.as_slice()

@@ -21,7 +21,7 @@ pub(crate) enum AttendedCommand {
 
 impl AttendedCommand {
     /// Returns the attended command that a call runs, or `None` for any other call.
-    pub(crate) fn of(call: &Call) -> Option<Self> {
+    pub(crate) fn from_call(call: &Call) -> Option<Self> {
         let (name, arguments) = call.words.split_first()?;
         if name.rsplit('/').next() == Some("docker-compose") {
             return Some(Self::Compose(ComposeCommand::read(&[], arguments)));

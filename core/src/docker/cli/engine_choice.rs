@@ -18,7 +18,7 @@ pub(crate) enum EngineChoice {
 }
 
 impl EngineChoice {
-    pub(crate) fn of(call: &Call) -> Result<Self, CommandOutput> {
+    pub(crate) fn from_call(call: &Call) -> Result<Self, CommandOutput> {
         let global_flags = match call.words.get(1..) {
             Some(words @ [first, ..]) if first.starts_with('-') => {
                 flags::parse(&ROOT.flags, false, words).unwrap_or_default()

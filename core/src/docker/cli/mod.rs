@@ -122,7 +122,7 @@ pub struct Invocation {
 
 impl Invocation {
     /// Returns the command of a call, if that is a valid one of docker.
-    pub(crate) fn of_call(call: &shell::Call) -> Option<Self> {
+    pub(crate) fn from_call(call: &shell::Call) -> Option<Self> {
         if call.program != Some(shell::Outside::Docker) {
             return None;
         }

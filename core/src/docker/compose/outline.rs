@@ -60,7 +60,7 @@ pub(crate) struct StackOutline {
 }
 
 impl StackOutline {
-    pub(crate) fn of(text: &str) -> Self {
+    pub(crate) fn parse(text: &str) -> Self {
         let root = parse(text).ok().map(|it| it.root);
         let keys = match &root {
             Some(root) => root.entries().iter().map(|it| it.key.clone()).collect(),
@@ -76,7 +76,7 @@ impl StackOutline {
             return Some(false);
         }
 
-        let keys = Self::of(text).keys;
+        let keys = Self::parse(text).keys;
         let has = |wanted: &[&str]| keys.iter().any(|it| wanted.contains(&it.as_str()));
         if has(&SCENARIO_KEYS) {
             Some(false)

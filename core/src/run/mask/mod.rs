@@ -19,7 +19,7 @@ mod tests;
 mod unparsed;
 mod values;
 
-pub(crate) use stack::{StackWords, is_apart};
+pub(crate) use stack::{StackWords, is_word_separator};
 pub use values::KnownValues;
 pub(crate) use values::mask_for_field;
 

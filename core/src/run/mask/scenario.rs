@@ -287,7 +287,7 @@ impl KnownValues {
 
     /// Adds the names and values in a call of a program.
     fn add_call(&mut self, call: &Call, client: &HostShells) {
-        let Some(invocation) = Invocation::of_call(call) else {
+        let Some(invocation) = Invocation::from_call(call) else {
             return self.add_other_call(call, client);
         };
         self.add_command_specific_values(&invocation, call, client);

@@ -53,7 +53,7 @@ impl StackWords {
 }
 
 /// Whether a letter separates the words of a command or a label.
-pub(crate) fn is_apart(letter: char) -> bool {
+pub(crate) fn is_word_separator(letter: char) -> bool {
     letter.is_whitespace() || "=\"'".contains(letter)
 }
 
@@ -162,7 +162,10 @@ impl KnownValues {
             }
         }
 
-        let old_words = old.texts.iter().flat_map(|text| text.split(is_apart));
+        let old_words = old
+            .texts
+            .iter()
+            .flat_map(|text| text.split(is_word_separator));
         for word in old_words.filter(|word| !new_words.has(word)) {
             self.add(ValueSource::Replaced, "", word);
         }
@@ -249,7 +252,7 @@ impl KnownValues {
 
         if !path.first().is_some_and(|section| is_extension(section)) {
             let unescaped = text.written.replace("$$", "$");
-            let literal = unescaped.split(is_apart).chain([last_key]);
+            let literal = unescaped.split(is_word_separator).chain([last_key]);
             words.literal.extend(literal.map(str::to_owned));
         }
     }

@@ -408,7 +408,7 @@ pub(crate) fn mask_for_field<'v>(variables: impl Iterator<Item = (&'v str, &'v s
     let mut needles = Needles::default();
     for (name, value) in variables {
         let unquoted = value.replace(['"', '\'', '\\'], "");
-        let parts = value.split(|it: char| super::is_apart(it) || it == '\\');
+        let parts = value.split(|it: char| super::is_word_separator(it) || it == '\\');
         for part in parts.chain(unquoted.split_whitespace()).chain([value]) {
             let fit = if part.len() < FIELD_PART_BYTES_MIN {
                 Fit::Word

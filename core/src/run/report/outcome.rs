@@ -337,7 +337,7 @@ fn verdict_of_run(
     let observer = SwarmObserver::of(simulation).after_waiting(is_overtime);
     let observed = observer.findings().into_iter().map(RatedFinding::from);
     let unmet = problems.iter().filter_map(Problem::unmet);
-    verdict.note("run", unmet.chain(observed));
+    verdict.set_findings_without_failing("run", unmet.chain(observed));
     verdict.note_causes(simulation.swarm(), SimTime::ZERO, uptime::of(simulation));
     verdict
 }

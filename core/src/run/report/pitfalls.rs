@@ -69,7 +69,7 @@ pub(super) fn keeps_failing(swarm: &Swarm, service: &Service) -> bool {
 
 /// Whether the window of a restart policy is too short for the attempts that it allows, so that
 /// their limit is never reached.
-pub(crate) fn endless_attempts(policy: &RestartPolicy) -> bool {
+pub(crate) fn never_reaches_max_attempts(policy: &RestartPolicy) -> bool {
     let RestartPolicy {
         delay_ns,
         max_attempts,
@@ -80,7 +80,7 @@ pub(crate) fn endless_attempts(policy: &RestartPolicy) -> bool {
 }
 
 /// Whether the next task of a slot can start while the old one is still stopping.
-pub(crate) fn outlives_successor(spec: &TaskSpec) -> bool {
+pub(crate) fn may_overlap_successor(spec: &TaskSpec) -> bool {
     let grace_ns = spec.container.stop_grace_period_ns;
     grace_ns.is_some_and(|grace_ns| grace_ns > OLD_TASK_TIMEOUT_NS)
 }
@@ -183,7 +183,7 @@ impl<'s> PitfallFinder<'s> {
             };
             if self.have_overlapped(previous, task)
                 && is_replaced(previous)
-                && outlives_successor(&previous.spec)
+                && may_overlap_successor(&previous.spec)
             {
                 let grace_ns = previous.spec.container.stop_grace_period_ns.unwrap_or(0);
                 return Some(Pitfall {
@@ -214,7 +214,7 @@ impl<'s> PitfallFinder<'s> {
     /// short.
     fn restart_window(&self) -> Option<Pitfall> {
         let policy = self.service.spec.task.restart.unwrap_or_default();
-        if !endless_attempts(&policy) {
+        if !never_reaches_max_attempts(&policy) {
             return None;
         }
 

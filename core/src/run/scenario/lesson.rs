@@ -434,7 +434,9 @@ fn question_to_file(ask: &Question, teaching: &Teaching, first_manager: &str) ->
 pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
     // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an
     // error.
-    let has_fault = teaching.struck(&scenario.steps, lesson.begins).is_some();
+    let has_fault = teaching
+        .failing_node(&scenario.steps, lesson.begins)
+        .is_some();
     let any_of = if has_fault {
         teaching.any_of.clone()
     } else {

@@ -108,7 +108,7 @@ impl Setting {
 
     /// Returns the change that this setting would be in a variant of a scenario.
     pub(crate) fn as_edit(&self, scenario: &ParsedScenario) -> Option<ScenarioEdit> {
-        let edit = ScenarioEdit::of_variant(&self.to_string(), scenario).ok()?;
+        let edit = ScenarioEdit::parse_in_variant(&self.to_string(), scenario).ok()?;
         scenario.with_full_name(edit).ok()
     }
 

@@ -133,7 +133,7 @@ impl AnswerKind {
 
 impl Teaching {
     /// The node of `any_of` that a fault strikes once the lesson has begun.
-    pub(crate) fn struck(&self, steps: &[Step], begins: SimTime) -> Option<&String> {
+    pub(crate) fn failing_node(&self, steps: &[Step], begins: SimTime) -> Option<&String> {
         steps
             .iter()
             .filter(|step| step.at >= begins)
@@ -201,7 +201,7 @@ impl Teaching {
 
         let begins = checker.begins.unwrap_or_default();
         if let Some(first_node) = self.any_of.first()
-            && self.struck(steps, begins).is_none()
+            && self.failing_node(steps, begins).is_none()
         {
             let message = "no fault hits one of these nodes after the lesson has begun";
             let help = format!("add a step such as `{{at: begins+1m, crash: {first_node}}}`");

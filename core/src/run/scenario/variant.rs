@@ -30,7 +30,7 @@ pub(super) struct VariantFile {
     /// The heading of its column.
     name: String,
     /// Its changes, as `--set` takes them: `managers=5`, `web.update-order=start-first`, variables
-    /// and the paths of keys. `docs/guides/experiments.md` lists them.
+    /// and the paths of keys. `docs/reference/changes.md` lists them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     set: Vec<String>,
     /// Steps that only this variant has.
@@ -74,7 +74,9 @@ impl ParsedScenario {
         }
 
         for text in changes {
-            model.edits.push(ScenarioEdit::of_variant(text, self)?);
+            model
+                .edits
+                .push(ScenarioEdit::parse_in_variant(text, self)?);
         }
         model.name = self.free_variant_name(name)?;
         self.variants.push(model);
@@ -292,7 +294,7 @@ impl VariantEditReader<'_> {
     }
 
     fn parse_edit(&mut self, text: &str) -> Result<ScenarioEdit, EditError> {
-        let edit = ScenarioEdit::of_variant(text, self.story)?;
+        let edit = ScenarioEdit::parse_in_variant(text, self.story)?;
         if edit.is_path() {
             self.path_count += 1;
             if self.path_count > PATH_COUNT_MAX {

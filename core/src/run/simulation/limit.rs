@@ -98,7 +98,7 @@ impl Simulation {
     /// Gives a session most of its budget back, so that it can last for any time.
     pub(crate) fn renew_budget(&mut self) {
         let meter = self.swarm().kernel.meter;
-        if meter.is_worn()
+        if meter.is_worth_forgiving()
             && meter.exceeded().is_none()
             && !self.history.world().lines.are_all_steps
         {

@@ -11,7 +11,11 @@ impl Verdict {
     /// findings that follow from a service's single replica or node, only one is kept: a failing
     /// one first, then an outage.
     pub(crate) fn finding_list(&self) -> Vec<(&RatedFinding, bool)> {
-        let mut obvious: Vec<_> = self.findings.iter().filter(|it| it.is_obvious()).collect();
+        let mut obvious: Vec<_> = self
+            .findings
+            .iter()
+            .filter(|it| it.is_single_point_of_failure())
+            .collect();
         obvious.order_by_key(|it| Reverse((it.fails, it.kind == FindingKind::Outage, it.severity)));
         let mut services = FlatSet::new();
         obvious.retain(|&it| services.insert(it.service()));

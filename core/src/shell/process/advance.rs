@@ -149,7 +149,7 @@ impl Process {
         if let Some(why) = allowance.reason() {
             self.snag = Some(Snag::Limit(why));
         }
-        allowance.lasts()
+        allowance.can_continue()
     }
 
     /// Whether it was in the same state before, at this moment (Brent's cycle detection).

@@ -81,7 +81,7 @@ impl Io<'_> {
     /// Makes a path absolute, pays for it, and records that the program has used it.
     pub(super) fn path(&self, name: &str) -> String {
         let path = absolute(&self.shell.directory, name);
-        if path != "/dev/null" && self.allowance.lasts() {
+        if path != "/dev/null" && self.allowance.can_continue() {
             self.paths.borrow_mut().push(path.clone());
         }
         self.allowance.spend(Expense::passing(path.len() as u64));

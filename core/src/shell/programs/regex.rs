@@ -71,7 +71,7 @@ impl Regex {
         ignores_case: bool,
         allowance: &Allowance,
     ) -> Result<Self, String> {
-        if !allowance.lasts() {
+        if !allowance.can_continue() {
             return Err(String::new());
         }
 
@@ -133,7 +133,7 @@ impl Regex {
         };
 
         (first..letters.len())
-            .take_while(|_| allowance.lasts())
+            .take_while(|_| allowance.can_continue())
             .find_map(|start| search.match_at(start))
     }
 
@@ -179,7 +179,7 @@ impl RegexSearch<'_> {
         self.backtrack
             .push(RegexBacktrack::Try { step: 0, at: start });
 
-        while self.allowance.lasts() {
+        while self.allowance.can_continue() {
             match self.backtrack.pop()? {
                 RegexBacktrack::Try { step, at } => {
                     if self.follow_path(step, at) {

@@ -72,7 +72,7 @@ fn select_lines(io: &Io<'_>, regexes: &[Regex], lines: &[&str]) -> Vec<usize> {
     let is_inverted = io.options.has("-v");
     let count_max = number(io.options, "-m").unwrap_or(usize::MAX);
     let is_match = |line: &str| {
-        io.allowance.lasts()
+        io.allowance.can_continue()
             && regexes
                 .iter()
                 .any(|regex| regex.is_match(line, io.allowance))

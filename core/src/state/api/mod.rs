@@ -5,8 +5,8 @@
 //! Docker's JSON. `of` and `From` make these values from the model, `to_model` turns requests into
 //! specs.
 //!
-//! Left out: bind options other than the propagation, modes of tmpfs mounts, image mounts, tasks
-//! that are not containers. Callers that must not lose anything report unknown keys.
+//! Left out: image mounts, and tasks that are not containers. Callers that must not lose anything
+//! report unknown keys.
 
 mod base64;
 mod container;

@@ -15,7 +15,7 @@ use crate::base::collections::{
 use crate::base::ids::{ID_LENGTH, TaskId};
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::docker::cli::print::natural;
-use crate::run::report::timeline::{EntryKind, Piece, TimelineEntry, together};
+use crate::run::report::timeline::{EntryKind, TimelineEntry, UnmergedEvent, merge_events};
 use crate::run::scenario::ParsedScenario;
 use crate::state::context::{Record, RecordKind};
 use crate::state::model::{Task, TaskName, TaskState, Version};
@@ -62,7 +62,7 @@ struct TaskIdentity {
 /// An event of one run, prepared for comparison with the other run.
 #[derive(Debug)]
 struct AlignedEvent {
-    piece: Piece,
+    piece: UnmergedEvent,
     /// The text that is compared.
     text: String,
     /// The task, if the event is a decision of the scheduler.
@@ -80,7 +80,7 @@ impl AlignedEvent {
     /// Returns a "still waits for a node" event, to pair with this placement if the other run has
     /// not placed the task.
     fn still_waits(&self, identity: &TaskIdentity, task: TaskId) -> Self {
-        let piece = Piece::Line(TimelineEntry {
+        let piece = UnmergedEvent::Line(TimelineEntry {
             at: self.piece.at(),
             kind: EntryKind::Trouble,
             text: format!("{}  still waits for a node", identity.name),
@@ -147,7 +147,7 @@ pub(super) struct FoundDifferences {
 
 impl Alignment {
     /// Adds the next record of a run, with its lines of the timeline.
-    pub(super) fn see(&mut self, side: WhichRun, record: &Record, pieces: Vec<Piece>) {
+    pub(super) fn see(&mut self, side: WhichRun, record: &Record, pieces: Vec<UnmergedEvent>) {
         let seen = match side {
             WhichRun::A => &mut self.seen.a,
             WhichRun::B => &mut self.seen.b,
@@ -425,14 +425,14 @@ fn timeline_lines(mut divergences: Vec<ObjectDivergence>) -> Parting {
         _ => a.subject.cmp(&b.subject),
     });
 
-    let mut pieces = Both::<Vec<Piece>>::default();
+    let mut pieces = Both::<Vec<UnmergedEvent>>::default();
     for ObjectDivergence { events, .. } in divergences {
         pieces.a.extend(events.a.map(|event| event.piece));
         pieces.b.extend(events.b.map(|event| event.piece));
     }
     pieces.map(|mut pieces| {
-        pieces.order_by_key(Piece::at);
-        together(pieces)
+        pieces.order_by_key(UnmergedEvent::at);
+        merge_events(pieces)
     })
 }
 
@@ -484,7 +484,11 @@ impl SeenObjects {
 
     /// Returns the events of a trace record that are compared with the other run, each with what it
     /// is about.
-    fn events(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(EventSubject, AlignedEvent)> {
+    fn events(
+        &mut self,
+        record: &Record,
+        pieces: Vec<UnmergedEvent>,
+    ) -> Vec<(EventSubject, AlignedEvent)> {
         match &record.what {
             RecordKind::Output {
                 process,
@@ -506,7 +510,7 @@ impl SeenObjects {
 
         let mut events = Vec::new();
         for piece in pieces {
-            if matches!(&piece, Piece::Line(line) if line.kind == EntryKind::Note) {
+            if matches!(&piece, UnmergedEvent::Line(line) if line.kind == EntryKind::Note) {
                 continue;
             }
             let text = without_ids(piece.text());
@@ -629,7 +633,7 @@ impl NewestTask {
 /// The event of a failed command.
 fn failure(at: SimTime, command: UnfinishedCommand, code: i32) -> (EventSubject, AlignedEvent) {
     let shown_text = format!("{}\nexit code {code}", command.last_error.trim());
-    let piece = Piece::Line(TimelineEntry {
+    let piece = UnmergedEvent::Line(TimelineEntry {
         at,
         kind: EntryKind::Error,
         text: shown_text.trim().to_owned(),

@@ -92,10 +92,9 @@ fn write_common_findings(text: &mut String, comparison: &Comparison) {
     let Both { a, b } = &comparison.verdicts;
     let mut common = Vec::new();
     for in_a in &a.findings {
-        let in_b = b
-            .findings
-            .iter()
-            .find(|it| it.weakness() == in_a.weakness() && it.severity == in_a.severity);
+        let in_b = b.findings.iter().find(|it| {
+            it.kind_and_subject() == in_a.kind_and_subject() && it.severity == in_a.severity
+        });
         match in_b {
             Some(in_b) if in_a.text == in_b.text => common.push(in_a.text.clone()),
             Some(in_b) => common.push(format!("A: {}\n    B: {}", in_a.text, in_b.text)),

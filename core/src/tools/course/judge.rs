@@ -329,7 +329,7 @@ impl<'e> LessonGrader<'e> {
         }
 
         // Add a run for each other node that the lesson may fail.
-        if let Some(struck) = teaching.struck(&scenario.steps, begins) {
+        if let Some(struck) = teaching.failing_node(&scenario.steps, begins) {
             for other in teaching.any_of.iter().filter(|it| *it != struck) {
                 let mut steps = scenario.steps.clone();
                 for step in steps.iter_mut().filter(|step| step.at >= begins) {

@@ -131,7 +131,7 @@ impl ExperimentEdit {
             Self::Hide(hides) => scenario.hides_outcomes = hides,
             Self::Share(set) => {
                 for text in &set {
-                    scenario.change(&ScenarioEdit::of_variant(text, &scenario)?)?;
+                    scenario.change(&ScenarioEdit::parse_in_variant(text, &scenario)?)?;
                 }
                 prolong(&mut scenario)?;
             }

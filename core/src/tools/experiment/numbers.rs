@@ -196,7 +196,7 @@ impl VariantNumber {
             let old = &edit.setting.value;
             let moment = old.find('@').map_or("", |it| &old[it..]);
             let text = format!("{name}={}{value}{}{moment}", self.sign, self.unit);
-            variant.edits[first] = ScenarioEdit::of_variant(&text, scenario)?;
+            variant.edits[first] = ScenarioEdit::parse_in_variant(&text, scenario)?;
         }
 
         variant.expectations.clear();

@@ -28,7 +28,9 @@ impl UnfinishedUpdate {
 
         updated.find_map(|service| {
             let requirement = updates_finish(service.name()).requirement;
-            let problems = SwarmObserver::of(run).after_waiting(true).troubles(service);
+            let problems = SwarmObserver::of(run)
+                .after_waiting(true)
+                .service_problems(service);
             let finding = problems
                 .iter()
                 .map(ServiceProblem::finding)

@@ -34,7 +34,7 @@ pub(super) fn judge(
 
     let Maintenance { nodes, verdict, .. } = maintenance;
     verdict.fail(nodes.iter().flat_map(|turn| turn.refusals.clone()));
-    verdict.find("maintain", findings);
+    verdict.set_findings("maintain", findings);
 
     let busy: Vec<&str> = nodes
         .iter()
@@ -58,7 +58,7 @@ fn shortfall_findings(problems: &[ServiceProblem]) -> Vec<RatedFinding> {
             let mut rated = RatedFinding::from(problem.finding())
                 .with_former_rating("short", FindingSeverity::of_shortfall(problem.running));
             if index == 0 {
-                rated = rated.called("short");
+                rated = rated.with_kind_word("short");
             }
             findings.push(rated);
         }

@@ -153,7 +153,9 @@ fn problems_and_events(
 ) -> (Vec<ServiceProblem>, Vec<SwarmFinding>) {
     let observer = SwarmObserver::of(run).since(since).after_waiting(true);
     let services = run.swarm().kernel.store.services();
-    let problems: Vec<_> = services.flat_map(|it| observer.troubles(it)).collect();
+    let problems: Vec<_> = services
+        .flat_map(|it| observer.service_problems(it))
+        .collect();
     let events = observer.events(&problems);
     (problems, events)
 }

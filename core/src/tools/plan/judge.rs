@@ -160,7 +160,7 @@ pub(super) fn judge(
 
     let verdict = &mut plan.verdict;
     verdict.fail(plan.refusal.clone());
-    verdict.find(&format!("plan/{}", plan.stack), findings);
+    verdict.set_findings(&format!("plan/{}", plan.stack), findings);
     verdict.cut_short.extend_from_slice(&plan.unknown);
     add_assumptions(plan);
 }
@@ -175,7 +175,9 @@ fn findings(
     let mut findings = service_problem_findings(plan, problems);
     observed.retain(|other| {
         let weakness = (other.kind, &other.subject);
-        findings.iter().all(|listed| listed.weakness() != weakness)
+        findings
+            .iter()
+            .all(|listed| listed.kind_and_subject() != weakness)
     });
     findings.extend(observed.into_iter().map(|it| rate_observed(plan, it)));
     findings.extend(route_findings(plan, mask));
@@ -248,7 +250,7 @@ fn service_problem_findings(
                 .failing(true)
                 .with_former_rating("short", FindingSeverity::of_shortfall(problem.running));
             findings.push(if index == 0 {
-                finding.called("short")
+                finding.with_kind_word("short")
             } else {
                 finding
             });
@@ -278,7 +280,7 @@ fn unplaced_finding(task: &Unplaced, problems: &[ServiceProblem]) -> RatedFindin
         FindingSeverity::High
     };
     RatedFinding::from(finding)
-        .called("unplaced")
+        .with_kind_word("unplaced")
         .with_former_rating("unplaced", former_severity)
         .failing(!task.may_fit)
 }
@@ -335,7 +337,7 @@ fn risk_finding(plan: &DeploymentPlan, risk: &Risk) -> RatedFinding {
     let finding = RatedFinding::from(finding);
     match risk.kind {
         RiskKind::OneNode => finding
-            .called("one-node")
+            .with_kind_word("one-node")
             .with_former_rating("one-node", FindingSeverity::Medium),
         RiskKind::Quorum => finding.with_id("quorum", name),
         _ => finding.with_id(kind.as_str(), name),

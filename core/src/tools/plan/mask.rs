@@ -11,7 +11,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::credentials::{self, MASK, TextKind};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
-use crate::run::mask::{KnownValues, StackWords, ValueMask, is_apart, mask_for_field};
+use crate::run::mask::{KnownValues, StackWords, ValueMask, is_word_separator, mask_for_field};
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 
@@ -172,7 +172,7 @@ impl HiddenValues {
     /// and whatever looks like a credential.
     fn hide_unknown_values(&self, field: &mut Field, is_free_text: bool) {
         let new_text = all_text(field.after.as_ref());
-        let mut new_words: Vec<&str> = new_text.split(is_apart).collect();
+        let mut new_words: Vec<&str> = new_text.split(is_word_separator).collect();
         new_words.order();
         if let Some(old) = &mut field.before {
             let is_known =
@@ -215,8 +215,8 @@ fn holds_free_text(path: &str) -> bool {
 fn hide_old_words(old: &mut Value, is_free_text: bool, is_known: &dyn Fn(&str) -> bool) {
     match old {
         Value::String(text) if is_free_text => {
-            let words = text.split_inclusive(is_apart).map(|part| {
-                let word = part.trim_end_matches(is_apart);
+            let words = text.split_inclusive(is_word_separator).map(|part| {
+                let word = part.trim_end_matches(is_word_separator);
                 // Keep `CMD`, `CMD-SHELL` and `NONE` visible, since they are docker's own prefixes
                 // of a health check.
                 let is_kept = ["", "CMD", "CMD-SHELL", "NONE"].contains(&word) || is_known(word);

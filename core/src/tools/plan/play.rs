@@ -404,7 +404,7 @@ impl DeploymentRun {
             .after_waiting(true);
         let problems = services_of(&self.fork.swarm().kernel, stack).flat_map(|service| {
             let update = observer.failed_one_off_update(service);
-            observer.troubles(service).into_iter().chain(update)
+            observer.service_problems(service).into_iter().chain(update)
         });
 
         // A pitfall, such as a task that docker still counts on a lost node, does not keep the

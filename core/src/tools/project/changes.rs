@@ -137,7 +137,7 @@ impl StackReview<'_> {
                 continue;
             };
             verdict.note_trial(
-                &|it| it.weakness() == finding.weakness(),
+                &|it| it.kind_and_subject() == finding.kind_and_subject(),
                 review.change.as_ref(),
                 &review.rejected,
             );

@@ -112,7 +112,7 @@ impl StackProject {
             .files
             .iter()
             .filter_map(|path| self.files.get(path))
-            .map(|text| StackOutline::of(text))
+            .map(|text| StackOutline::parse(text))
     }
 
     /// Adds a file to the project, and returns its absolute path.
@@ -140,7 +140,7 @@ impl StackProject {
 
         let mut groups: Vec<OverriddenFile> = Vec::new();
         for (path, text) in files {
-            let outline = StackOutline::of(&text);
+            let outline = StackOutline::parse(&text);
             let overridden = groups
                 .iter()
                 .rposition(|group| is_version_of(&path, &group.base_path))
@@ -334,14 +334,14 @@ fn choose_versions(versions: &[ProjectFile]) -> Vec<ProjectFile> {
     });
 
     match swarm_version {
-        Some(file @ (_, text)) if StackOutline::of(text).is_partial() => {
+        Some(file @ (_, text)) if StackOutline::parse(text).is_partial() => {
             vec![base.clone(), file.clone()]
         }
         Some(file) => vec![file.clone()],
         // Skip a file with an unusual name and no images, because other programs' settings have a
         // `services` key too.
         None if plain_rank(base_path).is_none()
-            && StackOutline::of(base_text).lacks_all_images() =>
+            && StackOutline::parse(base_text).lacks_all_images() =>
         {
             Vec::new()
         }
@@ -368,7 +368,7 @@ fn unique_name(mut name: String, bytes_max: usize, taken: &FlatSet<String>) -> S
 /// `docker compose`. It is if it has the keys of a swarm, or other services than the `chosen`
 /// version.
 fn stands_alone(text: &str, chosen: &[ProjectFile]) -> bool {
-    let outline = StackOutline::of(text);
+    let outline = StackOutline::parse(text);
     if outline.is_partial() {
         return false;
     }
@@ -376,7 +376,7 @@ fn stands_alone(text: &str, chosen: &[ProjectFile]) -> bool {
         return true;
     }
 
-    let mut chosen_outlines = chosen.iter().map(|(_, text)| StackOutline::of(text));
+    let mut chosen_outlines = chosen.iter().map(|(_, text)| StackOutline::parse(text));
     !outline.has_compose_keys() && !chosen_outlines.any(|other| share_service(&outline, &other))
 }
 

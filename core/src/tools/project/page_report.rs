@@ -258,7 +258,8 @@ fn original_of<'f>(finding: &'f RatedFinding, verdict: &'f Verdict) -> &'f Rated
         .findings
         .iter()
         .find(|other| {
-            other.fails == finding.fails && (other.kind, &other.subject) == finding.weakness()
+            other.fails == finding.fails
+                && (other.kind, &other.subject) == finding.kind_and_subject()
         })
         .unwrap_or(finding)
 }

@@ -130,7 +130,8 @@ impl<'p> StackReview<'p> {
         let mut services = FlatMap::new();
         for stack in &project.stacks {
             for path in &stack.files {
-                let outline = StackOutline::of(project.files.get(path).map_or("", String::as_str));
+                let outline =
+                    StackOutline::parse(project.files.get(path).map_or("", String::as_str));
                 for (name, _) in outline.services() {
                     services.insert(
                         compose::scoped(&stack.stack, name),
@@ -216,7 +217,7 @@ impl<'p> StackReview<'p> {
         verdict
             .findings
             .order_by_key(|it| std::cmp::Reverse(it.severity));
-        verdict.count_findings();
+        verdict.update_result();
 
         let one_offs: Vec<String> = verdict
             .findings
@@ -386,7 +387,7 @@ impl<'p> StackReview<'p> {
             return false;
         }
 
-        let problems = SwarmObserver::of(&self.simulation).troubles(service);
+        let problems = SwarmObserver::of(&self.simulation).service_problems(service);
         !problems.iter().any(|problem| problem.kind.is_shortage())
     }
 

@@ -68,7 +68,7 @@ pub(crate) fn nodes_named<'s>(
 }
 
 /// Returns whether a node matches `subject`, which is a hostname or a label such as `zone=a`.
-pub(crate) fn is_meant(node: &Node, subject: &str) -> bool {
+pub(crate) fn matches_name_or_label(node: &Node, subject: &str) -> bool {
     let labels = &node.spec.annotations.labels;
     match subject.split_once('=') {
         Some((key, value)) => labels.get(key).is_some_and(|it| it == value),

@@ -23,7 +23,7 @@ pub(crate) use data::{
     database_mount, is_database, mount_fits_only_new_versions, seems_shared, unsaved_data,
 };
 pub(crate) use domains::{
-    FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
+    FailureDomain, is_zone_key, live_nodes, matches_name_or_label, nodes_named, zone_keys,
 };
 pub(crate) use loss::{Majority, NodeLossOutcome, lose};
 pub(crate) use operator::{ConvergenceRule, NodeTurn, PATIENCE_NS, SwarmOperator, next_second};

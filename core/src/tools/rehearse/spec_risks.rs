@@ -219,7 +219,7 @@ fn add_restart_risks(risks: &mut Vec<Risk>, service: &Service) {
     }
 
     if let Some(grace_ns) = task.container.stop_grace_period_ns
-        && pitfalls::outlives_successor(task)
+        && pitfalls::may_overlap_successor(task)
         && !service.spec.mode.is_of_nodes()
     {
         let detail = format!("stops for up to {}", format_duration(grace_ns));
@@ -227,7 +227,7 @@ fn add_restart_risks(risks: &mut Vec<Risk>, service: &Service) {
         risks.push(Risk::new(RiskKind::TwoInSlot, name, detail, message));
     }
 
-    if pitfalls::endless_attempts(&policy) {
+    if pitfalls::never_reaches_max_attempts(&policy) {
         let delay = Duration(policy.delay_ns);
         let window = Duration(policy.window_ns);
         let message = message::attempts_never_reached(policy.max_attempts, window, delay);

@@ -16,7 +16,8 @@ use crate::state::model::{
 use crate::swarm::ServiceStatus;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::rehearse::{
-    database_mount, is_meant, late_check_ns, may_be_one_off, may_run_twice, replicas, zone_keys,
+    database_mount, late_check_ns, matches_name_or_label, may_be_one_off, may_run_twice, replicas,
+    zone_keys,
 };
 
 /// The most services, and the most kinds of new workers, for which changes are tried against one
@@ -161,7 +162,7 @@ impl TrialCluster<'_> {
         // a quorum.
         let lost_managers = self
             .managers()
-            .filter(|node| need.lost.iter().any(|it| is_meant(node, it)));
+            .filter(|node| need.lost.iter().any(|it| matches_name_or_label(node, it)));
         if 2 * lost_managers.count() >= self.managers().count() {
             changes.extend(self.more_managers(1));
         }

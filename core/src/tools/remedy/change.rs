@@ -308,7 +308,7 @@ impl RemedyChange {
 /// Applies values of `--set` to a scenario. Returns `None` at the first that is rejected.
 fn set_all(scenario: &mut ParsedScenario, settings: &[String]) -> Option<()> {
     for setting in settings {
-        let edit = ScenarioEdit::of_variant(setting, scenario).ok()?;
+        let edit = ScenarioEdit::parse_in_variant(setting, scenario).ok()?;
         scenario.change(&edit).ok()?;
     }
     Some(())

@@ -155,7 +155,7 @@ impl TrialCluster<'_> {
         if !adds_nodes {
             after.findings.retain(|other| {
                 other.id == finding.id
-                    || other.weakness() == finding.weakness()
+                    || other.kind_and_subject() == finding.kind_and_subject()
                     || self.may_cause(change, other)
             });
         }
@@ -298,7 +298,7 @@ impl TrialCluster<'_> {
 
         if may_be_old && is_about_other_service {
             ". The first search may only have missed that"
-        } else if added.kind == FindingKind::TwoWriters && added.is_obvious() {
+        } else if added.kind == FindingKind::TwoWriters && added.is_single_point_of_failure() {
             ". A node that comes back starts the new task while the old one stops, so the program \
              has to lock its files"
         } else {
@@ -316,9 +316,9 @@ impl TrialCluster<'_> {
         after: &'v Verdict,
     ) -> Result<Vec<&'v RatedFinding>, TrialFailure> {
         let stays = after.findings.iter().any(|other| {
-            let is_alike =
-                other.weakness() == finding.weakness() && other.severity >= finding.severity;
-            other.id == finding.id || is_alike && !other.is_obvious()
+            let is_alike = other.kind_and_subject() == finding.kind_and_subject()
+                && other.severity >= finding.severity;
+            other.id == finding.id || is_alike && !other.is_single_point_of_failure()
         });
         if stays || after.error_count() > self.verdict.error_count() {
             return Err(TrialFailure::Rejected);
@@ -350,7 +350,7 @@ impl TrialCluster<'_> {
         // ID to another finding.
         self.old_findings(new.severity).any(|old| {
             let is_same = old.id == new.id && old.kind == new.kind;
-            is_same || !new.fails && old.weakness() == new.weakness()
+            is_same || !new.fails && old.kind_and_subject() == new.kind_and_subject()
         })
     }
 
@@ -385,7 +385,7 @@ impl TrialCluster<'_> {
         // that starts it.
         added.service() == change.service()
             && !self.lacks_tasks(service)
-            && !added.is_obvious()
+            && !added.is_single_point_of_failure()
             && added.severity >= removed.severity.max(FindingSeverity::Medium)
     }
 }

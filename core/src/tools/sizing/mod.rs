@@ -182,7 +182,7 @@ impl Sizing {
         });
 
         self.verdict
-            .find("size", too_small.into_iter().chain(unavoidable));
+            .set_findings("size", too_small.into_iter().chain(unavoidable));
         self.verdict
             .assume(AssumptionKind::Existing, self.assumed.clone());
         self

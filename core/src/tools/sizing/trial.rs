@@ -340,7 +340,7 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     let name = TaskName::parse(&obstacle.subject).service;
     let service = swarm.kernel.store.service_by_name(name);
     let observer = SwarmObserver::of(simulation).after_waiting(true);
-    let problem = service.and_then(|it| observer.troubles(it).into_iter().next());
+    let problem = service.and_then(|it| observer.service_problems(it).into_iter().next());
 
     let shortfall = match &problem {
         Some(problem) => problem.finding(),
@@ -351,7 +351,7 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     };
     let Some(lost) = &obstacle.lost else {
         let rated = RatedFinding::from(shortfall)
-            .called("unplaced")
+            .with_kind_word("unplaced")
             .failing(true)
             .with_former_rating("unplaced", FindingSeverity::High);
         return (obstacle, rated);
@@ -367,7 +367,7 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     };
     loss.message = finding::while_away(loss.message, lost);
     let rated = RatedFinding::from(loss)
-        .called("loss")
+        .with_kind_word("loss")
         .with_former_rating("loss", FindingSeverity::Medium);
     (obstacle, rated)
 }

@@ -90,7 +90,7 @@ impl Sweep {
             .step_by(per_variant)
             .map(|first| VariantRuns {
                 name: "",
-                own: facts(first),
+                first_run: facts(first),
                 sampled: (first..played.len().min(first + per_variant))
                     .map(|number| (played[number].seed, facts(number)))
                     .collect(),

@@ -519,7 +519,7 @@ fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
     let inspect_call = |call: &Call| {
         if call.program == Some(Outside::Docker)
             && !call.words.iter().any(|it| it.contains(UNKNOWN))
-            && Invocation::of_call(call).is_none()
+            && Invocation::from_call(call).is_none()
         {
             has_unknown_call.set(true);
         }

@@ -425,7 +425,7 @@ pub(crate) fn variant_runs<'r>(
         .enumerate()
         .map(|(index, variant)| VariantRuns {
             name: &variant.name,
-            own: variant.facts.iter().collect(),
+            first_run: variant.facts.iter().collect(),
             sampled: runs_of_variant(sampled, index, first_runs.len())
                 .map(|run| (run.seed, run.facts.iter().collect()))
                 .collect(),

@@ -106,9 +106,9 @@ pub(super) struct RowFacts<'f> {
 pub(crate) struct VariantRuns<'r> {
     pub(crate) name: &'r str,
     /// The results of the run with the scenario's own seed.
-    pub(crate) own: Vec<&'r OutcomeFact>,
+    pub(crate) first_run: Vec<&'r OutcomeFact>,
     /// The seed and the results of each run with another seed than the scenario's. If there are
-    /// none, only `own` is compared.
+    /// none, only `first_run` is compared.
     pub(crate) sampled: Vec<(u64, Vec<&'r OutcomeFact>)>,
 }
 
@@ -130,7 +130,7 @@ fn match_facts<'f>(variants: &[VariantRuns<'f>]) -> Vec<MatchedFacts<'f>> {
     let mut row_indexes = FlatMap::new();
     for (column, variant) in variants.iter().enumerate() {
         let sampled = variant.sampled.iter().map(|(_, facts)| facts);
-        for (run, facts) in [&variant.own].into_iter().chain(sampled).enumerate() {
+        for (run, facts) in [&variant.first_run].into_iter().chain(sampled).enumerate() {
             for &fact in facts {
                 let key = (fact.topic, &fact.subject, fact.place);
                 let row = *row_indexes.entry(key).or_insert(rows.len());

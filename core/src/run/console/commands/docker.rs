@@ -16,7 +16,7 @@ impl Console {
     /// `docker` and `docker-compose`
     pub(super) fn docker(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
         let call = call.raw;
-        Ok(match AttendedCommand::of(call) {
+        Ok(match AttendedCommand::from_call(call) {
             Some(AttendedCommand::Compose(Ok(command))) => self.compose(call, &command)?,
             Some(AttendedCommand::Compose(Err(why))) => return Err(self.unsupported(why)),
             Some(AttendedCommand::Login(words)) => {
@@ -25,7 +25,7 @@ impl Console {
                 outcome
             }
             Some(AttendedCommand::Unlock)
-                if self.is_locked() && EngineChoice::of(call) == Ok(EngineChoice::Local) =>
+                if self.is_locked() && EngineChoice::from_call(call) == Ok(EngineChoice::Local) =>
             {
                 CommandOutput::printed("Please enter unlock key:\n").into()
             }

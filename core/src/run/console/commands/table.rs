@@ -204,7 +204,7 @@ impl ConsoleProgram {
     /// The program of a call. None if a machine runs it.
     pub(super) fn of(call: &Call) -> Option<Self> {
         let program = Self::named(call.words.first()?)?;
-        (call.program.is_none() || AttendedCommand::of(call).is_some()).then_some(program)
+        (call.program.is_none() || AttendedCommand::from_call(call).is_some()).then_some(program)
     }
 
     /// The name as it is typed.

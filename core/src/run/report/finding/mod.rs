@@ -246,7 +246,7 @@ impl From<SwarmFinding> for RatedFinding {
 
 impl RatedFinding {
     /// Returns this finding with `word` in place of the kind in its ID.
-    pub(crate) fn called(self, word: &str) -> Self {
+    pub(crate) fn with_kind_word(self, word: &str) -> Self {
         let subject = self.subject.name.clone();
         self.with_id(word, &subject)
     }
@@ -256,7 +256,7 @@ impl RatedFinding {
     pub(crate) fn of_requirement(self, word: &'static str) -> Self {
         Self {
             requirement_word: Some(word),
-            ..self.called(word).failing(true)
+            ..self.with_kind_word(word).failing(true)
         }
     }
 
@@ -382,7 +382,7 @@ impl RatedFinding {
     }
 
     /// See [`FindingReview::is_obvious`].
-    pub(crate) fn is_obvious(&self) -> bool {
+    pub(crate) fn is_single_point_of_failure(&self) -> bool {
         self.review.as_ref().is_some_and(|it| it.is_obvious)
     }
 
@@ -399,7 +399,7 @@ impl RatedFinding {
 
     /// Returns the kind and subject under which reports show this finding. Duplicate findings
     /// return the same pair.
-    pub(crate) fn weakness(&self) -> (FindingKind, &FindingSubject) {
+    pub(crate) fn kind_and_subject(&self) -> (FindingKind, &FindingSubject) {
         match &self.repeats {
             Some((kind, subject)) => (*kind, subject),
             None => (self.kind, &self.subject),

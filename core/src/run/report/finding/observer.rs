@@ -62,7 +62,8 @@ impl<'s> SwarmObserver<'s> {
     pub(crate) fn findings(&self) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let services = swarm.kernel.store.services();
-        let problems: Vec<ServiceProblem> = services.flat_map(|it| self.troubles(it)).collect();
+        let problems: Vec<ServiceProblem> =
+            services.flat_map(|it| self.service_problems(it)).collect();
 
         let mut findings = self.events(&problems);
         findings.extend(problems.iter().map(ServiceProblem::finding));

@@ -107,7 +107,7 @@ impl<'s> ServiceDiagnosis<'s> {
 impl SwarmObserver<'_> {
     /// Returns what is wrong with a service: missing tasks, a failed or stuck update, and, if no
     /// tasks are missing, surprising Swarm behaviour such as counting the tasks of a lost node.
-    pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceProblem> {
+    pub(crate) fn service_problems(&self, service: &Service) -> Vec<ServiceProblem> {
         let swarm = self.simulation.swarm();
         if is_untouched(swarm, service)
             && !swarm.kernel.incidents.has_rollback(service.id, self.since)
@@ -332,5 +332,5 @@ fn is_untouched(swarm: &Swarm, service: &Service) -> bool {
     let was_updated = service.update_status.is_some() || service.previous_spec.is_some();
     has_desired_tasks
         && !was_updated
-        && !pitfalls::endless_attempts(&service.spec.task.restart.unwrap_or_default())
+        && !pitfalls::never_reaches_max_attempts(&service.spec.task.restart.unwrap_or_default())
 }

@@ -74,14 +74,14 @@ pub fn text(lines: &[TimelineEntry]) -> String {
 
 /// A timeline event, before equal events of several tasks or nodes are merged into one line.
 #[derive(Clone, Debug)]
-pub(crate) enum Piece {
+pub(crate) enum UnmergedEvent {
     /// An event with a line of its own.
     Line(TimelineEntry),
     /// An event of a task or node that can share a line with equal ones.
     Shared(Pending),
 }
 
-impl Piece {
+impl UnmergedEvent {
     /// The time of the event.
     pub(crate) fn at(&self) -> SimTime {
         match self {
@@ -108,13 +108,13 @@ impl Piece {
 }
 
 /// Turns events into lines. Equal events share a line.
-pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineEntry> {
+pub(crate) fn merge_events(pieces: impl IntoIterator<Item = UnmergedEvent>) -> Vec<TimelineEntry> {
     let mut lines = Vec::new();
     let mut shared = PendingEvents::default();
     for piece in pieces {
         match piece {
-            Piece::Line(line) => lines.push(line),
-            Piece::Shared(pending) => shared.add(pending),
+            UnmergedEvent::Line(line) => lines.push(line),
+            UnmergedEvent::Shared(pending) => shared.add(pending),
         }
     }
 
@@ -276,12 +276,12 @@ impl<'s> TimelineBuilder<'s> {
 
     /// Adds the next record and returns its events without merging them with those of other
     /// records.
-    pub(crate) fn add_unmerged(&mut self, record: &Record) -> Vec<Piece> {
+    pub(crate) fn add_unmerged(&mut self, record: &Record) -> Vec<UnmergedEvent> {
         self.names.see(record);
         self.add_record(record);
-        let lines = self.lines.drain(..).map(Piece::Line);
+        let lines = self.lines.drain(..).map(UnmergedEvent::Line);
         lines
-            .chain(self.pending.take().map(Piece::Shared))
+            .chain(self.pending.take().map(UnmergedEvent::Shared))
             .collect()
     }
 

@@ -345,7 +345,7 @@ impl Verdict {
         let (accepted, open): (Vec<&RatedFinding>, Vec<&RatedFinding>) = self
             .findings
             .iter()
-            .filter(|finding| finding.is_obvious())
+            .filter(|finding| finding.is_single_point_of_failure())
             .partition(|finding| finding.accepted.is_some());
         let accepted_services: FlatSet<_> =
             accepted.into_iter().map(RatedFinding::service).collect();
@@ -437,7 +437,7 @@ impl Verdict {
             .findings
             .iter()
             .filter(|finding| finding.accepted.is_some())
-            .map(RatedFinding::weakness)
+            .map(RatedFinding::kind_and_subject)
             .collect();
 
         let counts = [

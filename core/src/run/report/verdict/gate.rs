@@ -19,13 +19,21 @@ impl Verdict {
     /// Sets the findings, and updates whether the verdict passes. `command` is the prefix for their
     /// IDs, such as `check` or `plan/shop`. Of several findings with the same ID, only the worst is
     /// kept.
-    pub(crate) fn find(&mut self, command: &str, findings: impl IntoIterator<Item = RatedFinding>) {
-        self.note(command, findings);
-        self.count_findings();
+    pub(crate) fn set_findings(
+        &mut self,
+        command: &str,
+        findings: impl IntoIterator<Item = RatedFinding>,
+    ) {
+        self.set_findings_without_failing(command, findings);
+        self.update_result();
     }
 
-    /// Like [`Self::find`], but does not change whether the verdict passes.
-    pub(crate) fn note(&mut self, command: &str, findings: impl IntoIterator<Item = RatedFinding>) {
+    /// Like [`Self::set_findings`], but does not change whether the verdict passes.
+    pub(crate) fn set_findings_without_failing(
+        &mut self,
+        command: &str,
+        findings: impl IntoIterator<Item = RatedFinding>,
+    ) {
         self.id_prefix = format!("{command}/");
 
         let mut by_id: FlatMap<String, RatedFinding> = FlatMap::new();
@@ -56,7 +64,7 @@ impl Verdict {
                 .partition_point(|it| it.severity >= finding.severity);
             self.findings.insert(index, finding);
         }
-        self.count_findings();
+        self.update_result();
     }
 
     /// Lets accepted findings pass. With `fail_on`, the other findings fail if they have at least
@@ -78,7 +86,7 @@ impl Verdict {
         self.accept_dropped_requests();
         self.stale = accepted.stale(&self.id_prefix, &self.findings);
         self.is_gated = true;
-        self.count_findings();
+        self.update_result();
     }
 
     /// Marks a finding about failed requests as accepted if the outage of the same service is
@@ -109,7 +117,7 @@ impl Verdict {
     }
 
     /// Recomputes `failed` and `passes` after the findings have changed.
-    pub(crate) fn count_findings(&mut self) {
+    pub(crate) fn update_result(&mut self) {
         let failing = self.findings.iter().filter(|it| it.fails);
         let mut seen = FlatSet::new();
         let texts = failing.map(|it| &it.text).filter(|it| seen.insert(*it));
@@ -136,8 +144,11 @@ impl Verdict {
         }
 
         let reported = self.findings.iter().filter(|it| is_reported(it));
-        let mut seen: FlatSet<_> = reported.map(RatedFinding::weakness).collect();
-        let others = self.findings.iter().filter(|it| seen.insert(it.weakness()));
+        let mut seen: FlatSet<_> = reported.map(RatedFinding::kind_and_subject).collect();
+        let others = self
+            .findings
+            .iter()
+            .filter(|it| seen.insert(it.kind_and_subject()));
         let item = |finding: &RatedFinding| {
             if has_remedies {
                 finding.item()
@@ -165,7 +176,7 @@ impl Verdict {
         // if their IDs differ.
         let mut seen = FlatSet::new();
         let mut distinct = findings.clone();
-        distinct.retain(|it| seen.insert(it.weakness()));
+        distinct.retain(|it| seen.insert(it.kind_and_subject()));
 
         let items = self.gate_items(&distinct);
         if !items.is_empty() {

@@ -113,11 +113,11 @@ impl Verdict {
     /// redundant ones, and those due to having one replica or one node.
     pub(crate) fn ranked(&self) -> Vec<Vec<&RatedFinding>> {
         let mut findings = self.findings_without_implied();
-        findings.retain(|it| it.accepted.is_none() && !it.is_obvious());
+        findings.retain(|it| it.accepted.is_none() && !it.is_single_point_of_failure());
         findings.order_by_key(|it| Reverse(it.importance()));
 
         let mut seen = FlatSet::new();
-        findings.retain(|&it| seen.insert(it.weakness()));
+        findings.retain(|&it| seen.insert(it.kind_and_subject()));
 
         let mut groups: Vec<Vec<&RatedFinding>> = Vec::new();
         for finding in findings {

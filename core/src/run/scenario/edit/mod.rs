@@ -227,7 +227,10 @@ impl ScenarioEdit {
     }
 
     /// Reads `NAME=VALUE` in a variant.
-    pub(crate) fn of_variant(text: &str, scenario: &super::Scenario) -> Result<Self, EditError> {
+    pub(crate) fn parse_in_variant(
+        text: &str,
+        scenario: &super::Scenario,
+    ) -> Result<Self, EditError> {
         let Ok(setting) = text.parse::<Setting>() else {
             let example = "`managers=5` or the like";
             return Err(EditError::invalid_value(text, "a change", example));

@@ -56,7 +56,7 @@ impl DeclaredServices {
 
     /// Adds the services that a call of `docker service create` or `docker stack deploy` creates.
     fn add_call(&mut self, call: &Call, client: &HostShells) {
-        let Some(Invocation { path, matches }) = Invocation::of_call(call) else {
+        let Some(Invocation { path, matches }) = Invocation::from_call(call) else {
             return;
         };
 
@@ -76,7 +76,7 @@ impl DeclaredServices {
     }
 
     fn add_stack_file(&mut self, stack: &str, text: &str) {
-        for (short, _) in StackOutline::of(text).services() {
+        for (short, _) in StackOutline::parse(text).services() {
             self.add_stack_service(short, scoped(stack, short));
         }
     }
@@ -279,7 +279,7 @@ fn names_in_line(line: &str) -> Vec<(AwaitedKind, &str)> {
 
 /// Returns the services or nodes that one call needs, as far as its line spells them out.
 fn names_in_call<'l>(call: &Call, line: &'l str) -> Vec<(AwaitedKind, &'l str)> {
-    let Some(Invocation { path, matches }) = Invocation::of_call(call) else {
+    let Some(Invocation { path, matches }) = Invocation::from_call(call) else {
         return Vec::new();
     };
     let kind = match path.as_slice() {

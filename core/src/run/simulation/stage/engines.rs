@@ -95,7 +95,7 @@ impl Stage {
         client: Machine,
         call: &Call,
     ) -> Result<Machine, CommandOutput> {
-        let (machine, address) = match EngineChoice::of(call)? {
+        let (machine, address) = match EngineChoice::from_call(call)? {
             EngineChoice::Local => return Ok(client),
             EngineChoice::Context(name) => {
                 let Some(machine) = self.machines.find(&name) else {

@@ -485,7 +485,7 @@ impl Check {
         verdict.add_problems(self.problems.iter().filter(|it| it.is_mistake()));
         let unmet = self.problems.iter().filter_map(Problem::unmet);
         let dead_routes = self.dead_routes.iter().cloned();
-        verdict.find(
+        verdict.set_findings(
             "check",
             findings.into_iter().chain(unmet).chain(dead_routes),
         );

@@ -12,7 +12,7 @@ use crate::state::model::{NodeRole, PublishMode, TaskName};
 use crate::state::store::{Stamp, Store};
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::explore::requirements::fault::{Case, Mishap, Target};
-use crate::tools::rehearse::is_meant;
+use crate::tools::rehearse::matches_name_or_label;
 
 /// The clients that a check has generated, grouped so that no two groups share a service or a port.
 #[derive(Clone, Debug, Default)]
@@ -121,7 +121,10 @@ fn affected_services(store: &Store, case: &Case) -> Option<FlatSet<ServiceId>> {
             continue;
         }
 
-        for node in store.nodes().filter(|node| is_meant(node, subject)) {
+        for node in store
+            .nodes()
+            .filter(|node| matches_name_or_label(node, subject))
+        {
             if node.role == NodeRole::Manager {
                 return None;
             }

@@ -15,7 +15,7 @@ use crate::tools::explore::requirements::fault::{Mishap, Target, TimedFault};
 use crate::tools::explore::requirements::moments::{GRID_NS, just_after, just_before};
 use crate::tools::explore::scheduler::recipe::BranchFault;
 use crate::tools::rehearse::{
-    PATIENCE_NS, SwarmOperator, is_meant, live_nodes, next_second, nodes_named,
+    PATIENCE_NS, SwarmOperator, live_nodes, matches_name_or_label, next_second, nodes_named,
 };
 
 /// The longest delay of a failure, which lets it strike just before the cluster next changes.
@@ -443,7 +443,7 @@ impl SearchSpace {
         for zone in &self.zones {
             if store
                 .nodes()
-                .all(|node| is_free(node) || !is_meant(node, zone))
+                .all(|node| is_free(node) || !matches_name_or_label(node, zone))
             {
                 failures.extend(self.failures_of(Target::Zone, zone));
             }

@@ -242,7 +242,7 @@ impl SearchSpace {
         let baseline = self.baseline_findings.as_deref().unwrap_or_default();
         let findings = rating::rated(baseline, &[], &[]).into_iter();
         self.baseline_verdict
-            .find("sequences", findings.chain(self.unmet.clone()));
+            .set_findings("sequences", findings.chain(self.unmet.clone()));
     }
 
     /// Lets the operations begin soon after only `loops` are left. The run without operations has

@@ -109,7 +109,7 @@ fn rate_baseline_shortage(finding: &SwarmFinding) -> RatedFinding {
         _ => ("short", finding.severity),
     };
     RatedFinding::from(finding.clone())
-        .called(word)
+        .with_kind_word(word)
         .with_former_rating(word, former)
         .failing(true)
 }
@@ -122,7 +122,9 @@ fn rate_without_requirement(finding: SwarmFinding) -> RatedFinding {
         _ => finding.kind.as_str(),
     };
     let fails = finding.kind == FindingKind::DataLeftBehind;
-    RatedFinding::from(finding).called(word).failing(fails)
+    RatedFinding::from(finding)
+        .with_kind_word(word)
+        .failing(fails)
 }
 
 /// Whether `rated` has a finding of the same kind and subject that is at least as severe.

@@ -499,7 +499,9 @@ impl MonitoredRequirement {
         let service = run.swarm().kernel.store.service_by_name(service)?;
         let state = service.update_status.as_ref()?.state;
 
-        let troubles = SwarmObserver::of(run).after_waiting(true).troubles(service);
+        let troubles = SwarmObserver::of(run)
+            .after_waiting(true)
+            .service_problems(service);
         let is_broken = troubles
             .iter()
             .any(|trouble| self.requirement.finding_kinds().contains(&trouble.kind));

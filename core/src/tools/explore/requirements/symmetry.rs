@@ -68,7 +68,7 @@ impl CommandReferences {
         let has_stack = Cell::new(!scenario.existing.services.is_empty());
         let may_scale = Cell::new(false);
         let note_scaling = |call: &Call| {
-            if Invocation::of_call(call).is_some_and(|it| scales(&it, &has_stack)) {
+            if Invocation::from_call(call).is_some_and(|it| scales(&it, &has_stack)) {
                 may_scale.set(true);
             }
             // Match no call, so that `may_call` only reports the calls that cannot be foreseen.

@@ -71,7 +71,7 @@ fn ignored_kinds(stack: &LoneStack) -> Vec<IgnoredKind<'_>> {
 
     let mut ignored = Vec::new();
     for (path, text) in marked_files {
-        for comment in StackOutline::of(text).comments_with(text, MARKER) {
+        for comment in StackOutline::parse(text).comments_with(text, MARKER) {
             let Some(directive) = IgnoreDirective::parse(comment.text) else {
                 continue;
             };

@@ -138,7 +138,7 @@ impl StackProject {
         }
         advise_without_scenario(&mut verdict);
         verdict.fail(self.refusals().map(str::to_owned));
-        verdict.count_findings();
+        verdict.update_result();
 
         let files = self
             .stacks

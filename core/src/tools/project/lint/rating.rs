@@ -212,7 +212,7 @@ impl StackRating<'_> {
 
         let mut findings = Vec::new();
         for service in swarm.kernel.store.services() {
-            for problem in observer.troubles(service) {
+            for problem in observer.service_problems(service) {
                 if problem.kind.is_shortage() && self.is_real(&problem, service) {
                     let finding = RatedFinding::from(self.shortage(&problem, service));
                     findings.push(finding.failing(self.is_certain(&problem, service)));

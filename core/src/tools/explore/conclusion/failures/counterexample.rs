@@ -193,7 +193,7 @@ impl Findings {
         if let Some(effect) = &counterexample.cost {
             self.quote_effect(requirement, effect);
         }
-        self.verdict.count_findings();
+        self.verdict.update_result();
     }
 
     /// Names a few failures besides the `shown` ones that break the same requirement.

@@ -529,7 +529,7 @@ impl SequenceBatch {
         let rated = rating::rated(baseline, &reported, &violated);
         findings
             .verdict
-            .find("sequences", rated.into_iter().chain(space.unmet.clone()));
+            .set_findings("sequences", rated.into_iter().chain(space.unmet.clone()));
     }
 
     /// Notes in the verdict what the search has left untested.
