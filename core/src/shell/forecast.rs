@@ -48,7 +48,8 @@ impl Line {
     /// What the line will do in a shell. `matches_call` tests the programs outside of the shell.
     pub(crate) fn forecast(
         &self,
-        (shell, files): (&Shell, &Files),
+        shell: &Shell,
+        files: &Files,
         has_input: bool,
         matches_call: &dyn Fn(&Call) -> bool,
     ) -> Forecast {
@@ -457,7 +458,7 @@ mod tests {
         files.write("/again", "./again");
         let is_crash = |call: &Call| call.words[0] == "crash";
         Line::new(line)
-            .forecast((&shell, &files), false, &is_crash)
+            .forecast(&shell, &files, false, &is_crash)
             .may_call
     }
 

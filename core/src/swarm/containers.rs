@@ -40,7 +40,7 @@ impl Swarm {
             standalone.container.note_request(done_at);
         } else if let Some(node) = self.task_of(container).and_then(|task| task.node_id) {
             let agent = self.agents.get_mut_for(node, container);
-            agent.note_request(&mut self.kernel, container, (now, done_at));
+            agent.note_request(&mut self.kernel, container, now, done_at);
         }
     }
 

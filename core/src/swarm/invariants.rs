@@ -172,7 +172,8 @@ pub(super) fn assert(result: Result<(), Violation>) {
 
 fn describe(store: &Store, task: &Task) -> String {
     let name = store.task_name(task);
-    let (state, desired) = (task.status.state, task.desired_state);
+    let state = task.status.state;
+    let desired = task.desired_state;
     format!("{name} (task {}, {state}, desired {desired})", task.id.0)
 }
 

@@ -288,7 +288,8 @@ impl Swarm {
         self.traffic.play(
             &mut self.kernel,
             &mut self.agents,
-            (&mut self.mesh, &mut self.proxies),
+            &mut self.mesh,
+            &mut self.proxies,
             to,
         );
         self.refresh_proxies(to);

@@ -172,7 +172,13 @@ impl Needles {
     }
 
     /// Adds a value that is hidden only between these two texts.
-    pub(crate) fn add_between(&mut self, [before, value, after]: [&str; 3], placeholder: &str) {
+    pub(crate) fn add_between(
+        &mut self,
+        before: &str,
+        value: &str,
+        after: &str,
+        placeholder: &str,
+    ) {
         let before = context_before(before);
         let after = context_after(after);
         if value.len() <= NEEDLE_BYTES_MAX && before.trim().len() + after.len() > 1 {

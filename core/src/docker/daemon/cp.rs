@@ -65,7 +65,7 @@ fn copy_into(
         .as_mistake());
     }
 
-    write_tree(swarm, at, name, [source, path], tree)
+    write_tree(swarm, at, name, source, path, tree)
 }
 
 /// Writes a tree that was read from `source` to a path in a container.
@@ -73,7 +73,8 @@ pub(crate) fn write_tree(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
-    [source, path]: [&str; 2],
+    source: &str,
+    path: &str,
     tree: FileTree,
 ) -> Result<(), CommandOutput> {
     let task = container::find(swarm, at, name)?.task;

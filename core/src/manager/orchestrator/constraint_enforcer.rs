@@ -214,12 +214,12 @@ fn order_tasks(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
 
 fn has_room_for_all(node: &Node, tasks: &[Arc<Task>]) -> bool {
     let description = node.description.as_ref();
-    let room = match description.and_then(|it| it.resources.as_ref()) {
+    let (cpu_nano, memory_bytes) = match description.and_then(|it| it.resources.as_ref()) {
         Some(resources) => (resources.cpu_nano, resources.memory_bytes),
         None => (0, 0),
     };
     let reservations = tasks.iter().map(|task| &task.spec.resources.reservations);
-    ResourceAmounts::fit(reservations, room)
+    ResourceAmounts::fit(reservations, cpu_nano, memory_bytes)
 }
 
 /// Whether the enforcer comes upon a task while it is NEW. Upstream reads the tasks of a node only

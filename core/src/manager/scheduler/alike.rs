@@ -312,8 +312,11 @@ pub(super) fn arrange_preassigned(
 /// resources and no two tasks want the same port.
 fn rivals_on(info: &NodeInfo, mut tasks: Vec<&Arc<Task>>) -> Option<Vec<TaskId>> {
     let reservations = tasks.iter().map(|task| &task.spec.resources.reservations);
-    let available = (info.available_cpu_nano, info.available_memory_bytes);
-    let lacks_resources = !ResourceAmounts::fit(reservations, available);
+    let lacks_resources = !ResourceAmounts::fit(
+        reservations,
+        info.available_cpu_nano,
+        info.available_memory_bytes,
+    );
     tasks.retain(|task| {
         let competes = lacks_resources && !task.spec.resources.reservations.is_empty();
         competes || host_ports(task).next().is_some()

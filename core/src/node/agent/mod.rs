@@ -654,7 +654,8 @@ impl Agent {
         &mut self,
         context: &mut Context,
         task: TaskId,
-        (now, done_at): (SimTime, SimTime),
+        now: SimTime,
+        done_at: SimTime,
     ) -> bool {
         let Some(manager) = self.tasks.get_mut(&task) else {
             return false;

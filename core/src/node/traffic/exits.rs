@@ -36,8 +36,8 @@ impl Traffic {
             {
                 let backend = &self.backends[number as usize];
                 let agent = agents.get_mut_for(backend.node, backend.task);
-                let times = (SimTime(self.now_ns), SimTime(done_ns));
-                is_any_delayed |= agent.note_request(context, backend.task, times);
+                let now = SimTime(self.now_ns);
+                is_any_delayed |= agent.note_request(context, backend.task, now, SimTime(done_ns));
             }
         }
         if is_any_delayed {

@@ -311,7 +311,8 @@ impl Traffic {
         &mut self,
         context: &mut Context,
         agents: &mut Agents,
-        (mesh, proxies): (&mut Mesh, &mut Proxies),
+        mesh: &mut Mesh,
+        proxies: &mut Proxies,
         to: SimTime,
     ) {
         let to_ns = to.0;

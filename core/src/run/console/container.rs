@@ -46,7 +46,7 @@ impl OpenContainer {
     /// What a line will do. A command of the console counts only at the start of a pipeline.
     pub(super) fn forecast(&self, line: &Line) -> Forecast {
         let has_input = false;
-        let forecast = line.forecast((&self.shell, &Files::default()), has_input, &|_| false);
+        let forecast = line.forecast(&self.shell, &Files::default(), has_input, &|_| false);
         Forecast {
             may_call: forecast.heads.iter().any(|head| is_console_command(head)),
             ..forecast

@@ -17,11 +17,7 @@ impl Console {
     pub(super) fn forecast(&self, node: &str, line: &Line, has_input: bool) -> Forecast {
         let shell = self.shell_at(node);
         let host = self.state.host(node);
-        line.forecast(
-            (&shell, host.files()),
-            has_input,
-            &table::may_be_console_call,
-        )
+        line.forecast(&shell, host.files(), has_input, &table::may_be_console_call)
     }
 
     /// The commands of a line, each with the operator before it, so that those for a machine are

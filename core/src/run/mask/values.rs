@@ -275,7 +275,7 @@ impl KnownValue {
 
         // Hide the value where it is used.
         if is_sensitive {
-            needles.add_between([&self.before, &self.value, &self.after], &placeholder);
+            needles.add_between(&self.before, &self.value, &self.after, &placeholder);
         }
 
         // Hide it after its option or its name, if the search everywhere will miss it.
@@ -306,7 +306,7 @@ impl KnownValue {
     fn hide_in_assignments(&self, needles: &mut Needles) {
         for separator in ["=", "='", "=\"", ": ", ": '", ": \""] {
             let before = format!("{}{separator}", self.name);
-            needles.add_between([&before, self.value.trim(), ""], MASK);
+            needles.add_between(&before, self.value.trim(), "", MASK);
         }
     }
 

@@ -68,7 +68,8 @@ impl Certainty {
     /// a sample.
     pub(crate) fn new(
         is_exhaustive: bool,
-        [runs, random_runs]: [usize; 2],
+        runs: usize,
+        random_runs: usize,
         seeds: Option<usize>,
     ) -> Self {
         Self {

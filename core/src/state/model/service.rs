@@ -389,7 +389,8 @@ impl ResourceAmounts {
     /// asks for generic resources.
     pub(crate) fn fit<'r>(
         mut reservations: impl Iterator<Item = &'r Self>,
-        (mut cpu_nano, mut memory_bytes): (i64, i64),
+        mut cpu_nano: i64,
+        mut memory_bytes: i64,
     ) -> bool {
         reservations.all(|reservation| {
             cpu_nano = cpu_nano.saturating_sub(reservation.cpu_nano);

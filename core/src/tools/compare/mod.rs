@@ -287,7 +287,8 @@ impl FinishedRun {
     fn to_variant(&self, name: &str) -> VariantOutcome {
         VariantOutcome::of(
             name,
-            (&self.scenario, &self.simulation),
+            &self.scenario,
+            &self.simulation,
             &self.outcome,
             &self.outcome.verdict,
         )

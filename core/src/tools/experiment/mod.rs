@@ -396,7 +396,7 @@ impl Experiment {
             label: self.labels[index].clone(),
             is_baseline: [columns::UNCHANGED, columns::WITHOUT_LINE]
                 .contains(&column.name.as_str()),
-            ..VariantOutcome::of(&column.name, (scenario, simulation), outcome, &verdict)
+            ..VariantOutcome::of(&column.name, scenario, simulation, outcome, &verdict)
         }
         .with_end_state(scenario, simulation, &premises.event_times)
     }

@@ -139,7 +139,7 @@ impl SweepBatch {
         let name = changes.join(", ");
         VariantOutcome {
             changes,
-            ..VariantOutcome::of(&name, (scenario, simulation), outcome, &outcome.verdict)
+            ..VariantOutcome::of(&name, scenario, simulation, outcome, &outcome.verdict)
         }
     }
 

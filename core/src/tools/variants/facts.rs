@@ -527,7 +527,7 @@ fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
     };
 
     let client = scenario.client();
-    Line::from(line).forecast((client.shell(), client.files()), false, &inspect_call);
+    Line::from(line).forecast(client.shell(), client.files(), false, &inspect_call);
     has_unknown_call.get()
 }
 

@@ -134,7 +134,8 @@ impl VariantOutcome {
     /// The outcome of a simulation that has ended. `verdict` says whether it fails.
     pub(crate) fn of(
         name: &str,
-        (scenario, simulation): (&Scenario, &Simulation),
+        scenario: &Scenario,
+        simulation: &Simulation,
         outcome: &Outcome,
         verdict: &Verdict,
     ) -> Self {

@@ -313,8 +313,12 @@ pub(super) fn may_call(step: &Step, commands: &[[&str; 2]]) -> bool {
             .windows(2)
             .any(|pair| commands.iter().any(|it| pair == it))
     };
-    let empty_shell = (&Shell::default(), &Files::default());
     Line::from(line.as_str())
-        .forecast(empty_shell, false, &is_one_of_commands)
+        .forecast(
+            &Shell::default(),
+            &Files::default(),
+            false,
+            &is_one_of_commands,
+        )
         .may_call
 }

@@ -157,7 +157,7 @@ fn parse_command(pipeline: &Line) -> Result<EditKind, EditError> {
         return Err(EditError::new(message, EXAMPLE));
     }
 
-    let forecast = pipeline.forecast((&Shell::default(), &Files::default()), false, &|_| false);
+    let forecast = pipeline.forecast(&Shell::default(), &Files::default(), false, &|_| false);
     let words = match forecast.head() {
         [address, command @ ..] if address.starts_with('@') && !command.is_empty() => command,
         words => words,

@@ -273,7 +273,7 @@ fn names_in_line(line: &str) -> Vec<(AwaitedKind, &str)> {
         names.borrow_mut().extend(names_in_call(call, line));
         false
     };
-    Line::from(line).forecast((&Shell::default(), &Files::default()), false, &visit);
+    Line::from(line).forecast(&Shell::default(), &Files::default(), false, &visit);
     names.into_inner()
 }
 

@@ -34,7 +34,7 @@ impl Stage {
                 tree,
             } => {
                 let copied =
-                    cp::write_tree(&mut self.swarm, node, container, [".", path], tree.clone());
+                    cp::write_tree(&mut self.swarm, node, container, ".", path, tree.clone());
                 self.swarm.kernel.edit_count += 1;
                 self.end(process, &copied.err().unwrap_or_default());
             }

@@ -87,7 +87,8 @@ impl Check {
 
         Certainty::new(
             has_every_choice,
-            [tally.count, tally.random_count],
+            tally.count,
+            tally.random_count,
             self.draws.is_none().then_some(seed_count),
         )
     }

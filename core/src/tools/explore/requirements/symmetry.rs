@@ -76,7 +76,7 @@ impl CommandReferences {
         };
         let line = Line::from(text.as_str());
         let client = scenario.client();
-        let mut forecast = line.forecast((client.shell(), client.files()), false, &note_scaling);
+        let mut forecast = line.forecast(client.shell(), client.files(), false, &note_scaling);
 
         let may_name_any_node = line.script().is_err()
             || forecast.may_call

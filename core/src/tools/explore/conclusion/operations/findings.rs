@@ -313,7 +313,7 @@ impl SequenceBatch {
         let requirements = findings.requirements.iter().map(|it| &it.requirement);
         coverage::assign_certainty(
             &mut findings.verdict,
-            Certainty::new(is_whole, [coverage.runs, random_count], seed_count),
+            Certainty::new(is_whole, coverage.runs, random_count, seed_count),
             requirements.zip(&evidence_list),
         );
     }
