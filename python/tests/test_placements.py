@@ -205,7 +205,7 @@ def test_a_failure_shrinks_and_shows_its_commands(belief: Callable[[PlacementCas
 
 
 def test_the_property_of_the_guide_holds() -> None:
-    (code,) = re.findall(r"```python\n(.*?)```", GUIDE.read_text(), re.DOTALL)
+    code = "\n".join(re.findall(r"```python\n(.*?)```", GUIDE.read_text(), re.DOTALL))
     Path("guide.py").write_text(code)
     names: dict[str, Any] = {}
     exec(compile(code, "guide.py", "exec"), names)

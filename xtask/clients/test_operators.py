@@ -135,7 +135,7 @@ def test_promtool_accepts_the_metrics_and_the_alert_rules(cluster, tmp_path):
     metrics = cluster.run(f"{PROGRAM} check --from-docker --kind power --format prometheus 2>warnings", M, 1)
     assert 'swarmlab_check_finding_fails{id="check/served/db",severity="high",accepted="false"} 1' in metrics
     subprocess.run([PROMTOOL, "check", "metrics"], input=metrics, text=True, check=True)
-    page = Path(HERE.parents[1], "docs/guides/gating.md").read_text()
+    page = Path(HERE.parents[1], "docs/guides/ci.md").read_text()
     rules = re.findall(r"(?ms)^```yaml\n(groups:.*?)^```", page)[0]
     (tmp_path / "rules.yml").write_text(rules)
     subprocess.run([PROMTOOL, "check", "rules", tmp_path / "rules.yml"], check=True)

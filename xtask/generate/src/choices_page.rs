@@ -26,7 +26,7 @@ choices:
 ```
 
 Any entry but `node` can have a `seed` in place of its option, which is then drawn anew for each subject and each time.
-Races, managers and `reconnect` have their usual odds, and all other draws are uniform. [Property tests](../guides/rust-api.md#properties)
+Races, managers and `reconnect` have their usual odds, and all other draws are uniform. [Property tests](../guides/placement-tests.md#stories)
 write such entries.
 
 `swarmlab run --show choices` prints the list that repeats a run under any seed. An entry cannot ask for what a real

@@ -12,8 +12,8 @@ const FINDINGS: &str = "\
 
 ## Findings
 
-Every command, `status`, the playground, Rust and Python use this list. [Rehearsals](../guides/rehearsals.md) says which findings
-fail a command, and [gating](../guides/gating.md) how to accept one. An accepted entry may use any of the names in
+Every command, `status`, the playground, Rust and Python use this list. [Rehearsals](../guides/your-stacks.md#rehearsals) says which findings
+fail a command, and [CI](../guides/ci.md#accept-known-findings) how to accept one. An accepted entry may use any of the names in
 brackets. The kinds up to `pitfall` are found in any run; the others belong to one question.
 
 | kind | about | severity | what is wrong |

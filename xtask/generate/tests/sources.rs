@@ -1,4 +1,4 @@
-//! The generated files are up to date, and the scenario in the README works.
+//! The generated files are up to date, and the first scenario of the guide works.
 
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{ExpectationOutcome, RunOptions, Simulation};
@@ -10,11 +10,11 @@ fn generated_files_are_current() {
     }
 }
 
-/// The scenario in the README is valid, and its expectations hold.
+/// The first scenario of the guide is valid, and its expectations hold.
 #[test]
-fn the_scenario_of_the_readme_holds() {
-    let readme = include_str!("../../../README.md");
-    let (_, rest) = readme.split_once("```yaml\n").expect("a scenario");
+fn the_scenario_of_the_guide_holds() {
+    let guide = include_str!("../../../docs/guides/scenarios.md");
+    let (_, rest) = guide.split_once("```yaml\n").expect("a scenario");
     let (text, _) = rest.split_once("```").expect("its end");
     let (scenario, warnings) = ParsedScenario::parse(text).expect("a valid scenario");
     assert!(warnings.is_empty(), "{warnings}");
