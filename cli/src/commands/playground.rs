@@ -20,8 +20,8 @@ const INDEX: &str = "index.html";
 
 const NOT_BUILT_IN: &str = "\
 this program was compiled without the page. Do one of these:
-  - install a release (archive, .deb, wheel), which has it built in
   - in a checkout, run `cargo xtask playground`, then `cargo install --path cli`
+  - install a release (archive, .deb, wheel), which has it built in
   - unpack the page archive of a release and pass it as `--from DIR`";
 
 pub(crate) fn run(arguments: &Playground) -> io::Result<ExitCode> {
