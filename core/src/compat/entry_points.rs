@@ -14,7 +14,7 @@ use crate::run::simulation::{Budget, Options, Prepared, RunOptions, Simulation};
 use crate::shell::HostShells;
 use crate::state::context::{Choices, Record};
 use crate::tools::batch::{self, BatchInput};
-use crate::tools::compare::{Comparing, Comparison};
+use crate::tools::compare::{Comparing, Comparison, ScenarioToCompare};
 use crate::tools::course::author::{self, Draft, DraftTexts};
 use crate::tools::course::marks::{self, Mark};
 use crate::tools::course::{self, Exercise, LessonView, Prediction, proof};
@@ -259,7 +259,11 @@ impl<'s> Comparing<'s> {
 
     #[deprecated(note = "use `start`")]
     pub fn within(a: &'s Scenario, b: &'s Scenario, budget: Budget) -> Result<Self, Diagnostics> {
-        Self::of([(a, to_parsed(a)), (b, to_parsed(b))], &budget.into())
+        let [a, b] = [a, b].map(|scenario| ScenarioToCompare {
+            for_timeline: scenario,
+            for_simulation: to_parsed(scenario),
+        });
+        Self::from_scenarios(a, b, &budget.into())
     }
 }
 

@@ -117,10 +117,10 @@ pub(crate) fn image_mistakes(service: &str, container: &ContainerSpec) -> Vec<Me
     let name = familiar(container.origin());
     let mut mistakes = Vec::new();
     if let Some(image) = WellKnownImage::of(&name)
-        && let Some((moved, is_certain)) = image.stale_mount(container)
-        && is_certain
+        && let Some(stale) = image.stale_mount(container)
+        && stale.is_certain
     {
-        mistakes.push(tip::data_moved(service, &name, &moved.to));
+        mistakes.push(tip::data_moved(service, &name, &stale.moved.to));
     }
     if let Some(program) = lacked_program(container) {
         mistakes.push(tip::lacks_program(service, &name, program));
@@ -150,8 +150,8 @@ pub(crate) fn lacked_program(container: &ContainerSpec) -> Option<&str> {
 pub(crate) fn assumed_version(service: &Service) -> Option<String> {
     let container = &service.spec.task.container;
     let image = WellKnownImage::of(container.origin())?;
-    let (moved, is_certain) = image.stale_mount(container)?;
-    if is_certain {
+    let stale = image.stale_mount(container)?;
+    if stale.is_certain {
         return None;
     }
 
@@ -159,8 +159,8 @@ pub(crate) fn assumed_version(service: &Service) -> Option<String> {
         "{} ({} {} needs its volume at {})",
         service.name(),
         image.name,
-        moved.from,
-        moved.to
+        stale.moved.from,
+        stale.moved.to
     ))
 }
 

@@ -24,6 +24,13 @@ const ENTRY_COUNT_MAX: usize = 400_000;
 /// The log keeps this much of the output of a step.
 const OUTPUT_BYTES_MAX: usize = 4096;
 
+/// How long a swarm has had no leader.
+pub(crate) struct LeaderlessTime {
+    /// The total of the periods that are over.
+    pub(crate) ended_ns: u64,
+    pub(crate) is_ongoing: bool,
+}
+
 /// The step of a scenario, or the typed line, that has set something off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct StepOrigin {
@@ -158,7 +165,11 @@ pub(crate) enum TaskEvent {
 #[derive(Clone, Debug)]
 pub(crate) enum CauseEntry {
     /// A setback of a node, with the node as it was before.
-    Setback(Arc<Node>, NodeSetback, Option<StepOrigin>),
+    Setback {
+        node: Arc<Node>,
+        kind: NodeSetback,
+        step: Option<StepOrigin>,
+    },
     Repair(NodeId, NodeRepair),
     /// The managers have marked a node as down, or as ready again.
     Marked {
@@ -172,7 +183,12 @@ pub(crate) enum CauseEntry {
         manager: NodeId,
     },
     /// A change of a service, with the spec that its tasks had before.
-    Spec(ServiceId, SpecEvent, Arc<TaskSpec>, Option<StepOrigin>),
+    Spec {
+        service: ServiceId,
+        event: SpecEvent,
+        before: Arc<TaskSpec>,
+        step: Option<StepOrigin>,
+    },
     TaskCreated(Arc<Task>),
     Task(TaskId, TaskEvent),
     /// The node of the leader, if there is one that can write.
@@ -302,9 +318,11 @@ impl CauseLog {
 
     /// Returns the total of the times without a leader that are over, and whether one still lasts.
     /// None if the log is off.
-    pub(crate) fn leaderless_ns(&self) -> Option<(u64, bool)> {
-        self.is_on
-            .then_some((self.leaderless_ns, self.leaderless_since.is_some()))
+    pub(crate) fn leaderless_time(&self) -> Option<LeaderlessTime> {
+        self.is_on.then_some(LeaderlessTime {
+            ended_ns: self.leaderless_ns,
+            is_ongoing: self.leaderless_since.is_some(),
+        })
     }
 
     /// Follows a change of the store.
@@ -335,7 +353,11 @@ impl CauseLog {
     }
 
     fn note_setback(&mut self, at: SimTime, node: &Arc<Node>, setback: NodeSetback) {
-        let entry = CauseEntry::Setback(Arc::clone(node), setback, self.step);
+        let entry = CauseEntry::Setback {
+            node: Arc::clone(node),
+            kind: setback,
+            step: self.step,
+        };
         self.note(at, entry);
     }
 
@@ -373,7 +395,12 @@ impl CauseLog {
 
         let at = context.now;
         let step = self.step;
-        let entry = |event, step| CauseEntry::Spec(new.id, event, Arc::clone(&old.spec.task), step);
+        let entry = |event, step| CauseEntry::Spec {
+            service: new.id,
+            event,
+            before: Arc::clone(&old.spec.task),
+            step,
+        };
         if old.spec.mode != new.spec.mode {
             self.note(at, entry(SpecEvent::Scaled, step));
         }
@@ -467,7 +494,11 @@ impl Swarm {
     /// to blame for that.
     pub(super) fn note_failed_boot(&mut self, node: NodeId, setback: NodeSetback) {
         if let Some(node) = self.kernel.store.node(node) {
-            let entry = CauseEntry::Setback(Arc::clone(node), setback, None);
+            let entry = CauseEntry::Setback {
+                node: Arc::clone(node),
+                kind: setback,
+                step: None,
+            };
             self.causes.note(self.kernel.now, entry);
         }
     }

@@ -35,7 +35,10 @@ pub(crate) enum Degradation {
     TwoWriters(String),
     /// No majority of the managers can agree. It has the names of those that are away, which may be
     /// removed later.
-    NoQuorum(Quorum, Vec<String>),
+    NoQuorum {
+        quorum: Quorum,
+        hostnames: Vec<String>,
+    },
 }
 
 /// A time in which something was wrong.
@@ -253,7 +256,10 @@ fn no_quorum(swarm: &Swarm, quorum: Quorum) -> Degradation {
         .map(|&id| swarm.kernel.store.node(id))
         .map(|node| node.map_or("?", |it| it.hostname()).to_owned())
         .collect();
-    Degradation::NoQuorum(quorum, names)
+    Degradation::NoQuorum {
+        quorum,
+        hostnames: names,
+    }
 }
 
 /// Whether the container of a task runs at a moment.

@@ -10,7 +10,7 @@ use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
 use crate::node::mesh::{find_service, networks_of};
-use crate::node::proxy::{HOP_COUNT_MAX, Handling, HttpTarget, RouteTable, Upstream};
+use crate::node::proxy::{HOP_COUNT_MAX, Handling, HttpTarget, ProxyRoutes, RouteTable, Upstream};
 use crate::node::traffic::{ClientSetup, TrafficTarget};
 use crate::state::context::Context;
 use crate::state::message::Message;
@@ -97,15 +97,14 @@ struct RequestHop {
 }
 
 impl Swarm {
-    /// The entrances, each with a name of its own. With `is_fresh`, proxies count as having read
-    /// their routes now.
-    pub(crate) fn entrances(&self, is_fresh: bool) -> Vec<Entrance> {
+    /// The entrances, each with a name of its own.
+    pub(crate) fn entrances(&self, proxy_routes: ProxyRoutes) -> Vec<Entrance> {
         let mut entrances = Vec::new();
         let mut names = BTreeSet::new();
         let mut shown_counts = FlatMap::new();
 
         for service in self.kernel.store.services() {
-            for mut entrance in self.entrances_of(service, is_fresh) {
+            for mut entrance in self.entrances_of(service, proxy_routes) {
                 if !names.insert(entrance.name.clone()) {
                     entrance.name = format!("{} through {}", entrance.name, entrance.service);
                 }
@@ -173,8 +172,8 @@ impl Swarm {
     pub(crate) fn table_behind(&self, entrance: &Entrance) -> Option<Arc<RouteTable>> {
         let service = self.kernel.store.service_by_name(&entrance.service)?;
         let proxy = self.last_running(service)?;
-        let is_fresh = true;
-        self.proxies.table(self.cluster(), proxy, is_fresh)
+        self.proxies
+            .table(self.cluster(), proxy, ProxyRoutes::Reloaded)
     }
 
     fn last_running(&self, service: &Service) -> Option<&Arc<Task>> {
@@ -185,7 +184,7 @@ impl Swarm {
     }
 
     /// The routes of a service if it is a proxy, then its published ports that lead to no route.
-    fn entrances_of(&self, service: &Service, is_fresh: bool) -> Vec<Entrance> {
+    fn entrances_of(&self, service: &Service, proxy_routes: ProxyRoutes) -> Vec<Entrance> {
         let mut ports = published_ports(service);
         if ports.is_empty() {
             return Vec::new();
@@ -194,7 +193,7 @@ impl Swarm {
         let mut entrances = Vec::new();
         let mut path = "/";
         if let Some(proxy) = self.last_running(service)
-            && let Some(table) = self.proxies.table(self.cluster(), proxy, is_fresh)
+            && let Some(table) = self.proxies.table(self.cluster(), proxy, proxy_routes)
         {
             entrances = route_entrances(service, proxy, &table, &ports);
             ports.retain(|port| entrances.iter().all(|it| it.port != *port));
@@ -233,7 +232,7 @@ fn upstream_services(context: &Context, caller: &Task, upstream: &Upstream) -> V
             resolved.map(|it| it.service).into_iter().collect()
         }
         Upstream::VirtualIp(id, _) => vec![*id],
-        Upstream::Tasks(ids, ..) => ids.clone(),
+        Upstream::Tasks { services: ids, .. } => ids.clone(),
     }
 }
 
@@ -293,7 +292,7 @@ fn route_entrances(
 /// Whether a proxy calls addresses in a network that it is not attached to.
 fn lacks_network(proxy: &Task, upstream: &Upstream) -> bool {
     match upstream {
-        Upstream::VirtualIp(_, network) | Upstream::Tasks(_, network, _) => {
+        Upstream::VirtualIp(_, network) | Upstream::Tasks { network, .. } => {
             !networks_of(proxy).contains(network)
         }
         Upstream::Name(_) => false,

@@ -52,7 +52,8 @@ pub(crate) use outline::StackOutline;
 pub(crate) use rewrite::{TreeEdit, comment_on, rewrite};
 pub(crate) use single_engine::{commands_for, files_for, shell_for};
 pub(crate) use texts::{
-    StackText, env_file_values, stack_texts, stray_dollar_lines, unset_variables, variable_uses,
+    StackText, TextsOfStack, VariableInText, env_file_values, stack_texts, stray_dollar_lines,
+    unset_variables, variable_uses,
 };
 pub use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;

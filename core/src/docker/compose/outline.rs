@@ -13,6 +13,19 @@ use crate::base::diagnostic::{SourceText, Span};
 const SECTIONS: [&str; 5] = ["services", "networks", "volumes", "secrets", "configs"];
 /// Nearly every scenario has one of these top-level keys.
 const SCENARIO_KEYS: [&str; 2] = ["cluster", "steps"];
+
+/// A service in the outline of a stack file.
+pub(crate) struct OutlinedService<'o> {
+    pub(crate) name: &'o str,
+    pub(crate) has_image: bool,
+}
+
+/// The last key of a path that a stack file has.
+pub(crate) struct DeepestKey {
+    /// The index of the key in the path.
+    pub(crate) key_index: usize,
+    pub(crate) line: u32,
+}
 /// The keys of a service that only Compose reads.
 const COMPOSE_KEYS: [&str; 10] = [
     "build",
@@ -96,21 +109,27 @@ impl StackOutline {
     }
 
     /// The names of the file's services, each with whether it has an image.
-    pub(crate) fn services(&self) -> impl Iterator<Item = (&str, bool)> {
-        self.service_entries()
-            .map(|service| (service.key.as_str(), service.value.get("image").is_some()))
+    pub(crate) fn services(&self) -> impl Iterator<Item = OutlinedService<'_>> {
+        self.service_entries().map(|service| OutlinedService {
+            name: service.key.as_str(),
+            has_image: service.value.get("image").is_some(),
+        })
+    }
+
+    pub(crate) fn service_names(&self) -> impl Iterator<Item = &str> {
+        self.services().map(|service| service.name)
     }
 
     /// Whether the file needs another one, because it lacks services or their images.
     pub(crate) fn is_partial(&self) -> bool {
         self.root.is_some()
             && (self.services().next().is_none()
-                || self.services().any(|(_, has_image)| !has_image))
+                || self.services().any(|service| !service.has_image))
     }
 
     /// Whether the file is YAML in which no service has an image.
     pub(crate) fn lacks_all_images(&self) -> bool {
-        self.root.is_some() && self.services().all(|(_, has_image)| !has_image)
+        self.root.is_some() && self.services().all(|service| !service.has_image)
     }
 
     fn service_entries(&self) -> impl Iterator<Item = &ComposeEntry> {
@@ -220,14 +239,15 @@ impl StackOutline {
 
     /// Follows a path below `services` as far as the file has it. Returns the index in the path of
     /// the last key that exists, and its line.
-    pub(crate) fn line_of<'k>(&self, path: impl Iterator<Item = &'k str>) -> Option<(usize, u32)> {
+    pub(crate) fn line_of<'k>(&self, path: impl Iterator<Item = &'k str>) -> Option<DeepestKey> {
         let mut node = self.root.as_ref()?.get("services")?;
         let lines = path.map_while(|key| {
             let entry = node.entry(key)?;
             node = &entry.value;
             Some(entry.key_span.line)
         });
-        lines.enumerate().last()
+        let (key_index, line) = lines.enumerate().last()?;
+        Some(DeepestKey { key_index, line })
     }
 }
 

@@ -14,6 +14,21 @@ use crate::base::credentials;
 use crate::docker::cli::values::split_command_line;
 use crate::shell::{HostShells, absolute, directory};
 
+/// A variable in a text of a stack file.
+#[derive(Clone, Debug)]
+pub(crate) struct VariableInText {
+    pub(crate) name: String,
+    /// Where its value is in the expanded text.
+    pub(crate) range: Range<usize>,
+}
+
+/// What [`stack_texts`] has read.
+pub(crate) struct TextsOfStack {
+    pub(crate) texts: Vec<StackText>,
+    /// The contents of the files that are no YAML.
+    pub(crate) unparsed_files: Vec<Arc<str>>,
+}
+
 /// A scalar of a stack file, or a variable of one of its env files.
 #[derive(Clone, Debug)]
 pub(crate) struct StackText {
@@ -23,7 +38,7 @@ pub(crate) struct StackText {
     pub(crate) written: String,
     pub(crate) expanded: String,
     /// The variables that it uses, set or not, and where each is in `expanded`.
-    pub(crate) variables: Vec<(String, Range<usize>)>,
+    pub(crate) variables: Vec<VariableInText>,
     /// Whether docker refuses its `$`, with an error that quotes it as it is written.
     pub(crate) is_refused: bool,
     /// If it is an item of a list, a number that only the other items have too.
@@ -74,8 +89,8 @@ impl StackText {
         let optional = self
             .variables
             .iter()
-            .filter(|(name, place)| place.is_empty() && !self.unset.contains(name))
-            .map(|(name, _)| name)
+            .filter(|variable| variable.range.is_empty() && !self.unset.contains(&variable.name))
+            .map(|variable| &variable.name)
             .filter(|name| self.written.contains(&format!("${{{name}")));
         self.unset().chain(optional)
     }
@@ -106,10 +121,7 @@ impl StackText {
 }
 
 /// The texts of stack files, and the files that are no YAML.
-pub(crate) fn stack_texts(
-    client: &HostShells,
-    names: &[String],
-) -> (Vec<StackText>, Vec<Arc<str>>) {
+pub(crate) fn stack_texts(client: &HostShells, names: &[String]) -> TextsOfStack {
     let mut reader = TextReader {
         client,
         texts: Vec::new(),
@@ -135,7 +147,10 @@ pub(crate) fn stack_texts(
     let mut texts = reader.texts;
     let imported = imported_variables(client, &texts, directory(&first_file));
     texts.extend(imported);
-    (texts, unparsed)
+    TextsOfStack {
+        texts,
+        unparsed_files: unparsed,
+    }
 }
 
 /// Returns the variables that services get from env files and from the client's environment.
@@ -178,7 +193,10 @@ fn environment_text(
 ) -> StackText {
     let is_from_client = client.variable(&name).unwrap_or_default() == value;
     let variables = if is_from_client {
-        vec![(name.clone(), 0..value.len())]
+        vec![VariableInText {
+            name: name.clone(),
+            range: 0..value.len(),
+        }]
     } else {
         Vec::new()
     };
@@ -204,24 +222,24 @@ fn environment_text(
 /// The variables that stack files substitute, or pass on to containers. None if they have no
 /// services.
 pub(crate) fn variable_uses(client: &HostShells, names: &[String]) -> Option<Vec<String>> {
-    let (texts, _) = stack_texts(client, names);
+    let texts = stack_texts(client, names).texts;
     let is_of_service =
         |text: &StackText| matches!(&text.path[..], [first, _, ..] if first == "services");
     let has_services = texts.iter().any(is_of_service);
     let variables = texts.into_iter().flat_map(|text| text.variables);
-    has_services.then(|| variables.map(|(name, _)| name).collect())
+    has_services.then(|| variables.map(|variable| variable.name).collect())
 }
 
 /// The variables of stack files that are not set, and that the user has to export.
 pub(crate) fn unset_variables(client: &HostShells, names: &[String]) -> Vec<String> {
-    let (texts, _) = stack_texts(client, names);
+    let texts = stack_texts(client, names).texts;
     texts.iter().flat_map(StackText::unset).cloned().collect()
 }
 
 /// Returns the lines of a stack file in which docker takes a part of a value for an unset variable.
 /// That part may belong to a password, so no report names it.
 pub(crate) fn stray_dollar_lines(client: &HostShells, name: &str) -> Vec<u32> {
-    let (texts, _) = stack_texts(client, &[name.to_owned()]);
+    let texts = stack_texts(client, &[name.to_owned()]).texts;
     texts
         .iter()
         .filter(|text| text.unset.iter().any(|variable| text.is_stray(variable)))
@@ -301,7 +319,12 @@ impl TextReader<'_> {
         let (expanded, invalid_part) = expand(
             &written,
             &|name| self.counted_value(name),
-            &mut |name, place| variables.push((name.to_owned(), place)),
+            &mut |name, range| {
+                variables.push(VariableInText {
+                    name: name.to_owned(),
+                    range,
+                });
+            },
         );
         let is_refused = invalid_part.as_ref() == Some(&written);
 

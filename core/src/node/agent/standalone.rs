@@ -162,8 +162,9 @@ pub(crate) struct Standalone {
     /// share them.
     pub(crate) input: Vec<Arc<str>>,
     pub(crate) is_input_closed: bool,
-    /// How often its process has exited, and the last exit code.
-    pub(crate) exits: (u32, i32),
+    /// How often its process has exited.
+    pub(crate) exit_count: u32,
+    pub(crate) last_exit_code: i32,
     /// Restarts by its policy since it was last started by a command.
     pub(crate) restart_count: u32,
     /// Whether a command has stopped it, which suspends its restart policy.
@@ -213,7 +214,8 @@ impl Standalone {
             log: ContainerLog::default(),
             input: Vec::new(),
             is_input_closed: false,
-            exits: (0, 0),
+            exit_count: 0,
+            last_exit_code: 0,
             restart_count: 0,
             is_stopped_by_hand: false,
             error: String::new(),
@@ -283,8 +285,7 @@ impl Standalone {
                 .start_script(&context.settings, self.task.id, spec, at);
         } else {
             // Each run draws its own crash.
-            let (exit_count, _) = self.exits;
-            let draw = TaskId(self.task.id.0 ^ (exit_count << 16));
+            let draw = TaskId(self.task.id.0 ^ (self.exit_count << 16));
             self.container.start(context, draw, spec, at);
         }
 
@@ -324,9 +325,8 @@ impl Standalone {
         match policy.name.as_str() {
             "always" | "unless-stopped" => true,
             "on-failure" => {
-                let (_, exit_code) = self.exits;
                 let limit = policy.maximum_retry_count;
-                exit_code != 0 && (limit == 0 || i64::from(self.restart_count) < limit)
+                self.last_exit_code != 0 && (limit == 0 || i64::from(self.restart_count) < limit)
             }
             _ => false,
         }
@@ -356,6 +356,12 @@ impl Standalone {
             self.past.remove(0);
         }
         self.past.push((at, event));
+    }
+
+    /// Counts an exit of the container's process, and keeps its code.
+    pub(crate) const fn record_exit(&mut self, code: i32) {
+        self.exit_count += 1;
+        self.last_exit_code = code;
     }
 }
 

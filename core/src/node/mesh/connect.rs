@@ -9,6 +9,7 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+use super::table::TableEntry;
 use super::{
     BackendCandidate, Balancer, DataPlane, GossipDelays, Hops, MeshPort, MeshView, Side,
     candidates_of, gossip_updates, loses_changed_ports, publishers, target_port,
@@ -204,7 +205,11 @@ impl DataPlane<'_> {
     ) -> ConnectResult {
         let hops = &mut self.mesh.contacts.hops;
         hops.balancer = Some((node, side));
-        hops.backends = balancer.tasks(candidates).rev().collect();
+        hops.backends = balancer
+            .tasks(candidates)
+            .rev()
+            .map(|(task, is_open)| TableEntry { task, is_open })
+            .collect();
 
         let Some(number) = self.mesh.program(node, side, candidates, balancer) else {
             // Without backends, the virtual IP does not exist on the node.

@@ -207,9 +207,13 @@ fn gossip_gaps(context: &Context, node: NodeId, owner: NodeId) -> Vec<GossipGap>
         let gap = GossipGap::of_silent_peer(absence.from, absence.back_at, dead_after_ns);
         peer_gaps.push(gap);
     }
-    for (from, until, is_isolated) in context.network.gossip_cuts(node, owner) {
-        let dead_after_ns = silence_ns + if is_isolated { ISOLATION_NS } else { 0 };
-        peer_gaps.push(GossipGap::of_silent_peer(from, until, dead_after_ns));
+    for cut in context.network.gossip_cuts(node, owner) {
+        let dead_after_ns = silence_ns + if cut.is_isolated { ISOLATION_NS } else { 0 };
+        peer_gaps.push(GossipGap::of_silent_peer(
+            cut.from,
+            cut.until,
+            dead_after_ns,
+        ));
     }
     peer_gaps.order_by_key(|gap| gap.from);
 

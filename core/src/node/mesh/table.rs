@@ -14,10 +14,10 @@ pub struct BackendTable {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct TableEntry {
-    task: TaskId,
+pub(crate) struct TableEntry {
+    pub(crate) task: TaskId,
     /// Whether it accepts new connections.
-    is_open: bool,
+    pub(crate) is_open: bool,
 }
 
 impl BackendTable {

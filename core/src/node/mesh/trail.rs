@@ -1,5 +1,6 @@
 //! The way that a request has taken. It is kept only to be shown: no decision depends on it.
 
+use super::table::TableEntry;
 use super::{Asker, Owner, Side};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
@@ -10,7 +11,7 @@ pub(crate) struct Hops {
     /// The node that has balanced the connection, and for which kind of address.
     pub(crate) balancer: Option<(NodeId, Side)>,
     /// The table of that node, newest first, and whether each backend takes new connections.
-    pub(crate) backends: Vec<(TaskId, bool)>,
+    pub(crate) backends: Vec<TableEntry>,
     /// The container that the connection was sent to.
     pub(crate) task: Option<TaskId>,
 }

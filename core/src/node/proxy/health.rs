@@ -67,7 +67,12 @@ impl ServerHealth {
             let (Some(check), Handling::Forwards(call)) = (route.check, &*route.handling) else {
                 continue;
             };
-            let (Upstream::Tasks(services, _, tasks), Some(port)) = (&call.upstream, call.port)
+            let (
+                Upstream::Tasks {
+                    services, tasks, ..
+                },
+                Some(port),
+            ) = (&call.upstream, call.port)
             else {
                 continue;
             };
@@ -164,7 +169,7 @@ fn forward_only_to(call: &UpstreamCall, passing: Vec<TaskId>) -> Handling {
     }
 
     let mut call = call.clone();
-    if let Upstream::Tasks(_, _, tasks) = &mut call.upstream {
+    if let Upstream::Tasks { tasks, .. } = &mut call.upstream {
         *tasks = passing;
     }
     Handling::Forwards(call)

@@ -47,6 +47,15 @@ pub(crate) const HOP_COUNT_MAX: usize = 16;
 /// The status of a request that has come back to a service (Loop Detected).
 pub(crate) const LOOP_STATUS: u16 = 508;
 
+/// Which routes of a proxy count.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ProxyRoutes {
+    /// The routes that the proxy has.
+    InUse,
+    /// The routes that the proxy would have if it read them now.
+    Reloaded,
+}
+
 /// The tasks that call other services.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Proxies {
@@ -157,7 +166,11 @@ impl ProxyView {
         let calls = self.table.routes.iter().flat_map(|it| it.handling.calls());
         let networks = calls.filter_map(|call| match &call.upstream {
             Upstream::VirtualIp(id, network) if *id == service => Some(network),
-            Upstream::Tasks(ids, network, _) if ids.contains(&service) => Some(network),
+            Upstream::Tasks {
+                services: ids,
+                network,
+                ..
+            } if ids.contains(&service) => Some(network),
             _ => None,
         });
         networks
@@ -530,13 +543,12 @@ impl Proxies {
         context.now = context_now;
     }
 
-    /// The routes that a task has, or with `is_fresh` those that it would have if it read them now.
-    /// None if it is no proxy.
+    /// The routes that a task has. None if it is no proxy.
     pub(crate) fn table(
         &self,
         cluster: MeshView<'_>,
         task: &Arc<Task>,
-        is_fresh: bool,
+        routes: ProxyRoutes,
     ) -> Option<Arc<RouteTable>> {
         let read = |proxy: &Proxy| {
             proxy.read(cluster, &mut || self.labels.current(&cluster.context.store))
@@ -545,7 +557,7 @@ impl Proxies {
             Some(Proxy {
                 healthy: Some(table),
                 ..
-            }) if !is_fresh => Some(Arc::clone(table)),
+            }) if routes == ProxyRoutes::InUse => Some(Arc::clone(table)),
             Some(proxy) => Some(read(proxy)),
             None => Some(read(&Proxy::of(task)?)),
         }
@@ -564,7 +576,7 @@ impl Proxies {
         }
 
         let routed = self
-            .table(cluster, task, false)
+            .table(cluster, task, ProxyRoutes::InUse)
             .map(|table| table.handling(request, port));
         let answers_itself = matches!(
             routed.as_deref(),

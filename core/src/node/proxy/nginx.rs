@@ -304,7 +304,7 @@ impl<'d> PassTarget<'d> {
     fn call(&self, service: String, upstream: Upstream) -> UpstreamCall {
         // After a failure, nginx tries each of the other addresses.
         let retries = match &upstream {
-            Upstream::Tasks(.., tasks) => u32::try_from(tasks.len() - 1).unwrap_or(0),
+            Upstream::Tasks { tasks, .. } => u32::try_from(tasks.len() - 1).unwrap_or(0),
             _ => 0,
         };
         let timeout = self.scope.inherited("proxy_read_timeout");
@@ -626,7 +626,11 @@ impl Reader<'_> {
 
         let name = context.endpoints.of(named.service)?.name.clone();
         let upstream = if named.is_rotating {
-            Upstream::Tasks(vec![named.service], named.network, tasks)
+            Upstream::Tasks {
+                services: vec![named.service],
+                network: named.network,
+                tasks,
+            }
         } else {
             Upstream::VirtualIp(named.service, named.network)
         };

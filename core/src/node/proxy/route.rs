@@ -57,7 +57,11 @@ pub(crate) enum Upstream {
     /// The virtual IP of a service.
     VirtualIp(ServiceId, NetworkId),
     /// The addresses of tasks of these services, in turn.
-    Tasks(Vec<ServiceId>, NetworkId, Vec<TaskId>),
+    Tasks {
+        services: Vec<ServiceId>,
+        network: NetworkId,
+        tasks: Vec<TaskId>,
+    },
 }
 
 /// How a proxy changes the path of a request. By default it does not.

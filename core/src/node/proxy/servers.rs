@@ -87,8 +87,16 @@ impl<'s> ServerGroup<'s> {
             return true;
         };
 
-        if let Upstream::Tasks(services, network, tasks) = &mut call.upstream
-            && let Upstream::Tasks(added_services, added_network, added_tasks) = added.upstream
+        if let Upstream::Tasks {
+            services,
+            network,
+            tasks,
+        } = &mut call.upstream
+            && let Upstream::Tasks {
+                services: added_services,
+                network: added_network,
+                tasks: added_tasks,
+            } = added.upstream
             && *network == added_network
             && call.port == added.port
         {
@@ -322,7 +330,11 @@ impl<'s> Exposed<'s> {
                 .iter()
                 .filter(|task| task.networks.iter().any(|it| it.network.id == network))
                 .map(|task| task.id);
-            Upstream::Tasks(vec![service.id], network, attached.collect())
+            Upstream::Tasks {
+                services: vec![service.id],
+                network,
+                tasks: attached.collect(),
+            }
         };
         Handling::Forwards(UpstreamCall {
             service: service.name().into(),

@@ -255,7 +255,7 @@ impl Traffic {
         });
 
         let tasks: &[TaskId] = match &call.upstream {
-            Upstream::Tasks(_, _, tasks) => tasks,
+            Upstream::Tasks { tasks, .. } => tasks,
             Upstream::Name(_) | Upstream::VirtualIp(..) => &[],
         };
         tasks.clone_into(&mut self.clients[place].addresses);
@@ -373,7 +373,7 @@ fn upstream_address(upstream: &Upstream, networks: &[NetworkId]) -> Address {
     let learnt = |services: &[ServiceId], network: NetworkId| Address::Service {
         services: services.to_vec(),
         network: networks.contains(&network).then_some(network),
-        is_direct: matches!(upstream, Upstream::Tasks(..)),
+        is_direct: matches!(upstream, Upstream::Tasks { .. }),
     };
     match upstream {
         Upstream::Name(name) => Address::Name {
@@ -381,7 +381,9 @@ fn upstream_address(upstream: &Upstream, networks: &[NetworkId]) -> Address {
             networks: Some(networks.to_vec()),
         },
         Upstream::VirtualIp(service, network) => learnt(&[*service], *network),
-        Upstream::Tasks(services, network, _) => learnt(services, *network),
+        Upstream::Tasks {
+            services, network, ..
+        } => learnt(services, *network),
     }
 }
 

@@ -340,7 +340,7 @@ impl<'s> CauseFinder<'s> {
     }
 
     fn explain_quorum_loss(&self, period: &DegradedPeriod) -> Option<CauseChain> {
-        let Degradation::NoQuorum(quorum, _) = &period.kind else {
+        let Degradation::NoQuorum { quorum, .. } = &period.kind else {
             return None;
         };
         let from = period.from;

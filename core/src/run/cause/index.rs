@@ -324,7 +324,11 @@ impl<'s> SwarmCauseIndex<'s> {
     /// Files an entry of the cause log under the nodes or the service that it concerns.
     fn note_change(&mut self, at: SimTime, entry: &'s CauseEntry) {
         match *entry {
-            CauseEntry::Setback(ref node, kind, step) => {
+            CauseEntry::Setback {
+                ref node,
+                kind,
+                step,
+            } => {
                 // No repair follows a new cluster, so it lasts for only an instant.
                 let end = if kind == NodeSetback::NewCluster {
                     at + 1
@@ -358,7 +362,12 @@ impl<'s> SwarmCauseIndex<'s> {
             CauseEntry::SessionLost { node, manager } => {
                 self.node_mut(node).lost_sessions.push((at, manager));
             }
-            CauseEntry::Spec(service, event, ref before, step) => {
+            CauseEntry::Spec {
+                service,
+                event,
+                ref before,
+                step,
+            } => {
                 let change = PastSpecChange {
                     at,
                     event,

@@ -16,6 +16,13 @@ const VISIBLE_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets
 /// The keys whose values are commands.
 const COMMAND_KEYS: [&str; 3] = ["command", "entrypoint", "test"];
 
+/// A key of a service in a stack file.
+#[derive(Clone, Debug)]
+pub(crate) struct KeyOfService {
+    pub(crate) service: String,
+    pub(crate) key: String,
+}
+
 /// The literal words and the hidden variables of stack files.
 #[derive(Debug, Default)]
 pub(crate) struct StackWords {
@@ -30,7 +37,7 @@ pub(crate) struct StackWords {
 pub(crate) struct HiddenUse {
     /// The service that uses the variable, by its name in the swarm, and the key under which it
     /// does. `None` outside of services, as in a volume.
-    pub(crate) place: Option<(String, String)>,
+    pub(crate) place: Option<KeyOfService>,
     pub(crate) name: String,
     pub(crate) value: String,
 }
@@ -48,7 +55,7 @@ impl StackWords {
         self.hidden
             .iter()
             .filter_map(|variable| variable.place.as_ref())
-            .any(|(name, key)| name == service && key == "deploy")
+            .any(|place| place.service == service && place.key == "deploy")
     }
 }
 
@@ -72,8 +79,11 @@ impl KnownValues {
         files: &[String],
         stack: &str,
     ) -> StackWords {
-        let (texts, unparsed) = compose::stack_texts(client, files);
-        for text in unparsed {
+        let compose::TextsOfStack {
+            texts,
+            unparsed_files,
+        } = compose::stack_texts(client, files);
+        for text in unparsed_files {
             self.add_unparsed(&text);
         }
         let services = self.add_stack_names(stack, files, &texts);
@@ -219,7 +229,7 @@ impl KnownValues {
         let key = service_key(path);
 
         let mut has_hidden_variable = false;
-        for (name, range) in &text.variables {
+        for compose::VariableInText { name, range } in &text.variables {
             let value = &text.expanded[range.clone()];
             if is_visible(path) && !is_misplaced_password(key, name, value) {
                 visible_variables.push(name.clone());
@@ -278,7 +288,10 @@ impl KnownValues {
         }
         let place = service_key(&text.path).map(|key| {
             let service = compose::scoped(stack, &text.path[1]);
-            (service, key.to_owned())
+            KeyOfService {
+                service,
+                key: key.to_owned(),
+            }
         });
         words.hidden.push(HiddenUse {
             place,

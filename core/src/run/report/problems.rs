@@ -20,7 +20,7 @@ use crate::run::scenario::{Claim, Expectation, When};
 use crate::run::simulation::{
     ExpectationOutcome, FailedLine, IdleFault, Judgement, LOOP_COUNT_MIN, Simulation,
 };
-use crate::state::context::GapKind;
+use crate::state::context::{GapKind, NotedGap};
 use crate::state::message::{
     CommandLine, Message, finding, listed, problem as message, service as advice,
 };
@@ -364,7 +364,13 @@ pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
         "say what the command does: `images.NAME.exits`, or `images.NAME.port` if it keeps running";
 
     let gaps = simulation.swarm().kernel.gaps.iter();
-    let problems = gaps.filter_map(|(kind, subject, at_ns, details)| {
+    let problems = gaps.filter_map(|gap| {
+        let NotedGap {
+            kind,
+            subject,
+            first_at: at_ns,
+            details,
+        } = gap;
         let (command, hint) = match kind {
             GapKind::NotSimulated | GapKind::Limit => ("", Some(HINT.to_owned())),
             GapKind::Engine => ("dockerd", None),

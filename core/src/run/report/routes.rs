@@ -13,7 +13,7 @@ use crate::base::mask::ValueMask;
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::base::units::Duration;
 use crate::node::traffic::ClientSetup;
-use crate::state::context::GapKind;
+use crate::state::context::{GapKind, NotedGap};
 use crate::state::message::{Message, traffic as message};
 use crate::state::request_stats::{Cause, UpstreamFault};
 use crate::swarm::Swarm;
@@ -39,7 +39,13 @@ pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
     }
 
     let mut assumptions = FlatSet::new();
-    for (kind, subject, _, details) in gaps.iter() {
+    for NotedGap {
+        kind,
+        subject,
+        details,
+        ..
+    } in gaps.iter()
+    {
         if kind != GapKind::Route {
             continue;
         }

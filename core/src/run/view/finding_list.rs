@@ -6,11 +6,17 @@ use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::verdict::Verdict;
 
+/// A finding in the list of a report.
+pub(crate) struct FindingListEntry<'v> {
+    pub(crate) finding: &'v RatedFinding,
+    pub(crate) is_minor: bool,
+}
+
 impl Verdict {
     /// Returns the findings in the order of the short report, each with whether it is minor. Of the
     /// findings that follow from a service's single replica or node, only one is kept: a failing
     /// one first, then an outage.
-    pub(crate) fn finding_list(&self) -> Vec<(&RatedFinding, bool)> {
+    pub(crate) fn finding_list(&self) -> Vec<FindingListEntry<'_>> {
         let mut obvious: Vec<_> = self
             .findings
             .iter()
@@ -24,11 +30,17 @@ impl Verdict {
             .ranked()
             .into_iter()
             .flatten()
-            .map(|it| (it, !it.is_notable()));
+            .map(|finding| FindingListEntry {
+                finding,
+                is_minor: !finding.is_notable(),
+            });
         let mut findings: Vec<_> = ranked
-            .chain(obvious.into_iter().map(|it| (it, false)))
+            .chain(obvious.into_iter().map(|finding| FindingListEntry {
+                finding,
+                is_minor: false,
+            }))
             .collect();
-        findings.order_by_key(|(_, is_minor)| *is_minor);
+        findings.order_by_key(|entry| entry.is_minor);
         findings
     }
 }

@@ -373,7 +373,11 @@ pub(super) fn tee(io: &mut Io<'_>) -> u8 {
             break;
         }
         let path = io.path(name);
-        let before = io.files.read(&path).filter(|_| options.has("-a"));
+        let before = if options.has("-a") {
+            io.files.read(&path)
+        } else {
+            None
+        };
         let content = format!("{}{}", before.map_or("", |before| before), io.out);
         io.write_file(&path, content);
     }

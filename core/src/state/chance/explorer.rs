@@ -355,8 +355,10 @@ mod tests {
             explorer.arrange(&mut items, count, is_set);
             found.push(items[..count].iter().map(|it| &*it.1).collect::<String>());
             let taken = explorer.tape.script();
-            for (at, &(_, options)) in explorer.tape.taken.iter().enumerate().skip(script.len()) {
-                open.extend((1..options).map(|other| [&taken[..at], &[other]].concat()));
+            for (at, decision) in explorer.tape.taken.iter().enumerate().skip(script.len()) {
+                open.extend(
+                    (1..decision.option_count).map(|other| [&taken[..at], &[other]].concat()),
+                );
             }
         }
         found.sort_unstable();

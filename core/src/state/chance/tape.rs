@@ -10,6 +10,13 @@ use std::sync::Arc;
 use crate::base::rng::Stream;
 use crate::state::facts::digest;
 
+/// A decision on a tape.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct TakenOption {
+    pub(crate) option: u32,
+    pub(crate) option_count: u32,
+}
+
 /// The decisions that a draw begins with.
 pub(crate) type DrawScript = Arc<[u32]>;
 
@@ -29,7 +36,7 @@ pub(crate) struct Tape {
     /// Decides after the script. Without it, the first option is taken.
     lots: Option<Stream>,
     /// The option that each decision has taken, and how many it had.
-    pub(crate) taken: Vec<(u32, u32)>,
+    pub(crate) taken: Vec<TakenOption>,
     /// The priority of each decision so far.
     pub(crate) priorities: Vec<DrawPriority>,
     /// The priority of the next decisions.
@@ -63,7 +70,7 @@ impl Tape {
 
     /// The script that repeats the draw so far.
     pub(crate) fn script(&self) -> DrawScript {
-        self.taken.iter().map(|&(option, _)| option).collect()
+        self.taken.iter().map(|taken| taken.option).collect()
     }
 
     /// Equal for two draws from one state whose decisions have had the same effect.
@@ -123,7 +130,7 @@ impl Tape {
             .taken
             .iter()
             .skip(self.script.len())
-            .map(|&(_, option_count)| option_count as usize - 1)
+            .map(|taken| taken.option_count as usize - 1)
             .fold(0, usize::saturating_add);
         !self.taken.is_empty() && untried_count < self.spare_count
     }
@@ -161,7 +168,10 @@ impl Tape {
             (None, Some(lots)) if may_draw => u32::try_from(lots.below(count.into())).unwrap_or(0),
             (None, _) => 0,
         };
-        self.taken.push((index, count));
+        self.taken.push(TakenOption {
+            option: index,
+            option_count: count,
+        });
         self.priorities.push(self.priority);
         index as usize
     }

@@ -11,6 +11,14 @@ const DETAILS_MAX: usize = 3;
 /// Routes keep more details, because one proxy has the gaps of all services behind it.
 const ROUTE_DETAILS_MAX: usize = 200;
 
+/// What was noted about one kind of gap and one subject.
+pub(crate) struct NotedGap<'g> {
+    pub(crate) kind: GapKind,
+    pub(crate) subject: &'g str,
+    pub(crate) first_at: SimTime,
+    pub(crate) details: &'g [String],
+}
+
 /// Where the simulation has to do without knowledge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum GapKind {
@@ -80,9 +88,12 @@ impl Gaps {
     }
 
     /// Each kind and subject, in this order, with the time of the first note and the details.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (GapKind, &str, SimTime, &[String])> {
-        self.0
-            .iter()
-            .map(|((kind, subject), gap)| (*kind, subject.as_str(), gap.first_at, &gap.details[..]))
+    pub(crate) fn iter(&self) -> impl Iterator<Item = NotedGap<'_>> {
+        self.0.iter().map(|((kind, subject), gap)| NotedGap {
+            kind: *kind,
+            subject,
+            first_at: gap.first_at,
+            details: &gap.details,
+        })
     }
 }

@@ -18,7 +18,7 @@ pub use changed::Changed;
 pub(crate) use changed::{ChangedObjects, ContainerNews};
 pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
-pub(crate) use gaps::{GapKind, Gaps};
+pub(crate) use gaps::{GapKind, Gaps, NotedGap};
 pub(crate) use incidents::{Incidents, LeftData};
 pub(crate) use overrides::{
     AwaitedKind, AwaitedName, OverrideEffect, ServiceOverrides, SpecChange, SpecOverride,

@@ -17,6 +17,13 @@ use crate::base::units::Duration;
 use crate::base::yaml::YamlDocument;
 use crate::state::model::{ContainerSpec, Mount};
 
+/// A mount at the path where earlier versions of an image kept their data.
+pub(crate) struct StaleMount {
+    pub(crate) moved: &'static MovedData,
+    /// Whether the tag of the image proves a later version.
+    pub(crate) is_certain: bool,
+}
+
 /// The words in the tags of official images, beside versions.
 const TAG_WORDS: &str = "v latest stable mainline lts edge alpine slim perl apache fpm management \
     musl glibc bullseye bookworm trixie ubuntu focal jammy noble";
@@ -312,10 +319,7 @@ impl WellKnownImage {
 
     /// If a container has a mount where earlier versions kept their data: the new place, and
     /// whether its tag proves a later version.
-    pub(crate) fn stale_mount(
-        &self,
-        container: &ContainerSpec,
-    ) -> Option<(&'static MovedData, bool)> {
+    pub(crate) fn stale_mount(&self, container: &ContainerSpec) -> Option<StaleMount> {
         let moved = self.moved?;
         let old_path = self.volumes.first()?;
         if !self.starts_server(container) || self.data_path(container) == Some(old_path) {
@@ -332,7 +336,7 @@ impl WellKnownImage {
         }
 
         let is_certain = tag_version(container.origin()).is_some();
-        Some((moved, is_certain))
+        Some(StaleMount { moved, is_certain })
     }
 
     /// Whether a container starts the server of this image. The entrypoint only prepares the
@@ -361,7 +365,7 @@ impl WellKnownImage {
         if self.lacking(container).is_some() {
             return Some(&self.without_variable);
         }
-        if let Some((_, is_certain)) = self.stale_mount(container)
+        if let Some(StaleMount { is_certain, .. }) = self.stale_mount(container)
             && is_certain
         {
             return Some(&self.with_stale_mount);

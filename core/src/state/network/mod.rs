@@ -158,15 +158,15 @@ impl HostNetwork {
     }
 
     /// From when until when two hosts could not gossip, and whether the first was cut off from all.
-    pub(crate) fn gossip_cuts(
-        &self,
-        a: NodeId,
-        b: NodeId,
-    ) -> impl Iterator<Item = (SimTime, SimTime, bool)> {
+    pub(crate) fn gossip_cuts(&self, a: NodeId, b: NodeId) -> impl Iterator<Item = GossipOutage> {
         self.cuts_between(a, b).map(move |cut| {
             let Partition { from, to, .. } = &cut.partition;
             let is_isolated = to.is_none() && from.len() == 1 && from.contains(&a);
-            (cut.from, cut.until, is_isolated)
+            GossipOutage {
+                from: cut.from,
+                until: cut.until,
+                is_isolated,
+            }
         })
     }
 
@@ -383,6 +383,14 @@ impl HostNetwork {
 }
 
 pub use crate::compat::in_state_network::*;
+
+/// A period in which two hosts could not gossip.
+pub(crate) struct GossipOutage {
+    pub(crate) from: SimTime,
+    pub(crate) until: SimTime,
+    /// Whether the first host was cut off from all others.
+    pub(crate) is_isolated: bool,
+}
 
 #[cfg(test)]
 mod tests {

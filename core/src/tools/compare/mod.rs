@@ -148,21 +148,24 @@ impl<'s> Comparing<'s> {
         b: &'s ParsedScenario,
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
-        Self::of([a, b].map(|it| (&it.scenario, it.clone())), options)
+        let [a, b] = [a, b].map(|parsed| ScenarioToCompare {
+            for_timeline: &parsed.scenario,
+            for_simulation: parsed.clone(),
+        });
+        Self::from_scenarios(a, b, options)
     }
 
-    /// Prepares both runs. In each pair, the timeline borrows the first scenario and the simulation
-    /// runs the second.
-    pub(crate) fn of(
-        runs: [(&'s Scenario, ParsedScenario); 2],
+    /// Prepares both runs.
+    pub(crate) fn from_scenarios(
+        a: ScenarioToCompare<'s>,
+        b: ScenarioToCompare<'s>,
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
-        let [(timeline_a, scenario_a), (timeline_b, scenario_b)] = runs;
         Ok(Self {
             options: options.clone(),
             runs: Both {
-                a: ComparedRun::new(timeline_a, scenario_a, options)?,
-                b: ComparedRun::new(timeline_b, scenario_b, options)?,
+                a: ComparedRun::new(a.for_timeline, a.for_simulation, options)?,
+                b: ComparedRun::new(b.for_timeline, b.for_simulation, options)?,
             },
             alignment: Alignment::default(),
         })
@@ -222,7 +225,7 @@ impl<'s> Comparing<'s> {
             .flat_map(|run| &run.outcome.traffic)
             .map(|it| it.client.as_str())
             .collect();
-        let rows = OutcomeRow::all(&variant_runs(&variants, &[]), true);
+        let rows = OutcomeRow::all(&variant_runs(&variants, &[]));
         let results = results::differences(&rows, &clients);
         let same = results::unchanged_subjects(&rows, &clients, &results);
 
@@ -353,3 +356,9 @@ impl<'s> ComparedRun<'s> {
 }
 
 pub use crate::compat::in_tools_compare::*;
+
+/// The scenario of one of the two runs.
+pub(crate) struct ScenarioToCompare<'s> {
+    pub(crate) for_timeline: &'s Scenario,
+    pub(crate) for_simulation: ParsedScenario,
+}

@@ -8,8 +8,9 @@ use super::words::{quote, say};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
 use crate::node::agent::{Listening, early_stop, health_command, is_installed, resolve};
+use crate::node::proxy::ProxyRoutes;
 use crate::shell;
-use crate::state::context::{Context, GapKind};
+use crate::state::context::{Context, GapKind, NotedGap};
 use crate::state::model::{Service, ServiceMode, Task, TaskSpec, TaskState, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
@@ -315,8 +316,14 @@ fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Optio
     let mut gaps = context
         .gaps
         .iter()
-        .filter(|&(_, subject, ..)| subject == service.name());
-    gaps.find_map(|(kind, _, noted_at, details)| {
+        .filter(|gap| gap.subject == service.name());
+    gaps.find_map(|gap| {
+        let NotedGap {
+            kind,
+            first_at: noted_at,
+            details,
+            ..
+        } = gap;
         let spec_text = match kind {
             GapKind::HealthCheck | GapKind::Port => check.as_deref()?,
             GapKind::Server | GapKind::Internet | GapKind::NotSimulated | GapKind::Limit => {
@@ -343,6 +350,8 @@ fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Optio
 fn proxy_doubt(swarm: &Swarm, service: &Service) -> Option<String> {
     let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
     let healthy = tasks.find(|task| swarm.is_healthy(task))?;
-    let table = swarm.proxies.table(swarm.cluster(), healthy, false)?;
+    let table = swarm
+        .proxies
+        .table(swarm.cluster(), healthy, ProxyRoutes::InUse)?;
     table.all_doubts().iter().next().map(|&it| it.to_owned())
 }

@@ -5,6 +5,7 @@ use super::columns::ExperimentColumn;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SECOND, SimTime, format_duration};
+use crate::node::proxy::ProxyRoutes;
 use crate::run::scenario::CLIENT_COUNT_MAX;
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::message::listed;
@@ -125,7 +126,7 @@ fn add_to(
             .into_iter()
             .map(|it| it.name)
             .collect();
-        let (open, _) = open_entrances(run.swarm(), false);
+        let open = open_entrances(run.swarm(), ProxyRoutes::InUse).open;
         for entrance in open {
             let opened_at = *opened.entry(entrance.name.clone()).or_insert(now);
             let is_deployed = complete.contains(&entrance.name)
@@ -147,7 +148,7 @@ fn add_to(
 
 fn note_unserved_entrances(column: &mut ExperimentColumn, swarm: &Swarm, served: &FlatSet<String>) {
     let unserved: Vec<String> = swarm
-        .entrances(true)
+        .entrances(ProxyRoutes::Reloaded)
         .into_iter()
         .map(|entrance| entrance.name)
         .filter(|name| !served.contains(name))
@@ -192,10 +193,13 @@ fn warm_up_ns(run: &Simulation, entrance: &Entrance) -> u64 {
 /// Returns the images that serve a published port or route and have no limit on their capacity.
 pub(super) fn unlimited_images(swarm: &Swarm) -> Vec<String> {
     let context = &swarm.kernel;
-    let specs = swarm.entrances(true).into_iter().filter_map(|entrance| {
-        let name = entrance.upstream.as_deref().unwrap_or(&entrance.service);
-        Some(&context.store.service_by_name(name)?.spec.task)
-    });
+    let specs = swarm
+        .entrances(ProxyRoutes::Reloaded)
+        .into_iter()
+        .filter_map(|entrance| {
+            let name = entrance.upstream.as_deref().unwrap_or(&entrance.service);
+            Some(&context.store.service_by_name(name)?.spec.task)
+        });
     let unlimited = specs.filter(|spec| {
         image_of(&context.settings, spec).is_none_or(|image| image.serving.capacity.is_none())
     });

@@ -9,6 +9,7 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Rate;
+use crate::node::proxy::ProxyRoutes;
 use crate::node::traffic::{ClientSetup, TrafficTarget};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
@@ -19,7 +20,7 @@ use crate::state::model::{Node, NodeRole, PortConfig, PublishMode, Service, Task
 use crate::state::request_stats::{Counts, Sums};
 use crate::state::store::Store;
 use crate::swarm::{Entrance, Swarm};
-use crate::tools::rehearse::{ClientProfile, open_entrances, possible_nodes};
+use crate::tools::rehearse::{ClientProfile, TestableEntrances, open_entrances, possible_nodes};
 
 /// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
@@ -249,7 +250,10 @@ fn for_entrances(
     until: SimTime,
 ) -> (Vec<MaintenanceClient>, Vec<String>) {
     let swarm = settled.swarm();
-    let (open, mut untested) = open_entrances(swarm, true);
+    let TestableEntrances {
+        open,
+        notes: mut untested,
+    } = open_entrances(swarm, ProxyRoutes::Reloaded);
     let sample = EntryNodeSample::for_large_cluster(swarm, &open);
 
     if let Some(sample) = &sample {

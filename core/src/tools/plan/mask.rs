@@ -159,7 +159,7 @@ impl HiddenValues {
             .hidden
             .iter()
             .filter(|variable| match &variable.place {
-                Some((user, key)) => user == service && sets_field(key),
+                Some(place) => place.service == service && sets_field(&place.key),
                 // A variable outside of services may be in a volume's options, which the spec has
                 // under `Mounts`.
                 None => path.ends_with(".Mounts"),

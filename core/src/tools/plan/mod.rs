@@ -97,14 +97,17 @@ pub struct PlanOptions {
 
 impl Deployment {
     /// Returns the networks that the stack creates, and the external networks that it needs.
-    pub(crate) fn networks(&self, client: &HostShells) -> (Vec<String>, Vec<String>) {
+    pub(crate) fn networks(&self, client: &HostShells) -> DeploymentNetworks {
         let Ok(config) = compose::load_files(client, &self.files, Purpose::Deploy) else {
-            return Default::default();
+            return DeploymentNetworks::default();
         };
 
         let networks = compose::networks(&self.stack, &config);
         let created = networks.own.into_iter().map(|it| it.annotations.name);
-        (created.collect(), networks.external.into_iter().collect())
+        DeploymentNetworks {
+            created: created.collect(),
+            external: networks.external.into_iter().collect(),
+        }
     }
 
     /// The command that deploys the stack.
@@ -355,3 +358,10 @@ impl Deployment {
 }
 
 pub use crate::compat::in_tools_plan::*;
+
+/// The names of the networks that a stack uses.
+#[derive(Default)]
+pub(crate) struct DeploymentNetworks {
+    pub(crate) created: Vec<String>,
+    pub(crate) external: Vec<String>,
+}

@@ -582,10 +582,10 @@ fn with_remedies(
     is_placement_guessed: bool,
 ) -> Vec<Unplaced> {
     for alike in waiting.chunk_by_mut(|a, b| a.service() == b.service()) {
-        let (remedies, may_fit) = rehearse::remedies(simulation, &alike[0].task, false);
+        let remedies = rehearse::remedies(simulation, &alike[0].task, false);
         for task in alike {
-            task.may_fit = is_placement_guessed && may_fit;
-            task.remedies = remedies.iter().map(ToString::to_string).collect();
+            task.may_fit = is_placement_guessed && remedies.fits_without_others;
+            task.remedies = remedies.messages.iter().map(ToString::to_string).collect();
             task.messages.clone_from(&remedies);
         }
     }

@@ -4,6 +4,7 @@ use super::{DeploymentPlan, Risk, RiskKind, WATCH_NS, belongs};
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::node::mesh::loses_changed_ports;
+use crate::node::proxy::ProxyRoutes;
 use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
 use crate::run::simulation::Simulation;
@@ -79,7 +80,7 @@ pub(super) fn send(
         return;
     }
 
-    let old_entrances = before.swarm().entrances(true);
+    let old_entrances = before.swarm().entrances(ProxyRoutes::Reloaded);
     let working_before = names(old_entrances.iter().filter(|it| !it.is_broken));
     let broken_before = names(old_entrances.iter().filter(|it| it.is_broken));
 
@@ -132,7 +133,7 @@ fn names<'e>(entrances: impl Iterator<Item = &'e Entrance>) -> FlatSet<&'e str> 
 
 /// Returns the published ports and routes after a deployment that may depend on the stack.
 fn involved_entrances(before: &Swarm, after: &Swarm, stack: &str) -> Vec<Entrance> {
-    let mut entrances = after.entrances(true);
+    let mut entrances = after.entrances(ProxyRoutes::Reloaded);
     // If services call each other, test every port and route, because any of them may depend on the
     // stack.
     if after.proxies.callers().next().is_some() {

@@ -131,10 +131,14 @@ fn add_manager_risks(risks: &mut Vec<Risk>, context: &Context) {
         risks.push(Risk::new(RiskKind::SingleManager, name, "", message));
     }
 
-    let Majority { alive, quorum, all } = Majority::of(context);
-    if all > 1 && alive <= quorum {
-        let detail = format!("of {all} managers {alive} answer, and {quorum} must");
-        let message = message::quorum_at_risk(all as u64, alive as u64, quorum as u64);
+    let Majority {
+        alive,
+        quorum,
+        total,
+    } = Majority::of(context);
+    if total > 1 && alive <= quorum {
+        let detail = format!("of {total} managers {alive} answer, and {quorum} must");
+        let message = message::quorum_at_risk(total as u64, alive as u64, quorum as u64);
         risks.push(Risk::new(RiskKind::Quorum, "the swarm", detail, message));
     }
 

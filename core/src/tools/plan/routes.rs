@@ -5,7 +5,7 @@ use super::requests::CutRoute;
 use super::{DeploymentPlan, belongs};
 use crate::base::collections::StableSort as _;
 use crate::base::mask::ValueMask;
-use crate::node::proxy::{Handling, ProxyView};
+use crate::node::proxy::{Handling, ProxyRoutes, ProxyView};
 use crate::run::report::routes::{RouteResult, route_assumptions};
 use crate::run::report::verdict::AssumptionKind;
 use crate::state::message::{Message, finding, proxy as message};
@@ -49,8 +49,8 @@ fn is_gone(before: &Swarm, after: &Swarm, old: &Entrance, entrances: &[Entrance]
 /// routes that only a proxy outside of the simulation could serve.
 pub(super) fn compare(plan: &mut DeploymentPlan, before: &Swarm, after: &Swarm) {
     let mask = &after.kernel.mask;
-    let entrances = after.entrances(true);
-    let mut working_before = before.entrances(true);
+    let entrances = after.entrances(ProxyRoutes::Reloaded);
+    let mut working_before = before.entrances(ProxyRoutes::Reloaded);
     working_before.retain(|it| it.upstream.is_some() && !it.is_broken);
     let worked = |route: &str| working_before.iter().any(|it| it.unmasked_name == route);
 

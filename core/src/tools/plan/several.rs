@@ -18,11 +18,11 @@ impl Deployment {
     pub(crate) fn in_order(stacks: &[Self], client: &HostShells) -> Vec<Self> {
         let mut remaining = Vec::new();
         for deployment in stacks {
-            let (created_networks, external_networks) = deployment.networks(client);
+            let networks = deployment.networks(client);
             remaining.push(UnorderedStack {
                 deployment,
-                created_networks,
-                external_networks,
+                created_networks: networks.created,
+                external_networks: networks.external,
             });
         }
         remaining.order_by_key(|it| (&it.deployment.stack, &it.deployment.files));

@@ -73,7 +73,7 @@ impl StackProject {
                 plan::assume_external(&mut cluster, &self.client, &stack.files, &created_networks);
             // The first stack takes all assumptions about the nodes.
             stack.assumed.append(&mut assumed);
-            let (networks, _) = stack.networks(&self.client);
+            let networks = stack.networks(&self.client).created;
             created_networks.extend(networks);
         }
 

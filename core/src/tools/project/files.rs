@@ -291,7 +291,7 @@ impl StackProject {
     fn name_bytes_max(&self, stack: &Deployment) -> usize {
         let longest_name = self
             .outlines_of(stack)
-            .filter_map(|outline| outline.services().map(|(name, _)| name.len()).max())
+            .filter_map(|outline| outline.service_names().map(str::len).max())
             .fold("default".len(), usize::max);
         NAME_BYTES_MAX
             .saturating_sub(longest_name + "_".len())
@@ -317,9 +317,10 @@ fn completes(outline: &StackOutline, base: &StackOutline) -> bool {
         return false;
     }
 
-    outline.services().any(|(name, has_image)| {
-        base.services()
-            .any(|(base_name, base_has_image)| name == base_name && !(has_image && base_has_image))
+    outline.services().any(|service| {
+        base.services().any(|in_base| {
+            service.name == in_base.name && !(service.has_image && in_base.has_image)
+        })
     })
 }
 
@@ -381,8 +382,8 @@ fn stands_alone(text: &str, chosen: &[ProjectFile]) -> bool {
 }
 
 fn share_service(one: &StackOutline, other: &StackOutline) -> bool {
-    one.services()
-        .any(|(name, _)| other.services().any(|(other_name, _)| name == other_name))
+    one.service_names()
+        .any(|name| other.service_names().any(|other_name| name == other_name))
 }
 
 fn file_name(path: &str) -> &str {

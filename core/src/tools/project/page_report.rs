@@ -214,7 +214,7 @@ impl CheckedInput {
         let listed = findings.verdict.finding_list().into_iter();
         let view = ReportView {
             findings: listed
-                .map(|(finding, is_minor)| self.finding_view(finding, is_minor, &findings))
+                .map(|entry| self.finding_view(entry.finding, entry.is_minor, &findings))
                 .collect(),
             verdict: findings.verdict.clone(),
         };

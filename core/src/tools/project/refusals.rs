@@ -47,7 +47,7 @@ impl StackProject {
                 continue;
             }
 
-            let (texts, _) = compose::stack_texts(&self.client, &stack.files);
+            let texts = compose::stack_texts(&self.client, &stack.files).texts;
             let mut client = self.client.clone();
             for (index, name) in unset.iter().enumerate() {
                 let number = self.made_up_variables.len() + index;
@@ -184,7 +184,7 @@ pub(super) fn placeholder(name: &str, prefix: &str, texts: &[StackText], number:
 /// Returns a placeholder for a variable in `text`, if its key takes no plain word, but a port, a
 /// number, a duration, a size or a path.
 fn typed_placeholder(name: &str, text: &StackText, word: &str, number: usize) -> Option<String> {
-    let (_, place) = text.variables.iter().find(|(used, _)| used == name)?;
+    let place = &text.variables.iter().find(|it| it.name == name)?.range;
     let (before, after) = text.expanded.split_at_checked(place.start)?;
 
     // The keys of variables and labels are the user's, and say nothing about the type.

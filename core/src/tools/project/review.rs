@@ -5,6 +5,7 @@ use super::StackProject;
 use super::cluster::large_machine;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::compose::{self, Purpose, StackOutline};
+use crate::node::proxy::ProxyRoutes;
 use crate::run::report::document::{Document, DocumentPart, FileLocation, ListItem, Rating};
 use crate::run::report::finding::{
     FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind, SwarmObserver,
@@ -132,7 +133,7 @@ impl<'p> StackReview<'p> {
             for path in &stack.files {
                 let outline =
                     StackOutline::parse(project.files.get(path).map_or("", String::as_str));
-                for (name, _) in outline.services() {
+                for name in outline.service_names() {
                     services.insert(
                         compose::scoped(&stack.stack, name),
                         WrittenService {
@@ -148,7 +149,7 @@ impl<'p> StackReview<'p> {
         Self {
             project,
             assumed: project.assumed(),
-            entrances: simulation.swarm().entrances(true),
+            entrances: simulation.swarm().entrances(ProxyRoutes::Reloaded),
             simulation,
             outlines,
             services,
@@ -250,8 +251,8 @@ impl<'p> StackReview<'p> {
         // simulated. The report already says that they are not simulated.
         let gaps = self.simulation.swarm().kernel.gaps.iter();
         let unsimulated: Vec<&str> = gaps
-            .filter(|(kind, ..)| *kind == GapKind::NotSimulated)
-            .map(|(_, service, ..)| service)
+            .filter(|gap| gap.kind == GapKind::NotSimulated)
+            .map(|gap| gap.subject)
             .collect();
         verdict.findings.retain(|finding| {
             let lacks_tasks = finding.kind.is_shortage() || finding.kind == FindingKind::Outage;
@@ -484,8 +485,8 @@ impl<'p> StackReview<'p> {
         let WrittenService { name, stack } = self.services.get(service)?;
         let lines = stack.files.iter().filter_map(|file| {
             let path = [name.as_str()].into_iter().chain(keys.iter().copied());
-            let (depth, line) = self.outlines.get(file.as_str())?.line_of(path)?;
-            Some((depth, file, line))
+            let key = self.outlines.get(file.as_str())?.line_of(path)?;
+            Some((key.key_index, file, key.line))
         });
 
         let (_, file, line) = lines.max_by_key(|&(depth, ..)| depth)?;

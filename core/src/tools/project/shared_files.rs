@@ -41,7 +41,7 @@ impl SharedFiles {
 
 /// Reads the texts and not the specs, since docker may refuse the stack for lack of a variable.
 fn services_with_volumes(project: &StackProject, stack: &Deployment) -> Vec<String> {
-    let (texts, _) = compose::stack_texts(&project.client, &stack.files);
+    let texts = compose::stack_texts(&project.client, &stack.files).texts;
     texts
         .iter()
         .filter_map(|text| match &text.path[..] {

@@ -125,7 +125,7 @@ impl StackReview<'_> {
             .max_by_key(|(_, outline)| {
                 outline
                     .line_of(path.iter().copied())
-                    .map(|(depth, _)| depth)
+                    .map(|key| key.key_index)
             })?;
         Some(file)
     }

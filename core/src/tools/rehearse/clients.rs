@@ -3,8 +3,16 @@
 
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
+use crate::node::proxy::ProxyRoutes;
 use crate::node::traffic::ClientSetup;
 use crate::swarm::{Entrance, ServiceStatus, Swarm};
+
+/// The published ports and routes that clients can test.
+pub(crate) struct TestableEntrances {
+    pub(crate) open: Vec<Entrance>,
+    /// A note for each entrance that is broken.
+    pub(crate) notes: Vec<String>,
+}
 
 /// The request rate and the retries of a generated client.
 #[derive(Clone, Copy, Debug)]
@@ -49,8 +57,8 @@ impl ClientProfile {
 }
 
 /// Returns the published ports and routes that work, and a note for each broken one, which no
-/// client can test. With `is_fresh`, proxies are treated as if they had just reloaded their routes.
-pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, Vec<String>) {
+/// client can test.
+pub(crate) fn open_entrances(swarm: &Swarm, proxy_routes: ProxyRoutes) -> TestableEntrances {
     let runs = |name: &str| {
         let service = swarm.kernel.store.service_by_name(name);
         service.is_none_or(|it| ServiceStatus::of(swarm, it).running > 0)
@@ -60,13 +68,17 @@ pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, V
             && runs(&entrance.service)
             && entrance.upstream.as_deref().is_none_or(runs)
     };
-    let (open, broken): (Vec<_>, Vec<_>) = swarm.entrances(is_fresh).into_iter().partition(works);
+    let (open, broken): (Vec<_>, Vec<_>) =
+        swarm.entrances(proxy_routes).into_iter().partition(works);
 
     let unchecked_note = |entrance: &Entrance| {
         let name = &entrance.name;
         format!("{name} was not checked, because its requests fail from the start")
     };
-    (open, broken.iter().map(unchecked_note).collect())
+    TestableEntrances {
+        open,
+        notes: broken.iter().map(unchecked_note).collect(),
+    }
 }
 
 /// Returns how long proxies take to discover the current services, up to 10 minutes.
@@ -85,7 +97,7 @@ pub(crate) fn complete_entrances(swarm: &Swarm) -> Vec<Entrance> {
         status.is_none_or(|it| it.running >= it.wanted)
     };
 
-    let (mut open, _) = open_entrances(swarm, false);
+    let mut open = open_entrances(swarm, ProxyRoutes::InUse).open;
     open.retain(|it| is_complete(&it.service) && it.upstream.as_deref().is_none_or(is_complete));
     open
 }

@@ -72,7 +72,7 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> NodeLossOutcome {
 pub(crate) struct Majority {
     pub(crate) alive: usize,
     pub(crate) quorum: usize,
-    pub(crate) all: usize,
+    pub(crate) total: usize,
 }
 
 impl Majority {
@@ -102,7 +102,7 @@ impl Majority {
         Self {
             alive,
             quorum: total / 2 + 1,
-            all: total,
+            total,
         }
     }
 }

@@ -18,7 +18,9 @@ mod spec_risks;
 mod specs;
 mod unplaced;
 
-pub(crate) use clients::{ClientProfile, complete_entrances, open_entrances, proxy_wait_ns};
+pub(crate) use clients::{
+    ClientProfile, TestableEntrances, complete_entrances, open_entrances, proxy_wait_ns,
+};
 pub(crate) use data::{
     database_mount, is_database, mount_fits_only_new_versions, seems_shared, unsaved_data,
 };

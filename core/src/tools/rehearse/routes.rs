@@ -2,7 +2,7 @@
 
 use super::belongs;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::node::proxy::{ProxyView, named_routers};
+use crate::node::proxy::{ProxyRoutes, ProxyView, named_routers};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::state::message::{Message, finding, proxy as message};
 use crate::state::model::{Network, Service};
@@ -157,7 +157,7 @@ pub(crate) fn dead_routes<'s>(swarm: &'s Swarm, traefiks: &[ProxyView]) -> Vec<U
         routes.extend(route_to_other_network(swarm, traefiks, service));
     }
 
-    for entrance in swarm.entrances(true) {
+    for entrance in swarm.entrances(ProxyRoutes::Reloaded) {
         if entrance.refusal.is_some()
             && let Some(service) = store.service_by_name(&entrance.service)
         {

@@ -8,7 +8,7 @@ use crate::base::time::MINUTE;
 use crate::base::units::Duration;
 use crate::docker::cli::print::binary_size;
 use crate::docker::compose::{self, StackConfig};
-use crate::node::proxy::needs_manager;
+use crate::node::proxy::{ProxyRoutes, needs_manager};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Scenario;
@@ -44,7 +44,7 @@ pub(crate) fn spec_findings(
         .filter_map(|&service| Some((service, database_mount(service)?)))
         .collect();
     let selected = || services.iter().copied().filter(|it| is_selected(it));
-    let entrances = swarm.entrances(true);
+    let entrances = swarm.entrances(ProxyRoutes::Reloaded);
 
     let mut findings = Vec::new();
     for service in selected() {

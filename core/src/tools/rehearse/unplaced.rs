@@ -10,6 +10,14 @@ use crate::state::model::{NodeState, TaskName};
 use crate::swarm::Swarm;
 use crate::swarm::local_data::has_local_data;
 
+/// What would help a task that has no node.
+#[derive(Default)]
+pub(crate) struct PlacementRemedies {
+    pub(crate) messages: Vec<Message>,
+    /// Whether only other tasks block the task.
+    pub(crate) fits_without_others: bool,
+}
+
 /// A task that fits on no node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -58,16 +66,16 @@ pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
 /// Returns the changes that would place a task without separating it from its data, and whether
 /// only other tasks block it. With `is_loss`, the changes have to help while a node is down, so
 /// bringing that node back is not offered.
-pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (Vec<Message>, bool) {
+pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> PlacementRemedies {
     let context = &simulation.swarm().kernel;
     let Some(task) = simulation
         .find_task(task)
         .and_then(|it| context.store.task(it.task))
     else {
-        return (Vec::new(), false);
+        return PlacementRemedies::default();
     };
     let Some((_, decision)) = simulation.decision(task.id) else {
-        return (Vec::new(), false);
+        return PlacementRemedies::default();
     };
 
     let explanation = decision.explanation;
@@ -83,7 +91,10 @@ pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (V
     if messages.is_empty() && is_loss && has_local_data(&task.spec) {
         messages.push(check::share_data());
     }
-    (messages, explanation.fits_without_others)
+    PlacementRemedies {
+        messages,
+        fits_without_others: explanation.fits_without_others,
+    }
 }
 
 /// Returns the tasks that wait for a node, except the tasks in `before`, which were already

@@ -102,17 +102,17 @@ pub(super) fn image_repairs(service: &Service) -> Vec<SpecEdit> {
 /// at another path.
 fn mount_at_new_data_path(service: &Service, image: &WellKnownImage) -> Option<SpecRepair> {
     let container = &service.spec.task.container;
-    let (moved, is_certain) = image.stale_mount(container)?;
-    if !is_certain {
+    let stale = image.stale_mount(container)?;
+    if !stale.is_certain {
         return None;
     }
 
     let old = container
         .mounts
         .iter()
-        .find(|mount| mount.target.starts_with(&moved.to))?;
+        .find(|mount| mount.target.starts_with(&stale.moved.to))?;
     let new = Mount {
-        target: moved.to.clone(),
+        target: stale.moved.to.clone(),
         ..old.clone()
     };
     remount(service, old, new)

@@ -4,6 +4,7 @@
 use super::probe::{self, ServiceProbe};
 use super::{RemedyChange, RemedyNeed};
 use crate::base::collections::FlatSet;
+use crate::node::proxy::ProxyRoutes;
 use crate::run::report::finding::{
     Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit, SubjectKind,
 };
@@ -271,7 +272,7 @@ impl TrialCluster<'_> {
                 competes(changed, other) || finding.kind.is_shortage() && may_call(other, changed)
             }),
             SubjectKind::Client => {
-                let entrances = swarm.entrances(true);
+                let entrances = swarm.entrances(ProxyRoutes::Reloaded);
                 let Some(entrance) = entrances.iter().find(|it| it.name == *subject) else {
                     return true;
                 };

@@ -190,7 +190,7 @@ impl ResizedCluster {
         for stack in stacks {
             let assumed = assume_external(&mut self.scenario, client, &stack.files, &created);
             self.assumed.extend(assumed);
-            let (networks, _) = stack.networks(client);
+            let networks = stack.networks(client).created;
             created.extend(networks);
         }
     }

@@ -284,19 +284,23 @@ fn lost_quorum(
     lost: &FailureGroup,
     majority: &Majority,
 ) -> (Obstacle, RatedFinding) {
-    let Majority { alive, quorum, all } = *majority;
+    let Majority {
+        alive,
+        quorum,
+        total,
+    } = *majority;
     let obstacle = Obstacle {
         lost: Some(lost.name.clone()),
         subject: QUORUM.to_owned(),
         why: format!(
-            "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
+            "{alive} of {total} managers are left and {quorum} must agree, so no task is replaced"
         ),
-        remedy: quorum_advice(simulation, &lost.nodes, all),
+        remedy: quorum_advice(simulation, &lost.nodes, total),
     };
 
-    let message = finding::while_away(finding::no_majority(alive as u64, all as u64), &lost.name);
+    let message = finding::while_away(finding::no_majority(alive as u64, total as u64), &lost.name);
     let unrated = SwarmFinding {
-        remedy: Some(quorum_remedy(all as u64)),
+        remedy: Some(quorum_remedy(total as u64)),
         ..SwarmFinding::new(FindingKind::Quorum, "", message)
     };
     let rated = RatedFinding::from(unrated)
@@ -324,7 +328,7 @@ fn first_of_services(
 /// Describes a task without a node as an [`Obstacle`], with the first change that would place it,
 /// if there is one.
 fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplaced) -> Obstacle {
-    let (remedies, _) = rehearse::remedies(simulation, &task.task, lost.is_some());
+    let remedies = rehearse::remedies(simulation, &task.task, lost.is_some()).messages;
     Obstacle {
         lost: lost.map(|group| group.name.clone()),
         subject: task.task.clone(),

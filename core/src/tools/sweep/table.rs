@@ -7,7 +7,7 @@ use super::verdict::shown;
 use super::{Summary, Sweep};
 use crate::run::report::document::{DocumentPart, ListItem, write_parts};
 use crate::run::report::finding::FindingKind;
-use crate::tools::variants::{OutcomeGap, OutcomeRow, VariantRuns, table, titled};
+use crate::tools::variants::{FactsOfSeed, OutcomeGap, OutcomeRow, VariantRuns, table, titled};
 
 /// The maximum number of variants whose worst outcome is given as an example.
 const ANSWER_COUNT_MAX: usize = 3;
@@ -92,10 +92,19 @@ impl Sweep {
                 name: "",
                 first_run: facts(first),
                 sampled: (first..played.len().min(first + per_variant))
-                    .map(|number| (played[number].seed, facts(number)))
+                    .map(|number| FactsOfSeed {
+                        seed: played[number].seed,
+                        facts: facts(number),
+                    })
                     .collect(),
             });
-        OutcomeRow::all(&variants.collect::<Vec<_>>(), totals.is_some())
+        let variants: Vec<_> = variants.collect();
+
+        if totals.is_some() {
+            OutcomeRow::all(&variants)
+        } else {
+            OutcomeRow::worth_showing(&variants)
+        }
     }
 
     /// Returns the worst outcome and its cause for the first few variants that have findings.

@@ -353,9 +353,11 @@ fn shown_image(swarm: &Swarm, image: &str) -> String {
 fn has_other_build(swarm: &Swarm, service: &Service) -> bool {
     let current = service.spec.task.container.reference();
     let mut earlier = swarm.causes.entries().filter_map(|(_, entry)| match entry {
-        CauseEntry::Spec(id, _, before, _) if *id == service.id => {
-            Some(before.container.reference())
-        }
+        CauseEntry::Spec {
+            service: id,
+            before,
+            ..
+        } if *id == service.id => Some(before.container.reference()),
         _ => None,
     });
     let first = earlier.find(|it| familiar_image(it) == familiar_image(&current));
@@ -485,11 +487,11 @@ fn describe_standalone(swarm: &Swarm, standalone: &Standalone) -> Message {
         .node_id
         .is_some_and(|node| context.store.node(node).is_some() && !swarm.has_power(node));
     let docker_state = container_state(&standalone.view(), context.now);
-    let (exit_count, last_exit_code) = standalone.exits;
+    let last_exit_code = standalone.last_exit_code;
 
     let state = if is_host_off {
         message::off()
-    } else if standalone.container.runs_at(context.now) || exit_count == 0 {
+    } else if standalone.container.runs_at(context.now) || standalone.exit_count == 0 {
         compare::value(docker_state)
     } else {
         compare::value(&format!("{docker_state} ({last_exit_code})"))

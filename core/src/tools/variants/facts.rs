@@ -356,16 +356,16 @@ impl<'r> FactSource<'r> {
     /// Adds the time without a leader. The fact is not marked as bad, because an election is how a
     /// swarm recovers.
     fn add_leader(&mut self, finder: &CauseFinder<'_>) {
-        let Some((total_ns, is_ongoing)) = self.simulation.swarm().causes.leaderless_ns() else {
+        let Some(leaderless) = self.simulation.swarm().causes.leaderless_time() else {
             return;
         };
 
         let mut fact = OutcomeFact::new(FactTopic::Leader, "", message::leader(), message::kept());
-        if is_ongoing {
+        if leaderless.is_ongoing {
             fact.value = message::lost();
-        } else if total_ns > 0 {
-            fact.value = message::lost_for(rounded_duration(total_ns));
-            fact.amount = total_ns;
+        } else if leaderless.ended_ns > 0 {
+            fact.value = message::lost_for(rounded_duration(leaderless.ended_ns));
+            fact.amount = leaderless.ended_ns;
             fact.cause = finder.explain_election();
         }
         self.facts.push(fact);

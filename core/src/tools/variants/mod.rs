@@ -44,7 +44,7 @@ pub(crate) use document::titled;
 pub use facts::{FactTopic, OutcomeFact};
 pub use harms::RunOutcome;
 pub use rows::OutcomeRow;
-pub(crate) use rows::VariantRuns;
+pub(crate) use rows::{FactsOfSeed, VariantRuns};
 pub use sample::OutcomeGap;
 pub use strip::RunPeriod;
 
@@ -428,7 +428,10 @@ pub(crate) fn variant_runs<'r>(
             name: &variant.name,
             first_run: variant.facts.iter().collect(),
             sampled: runs_of_variant(sampled, index, first_runs.len())
-                .map(|run| (run.seed, run.facts.iter().collect()))
+                .map(|run| FactsOfSeed {
+                    seed: run.seed,
+                    facts: run.facts.iter().collect(),
+                })
                 .collect(),
         })
         .collect()

@@ -19,6 +19,12 @@ const EQUAL_COUNT_MAX: usize = 3;
 /// differences can come from merely adding a health check.
 const START_GAP_MIN_NS: u64 = 10 * SECOND;
 
+/// The results of a variant's run with a further seed.
+pub(crate) struct FactsOfSeed<'r> {
+    pub(crate) seed: u64,
+    pub(crate) facts: Vec<&'r OutcomeFact>,
+}
+
 /// The topics that answers state even if nothing goes wrong in them, in the order of how much
 /// people ask about them.
 const PROMINENT: [FactTopic; 25] = {
@@ -109,7 +115,7 @@ pub(crate) struct VariantRuns<'r> {
     pub(crate) first_run: Vec<&'r OutcomeFact>,
     /// The seed and the results of each run with another seed than the scenario's. If there are
     /// none, only `first_run` is compared.
-    pub(crate) sampled: Vec<(u64, Vec<&'r OutcomeFact>)>,
+    pub(crate) sampled: Vec<FactsOfSeed<'r>>,
 }
 
 /// The facts that have one topic, subject and place, as [`RowFacts::facts`] holds them.
@@ -129,7 +135,7 @@ fn match_facts<'f>(variants: &[VariantRuns<'f>]) -> Vec<MatchedFacts<'f>> {
     let mut rows: Vec<MatchedFacts<'f>> = Vec::new();
     let mut row_indexes = FlatMap::new();
     for (column, variant) in variants.iter().enumerate() {
-        let sampled = variant.sampled.iter().map(|(_, facts)| facts);
+        let sampled = variant.sampled.iter().map(|run| &run.facts);
         for (run, facts) in [&variant.first_run].into_iter().chain(sampled).enumerate() {
             for &fact in facts {
                 let key = (fact.topic, &fact.subject, fact.place);
@@ -243,7 +249,7 @@ fn cells(samples: &[FactSample<'_>], variants: &[VariantRuns<'_>]) -> Vec<Outcom
         .iter()
         .zip(variants)
         .map(|(sample, variant)| {
-            let seed_of = |run: usize| variant.sampled.get(run).map(|(seed, _)| *seed);
+            let seed_of = |run: usize| variant.sampled.get(run).map(|sampled| sampled.seed);
             OutcomeCell::new(sample, &seed_of)
         })
         .collect()
@@ -257,13 +263,16 @@ fn do_first_runs_differ(samples: &[FactSample<'_>]) -> bool {
 }
 
 impl OutcomeRow {
-    /// Returns the rows that compare the variants. Without `is_whole`, it leaves out those that are
-    /// not worth showing.
-    pub(crate) fn all(variants: &[VariantRuns<'_>], is_whole: bool) -> Vec<Self> {
+    /// Returns the rows that compare the variants.
+    pub(crate) fn all(variants: &[VariantRuns<'_>]) -> Vec<Self> {
         let rows = RowFacts::all(variants).into_iter();
-        rows.filter(|it| is_whole || it.is_shown)
-            .map(|it| it.row)
-            .collect()
+        rows.map(|it| it.row).collect()
+    }
+
+    /// Returns the rows that compare the variants and are worth showing.
+    pub(crate) fn worth_showing(variants: &[VariantRuns<'_>]) -> Vec<Self> {
+        let rows = RowFacts::all(variants).into_iter();
+        rows.filter(|it| it.is_shown).map(|it| it.row).collect()
     }
 
     /// Sums up how much the variants differ in `rows`, as a sentence without its full stop.

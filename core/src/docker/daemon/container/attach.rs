@@ -83,9 +83,8 @@ impl Attachment {
             is_standalone: view.standalone.is_some(),
         };
         if let Some(standalone) = view.standalone {
-            let (exit_count, _) = standalone.exits;
             attachment.seen_line_count = standalone.log.count;
-            attachment.seen_exit_count = exit_count;
+            attachment.seen_exit_count = standalone.exit_count;
         }
         attachment
     }
@@ -171,8 +170,10 @@ impl Attachment {
         let new_lines = self.take_new_lines(swarm, &view);
 
         let (has_exited, code) = if let Some(standalone) = view.standalone {
-            let (exit_count, last_code) = standalone.exits;
-            (exit_count > self.seen_exit_count, last_code)
+            (
+                standalone.exit_count > self.seen_exit_count,
+                standalone.last_exit_code,
+            )
         } else {
             let code = view.container.exit_code_at(now);
             let default_code = if is_removed { KILLED } else { 0 };

@@ -174,7 +174,7 @@ pub(super) fn plan(
     }
 
     // Each run of the container gets another endpoint id.
-    let (exit_count, _) = standalone.exits;
+    let exit_count = standalone.exit_count;
     let purpose = format!(
         "endpoint {exit_count} of container {} in {network_id}",
         container.0

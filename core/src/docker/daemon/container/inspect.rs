@@ -142,10 +142,7 @@ fn api_state(view: &ContainerOf<'_>, now: SimTime) -> api::ContainerState {
     let start_error = view.standalone.map_or("", |it| &it.error);
     let exit_code = match view.standalone {
         // A start that fails has an exit code, although no process has run.
-        Some(standalone) if !start_error.is_empty() => {
-            let (_, last_code) = standalone.exits;
-            last_code
-        }
+        Some(standalone) if !start_error.is_empty() => standalone.last_exit_code,
         _ => container.exit_code_at(now).unwrap_or(0),
     };
     let ends_at = container.end.map(|(at, _)| at);

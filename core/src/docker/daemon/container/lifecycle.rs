@@ -218,14 +218,8 @@ fn record_failed_start(swarm: &mut Swarm, id: TaskId, error: &str) {
     swarm.with_standalone(id, |_, standalone| {
         standalone.phase = Phase::Idle;
         error.clone_into(&mut standalone.error);
-        record_exit(standalone, code);
+        standalone.record_exit(code);
     });
-}
-
-/// Counts an exit of a container's process, and keeps its code.
-pub(super) fn record_exit(standalone: &mut Standalone, code: i32) {
-    let (exit_count, _) = standalone.exits;
-    standalone.exits = (exit_count + 1, code);
 }
 
 /// Releases the addresses and ports of a container.
@@ -504,7 +498,7 @@ pub(super) fn destroy(swarm: &mut Swarm, id: TaskId, volumes: AnonymousVolumes) 
         if matches!(standalone.phase, Phase::Started | Phase::Replacing) {
             standalone.stop(context, "KILL", None);
             standalone.end_by(now, KILLED);
-            record_exit(standalone, KILLED);
+            standalone.record_exit(KILLED);
         }
         standalone.phase = Phase::Idle;
         release(context, standalone);

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::lifecycle::{AnonymousVolumes, destroy, launch, record_exit, release, stop_settings};
+use super::lifecycle::{AnonymousVolumes, destroy, launch, release, stop_settings};
 use super::processes::{ContainerProcesses, ProcessWakes};
 use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId};
@@ -429,7 +429,7 @@ impl SupervisedContainer {
 
         swarm.with_standalone(id, |context, standalone| {
             release(context, standalone);
-            record_exit(standalone, code);
+            standalone.record_exit(code);
             standalone.input = Vec::new();
             standalone.is_input_closed = false;
             standalone.phase = Phase::Idle;

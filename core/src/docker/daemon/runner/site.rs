@@ -67,8 +67,11 @@ impl ContainerSite {
         };
 
         // Each probe notes its gap again, and the search for credentials is slow.
-        for (gap_kind, gap_subject, _, details) in swarm.kernel.gaps.iter() {
-            if gap_kind == kind && gap_subject == subject && details.iter().any(|it| it == detail) {
+        for gap in swarm.kernel.gaps.iter() {
+            if gap.kind == kind
+                && gap.subject == subject
+                && gap.details.iter().any(|it| it == detail)
+            {
                 return;
             }
         }

@@ -73,7 +73,7 @@ pub(super) fn is_swarm_port(swarm: &Swarm, node: NodeId, port: u32) -> bool {
 /// Whether a fault drops the packets from one host to a swarm port of another.
 pub(super) fn is_blocked(swarm: &Swarm, from: NodeId, to: NodeId, port: u32) -> bool {
     let mut cuts = swarm.kernel.network.gossip_cuts(from, to);
-    port == GOSSIP_PORT && cuts.any(|(_, until, _)| until > swarm.kernel.now)
+    port == GOSSIP_PORT && cuts.any(|cut| cut.until > swarm.kernel.now)
 }
 
 impl Nc {

@@ -12,7 +12,7 @@ use crate::base::time::SimTime;
 use crate::node::agent::Listening;
 use crate::node::mesh::{Asker, Owner, find_service, networks_of};
 use crate::node::proxy::{
-    HOP_COUNT_MAX, Handling, HttpTarget, LOOP_STATUS, Upstream, UpstreamCall,
+    HOP_COUNT_MAX, Handling, HttpTarget, LOOP_STATUS, ProxyRoutes, Upstream, UpstreamCall,
 };
 use crate::swarm::Swarm;
 
@@ -83,9 +83,10 @@ impl Fetch {
 
     /// The line that says why the answer of a proxy is not known.
     fn doubts(&self, swarm: &Swarm, task: TaskId, port: Option<u32>) -> Option<String> {
-        let table = swarm
-            .proxies
-            .table(swarm.cluster(), swarm.task_of(task)?, false)?;
+        let table =
+            swarm
+                .proxies
+                .table(swarm.cluster(), swarm.task_of(task)?, ProxyRoutes::InUse)?;
 
         let doubts = table.doubts_about(&self.target(), port);
         let first = masked(doubts.first()?, TextKind::Setting);
@@ -164,7 +165,7 @@ impl Fetch {
 
         let host = match &call.upstream {
             Upstream::Name(name) => name.clone(),
-            Upstream::VirtualIp(..) | Upstream::Tasks(..) => String::new(),
+            Upstream::VirtualIp(..) | Upstream::Tasks { .. } => String::new(),
         };
         let port = call
             .port
@@ -231,7 +232,7 @@ fn upstream_addresses(
         &Upstream::VirtualIp(service, network) => {
             [destination(network, Owner::Service(service, network))].into()
         }
-        Upstream::Tasks(_, network, tasks) => {
+        Upstream::Tasks { network, tasks, .. } => {
             // Round robin, where each retry goes to the next task.
             let first = swarm.proxies.next_turn(caller) % tasks.len().max(1);
             let attempt_count = call.retries as usize + 1;

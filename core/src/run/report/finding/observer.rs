@@ -281,7 +281,10 @@ impl<'s> SwarmObserver<'s> {
                 }
                 finding
             }
-            Degradation::NoQuorum(quorum, down) => {
+            Degradation::NoQuorum {
+                quorum,
+                hostnames: down,
+            } => {
                 let total = quorum.total as u64;
                 let message = message::quorum_lost(lasting, down, quorum.left() as u64, total);
                 SwarmFinding {

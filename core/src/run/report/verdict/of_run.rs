@@ -8,7 +8,7 @@ use crate::run::report::{engine_bugs, races, routes};
 use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::shell::is_inert_system_file;
-use crate::state::context::{Context, GapKind};
+use crate::state::context::{Context, GapKind, NotedGap};
 use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
 use crate::swarm::Swarm;
@@ -92,7 +92,13 @@ impl Verdict {
     /// Adds the assumptions that the run has made for what it could not simulate.
     fn note_gaps(&mut self, swarm: &Swarm) {
         let context = &swarm.kernel;
-        for (gap, subject, _, details) in context.gaps.iter() {
+        for NotedGap {
+            kind: gap,
+            subject,
+            details,
+            ..
+        } in context.gaps.iter()
+        {
             if gap != GapKind::Route
                 && let Some(kind) = AssumptionKind::of_gap(gap)
             {

@@ -76,7 +76,7 @@ impl DeclaredServices {
     }
 
     fn add_stack_file(&mut self, stack: &str, text: &str) {
-        for (short, _) in StackOutline::parse(text).services() {
+        for short in StackOutline::parse(text).service_names() {
             self.add_stack_service(short, scoped(stack, short));
         }
     }

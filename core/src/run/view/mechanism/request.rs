@@ -89,10 +89,11 @@ pub(super) fn sight(swarm: &Swarm) -> Option<RequestSight> {
     let side = hops.balancer.map(|(_, side)| side);
 
     let mut backends = Vec::new();
-    for (index, &(task, is_open)) in hops.backends.iter().enumerate() {
+    for (index, backend) in hops.backends.iter().enumerate() {
+        let task = backend.task;
         if index < BACKEND_COUNT_MAX || Some(task) == hops.task {
             backends.push(BackendSight {
-                is_open,
+                is_open: backend.is_open,
                 ..open_backend(swarm, task, side)
             });
         }

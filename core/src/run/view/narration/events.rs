@@ -200,11 +200,18 @@ impl<'s> SwarmCauseIndex<'s> {
         let event = |kind, node| self.node_event(at, kind, node);
         Some(match *entry {
             // Only the trace says what has changed.
-            CauseEntry::Setback(_, NodeSetback::Changed, _) => return None,
-            CauseEntry::Setback(ref node, kind, _) => {
+            CauseEntry::Setback {
+                kind: NodeSetback::Changed,
+                ..
+            } => return None,
+            CauseEntry::Setback { ref node, kind, .. } => {
                 event(Kind::Trigger(TriggerKind::Node(kind)), Some(node.id))
             }
-            CauseEntry::Spec(service, SpecEvent::Scaled, ..) => {
+            CauseEntry::Spec {
+                service,
+                event: SpecEvent::Scaled,
+                ..
+            } => {
                 let kind = Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled));
                 NarratedEvent::new(at, kind, self.service_name(Some(service)))
             }

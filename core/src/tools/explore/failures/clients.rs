@@ -10,6 +10,7 @@ use super::client_groups::ClientGroups;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::base::yaml::ScalarPlace;
+use crate::node::proxy::ProxyRoutes;
 use crate::run::report::finding::RatedFinding;
 use crate::run::scenario::{
     CLIENT_COUNT_MAX, Claim, Expectation, ParsedScenario, TrafficClaim, Translated, When,
@@ -18,7 +19,8 @@ use crate::run::simulation::{RunOptions, Simulation};
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::explore::requirements::restart_loops::RestartLoops;
 use crate::tools::rehearse::{
-    ClientProfile, complete_entrances, dead_route_findings, open_entrances, proxy_wait_ns,
+    ClientProfile, TestableEntrances, complete_entrances, dead_route_findings, open_entrances,
+    proxy_wait_ns,
 };
 
 /// The maximum number of polls to find out when a published port or route starts to work.
@@ -116,7 +118,10 @@ pub(super) fn add(
 
 /// Returns the ports and routes that are to get a client, and notes on those that are left out.
 fn entrances_to_test(swarm: &Swarm, list: CaseList) -> (Vec<Entrance>, Vec<String>) {
-    let (mut entrances, mut notes) = open_entrances(swarm, true);
+    let TestableEntrances {
+        open: mut entrances,
+        mut notes,
+    } = open_entrances(swarm, ProxyRoutes::Reloaded);
     entrances.retain(|it| !it.is_plain());
 
     let count_max = if list == CaseList::Current {

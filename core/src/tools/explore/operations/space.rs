@@ -8,6 +8,7 @@ use super::{SequenceSearch, derive};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{DAY, MINUTE, SimTime, format_briefly};
+use crate::node::proxy::ProxyRoutes;
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::{self, Problem};
@@ -271,7 +272,7 @@ impl SearchSpace {
         }
 
         if !has_clients && !self.search.only_expected {
-            let (open, _) = open_entrances(start.run.swarm(), true);
+            let open = open_entrances(start.run.swarm(), ProxyRoutes::Reloaded).open;
             let names = open
                 .into_iter()
                 .filter(|it| !it.is_plain())

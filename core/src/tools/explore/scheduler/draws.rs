@@ -290,7 +290,8 @@ impl DrawQueue {
         let script = played.script();
         // One in so many random runs makes the same decisions as this draw so far.
         let mut rarity = 1_u64;
-        for (position, &(_, option_count)) in played.taken[..end].iter().enumerate() {
+        for (position, taken) in played.taken[..end].iter().enumerate() {
+            let option_count = taken.option_count;
             rarity = rarity.saturating_mul(option_count.into());
             if position < first_new {
                 continue;
@@ -383,7 +384,7 @@ fn guess(tape: &Tape) -> u64 {
     for to in idle_positions.chain([tape.taken.len()]) {
         let combination_count = tape.taken[from..to]
             .iter()
-            .map(|&(_, option_count)| u64::from(option_count))
+            .map(|taken| u64::from(taken.option_count))
             .fold(1, u64::saturating_mul);
         total = total.saturating_add(combination_count);
         from = to;

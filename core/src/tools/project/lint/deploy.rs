@@ -55,7 +55,7 @@ impl LoneStack {
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .collect();
 
-        let (mut incomplete, _) = compose::stack_texts(&whole.client, &stack.files);
+        let mut incomplete = compose::stack_texts(&whole.client, &stack.files).texts;
         incomplete.retain(|it| it.empty_variables().next().is_some());
         let unset: FlatSet<&String> = incomplete.iter().flat_map(StackText::unset).collect();
         let mut placeholders = Vec::new();
@@ -237,7 +237,8 @@ impl LoneStack {
         let files = &self.deployment().files;
         let mut findings = Vec::new();
         for file in files {
-            let (texts, _) = compose::stack_texts(&self.project.client, std::slice::from_ref(file));
+            let texts =
+                compose::stack_texts(&self.project.client, std::slice::from_ref(file)).texts;
             for text in texts {
                 let is_in_configs = text.path.first().is_some_and(|key| key == "configs");
                 let path = absolute(directory(&files[0]), &text.expanded);
@@ -369,7 +370,7 @@ fn generate_cluster(
         let client = &lone.project.client;
         let deployment = lone.deployment();
         plan::assume_external(&mut cluster, client, &deployment.files, &created_networks);
-        let (networks, _) = deployment.networks(client);
+        let networks = deployment.networks(client).created;
         created_networks.extend(networks);
         cluster.files.extend(lone.project.files.clone());
     }

@@ -106,10 +106,11 @@ fn image_risks(context: &Context, service: &Service) -> Vec<SwarmFinding> {
     }
 
     if let Some(image) = WellKnownImage::of(container.origin())
-        && let Some((moved, is_certain)) = image.stale_mount(container)
-        && !is_certain
+        && let Some(stale) = image.stale_mount(container)
+        && !stale.is_certain
     {
-        let what = message::may_be_too_new(name, image.name, moved.from.into(), &moved.to);
+        let what =
+            message::may_be_too_new(name, image.name, stale.moved.from.into(), &stale.moved.to);
         findings.push(advised(
             FindingKind::ImageRisk,
             service,

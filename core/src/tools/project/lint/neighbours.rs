@@ -10,6 +10,7 @@ use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::state::message::finding as message;
 use crate::state::model::{PortProtocol, PublishMode, Service};
 use crate::state::store::Store;
+use crate::tools::plan::DeploymentNetworks;
 use crate::tools::rehearse::is_routed;
 
 /// What the other stacks add to the findings of one.
@@ -177,7 +178,10 @@ fn routes_together(
     let mut joined = FlatSet::new();
     for &index in &group {
         let stack = &stacks[index].lone;
-        let (internal, external) = stack.deployment().networks(&stack.project.client);
+        let DeploymentNetworks {
+            created: internal,
+            external,
+        } = stack.deployment().networks(&stack.project.client);
         created.insert(index, internal);
         joined.extend(external);
     }

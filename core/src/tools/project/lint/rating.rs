@@ -275,7 +275,7 @@ impl StackRating<'_> {
         let is_partly_simulated = context
             .gaps
             .iter()
-            .any(|(kind, subject, ..)| kind != GapKind::Route && subject == service.name());
+            .any(|gap| gap.kind != GapKind::Route && gap.subject == service.name());
         if problem.awaits_health || is_partly_simulated || self.has_unknown_config(service) {
             return false;
         }
