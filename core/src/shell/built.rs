@@ -115,6 +115,11 @@ impl BuiltPipeline {
         self
     }
 
+    /// Replaces the content of a file with the output.
+    pub(crate) fn overwriting(self, path: &str) -> Self {
+        self.writing(path, false)
+    }
+
     /// The line that has only this pipeline.
     pub(crate) fn line(self) -> Line {
         Line::joined(vec![self], ListOperator::Then)

@@ -39,6 +39,7 @@ pub use parse::{SyntaxError, parse};
 pub use paste::{Paste, paste};
 pub(crate) use paste::{command_length, paste_with};
 pub(crate) use pattern::matches as matches_pattern;
+pub(crate) use process::on_stderr;
 pub use process::{Call, Printed, Process, ProcessStep};
 pub(crate) use process::{Reads, SOUGHT_FILES_MAX, Snag};
 pub(crate) use programs::{

@@ -13,7 +13,7 @@ use crate::manager::orchestrator::task_reaper::TaskReaper;
 use crate::manager::orchestrator::update::UpdateSupervisor;
 use crate::manager::orchestrator::{constraint_enforcer, volume_enforcer};
 use crate::manager::scheduler::Scheduler;
-use crate::state::chance::{ChoiceSubject, race};
+use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 use crate::state::context::{Context, Event};
 use crate::state::engine::{Assignments, StatusReport};
 use crate::state::model::TaskState;
@@ -371,6 +371,12 @@ fn counts_failure_first(context: &mut Context, changes: &[Change]) -> bool {
         let has_failed =
             task.status.state > TaskState::Running && task.desired_state <= TaskState::Running;
         let subject = ChoiceSubject::Task(task);
-        has_failed && chooser.is_upset(&race::FAILURE_ORDER, subject, task.id.0, false)
+        has_failed
+            && chooser.is_upset(
+                &race::FAILURE_ORDER,
+                subject,
+                task.id.0,
+                RaceImpact::Incidental,
+            )
     })
 }

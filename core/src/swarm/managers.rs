@@ -17,8 +17,8 @@ use super::{Leader, Swarm};
 use crate::base::ids::NodeId;
 use crate::base::time::SECOND;
 use crate::manager::dispatcher;
-use crate::state::chance::ChoiceSubject;
 use crate::state::chance::race::THAWED_LEADER;
+use crate::state::chance::{ChoiceSubject, RaceImpact};
 use crate::state::context::{RaftStep, RecordKind};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::raft::{Group, MemberId, ProcessState, RaftNews};
@@ -145,7 +145,12 @@ impl Swarm {
         // The second of the thaw tells this race from others of its kind.
         let lot = u32::try_from(self.kernel.now.0 / SECOND).unwrap_or(u32::MAX);
         let (mut chooser, _) = self.kernel.chooser();
-        let is_down = chooser.is_upset(&THAWED_LEADER, ChoiceSubject::Node(node), lot, false);
+        let is_down = chooser.is_upset(
+            &THAWED_LEADER,
+            ChoiceSubject::Node(node),
+            lot,
+            RaceImpact::Incidental,
+        );
         let tasks = chooser.store.tasks_of_node(node);
         for task in tasks.filter(|it| it.is_wanted()) {
             let service = ChoiceSubject::Service(task.service_id);

@@ -15,7 +15,7 @@ use super::Swarm;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NetworkId, NodeId};
 use crate::base::time::SimTime;
-use crate::state::chance::{ChoiceSubject, race};
+use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{Task, TaskState, Version};
 
@@ -89,7 +89,12 @@ impl Swarm {
             };
 
             let (mut chooser, _) = self.kernel.chooser();
-            if chooser.is_upset(race, ChoiceSubject::Task(join.task), join.task.id.0, true) {
+            if chooser.is_upset(
+                race,
+                ChoiceSubject::Task(join.task),
+                join.task.id.0,
+                RaceImpact::Deciding,
+            ) {
                 losers.push(*join);
             } else {
                 has_winner = true;

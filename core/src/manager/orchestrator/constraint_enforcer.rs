@@ -12,7 +12,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::manager::scheduler::generic;
-use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, race};
+use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, RaceImpact, race};
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::facts::digest;
@@ -105,7 +105,7 @@ fn is_checked_before_description(context: &mut Context, task: &Task) -> bool {
         &race::JOINING_NODE,
         ChoiceSubject::Task(task),
         task.id.0,
-        decides,
+        RaceImpact::deciding_if(decides),
     )
 }
 
@@ -235,7 +235,7 @@ fn is_seen_new(context: &mut Context, task: &Task) -> bool {
         &race::NEW_TASK,
         ChoiceSubject::Task(task),
         task.id.0,
-        decides,
+        RaceImpact::deciding_if(decides),
     )
 }
 

@@ -14,7 +14,7 @@ use super::view::{NodeInfo, SchedulerView, host_ports};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{IdTexts, NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, Chooser, Explorer};
+use crate::state::chance::{Alike, ArrangeAs, ChoiceKind, ChoiceSubject, Chooser, Explorer};
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{ResourceAmounts, Task};
 use crate::state::store::Store;
@@ -45,7 +45,7 @@ fn arrange_some<T>(
         }
     }
 
-    explorer.arrange(&mut with_kind, usize::MAX, false);
+    explorer.arrange(&mut with_kind, usize::MAX, ArrangeAs::Order);
     items.extend(with_kind.into_iter().map(|(_, item)| item).chain(others));
 }
 
@@ -232,7 +232,12 @@ impl ExploredGroup<'_> {
 
             let place_count = if is_revisited { usize::MAX } else { tasks_left };
             explorer.decide_for(self.store, self.task, |explorer| {
-                explorer.arrange(&mut nodes, place_count, is_set);
+                let mode = if is_set {
+                    ArrangeAs::Set
+                } else {
+                    ArrangeAs::Order
+                };
+                explorer.arrange(&mut nodes, place_count, mode);
             });
             tasks_left = tasks_left.saturating_sub(nodes.len());
             arranged.extend(nodes.into_iter().map(|(_, node)| node));

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
 use crate::base::time::{SECOND, SimTime};
-use crate::state::chance::{ChoiceSubject, race};
+use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 use crate::state::context::{Context, GapKind};
 use crate::state::endpoints::EndpointTimes;
 use crate::state::engine::bugs::EngineBug;
@@ -224,7 +224,12 @@ impl Controller {
 
         let subject = ChoiceSubject::Task(&task);
         let (mut chooser, _) = context.chooser();
-        let waits = chooser.is_upset(&race::GOSSIP_SYNC, subject, task.id.0, false);
+        let waits = chooser.is_upset(
+            &race::GOSSIP_SYNC,
+            subject,
+            task.id.0,
+            RaceImpact::Incidental,
+        );
         if !waits {
             return 0;
         }

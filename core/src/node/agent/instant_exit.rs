@@ -7,7 +7,7 @@
 
 use super::controller::Controller;
 use crate::base::time::{MILLISECOND, SimTime};
-use crate::state::chance::{ChoiceSubject, race};
+use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 use crate::state::context::Context;
 use crate::state::model::{FailureAction, Task, TaskState, UpdateOrder, UpdateState};
 use crate::state::store::Store;
@@ -61,7 +61,12 @@ impl ExitRace {
         let decides = decides_update(&context.store, &task) == Some(true);
         let subject = ChoiceSubject::Task(&task);
         let (mut chooser, _) = context.chooser();
-        if chooser.is_upset(&race::INSTANT_EXIT, subject, task.id.0, decides) {
+        if chooser.is_upset(
+            &race::INSTANT_EXIT,
+            subject,
+            task.id.0,
+            RaceImpact::deciding_if(decides),
+        ) {
             Self::Missed
         } else {
             Self::Seen { until }

@@ -60,7 +60,7 @@ pub use volume::LOCAL;
 pub(crate) use volume::{adopt_volumes, check_path, stays_on_node};
 
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, Outlined};
-use crate::state::chance::{ChoiceSubject, race};
+use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 pub use crate::state::engine::BoundPort;
 use crate::state::engine::{StatusReport, signal};
 use crate::state::model::RestartCondition;
@@ -522,7 +522,12 @@ impl Agent {
             let decides = self.exit_code_prevents_restart(task);
             let subject = ChoiceSubject::Task(task);
             let (mut chooser, _) = context.chooser();
-            let is_left_over = chooser.is_upset(&race::ENGINE_STOP, subject, task.id.0, decides);
+            let is_left_over = chooser.is_upset(
+                &race::ENGINE_STOP,
+                subject,
+                task.id.0,
+                RaceImpact::deciding_if(decides),
+            );
             if is_left_over && let Some(manager) = self.tasks.remove(&task.id) {
                 leftovers.push((task.id, manager));
             }

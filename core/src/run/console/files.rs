@@ -206,5 +206,5 @@ fn relative_name(path: &str) -> String {
 
 /// The command that writes a file.
 fn writing(name: &str, content: &str) -> BuiltPipeline {
-    BuiltPipeline::typed(&["printf", "%s", content]).writing(name, false)
+    BuiltPipeline::typed(&["printf", "%s", content]).overwriting(name)
 }

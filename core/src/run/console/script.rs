@@ -18,7 +18,7 @@ use crate::run::simulation::{SWARM_DIRECTORY, names_swarm_directory};
 use crate::shell::replay::{file_changes, shell_changes};
 use crate::shell::syntax::{ListOperator, Script};
 use crate::shell::{
-    BuiltPipeline, Call, Files, INTERRUPTED, Line, Printed, Process, ProcessStep, Shell,
+    BuiltPipeline, Call, Files, INTERRUPTED, Line, Printed, Process, ProcessStep, Shell, on_stderr,
 };
 
 /// The maximum number of calls and pauses in a script.
@@ -45,7 +45,7 @@ struct ScriptRun {
 impl ScriptRun {
     /// Ends the script as Ctrl-C does, with a note on its standard error output.
     fn interrupt(&mut self, note: String) {
-        self.printed.push((true, note));
+        self.printed.push(on_stderr(note));
         self.process.interrupt(INTERRUPTED);
     }
 }
@@ -157,7 +157,7 @@ impl Console {
     /// `sleep` takes real time only in an endless loop at a terminal.
     fn sleep(&mut self, run: &mut ScriptRun, duration_ns: u64) {
         if let Some(terminal) = self.state.terminal()
-            && run.process.is_in_endless_loop(true)
+            && run.process.is_in_unconditional_loop()
         {
             self.state.flush(&mut run.printed, false);
             self.sleep_in_real_time(run, &*terminal, duration_ns);

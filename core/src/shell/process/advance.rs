@@ -266,14 +266,21 @@ impl Process {
         })
     }
 
-    /// Whether it is in a loop such as `while true`. With `may_leave`, also one that a command can
-    /// leave.
-    pub(crate) fn is_in_endless_loop(&self, may_leave: bool) -> bool {
+    /// Whether the process is in a loop such as `while true` that no command can leave.
+    pub(crate) fn is_in_endless_loop(&self) -> bool {
+        self.is_in_unconditional_loop_with(|body| !self.can_leave_loop(body))
+    }
+
+    /// Whether the process is in a loop such as `while true`, even one that a command can leave.
+    pub(crate) fn is_in_unconditional_loop(&self) -> bool {
+        self.is_in_unconditional_loop_with(|_| true)
+    }
+
+    fn is_in_unconditional_loop_with(&self, accepts_body: impl Fn(&Script) -> bool) -> bool {
         self.frames.iter().any(|frame| match frame {
             Frame::Watch { .. } => true,
             Frame::While(command) | Frame::WhileCondition { command, .. } => {
-                endless_loop_body(command)
-                    .is_some_and(|body| may_leave || !self.can_leave_loop(body))
+                endless_loop_body(command).is_some_and(&accepts_body)
             }
             _ => false,
         })

@@ -12,7 +12,7 @@ use crate::shell::programs::{
     self, InputUse, Io, OptionTable, Outside, ParsedOptions, ProgramKind, ShellEffect,
 };
 use crate::shell::syntax::Script;
-use crate::shell::{Files, SyntaxError};
+use crate::shell::{Files, SyntaxError, on_stderr};
 
 /// The results of a program of the shell, apart from its changes to files and variables.
 struct BuiltinOutcome {
@@ -364,7 +364,7 @@ impl Process {
     /// Ends it with an error that its caller has found.
     pub fn abort(&mut self, why: &str) -> ProcessStep {
         self.frames.clear();
-        self.printed.push((true, format!("sh: {why}\n")));
+        self.printed.push(on_stderr(format!("sh: {why}\n")));
         self.shell.status = 1;
         ProcessStep::Ended
     }

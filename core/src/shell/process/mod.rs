@@ -71,6 +71,11 @@ impl Call {
 /// Output: whether it is on standard error, and the text.
 pub type Printed = Vec<(bool, String)>;
 
+/// Returns an entry of [`Printed`] for the standard error.
+pub(crate) const fn on_stderr(text: String) -> (bool, String) {
+    (true, text)
+}
+
 /// A running script.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]

@@ -35,6 +35,15 @@ impl Process {
         }
     }
 
+    /// Appends to the standard input, and leaves it open.
+    pub(crate) fn append_input(&mut self, text: &str) {
+        self.send_input(text, false);
+    }
+
+    pub(crate) fn end_input(&mut self) {
+        self.send_input("", true);
+    }
+
     /// How much of its standard input it has not read yet.
     pub(crate) fn unread_bytes(&self) -> usize {
         self.inputs.first().map_or(0, |input| input.unread().len())

@@ -21,6 +21,15 @@ use crate::state::store::Store;
 /// not looked for.
 const COMPARISON_COUNT_MAX: usize = 200_000;
 
+/// What matters about the first places of an order.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ArrangeAs {
+    /// Which item gets which place.
+    Order,
+    /// Only which items get a place.
+    Set,
+}
+
 /// What a scenario cannot tell apart.
 #[derive(Clone, Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
@@ -170,9 +179,8 @@ impl Explorer {
         self.tape.priority = DrawPriority::Usual;
     }
 
-    /// Decides the first `count` places of an order. With `is_set`, it only matters which items get
-    /// them.
-    pub(crate) fn arrange<T>(&mut self, items: &mut [(Alike, T)], count: usize, is_set: bool) {
+    /// Decides the first `count` places of an order.
+    pub(crate) fn arrange<T>(&mut self, items: &mut [(Alike, T)], count: usize, mode: ArrangeAs) {
         let count = count.min(items.len());
         let comparison_count = count.saturating_mul(count).saturating_mul(items.len());
         if comparison_count > COMPARISON_COUNT_MAX {
@@ -182,6 +190,7 @@ impl Explorer {
             return;
         }
 
+        let is_set = mode == ArrangeAs::Set;
         let mut arrangement = PartialArrangement {
             is_set,
             placed_groups: Vec::new(),
@@ -217,7 +226,7 @@ impl Explorer {
             .iter()
             .map(|item| (alike(self, item), item.clone()))
             .collect();
-        self.arrange(&mut arranged, usize::MAX, false);
+        self.arrange(&mut arranged, usize::MAX, ArrangeAs::Order);
 
         let groups = arranged.iter().map(|(alike, _)| alike.group);
         self.tape.note_effect(|| digest(groups.collect::<Vec<_>>()));
@@ -352,7 +361,12 @@ mod tests {
                 (Alike { kind, group }, format!("{name}{group}"))
             };
             let mut items: Vec<_> = items.iter().map(alike).collect();
-            explorer.arrange(&mut items, count, is_set);
+            let mode = if is_set {
+                ArrangeAs::Set
+            } else {
+                ArrangeAs::Order
+            };
+            explorer.arrange(&mut items, count, mode);
             found.push(items[..count].iter().map(|it| &*it.1).collect::<String>());
             let taken = explorer.tape.script();
             for (at, decision) in explorer.tape.taken.iter().enumerate().skip(script.len()) {

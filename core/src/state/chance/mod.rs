@@ -26,7 +26,7 @@ mod tape;
 
 use std::sync::Arc;
 
-pub(crate) use explorer::{Alike, Explorer, Symmetry};
+pub(crate) use explorer::{Alike, ArrangeAs, Explorer, Symmetry};
 pub use kind::ChoiceKind;
 pub(crate) use kind::{ChoiceForm, ChoiceScope};
 pub(crate) use ledger::ChoiceFate;
@@ -47,6 +47,24 @@ use crate::base::time::SimTime;
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::Task;
 use crate::state::store::{Change, Store};
+
+/// Whether the outcome of a race matters to its service.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RaceImpact {
+    /// The service would fare otherwise after the other outcome.
+    Deciding,
+    Incidental,
+}
+
+impl RaceImpact {
+    pub(crate) const fn deciding_if(decides: bool) -> Self {
+        if decides {
+            Self::Deciding
+        } else {
+            Self::Incidental
+        }
+    }
+}
 
 /// How a run makes its choices, and what it keeps of them.
 #[derive(Clone, Debug, Default)]
@@ -382,14 +400,13 @@ impl Chooser<'_> {
         self.takes_second(ChoiceKind::Crash, of, options, is_drawn)
     }
 
-    /// Whether a race has its rarer outcome. `lot` tells it from other races of its kind. It
-    /// `decides` if its service would fare otherwise after the other outcome.
+    /// Whether a race has its rarer outcome. `lot` tells it from other races of its kind.
     pub(crate) fn is_upset(
         &mut self,
         race: &'static Race,
         of: ChoiceSubject<'_>,
         lot: u32,
-        decides: bool,
+        impact: RaceImpact,
     ) -> bool {
         let [usual, rare] = race.outcomes;
         let is_drawn = self.is_seeded && {
@@ -399,7 +416,7 @@ impl Chooser<'_> {
 
         let options = [(usual.word, usual.weight), (rare.word, rare.weight)];
         let is_upset = self.takes_second(race.kind, of, options, is_drawn);
-        if decides {
+        if impact == RaceImpact::Deciding {
             self.note_deciding(race, of, is_upset);
         }
         is_upset

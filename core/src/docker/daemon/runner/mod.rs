@@ -28,7 +28,7 @@ use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::container_fs::{container_files, read_only_paths, set_container_files};
 use crate::docker::wait_step::WaitStep;
 use crate::node::mesh::Contacts;
-use crate::shell::{Call, Files, Outside, Printed, Process, ProcessStep, Snag};
+use crate::shell::{Call, Files, Outside, Printed, Process, ProcessStep, Snag, on_stderr};
 use crate::state::context::GapKind;
 use crate::swarm::Swarm;
 
@@ -282,7 +282,7 @@ impl Runner {
         let returned = self.returned.as_mut()?;
         if returned.failure == Failure::NotSimulated {
             self.printed
-                .push((true, std::mem::take(&mut returned.stderr)));
+                .push(on_stderr(std::mem::take(&mut returned.stderr)));
             return Some(RunnerStep::Meets(Unknown::Feature(returned.error.clone())));
         }
 

@@ -6,7 +6,7 @@ use crate::base::time::SimTime;
 use crate::docker::container_fs::container_files;
 use crate::docker::daemon::container_shell;
 use crate::node::agent::{ForeignProgram, has_declared_port, has_input, is_base_image, script_of};
-use crate::shell::{Files, Printed, Process, absent_tool, find, not_found};
+use crate::shell::{Files, Printed, Process, absent_tool, find, not_found, on_stderr};
 use crate::state::context::{GapKind, Settings};
 use crate::state::model::TaskSpec;
 use crate::swarm::Swarm;
@@ -197,7 +197,7 @@ impl ContainerScript {
 
     /// A loop that never ends keeps no run going, and changes of the network do not wake it.
     fn unless_endless(&self, wake: Wake) -> Wake {
-        let is_endless = self.runner.process.is_in_endless_loop(false);
+        let is_endless = self.runner.process.is_in_endless_loop();
         Wake {
             is_awaited: wake.is_awaited && !is_endless,
             on_network: wake.on_network && !is_endless,
@@ -387,7 +387,7 @@ impl ContainerScript {
     fn refuse(&mut self, swarm: &mut Swarm, site: ContainerSite, kind: GapKind, why: &str) {
         let last_output = self.runner.printed.last();
         if !last_output.is_some_and(|(_, text)| text.contains(why)) {
-            self.runner.printed.push((true, format!("{why}\n")));
+            self.runner.printed.push(on_stderr(format!("{why}\n")));
         }
 
         // The command that is attached to a container fails in its place.
@@ -533,7 +533,7 @@ impl Rounds {
         let mark = self.mark.as_ref();
         let repeats_mark = !usage.clock
             && mark.is_some_and(|mark| mark.process.is_like(process) && mark.files == files);
-        let seems_endless = || self.pause_count > PAUSES_MAX && process.is_in_endless_loop(true);
+        let seems_endless = || self.pause_count > PAUSES_MAX && process.is_in_unconditional_loop();
         if repeats_mark || seems_endless() {
             let began_at = mark.map_or(until, |mark| mark.ended_at);
             // Only a round of a single pause that changes, prints and sends nothing can be skipped.

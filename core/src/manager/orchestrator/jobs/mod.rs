@@ -20,7 +20,7 @@ use super::task_init::check_tasks;
 use crate::base::collections::FlatMap;
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::EventQueue;
-use crate::state::chance::{ChoiceSubject, race};
+use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 use crate::state::context::{Context, Event};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::facts::{HasStateFacts, StateFacts};
@@ -170,7 +170,14 @@ fn copy_count(context: &mut Context, service: &Service, stale_count: u32) -> usi
     let (mut chooser, _) = context.chooser();
     let duplicate_count = (0..stale_count)
         .map(|orchestrator| first_lot.wrapping_add(orchestrator))
-        .filter(|&lot| !chooser.is_upset(&race::SECOND_ORCHESTRATOR, subject, lot, true))
+        .filter(|&lot| {
+            !chooser.is_upset(
+                &race::SECOND_ORCHESTRATOR,
+                subject,
+                lot,
+                RaceImpact::Deciding,
+            )
+        })
         .count();
     1 + duplicate_count
 }

@@ -14,7 +14,7 @@ use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::slot::Slot;
-use crate::state::chance::{ChoiceSubject, race};
+use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 use crate::state::context::{Context, Event};
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{
@@ -383,7 +383,12 @@ impl Updater {
             _ => (&race::FURTHER_SLOT, false),
         };
         let (mut chooser, _) = context.chooser();
-        let is_upset = chooser.is_upset(race, ChoiceSubject::Task(failed), failed.id.0, true);
+        let is_upset = chooser.is_upset(
+            race,
+            ChoiceSubject::Task(failed),
+            failed.id.0,
+            RaceImpact::Deciding,
+        );
         if is_upset {
             !usually_wins
         } else {

@@ -610,8 +610,8 @@ impl Stage {
 
         let shell = &mut innermost.process;
         match input {
-            TerminalInput::Text(text) => shell.send_input(text, false),
-            TerminalInput::End => shell.send_input("", true),
+            TerminalInput::Text(text) => shell.append_input(text),
+            TerminalInput::End => shell.end_input(),
             TerminalInput::Interrupt => shell.cancel_command(),
         }
 
