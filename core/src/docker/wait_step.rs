@@ -6,9 +6,9 @@ use crate::docker::cli::CommandOutput;
 /// The result of polling a wait.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WaitStep {
-    /// It is over.
+    /// The wait is over.
     Done,
-    /// It failed: the service was removed, or its update was paused.
+    /// The wait failed: the service was removed, or its update was paused.
     Failed(String),
     /// Poll again after a change, or at this time.
     Again(Option<SimTime>),
@@ -16,6 +16,6 @@ pub enum WaitStep {
     At(Option<SimTime>),
     /// Poll again at exactly this time, if any. A run may end before it.
     Background(Option<SimTime>),
-    /// It is over, with this outcome.
+    /// The wait is over, with this outcome.
     Answered(CommandOutput),
 }

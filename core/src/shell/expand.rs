@@ -29,7 +29,7 @@ const BRACES_MAX: usize = 10_000;
 
 /// The reason why an expansion stops.
 pub(super) enum Stop {
-    /// It needs the output of these commands first.
+    /// The expansion needs the output of these commands first.
     Needs(Arc<Script>),
     /// The expansion fails, and so does the command.
     Fails(String),

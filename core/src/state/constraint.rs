@@ -73,7 +73,7 @@ pub enum Operator {
 /// Why an expression is not a valid constraint, with upstream's messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConstraintError {
-    /// It contains neither `==` nor `!=`.
+    /// The constraint contains neither `==` nor `!=`.
     NoOperator,
     /// The text before the operator is not a valid key.
     InvalidKey(String),

@@ -17,7 +17,7 @@ const REMOVED_COUNT_MAX: usize = 256;
 /// A container event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ContainerEvent {
-    /// It was created.
+    /// The container was created.
     Created,
     /// Its process was started.
     Started,
@@ -34,7 +34,7 @@ pub enum ContainerEvent {
         /// How many seconds it ran.
         ran_s: u64,
     },
-    /// It was removed.
+    /// The container was removed.
     Removed,
     /// Its process was frozen.
     Paused,
@@ -42,7 +42,7 @@ pub enum ContainerEvent {
     Unpaused,
     /// `docker restart` has started it again.
     Restarted,
-    /// It got another name.
+    /// The container got another name.
     Renamed,
     /// Its limits or its restart policy were changed.
     Updated,

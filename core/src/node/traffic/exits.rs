@@ -62,7 +62,7 @@ impl Traffic {
         let last_request = self.backends[number as usize].requests.back();
         let mut done_ns = last_request.map_or(0, |request| request.done_ns);
 
-        // It is not known how long its calls will take, so it looks again after a while.
+        // How long the backend's calls will take is unknown, so look again after a while.
         if self.relays.values().any(|it| it.path.backend == number) {
             done_ns = done_ns.max(self.now_ns + LOOK_AGAIN_NS);
         }

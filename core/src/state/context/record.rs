@@ -108,9 +108,9 @@ pub enum RecordKind {
 pub enum RaftStep {
     /// The member starts a campaign.
     Campaigns,
-    /// It becomes the leader.
+    /// The manager becomes the leader.
     Leads,
-    /// It stops being the leader.
+    /// The manager stops being the leader.
     StepsDown,
 }
 

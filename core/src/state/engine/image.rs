@@ -134,17 +134,17 @@ const fn at_once() -> Duration {
 /// Whether and when a container's process exits by itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Behaviour {
-    /// It runs until it is stopped.
+    /// The process runs until it is stopped.
     #[default]
     Forever,
-    /// It always exits.
+    /// The process always exits.
     Exits {
         /// The exit code.
         code: u8,
         /// How long it runs before.
         after: Duration,
     },
-    /// It exits in a random share of the containers and runs forever in the others.
+    /// The process exits in a random share of the containers and runs forever in the others.
     Crashes {
         /// The probability.
         probability: Probability,
@@ -158,10 +158,10 @@ pub enum Behaviour {
 /// The behaviour of a health check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Health {
-    /// It passes once the container has this age.
+    /// The check passes once the container has this age.
     PassesAfter(Duration),
-    /// It passes until the container has this age, then fails.
+    /// The check passes until the container has this age, then fails.
     FailsAfter(Duration),
-    /// It never passes.
+    /// The check never passes.
     Never,
 }

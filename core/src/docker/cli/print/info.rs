@@ -41,12 +41,12 @@ pub struct EngineInfo {
 /// The swarm state of an engine (moby `api/types/swarm` LocalNodeState).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum LocalState {
-    /// It is a member of a swarm.
+    /// The node is a member of a swarm.
     #[default]
     Active,
-    /// It is joining.
+    /// The node is joining.
     Pending,
-    /// It failed to join or to start.
+    /// The node failed to join or to start.
     Error,
     /// Its manager waits for the unlock key.
     Locked,

@@ -52,16 +52,16 @@ pub enum When {
     At(SimTime),
     /// At the end of the run.
     End,
-    /// It has to hold at least once up to this time.
+    /// The claim has to hold at least once up to this time.
     Eventually(SimTime),
-    /// It has to hold throughout this period. Without `to`, until the end of the run.
+    /// The claim has to hold throughout this period. Without `to`, until the end of the run.
     Always {
         /// The start.
         from: SimTime,
         /// The end, inclusive.
         to: Option<SimTime>,
     },
-    /// It has to hold at least once in this period. Without `to`, until the end of the run.
+    /// The claim has to hold at least once in this period. Without `to`, until the end of the run.
     Within {
         /// The start.
         from: SimTime,
