@@ -16,10 +16,11 @@ const EPHEMERAL_FIRST: u32 = 32_768;
 /// state, so several times are tried.
 pub(super) fn compare(
     recording: &Recording,
-    (step, answer): (&Step, &Answer),
+    step: &Step,
+    answer: &Answer,
     played: &Played,
-    findings: &mut Findings,
-) {
+) -> Findings {
+    let mut findings = Findings::default();
     let Step::Command {
         t,
         line,
@@ -31,83 +32,123 @@ pub(super) fn compare(
         ..
     } = step
     else {
-        return;
+        return findings;
     };
-    let what = format!("at {t} {line}");
+    let recorded = RecordedOutput {
+        command: texts::Printed {
+            recording,
+            t: *t,
+            line,
+        },
+        what: format!("at {t} {line}"),
+        exit_code: *exit_code,
+        stdout,
+        stderr,
+    };
+
     if *unsettled {
-        let code = Difference::between(&*what, &Some(*exit_code), &answer.exit_code);
-        findings.unexplained.extend(code);
-        return;
+        findings.unexplained.extend(recorded.compare_exit(answer));
+        return findings;
     }
-    let judge = |answer: &Answer| {
-        let mut found = Findings::default();
-        let code = Difference::between(&*what, &Some(*exit_code), &answer.exit_code);
-        found.unexplained.extend(code);
-        for (expected, actual) in [(stdout, &answer.stdout), (stderr, &answer.stderr)] {
-            let (expected, actual) = (mask(recording, expected), mask(recording, actual));
-            let (mut expected, mut actual) = (in_order(line, &expected), in_order(line, &actual));
-            if line == "docker node ls" && losses::has_manager_returned(recording, *t) {
-                for text in [&mut expected, &mut actual] {
-                    *text = text.replace("  Unreachable  ", "  Reachable  ");
-                }
-            }
-            if let (Some(recorded), Some(own)) =
-                (first_refused(stderr), first_refused(&answer.stderr))
-            {
-                actual = actual.replace(own, recorded);
-            }
-            let printed = texts::Printed {
-                recording,
-                t: *t,
-                line,
-            };
-            texts::compare(printed, &what, [&expected, &actual], &mut found);
-        }
-        found
-    };
-    if let Some(rule) = not_of_the_model(line) {
-        let code = Difference::between(&*what, &Some(*exit_code), &answer.exit_code);
-        if let Some(difference) = code {
+    if let Some(rule) = unsimulated_rule(line) {
+        if let Some(difference) = recorded.compare_exit(answer) {
             findings.explain(difference, rule);
         }
-        return;
+        return findings;
     }
-    let mut found = judge(answer);
-    if !changes && !found.unexplained.is_empty() {
-        let again = LATE_S.into_iter().find_map(|late| {
-            let found = judge(&played.look(recording, step, t + late));
-            found.unexplained.is_empty().then_some(found)
-        });
-        found = again.unwrap_or(found);
+
+    let on_time = recorded.compare(answer);
+    if on_time.unexplained.is_empty() {
+        return on_time;
     }
-    if line.starts_with("docker service ps") && !found.unexplained.is_empty() {
-        let list = |text: &str| in_order(line, &mask(recording, text));
-        let lists = LATE_S.map(|late| list(&played.look(recording, step, t + late).stdout));
-        if has_each_slot(&list(stdout), &lists) {
-            found = judge(&Answer {
+
+    let answer_late_by = |late_s: f64| played.look(recording, step, t + late_s);
+    if !changes {
+        for late_s in LATE_S {
+            let late = recorded.compare(&answer_late_by(late_s));
+            if late.unexplained.is_empty() {
+                return late;
+            }
+        }
+    }
+    if line.starts_with("docker service ps") {
+        let lists = LATE_S.map(|late_s| recorded.normalize(&answer_late_by(late_s).stdout));
+        if has_each_slot(&recorded.normalize(stdout), &lists) {
+            // The list counts as equal. The exit code and the errors still have to agree.
+            return recorded.compare(&Answer {
                 stdout: stdout.clone(),
                 ..answer.clone()
             });
         }
     }
-    findings.unexplained.append(&mut found.unexplained);
-    findings.explained.append(&mut found.explained);
+    on_time
+}
+
+/// The real result of a command.
+struct RecordedOutput<'r> {
+    command: texts::Printed<'r>,
+    /// Names the command in a difference.
+    what: String,
+    exit_code: i32,
+    stdout: &'r str,
+    stderr: &'r str,
+}
+
+impl RecordedOutput<'_> {
+    fn compare_exit(&self, answer: &Answer) -> Option<Difference> {
+        Difference::between(&self.what, &Some(self.exit_code), &answer.exit_code)
+    }
+
+    /// Compares the exit code and both streams with an answer of the model.
+    fn compare(&self, answer: &Answer) -> Findings {
+        let mut findings = Findings::default();
+        findings.unexplained.extend(self.compare_exit(answer));
+
+        for (expected, actual) in [(self.stdout, &answer.stdout), (self.stderr, &answer.stderr)] {
+            let expected = self.normalize(expected);
+            let mut actual = self.normalize(actual);
+            if let Some(real_service) = first_refused(self.stderr)
+                && let Some(model_service) = first_refused(&answer.stderr)
+            {
+                actual = actual.replace(model_service, real_service);
+            }
+            texts::compare(self.command, &self.what, &expected, &actual, &mut findings);
+        }
+        findings
+    }
+
+    /// Removes from a text of this command what is up to chance.
+    fn normalize(&self, text: &str) -> String {
+        let texts::Printed { recording, t, line } = self.command;
+        let text = in_order(line, &mask(recording, text));
+        if line == "docker node ls" && losses::has_manager_returned(recording, t) {
+            text.replace("  Unreachable  ", "  Reachable  ")
+        } else {
+            text
+        }
+    }
 }
 
 /// The service at which a deployment failed for lack of a network. The client tries them in any
 /// order.
 fn first_refused(errors: &str) -> Option<&str> {
-    let (_, rest) = errors.split_once("failed to create service ")?;
-    Some(rest.split_once(": Error response from daemon: network ")?.0)
+    let (_, from_service) = errors.split_once("failed to create service ")?;
+    let (service, _) = from_service.split_once(": Error response from daemon: network ")?;
+    Some(service)
 }
 
 /// Masks a printed text. Containers that start together get the first ephemeral ports in any order.
 pub(super) fn mask(recording: &Recording, text: &str) -> String {
-    let asks = |step: &&Step| matches!(step, Step::Command { line, .. } if line.contains(" mode=host,target=") && !line.contains("published="));
-    let ports = (EPHEMERAL_FIRST..).take(recording.steps.iter().filter(asks).count());
-    ports.fold(texts::mask(text), |text, port| {
-        text.replace(&port.to_string(), "<port>")
-    })
+    let ephemeral_port_count = recording
+        .command_lines()
+        .filter(|line| line.contains(" mode=host,target=") && !line.contains("published="))
+        .count();
+
+    let mut masked = texts::mask(text);
+    for port in (EPHEMERAL_FIRST..).take(ephemeral_port_count) {
+        masked = masked.replace(&port.to_string(), "<port>");
+    }
+    masked
 }
 
 /// Whether each slot of a task list is as the model shows it at one of several times. Slots that
@@ -127,7 +168,7 @@ fn has_each_slot(expected: &str, lists: &[String]) -> bool {
 }
 
 /// The rule for a command that is not simulated at all.
-pub(super) fn not_of_the_model(line: &str) -> Option<&'static Rule> {
+pub(super) fn unsimulated_rule(line: &str) -> Option<&'static Rule> {
     line.starts_with("docker swarm ca --rotate")
         .then_some(&CERTIFICATES)
 }
@@ -137,32 +178,40 @@ pub(super) fn not_of_the_model(line: &str) -> Option<&'static Rule> {
 /// the earlier tasks of its slot below it. The parts of a stack are deployed and removed in any
 /// order.
 pub(super) fn in_order(line: &str, text: &str) -> String {
-    let is_line = |words: &str| line.starts_with(words);
-    if is_line("docker stack deploy") || is_line("docker stack rm") {
-        let lines = text.lines().filter(|line| !line.is_empty());
-        let mut lines: Vec<&str> = lines.collect();
+    let is_command = |words: &str| line.starts_with(words);
+    if is_command("docker stack deploy") || is_command("docker stack rm") {
+        let mut lines: Vec<&str> = text.lines().filter(|line| !line.is_empty()).collect();
         lines.sort_unstable();
         return lines.join("\n");
     }
+
     // Nodes with the same hostname are listed in the order of their ids, and containers that were
     // created at the same time in any order.
-    if line == "docker node ls" || is_line("docker ps") || is_line("docker inspect --format") {
+    if line == "docker node ls" || is_command("docker ps") || is_command("docker inspect --format")
+    {
         let mut rows: Vec<&str> = text.lines().collect();
-        let has_heading = !line.contains("--format");
-        let first = usize::from(has_heading && !rows.is_empty());
-        rows[first..].sort_unstable();
+        if line.contains("--format") {
+            rows.sort_unstable();
+        } else {
+            sort_below_heading(&mut rows);
+        }
         return rows.join("\n");
     }
-    let lists_tasks = ["docker service ps", "docker node ps", "docker stack ps"];
-    let is_by_id = is_line("docker node ps") || text.contains(".<id>") || text.contains("<id>.");
-    if !lists_tasks.iter().any(|words| is_line(words)) || !is_by_id {
+
+    let task_lists = ["docker service ps", "docker node ps", "docker stack ps"];
+    let is_by_id = is_command("docker node ps") || text.contains(".<id>") || text.contains("<id>.");
+    if !task_lists.iter().any(|words| is_command(words)) || !is_by_id {
         return text.to_owned();
     }
     let mut blocks = slots(text);
-    if let Some((_, rows)) = blocks.split_first_mut() {
-        rows.sort();
-    }
+    sort_below_heading(&mut blocks);
     blocks.join("\n")
+}
+
+pub(super) fn sort_below_heading(table: &mut [impl Ord]) {
+    if let [_heading, rows @ ..] = table {
+        rows.sort_unstable();
+    }
 }
 
 /// The rows of a task list, each with the earlier tasks of its slot.

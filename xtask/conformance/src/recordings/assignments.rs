@@ -4,6 +4,7 @@
 //! times can be derived from the recorded changes.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use swarmlab_core::dispatcher::ASSIGNMENT_BATCH_WAIT_NS;
 use swarmlab_core::model::TaskState;
@@ -15,54 +16,56 @@ use super::{Recording, losses};
 pub(super) struct Assignments {
     changes: BTreeMap<String, Vec<f64>>,
     /// The periods in which nodes could not be reached, by hostname.
-    away: BTreeMap<String, Vec<(f64, f64)>>,
+    outages: BTreeMap<String, Vec<Range<f64>>>,
 }
 
 #[expect(clippy::cast_precision_loss, reason = "a small number")]
 const WAIT_S: f64 = ASSIGNMENT_BATCH_WAIT_NS as f64 / 1e9;
 
 impl Assignments {
-    pub(super) fn of(recording: &Recording) -> Self {
+    pub(super) fn new(recording: &Recording) -> Self {
         let mut changes: BTreeMap<String, Vec<f64>> = BTreeMap::new();
         for task in &recording.tasks {
-            let mut last = None;
+            // An assignment changes when it is made, with each new desired state, and when the task
+            // is deleted.
+            let mut last_desired = None;
             for change in &task.changes {
                 let is_assigned = change.state >= TaskState::Assigned && !change.node.is_empty();
-                let told = is_assigned.then_some(change.desired);
-                if is_assigned && told != last {
+                let desired = is_assigned.then_some(change.desired);
+                if is_assigned && desired != last_desired {
                     changes
                         .entry(change.node.clone())
                         .or_default()
                         .push(change.t);
                 }
-                last = told;
+                last_desired = desired;
             }
-            let node = task.changes.last().map(|change| change.node.clone());
-            if let (Some(t), Some(node)) = (task.deleted, node) {
-                changes.entry(node).or_default().push(t);
+            if let Some(t) = task.deleted
+                && let Some(last) = task.changes.last()
+            {
+                changes.entry(last.node.clone()).or_default().push(t);
             }
         }
         for times in changes.values_mut() {
             times.sort_by(f64::total_cmp);
         }
-        let nodes = changes.keys().cloned();
-        let away = nodes.map(|node| {
-            let times = losses::away(recording, &node);
-            (node, times)
-        });
-        Self {
-            away: away.collect(),
-            changes,
-        }
+
+        let outages = changes
+            .keys()
+            .map(|node| (node.clone(), losses::outages(recording, node)))
+            .collect();
+        Self { changes, outages }
     }
 
     /// When a node received a change that was made at `t`.
     pub(super) fn heard_at(&self, node: &str, t: f64) -> f64 {
-        let mut last = t;
-        let mut away = self.away.get(node).into_iter().flatten();
-        if let Some((_, back)) = away.find(|(from, to)| (from..to).contains(&&t)) {
-            return *back;
+        let mut outages = self.outages.get(node).into_iter().flatten();
+        if let Some(outage) = outages.find(|outage| outage.contains(&t)) {
+            return outage.end;
         }
+
+        // Each further change within the wait begins the wait again.
+        let mut last = t;
         for &change in self.changes.get(node).into_iter().flatten() {
             if change > last && change < last + WAIT_S {
                 last = change;

@@ -4,8 +4,11 @@ use swarmlab_core::model::TaskState;
 
 use super::{RecordedTask, Recording, Step};
 
-/// How long the model takes to stop a process that handles SIGTERM, and one that ignores it.
+/// The exit code of a process that got SIGKILL.
+pub(super) const EXIT_KILLED: i32 = 137;
+/// How long the model takes to stop a process that handles SIGTERM.
 const STOP_S: f64 = 0.25;
+/// How long the model takes to stop a process that ignores SIGTERM.
 const TIMEOUT_S: f64 = 10.0;
 /// How often the recorded scripts look for the file that ends them.
 const POLL_S: f64 = 0.2;
@@ -17,10 +20,13 @@ fn verb<'s>(step: &'s Step, task: &RecordedTask) -> Option<&'s str> {
         return None;
     };
     let before = task.changes.iter().rfind(|change| change.t <= *t)?;
-    let is_meant = before.node == *on
+    let is_target = before.node == *on
         && before.state == TaskState::Running
         && line.contains(&format!("service.name={})", task.service));
-    line.split(' ').nth(1).filter(|_| is_meant)
+    if !is_target {
+        return None;
+    }
+    line.split(' ').nth(1)
 }
 
 /// Whether a command ended the process of a task. The model has to find its exit by itself.
@@ -34,13 +40,10 @@ pub(super) fn is_signalled(recording: &Recording, task: &RecordedTask) -> bool {
 /// When the signal of a command reached the container, judging by the end of its task.
 pub(super) fn signalled_at(recording: &Recording, step: &Step) -> Option<f64> {
     recording.tasks.iter().find_map(|task| {
-        let end = task
-            .changes
-            .iter()
-            .find(|it| it.state > TaskState::Running)?;
+        let end = task.first_change(|it| it.state > TaskState::Running)?;
         match verb(step, task)? {
             "kill" => Some(end.at),
-            "stop" | "restart" if end.exit_code == Some(137) => Some(end.at - TIMEOUT_S),
+            "stop" | "restart" if end.exit_code == Some(EXIT_KILLED) => Some(end.at - TIMEOUT_S),
             "stop" | "restart" => Some(end.at - STOP_S),
             _ => None,
         }
@@ -56,9 +59,11 @@ pub(super) fn exit(recording: &Recording, task: &RecordedTask) -> Option<(f64, i
         Step::Command { line, stdout, .. } if line == "docker ps -a" => Some(stdout),
         _ => None,
     })?;
+
     let row = list
         .lines()
         .find(|row| row.contains(&format!(" {}.", task.service)))?;
-    let (code, _) = row.split_once("Exited (")?.1.split_once(')')?;
+    let (_, from_code) = row.split_once("Exited (")?;
+    let (code, _) = from_code.split_once(')')?;
     Some((exec.t() + POLL_S, code.parse().ok()?))
 }

@@ -40,37 +40,40 @@ const CONFIRMED: &str = "scheduler confirmed task can run on preassigned node";
 const ENFORCED: &str = "task rejected by constraint enforcer";
 
 /// What is needed to derive the choices for a task.
-struct Context {
+struct TaskChoiceReader<'r> {
+    recording: &'r Recording,
     programs: Programs,
     assignments: Assignments,
 }
 
+/// When the agent of a task passed the stages of its start, in seconds. Where the store lacks a
+/// state, its time is estimated from the others.
+struct AgentStartTimes {
+    /// When the agent received the task.
+    assigned_at: Option<f64>,
+    /// When the container was created.
+    ready_at: Option<f64>,
+    /// When the agent began to start the container.
+    starting_at: Option<f64>,
+    running_at: Option<f64>,
+}
+
 /// The choices of a recording.
 pub fn of(recording: &Recording) -> Choices {
-    let context = Context {
-        programs: Programs::of(recording),
-        assignments: Assignments::of(recording),
+    let reader = TaskChoiceReader {
+        recording,
+        programs: Programs::new(recording),
+        assignments: Assignments::new(recording),
     };
+
     let mut choices = Choices::default();
     for task in &recording.tasks {
         let place = (task.service.clone(), task.place());
-        let mut choice = context.choice(task);
-        let running = task
-            .changes
-            .iter()
-            .find(|it| it.state == TaskState::Running);
-        if by_hand::is_signalled(recording, task) {
-            choice.end = None;
-        } else if let Some(((at, code), running)) = by_hand::exit(recording, task).zip(running) {
-            choice.end = nanoseconds(at - running.t).map(|ns| (ns, code));
-        }
-        choice.create_ns = choice
-            .create_ns
-            .map(|ns| ns + writes_ns(recording, task).unwrap_or(0));
+        let choice = reader.choice(task);
         if let Some(change) = rejection(task) {
             choices.push_rejection(place.clone(), choice.created_at, moment(change.t));
         }
-        if let Some(change) = task.changes.iter().find(|it| it.message == CONFIRMED) {
+        if let Some(change) = task.first_change(|it| it.message == CONFIRMED) {
             choices.push_confirmation(place.clone(), choice.created_at, moment(change.t));
         }
         if is_seen_new(recording, task) {
@@ -78,46 +81,63 @@ pub fn of(recording: &Recording) -> Choices {
         }
         choices.push(place, choice);
     }
-    // The previous state of each node. All are ready at the beginning.
-    let mut states: BTreeMap<(&str, Option<&str>), &str> = BTreeMap::new();
-    for change in &recording.node_changes {
-        let node = (change.node.as_str(), change.nid.as_deref());
-        let before = states.insert(node, &change.state).unwrap_or("ready");
-        let is_back = || {
-            losses::away(recording, &change.node)
-                .iter()
-                .any(|(_, back)| moment(*back) == moment(change.t))
-        };
-        match change.state.as_str() {
-            "down" if before != "down" => {
-                choices.push_down(change.node.clone(), moment(change.t));
-            }
-            "ready"
-                if before != "ready" || is_back() || is_first_of_a_leader(recording, change) =>
-            {
-                choices.push_session(change.node.clone(), moment(change.t));
-            }
-            _ => {}
-        }
-    }
+
+    push_node_choices(recording, &mut choices);
     for leader in &recording.leaders {
         choices.push_election(moment(led_from(recording, leader)), leader.node.clone());
     }
     choices
 }
 
+/// Adds when nodes were marked down, and when they opened a new session.
+fn push_node_choices(recording: &Recording, choices: &mut Choices) {
+    // The previous state of each node. All are ready at the beginning.
+    let mut states: BTreeMap<(&str, Option<&str>), &str> = BTreeMap::new();
+    for change in &recording.node_changes {
+        let node = (change.node.as_str(), change.nid.as_deref());
+        let before = states.insert(node, &change.state).unwrap_or("ready");
+        match change.state.as_str() {
+            "down" if before != "down" => {
+                choices.push_down(change.node.clone(), moment(change.t));
+            }
+            "ready"
+                if before != "ready"
+                    || ends_outage(recording, change)
+                    || is_first_of_a_leader(recording, change) =>
+            {
+                choices.push_session(change.node.clone(), moment(change.t));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Whether a change is the return of its node after a fault.
+fn ends_outage(recording: &Recording, change: &NodeChange) -> bool {
+    losses::outages(recording, &change.node)
+        .iter()
+        .any(|outage| moment(outage.end) == moment(change.t))
+}
+
 /// The write with which the constraint enforcer rejected a task.
 fn rejection(task: &RecordedTask) -> Option<&TaskChange> {
-    task.changes.iter().find(|it| it.message == ENFORCED)
+    task.first_change(|it| it.message == ENFORCED)
 }
 
 /// Whether the constraint enforcer rejected a task, or another on its node, while it was NEW.
 fn is_seen_new(recording: &Recording, task: &RecordedTask) -> bool {
-    let left = task.changes.iter().find(|it| it.state > TaskState::New);
-    task.changes.first().zip(left).is_some_and(|(new, left)| {
-        let mut rejections = recording.tasks.iter().filter_map(rejection);
-        rejections.any(|it| it.node == new.node && new.v < it.v && it.v <= left.v)
-    })
+    let Some(created) = task.changes.first() else {
+        return false;
+    };
+    let Some(left_new) = task.first_change(|it| it.state > TaskState::New) else {
+        return false;
+    };
+    // `v` numbers the transactions.
+    recording
+        .tasks
+        .iter()
+        .filter_map(rejection)
+        .any(|it| it.node == created.node && created.v < it.v && it.v <= left_new.v)
 }
 
 /// How long the managers spent on writes from the end of a task until its successor was assigned.
@@ -127,45 +147,51 @@ fn writes_ns(recording: &Recording, task: &RecordedTask) -> Option<u64> {
         .changes
         .first()
         .filter(|it| it.desired > TaskState::Ready)?;
-    let assigned = task
-        .changes
+    let assigned = task.first_in_state(TaskState::Assigned)?;
+    let just_before = created.t - WRITES_MAX_S..=created.t;
+    let cause = recording
+        .tasks
         .iter()
-        .find(|it| it.state == TaskState::Assigned)?;
-    let mut ends = recording.tasks.iter().filter_map(|other| {
-        other
-            .changes
-            .iter()
-            .find(|it| it.state == TaskState::Failed)
-    });
-    let cause = ends.find(|end| (created.t - WRITES_MAX_S..=created.t).contains(&end.t))?;
+        .filter_map(|other| other.first_in_state(TaskState::Failed))
+        .find(|failure| just_before.contains(&failure.t))?;
     nanoseconds((assigned.t - cause.t - SCHEDULING_S).min(WRITES_MAX_S))
 }
 
 /// Whether a change is the first of its node under a new leader. That leader had set the node to
 /// UNKNOWN, even if the recorder could not watch it then.
 fn is_first_of_a_leader(recording: &Recording, change: &NodeChange) -> bool {
-    let mut leaders = recording.leaders.iter().map(|it| led_from(recording, it));
-    leaders.rfind(|t| *t <= change.t).is_some_and(|led_from| {
-        let mut changes = recording.node_changes.iter();
-        !changes.any(|it| it.node == change.node && (led_from..change.t).contains(&it.t))
-    })
+    let mut takeovers = recording.leaders.iter().map(|it| led_from(recording, it));
+    let Some(took_over_at) = takeovers.rfind(|t| *t <= change.t) else {
+        return false;
+    };
+    let since_takeover = took_over_at..change.t;
+    !recording
+        .node_changes
+        .iter()
+        .any(|other| other.node == change.node && since_takeover.contains(&other.t))
 }
 
 /// When a leader took over. The recording only notes when it was seen to lead, but the first thing
 /// that a new leader does is to set all nodes to UNKNOWN.
 fn led_from(recording: &Recording, leader: &NewLeader) -> f64 {
-    let leaders = recording.leaders.iter().map(|it| it.t);
-    let before = leaders.filter(|t| *t < leader.t).fold(0.0, f64::max);
-    let marks = || {
+    let previous_seen_at = recording
+        .leaders
+        .iter()
+        .map(|other| other.t)
+        .filter(|t| *t < leader.t)
+        .fold(0.0, f64::max);
+    let unknown_marks = || {
         recording
             .node_changes
             .iter()
             .filter(|it| it.state == "unknown")
     };
+
     // The recorder can hang on a lost manager for much longer than its queries should take.
-    let own = marks().rfind(|it| it.node == leader.node && (before..=leader.t).contains(&it.t));
-    let seen_at = own.map_or(leader.t, |it| it.t);
-    let first = marks().find(|it| (seen_at - SEEN_LEADING_S..=seen_at).contains(&it.t));
+    let mark_of_leader = unknown_marks()
+        .rfind(|it| it.node == leader.node && (previous_seen_at..=leader.t).contains(&it.t));
+    let seen_at = mark_of_leader.map_or(leader.t, |it| it.t);
+    let first = unknown_marks().find(|it| (seen_at - SEEN_LEADING_S..=seen_at).contains(&it.t));
     first.map_or(leader.t, |it| it.t)
 }
 
@@ -185,20 +211,50 @@ fn nanoseconds(seconds: f64) -> Option<u64> {
         .then(|| (seconds.max(0.0) * 1e9).round() as u64)
 }
 
-impl Context {
+fn ns_between(from: Option<f64>, to: Option<f64>) -> Option<u64> {
+    nanoseconds(to? - from?)
+}
+
+impl TaskChoiceReader<'_> {
     fn choice(&self, task: &RecordedTask) -> TaskChoice {
-        let programs = &self.programs;
-        let first = |is: &dyn Fn(&TaskChange) -> bool| {
-            let mut changes = task.changes.iter();
-            changes.find(|change| is(change)).cloned()
+        let times = self.start_times(task);
+        let node = node_of(task);
+        let writes_ns = writes_ns(self.recording, task).unwrap_or(0);
+        let is_checked = self.has_health_check(task);
+        // With a health check, RUNNING shows when the container was healthy, not when it started.
+        let started_at = if is_checked { None } else { times.running_at };
+
+        let mut choice = TaskChoice {
+            failure: start_failure(task, &times),
+            health: is_checked.then(|| health(task)),
+            image: task.image.clone(),
+            node: (!node.is_empty()).then(|| node.to_owned()),
+            created_at: moment(created_at(task)),
+            create_ns: ns_between(times.assigned_at, times.ready_at).map(|ns| ns + writes_ns),
+            start_ns: ns_between(times.starting_at, started_at),
+            end: None,
+            stop: self.stop(task),
         };
-        let observed = |state: TaskState| first(&|change| change.state == state);
-        let heard_of = |change: Option<TaskChange>| {
-            change.map(|change| self.assignments.heard_at(node_of(task), change.t))
-        };
-        let begun_at = heard_of(first(&|change| change.state >= TaskState::Assigned));
-        let wanted_at = heard_of(first(&|change| change.desired >= TaskState::Running));
-        let running_at = observed(TaskState::Running).map(|change| {
+        self.add_recorded_exit(task, &times, &mut choice);
+        self.apply_commands(task, &mut choice);
+        choice
+    }
+
+    fn has_health_check(&self, task: &RecordedTask) -> bool {
+        self.programs
+            .has_health_check(&task.service, created_at(task))
+    }
+
+    fn start_times(&self, task: &RecordedTask) -> AgentStartTimes {
+        let heard_at = |change: &TaskChange| self.assignments.heard_at(node_of(task), change.t);
+        let assigned_at = task
+            .first_change(|change| change.state >= TaskState::Assigned)
+            .map(heard_at);
+        let wanted_at = task
+            .first_change(|change| change.desired >= TaskState::Running)
+            .map(heard_at);
+
+        let running_at = task.first_in_state(TaskState::Running).map(|change| {
             // If a wait was interrupted at once, only the time of the interruption is known.
             if change.exit_code == Some(-1) {
                 change.at - GATHERING_S
@@ -206,87 +262,84 @@ impl Context {
                 change.t - GATHERING_S
             }
         });
-        let starting_at = observed(TaskState::Starting).map(|change| change.at);
-        let half_way = begun_at
-            .zip(running_at)
-            .map(|(from, to)| f64::midpoint(from, to));
-        let ready_at = observed(TaskState::Ready).map(|change| change.at);
-        let ready_at = ready_at.or(starting_at).or(half_way);
-        let started_from = starting_at.or_else(|| Some(ready_at?.max(wanted_at?)));
-        let between = |from: Option<f64>, to: Option<f64>| nanoseconds(to? - from?);
-        let created_at = task.changes.first().map_or(0.0, |change| change.t);
-        let is_checked = programs.has_health_check(&task.service, created_at);
-        let mut start_ns = between(started_from, running_at).filter(|_| !is_checked);
-        let mut end = None;
-        if let Some(last) = first(&|change| is_end(change.state))
-            && !stories::is_stopped_without_network(&last)
-            && programs.may_end(&task.service, &task.image, created_at)
-        {
-            let process_at = running_at.filter(|_| !is_checked).or_else(|| {
-                let started_from = started_from?;
-                let start_s = if is_checked {
-                    UNHEALTHY_START_S
-                } else {
-                    (last.t - GATHERING_S - UNSEEN_RUN_S - started_from).max(0.0)
-                };
-                start_ns = nanoseconds(start_s);
-                Some(started_from + start_s)
-            });
-            let code = last.exit_code.unwrap_or(0);
-            end = between(process_at, Some(last.t - GATHERING_S)).map(|ns| (ns, code));
+
+        let observed_at = |state| task.first_in_state(state).map(|change| change.at);
+        let ready_at = observed_at(TaskState::Ready)
+            .or_else(|| observed_at(TaskState::Starting))
+            .or_else(|| Some(f64::midpoint(assigned_at?, running_at?)));
+        // An agent starts a container once it is created and the task is to run.
+        let starting_at =
+            observed_at(TaskState::Starting).or_else(|| Some(ready_at?.max(wanted_at?)));
+
+        AgentStartTimes {
+            assigned_at,
+            ready_at,
+            starting_at,
+            running_at,
         }
-        let node = node_of(task);
-        let ended = task
-            .changes
-            .iter()
-            .find(|change| change.state > TaskState::Running);
-        let failure = ended
-            .filter(|change| running_at.is_none() && is_of_the_engine(change))
-            .and_then(|change| {
-                let is_start = change.state == TaskState::Failed;
-                let from = if is_start {
-                    started_from.or(begun_at)
-                } else {
-                    begun_at
-                };
-                Some(StartFailure {
-                    is_start,
-                    after_ns: between(from, Some(change.t - GATHERING_S))?,
-                    err: is_of_the_image(&change.err).then(|| change.err.clone()),
-                    code: change.exit_code.unwrap_or(0),
-                })
-            });
-        let health = is_checked.then(|| match (starting_at, observed(TaskState::Running)) {
-            (Some(from), Some(running)) => {
-                let age = nanoseconds(running.at - from - CHECKED_START_S);
-                Health::PassesAfter(Duration(age.unwrap_or(0)))
-            }
-            _ => Health::Never,
-        });
-        TaskChoice {
-            failure,
-            health,
-            image: task.image.clone(),
-            node: (!node.is_empty()).then(|| node.to_owned()),
-            created_at: moment(created_at),
-            create_ns: between(begun_at, ready_at),
-            start_ns,
-            end,
-            stop: self.stop(task),
+    }
+
+    /// For a process that may have exited by itself, sets how long it ran and its exit code. If the
+    /// recording does not show when it started, this also assumes how long the start took.
+    fn add_recorded_exit(
+        &self,
+        task: &RecordedTask,
+        times: &AgentStartTimes,
+        choice: &mut TaskChoice,
+    ) {
+        let Some(ended) = task.first_change(|change| is_end(change.state)) else {
+            return;
+        };
+        let may_end = self
+            .programs
+            .may_end(&task.service, &task.image, created_at(task));
+        if !may_end || stories::is_stopped_without_network(ended) {
+            return;
+        }
+
+        let exited_at = ended.t - GATHERING_S;
+        let is_checked = self.has_health_check(task);
+        let started_at = if !is_checked && let Some(running_at) = times.running_at {
+            running_at
+        } else if let Some(starting_at) = times.starting_at {
+            let start_s = if is_checked {
+                UNHEALTHY_START_S
+            } else {
+                (exited_at - UNSEEN_RUN_S - starting_at).max(0.0)
+            };
+            choice.start_ns = nanoseconds(start_s);
+            starting_at + start_s
+        } else {
+            return;
+        };
+
+        let code = ended.exit_code.unwrap_or(0);
+        choice.end = nanoseconds(exited_at - started_at).map(|ns| (ns, code));
+    }
+
+    /// Corrects the exit of a process that a recorded command has ended.
+    fn apply_commands(&self, task: &RecordedTask, choice: &mut TaskChoice) {
+        if by_hand::is_signalled(self.recording, task) {
+            // The model runs that command too, and has to find the exit by itself.
+            choice.end = None;
+        } else if let Some((exited_at, code)) = by_hand::exit(self.recording, task)
+            && let Some(running) = task.first_in_state(TaskState::Running)
+        {
+            choice.end = nanoseconds(exited_at - running.t).map(|ns| (ns, code));
         }
     }
 
     /// How long the process took to stop, and its exit code.
     fn stop(&self, task: &RecordedTask) -> Option<(u64, i32)> {
-        let mut changes = task.changes.iter();
-        let shutdown = changes.find(|change| {
+        let shutdown = task.first_change(|change| {
             change.state == TaskState::Shutdown || stories::is_stopped_without_network(change)
         })?;
-        let told = task
+        let request_index = task
             .changes
             .iter()
-            .position(|c| c.desired >= TaskState::Shutdown)?;
-        let before = task.changes[..told].last()?;
+            .position(|change| change.desired >= TaskState::Shutdown)?;
+        let before = task.changes[..request_index].last()?;
+
         // A task that waits to be started, or is just starting, has no operation to interrupt.
         let waits = before.state == TaskState::Ready && before.desired == TaskState::Ready;
         let pause_s = if waits || before.state == TaskState::Starting {
@@ -294,25 +347,63 @@ impl Context {
         } else {
             PAUSE_S
         };
-        let told_at = self
+
+        let heard_at = self
             .assignments
-            .heard_at(node_of(task), task.changes[told].t);
-        let code = shutdown.exit_code.unwrap_or(0);
-        Some((
-            nanoseconds(shutdown.t - GATHERING_S - told_at - pause_s)?,
-            code,
-        ))
+            .heard_at(node_of(task), task.changes[request_index].t);
+        let stop_ns = nanoseconds(shutdown.t - GATHERING_S - heard_at - pause_s)?;
+        Some((stop_ns, shutdown.exit_code.unwrap_or(0)))
     }
 }
 
+/// How the engine failed to create or start the container, if the task never ran for that reason.
+fn start_failure(task: &RecordedTask, times: &AgentStartTimes) -> Option<StartFailure> {
+    let ended = task.first_change(|change| change.state > TaskState::Running)?;
+    if times.running_at.is_some() || !is_engine_failure(ended) {
+        return None;
+    }
+
+    let is_start = ended.state == TaskState::Failed;
+    let began_at = if is_start {
+        times.starting_at.or(times.assigned_at)?
+    } else {
+        times.assigned_at?
+    };
+    Some(StartFailure {
+        is_start,
+        after_ns: nanoseconds(ended.t - GATHERING_S - began_at)?,
+        err: is_image_error(&ended.err).then(|| ended.err.clone()),
+        code: ended.exit_code.unwrap_or(0),
+    })
+}
+
+/// Whether and when the health check of a task passed.
+fn health(task: &RecordedTask) -> Health {
+    if let Some(starting) = task.first_in_state(TaskState::Starting)
+        && let Some(running) = task.first_in_state(TaskState::Running)
+    {
+        let age_ns = nanoseconds(running.at - starting.at - CHECKED_START_S);
+        Health::PassesAfter(Duration(age_ns.unwrap_or(0)))
+    } else {
+        Health::Never
+    }
+}
+
+fn created_at(task: &RecordedTask) -> f64 {
+    task.changes.first().map_or(0.0, |change| change.t)
+}
+
 /// Whether a task ended because its engine could not create or start the container.
-fn is_of_the_engine(change: &TaskChange) -> bool {
-    change.state == TaskState::Rejected && !change.message.contains("constraint enforcer")
-        || change.state == TaskState::Failed && change.err.starts_with("starting container failed")
+fn is_engine_failure(change: &TaskChange) -> bool {
+    match change.state {
+        TaskState::Rejected => !change.message.contains("constraint enforcer"),
+        TaskState::Failed => change.err.starts_with("starting container failed"),
+        _ => false,
+    }
 }
 
 /// Whether an error is about the files of an image. The model has to find all others by itself.
-fn is_of_the_image(err: &str) -> bool {
+fn is_image_error(err: &str) -> bool {
     err.contains("unable to start container process: exec:") || err.contains("unable to find user")
 }
 

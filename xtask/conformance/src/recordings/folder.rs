@@ -15,8 +15,8 @@ use super::recording::{
     TaskChange, UpdateStatus,
 };
 
-/// Files in a folder that do not belong to the scenario.
-const OWN_FILES: [&str; 6] = [
+/// The files in a folder that the recorder has written. All others belong to the scenario.
+const RECORDER_FILES: [&str; 6] = [
     "cli.txt",
     "events.txt",
     "scenario.md",
@@ -134,15 +134,17 @@ pub fn read_all(directory: &Path) -> anyhow::Result<Vec<Recording>> {
         if !folder.join("steps.json").is_file() {
             continue;
         }
+
         let mut runs = vec![folder.clone()];
         runs.extend(
             (2..)
                 .map(|run| folder.join(format!("run{run}")))
                 .take_while(|run| run.join("steps.json").is_file()),
         );
+
         let count = u32::try_from(runs.len())?;
         for (run, number) in runs.iter().zip(1..) {
-            let recording = read(&folder, run, &name, (number, count));
+            let recording = read_run(&folder, run, &name, number, count);
             recordings.push(recording.with_context(|| run.display().to_string())?);
         }
     }
@@ -162,11 +164,13 @@ fn names(directory: &Path) -> anyhow::Result<Vec<String>> {
     Ok(names)
 }
 
-fn read(
+/// Reads run number `run` of `runs` from `directory`. `folder` has what all runs share.
+fn read_run(
     folder: &Path,
     directory: &Path,
     name: &str,
-    (run, runs): (u32, u32),
+    run: u32,
+    runs: u32,
 ) -> anyhow::Result<Recording> {
     let steps: StepsFile =
         serde_json::from_str(&fs::read_to_string(directory.join("steps.json"))?)?;
@@ -187,15 +191,16 @@ fn read(
         silences: Vec::new(),
         stable_slots: stable_slots(folder)?,
     };
+
     let timeline = fs::read_to_string(directory.join("timeline.jsonl"))?;
-    let mut places = BTreeMap::new();
+    let mut task_indices = BTreeMap::new();
     for (line, number) in timeline.lines().zip(1..) {
         if line.trim().is_empty() {
             continue;
         }
         let line = serde_json::from_str(line)
             .with_context(|| format!("line {number} of timeline.jsonl"))?;
-        take(&mut recording, &mut places, line)?;
+        add_line(&mut recording, &mut task_indices, line)?;
     }
     Ok(recording)
 }
@@ -205,7 +210,7 @@ fn files(folder: &Path) -> anyhow::Result<BTreeMap<String, String>> {
     let mut files = BTreeMap::new();
     for name in names(folder)? {
         let path = folder.join(&name);
-        if path.is_file() && !OWN_FILES.contains(&&name[..]) {
+        if path.is_file() && !RECORDER_FILES.contains(&&name[..]) {
             files.insert(name, fs::read_to_string(path)?);
         }
     }
@@ -218,6 +223,7 @@ fn stable_slots(folder: &Path) -> anyhow::Result<BTreeMap<String, BTreeMap<Strin
         return Ok(BTreeMap::new());
     };
     let summary: Summary = serde_json::from_str(&text).context("summary.json")?;
+
     let mut slots = BTreeMap::new();
     for (key, value) in summary.stable_across_runs {
         let step = key.strip_prefix("after '");
@@ -228,23 +234,24 @@ fn stable_slots(folder: &Path) -> anyhow::Result<BTreeMap<String, BTreeMap<Strin
     Ok(slots)
 }
 
-/// Adds a line of the timeline to the recording.
-fn take(
+/// Adds a line of the timeline to the recording. `task_indices` has the index in `recording.tasks`
+/// of each task so far.
+fn add_line(
     recording: &mut Recording,
-    places: &mut BTreeMap<String, usize>,
+    task_indices: &mut BTreeMap<String, usize>,
     line: Line,
 ) -> anyhow::Result<()> {
     match line {
         Line::Task {
             t, action, task, ..
         } if action == "remove" => {
-            if let Some(&place) = places.get(&task) {
-                recording.tasks[place].deleted = Some(t);
+            if let Some(&index) = task_indices.get(&task) {
+                recording.tasks[index].deleted = Some(t);
             }
         }
         Line::Task { task, write, .. } => {
             let write = write.with_context(|| format!("{task} lacks a field"))?;
-            take_task(recording, places, task, write)?;
+            add_task_write(recording, task_indices, task, write)?;
         }
         Line::Service {
             t,
@@ -275,14 +282,14 @@ fn take(
             message: write.message,
             labels: write.labels,
         }),
-        Line::Api { t, node, error } => take_answer(&mut recording.silences, t, node, &error),
+        Line::Api { t, node, error } => add_query_result(&mut recording.silences, t, node, &error),
         Line::Other => {}
     }
     Ok(())
 }
 
 /// Notes that the result of the recorder's queries at a manager has changed.
-fn take_answer(silences: &mut Vec<Silence>, t: f64, node: String, error: &str) {
+fn add_query_result(silences: &mut Vec<Silence>, t: f64, node: String, error: &str) {
     let is_open = |it: &&mut Silence| it.node == node && it.answered.is_none();
     if error.ends_with("TimeoutError") {
         silences.push(Silence {
@@ -295,9 +302,9 @@ fn take_answer(silences: &mut Vec<Silence>, t: f64, node: String, error: &str) {
     }
 }
 
-fn take_task(
+fn add_task_write(
     recording: &mut Recording,
-    places: &mut BTreeMap<String, usize>,
+    task_indices: &mut BTreeMap<String, usize>,
     task: String,
     write: TaskWrite,
 ) -> anyhow::Result<()> {
@@ -315,9 +322,10 @@ fn take_task(
         at: write.t_status,
         exit_code: write.exit_code,
     };
-    let next = recording.tasks.len();
-    let place = *places.entry(task.clone()).or_insert(next);
-    if place == next {
+
+    let next_index = recording.tasks.len();
+    let index = *task_indices.entry(task.clone()).or_insert(next_index);
+    if index == next_index {
         recording.tasks.push(RecordedTask {
             task,
             service: write.service,
@@ -328,17 +336,18 @@ fn take_task(
             deleted: None,
         });
     }
-    let changes = &mut recording.tasks[place].changes;
+
+    let changes = &mut recording.tasks[index].changes;
     // Ignore writes that only changed fields which are not recorded.
-    let is_news = changes.last().is_none_or(|last| {
-        let moved = TaskChange {
+    let differs_from_last = changes.last().is_none_or(|last| {
+        let at_time_of_last = TaskChange {
             t: last.t,
             v: last.v,
             ..change.clone()
         };
-        moved != *last
+        at_time_of_last != *last
     });
-    if is_news {
+    if differs_from_last {
         changes.push(change);
     }
     Ok(())

@@ -6,10 +6,10 @@ use super::Recording;
 
 /// When jobs were removed, by service name.
 pub(super) fn removed(recording: &Recording) -> BTreeMap<&str, f64> {
-    let changes = recording.services.iter();
-    let removals =
-        changes.filter(|change| change.action == "remove" && change.mode.contains("job"));
-    removals
+    recording
+        .services
+        .iter()
+        .filter(|change| change.action == "remove" && change.mode.contains("job"))
         .map(|change| (change.service.as_str(), change.t))
         .collect()
 }

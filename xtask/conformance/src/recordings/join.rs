@@ -1,6 +1,7 @@
 //! Machines that join a recorded swarm. Recordings have placeholders for the join tokens, which the
 //! simulation replaces by the valid ones.
 
+use swarmlab_core::model::{Labels, NodeRole};
 use swarmlab_core::scenario::NodeSetup;
 
 use super::{Recording, Step};
@@ -11,24 +12,28 @@ pub(super) fn is_join(line: &str) -> bool {
 }
 
 /// The machines that join: copies of the first node, with their own addresses.
-pub(super) fn machines(recording: &Recording, like: &NodeSetup) -> Vec<NodeSetup> {
-    let joins = recording.steps.iter().filter_map(|step| match step {
-        Step::Command { on, line, .. } if is_join(line) => Some((on, line)),
-        _ => None,
-    });
-    let fresh = joins.filter(|(on, _)| recording.nodes.iter().all(|node| node.hostname != **on));
-    let machines = fresh.map(|(on, line)| {
-        let mut words = line.split_whitespace();
-        let address = words.find(|word| *word == "--advertise-addr");
-        let address = address.and_then(|_| words.next());
-        NodeSetup {
-            name: on.clone(),
-            role: swarmlab_core::model::NodeRole::Worker,
-            address: address.unwrap_or_default().to_owned(),
-            labels: swarmlab_core::model::Labels::new(),
-            joined: false,
-            ..like.clone()
+pub(super) fn machines(recording: &Recording, first_node: &NodeSetup) -> Vec<NodeSetup> {
+    let mut machines = Vec::new();
+    for step in &recording.steps {
+        if let Step::Command { on, line, .. } = step
+            && is_join(line)
+            && recording.nodes.iter().all(|node| node.hostname != *on)
+        {
+            machines.push(NodeSetup {
+                name: on.clone(),
+                role: NodeRole::Worker,
+                address: advertised_address(line).unwrap_or_default().to_owned(),
+                labels: Labels::new(),
+                joined: false,
+                ..first_node.clone()
+            });
         }
-    });
-    machines.collect()
+    }
+    machines
+}
+
+fn advertised_address(line: &str) -> Option<&str> {
+    line.split_whitespace()
+        .skip_while(|word| *word != "--advertise-addr")
+        .nth(1)
 }

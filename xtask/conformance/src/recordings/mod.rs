@@ -34,6 +34,7 @@ pub use recording::{
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use self::play::Played;
+use self::stories::Stories;
 use super::known::{JOB_TASKS_STAY, NETWORK_GONE, Rule};
 use super::{Difference, Report, Source, Verdict};
 
@@ -74,36 +75,33 @@ const REFUSAL: &str = "is not simulated yet";
 
 /// Judges all recordings. Each topic has its own row: the part of the name before the first dash.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
-    let recordings: Vec<(String, Recording)> = source
-        .recordings()?
-        .into_iter()
-        .map(|recording| {
-            (
-                format!("{} run {}", recording.name, recording.run),
-                recording,
-            )
-        })
+    let recordings = source.recordings()?;
+    report.note_engines("recordings", recordings.iter().map(|it| it.engine.as_str()));
+
+    let named: Vec<(String, &Recording)> = recordings
+        .iter()
+        .map(|it| (format!("{} run {}", it.name, it.run), it))
         .collect();
-    report.note_engines(
-        "recordings",
-        recordings.iter().map(|(_, it)| it.engine.as_str()),
-    );
     let counts = FreeCounts::default();
     report.judge_all(
-        &recordings,
+        &named,
         |(name, recording)| {
             let topic = recording.name.split('-').next().unwrap_or_default();
             (format!("recordings/{topic}"), name)
         },
         |(_, recording)| judge_and_count(recording, &counts),
     );
+
     let figures = &mut report.figures;
-    [figures.free, figures.free_agreeing, figures.free_identical] =
-        counts.map(AtomicUsize::into_inner);
-    for step in recordings.iter().flat_map(|(_, it)| &it.steps) {
+    figures.free = counts.compared.into_inner();
+    figures.free_agreeing = counts.agreeing.into_inner();
+    figures.free_identical = counts.identical.into_inner();
+    for step in recordings.iter().flat_map(|recording| &recording.steps) {
         if let Step::Command { unsettled, .. } = step {
             figures.commands += 1;
-            figures.commands_unsettled += usize::from(*unsettled);
+            if *unsettled {
+                figures.commands_unsettled += 1;
+            }
         }
     }
     Ok(())
@@ -114,46 +112,58 @@ pub fn judge(recording: &Recording) -> Verdict {
     judge_and_count(recording, &FreeCounts::default())
 }
 
-/// How many runs with the model's own choices are compared, agree, and have the recorded stories.
-type FreeCounts = [AtomicUsize; 3];
+/// Counts the runs with the model's own choices.
+#[derive(Default)]
+struct FreeCounts {
+    compared: AtomicUsize,
+    /// The compared runs without any difference, known or not.
+    agreeing: AtomicUsize,
+    /// The agreeing runs that also have the recorded stories.
+    identical: AtomicUsize,
+}
 
 fn judge_and_count(recording: &Recording, counts: &FreeCounts) -> Verdict {
+    play_and_compare(recording, counts).unwrap_or_else(|problem| {
+        Verdict::Disagree(vec![Difference {
+            what: "the scenario".to_owned(),
+            expected: "a run".to_owned(),
+            actual: problem.to_string(),
+        }])
+    })
+}
+
+/// Fails if the cluster of the recording cannot be simulated.
+fn play_and_compare(recording: &Recording, counts: &FreeCounts) -> anyhow::Result<Verdict> {
     if let Some(missing) = missing(recording) {
-        return Verdict::NotYet(missing);
+        return Ok(Verdict::NotYet(missing));
     }
+
     let (recording, mut findings) = wording::translate(recording);
-    let recording = &recording;
-    let runs = play::follow(recording, choices::of(recording))
-        .and_then(|followed| Ok((followed, play::play_freely(recording)?)));
-    let (followed, (free, pictures)) = match runs {
-        Ok(runs) => runs,
-        Err(problem) => {
-            return Verdict::Disagree(vec![Difference {
-                what: "the scenario".to_owned(),
-                expected: "a run".to_owned(),
-                actual: problem.to_string(),
-            }]);
+    let followed = play::follow(&recording, choices::of(&recording))?;
+    let (free_run, pictures) = play::play_freely(&recording)?;
+    if let Some(missing) = refused(&recording, &followed) {
+        return Ok(Verdict::NotYet(missing));
+    }
+
+    let free_findings = free::compare(&recording, &free_run, &pictures);
+    if programs::Programs::new(&recording).are_plain() {
+        counts.compared.fetch_add(1, Ordering::Relaxed);
+        if findings.is_empty() && free_findings.is_empty() {
+            counts.agreeing.fetch_add(1, Ordering::Relaxed);
+            if compare_stories(&recording, &free_run).is_empty() {
+                counts.identical.fetch_add(1, Ordering::Relaxed);
+            }
         }
-    };
-    if let Some(missing) = refused(recording, &followed) {
-        return Verdict::NotYet(missing);
     }
-    let freely = free::compare(recording, &free, &pictures);
-    let is_compared = programs::Programs::of(recording).are_plain();
-    let agrees = is_compared && findings.is_empty() && freely.is_empty();
-    let is_identical = agrees && compare_stories(recording, &free).is_empty();
-    for (count, holds) in counts.iter().zip([is_compared, agrees, is_identical]) {
-        count.fetch_add(holds.into(), Ordering::Relaxed);
-    }
-    findings.append(compare(recording, &followed));
-    findings.append(freely);
-    findings.verdict()
+
+    findings.append(compare(&recording, &followed));
+    findings.append(free_findings);
+    Ok(findings.verdict())
 }
 
 /// The first missing part of the model that the steps of a recording need.
 fn missing(recording: &Recording) -> Option<&'static str> {
-    let mut steps = recording.steps.iter();
-    steps.find_map(|step| match step {
+    recording.steps.iter().find_map(|step| match step {
         Step::Command { .. } => None,
         Step::Fault { fault, .. } => match fault.as_str() {
             "power-off" | "daemon-kill" | "daemon-stop" | "daemon-start" | "link-down"
@@ -168,11 +178,12 @@ fn refused(recording: &Recording, played: &Played) -> Option<&'static str> {
     let answers = recording.steps.iter().zip(&played.answers);
     let mut lines = answers.filter_map(|(step, answer)| match (step, answer) {
         (Step::Command { line, .. }, Some(answer)) if answer.stderr.contains(REFUSAL) => {
-            answers::not_of_the_model(line).is_none().then_some(line)
+            answers::unsimulated_rule(line).is_none().then_some(line)
         }
         _ => None,
     });
     let line = lines.next()?;
+
     let words: Vec<&str> = line.split_whitespace().take(3).collect();
     Some(match words[..] {
         ["docker", "swarm", ..] => "docker swarm lines",
@@ -186,9 +197,6 @@ fn refused(recording: &Recording, played: &Played) -> Option<&'static str> {
 
 /// Compares what has happened to every task, service and node.
 fn compare_stories(recording: &Recording, played: &Played) -> Findings {
-    let mut findings = Findings::default();
-    let end = losses::watched_until(recording);
-    let removed = jobs::removed(recording);
     let nodes = &recording.nodes;
     let stories = [
         (
@@ -204,30 +212,46 @@ fn compare_stories(recording: &Recording, played: &Played) -> Findings {
             stories::of_nodes(&played.nodes, nodes),
         ),
     ];
-    for (mut expected, mut actual) in stories {
-        let told = expected.clone();
-        if stories::forgive_networks(&mut expected)
-            && let Some(difference) = stories::compare(&told, &expected, end).pop()
-        {
-            findings.explain(difference, &NETWORK_GONE);
+
+    let mut findings = Findings::default();
+    for (expected, actual) in stories {
+        findings.append(story_findings(recording, expected, actual));
+    }
+    findings
+}
+
+/// Compares the stories of one kind of object, and applies the rules for known differences.
+fn story_findings(recording: &Recording, mut expected: Stories, mut actual: Stories) -> Findings {
+    let mut findings = Findings::default();
+    let end = losses::watched_until(recording);
+
+    let as_recorded = expected.clone();
+    if stories::forgive_networks(&mut expected)
+        && let Some(difference) = stories::compare(&as_recorded, &expected, end).pop()
+    {
+        findings.explain(difference, &NETWORK_GONE);
+    }
+
+    let removed_jobs = jobs::removed(recording);
+    let job_removed_at = |difference: &Difference| {
+        let service = stories::service_of(&difference.what)?;
+        removed_jobs.get(service).copied()
+    };
+    for difference in stories::compare(&expected, &actual, end) {
+        let Some(removed_at) = job_removed_at(&difference) else {
+            findings.unexplained.push(difference);
+            continue;
+        };
+        stories::cut(&mut expected, &difference.what, removed_at);
+        stories::cut(&mut actual, &difference.what, removed_at);
+        findings.explain(difference, &JOB_TASKS_STAY);
+    }
+
+    // The stories of removed jobs now end at the removal, and have to agree up to there.
+    for difference in stories::compare(&expected, &actual, end) {
+        if job_removed_at(&difference).is_some() {
+            findings.unexplained.push(difference);
         }
-        for difference in stories::compare(&expected, &actual, end) {
-            let service = stories::service_of(&difference.what);
-            let Some(&removed_at) = service.and_then(|service| removed.get(service)) else {
-                findings.unexplained.push(difference);
-                continue;
-            };
-            stories::cut(&mut expected, &difference.what, removed_at);
-            stories::cut(&mut actual, &difference.what, removed_at);
-            findings.explain(difference, &JOB_TASKS_STAY);
-        }
-        findings.unexplained.extend(
-            stories::compare(&expected, &actual, end)
-                .into_iter()
-                .filter(|difference| {
-                    stories::service_of(&difference.what).is_some_and(|s| removed.contains_key(s))
-                }),
-        );
     }
     findings
 }
@@ -236,14 +260,14 @@ fn compare_stories(recording: &Recording, played: &Played) -> Findings {
 pub fn compare(recording: &Recording, played: &Played) -> Findings {
     let mut findings = compare_stories(recording, played);
     for (step, answer) in recording.steps.iter().zip(&played.answers) {
-        match (step, answer) {
-            (Step::Fault { t, words, .. }, Some(answer)) => {
-                probes::compare(recording, (*t, words), answer, &mut findings);
+        let Some(answer) = answer else { continue };
+        match step {
+            Step::Fault { t, words, .. } => {
+                probes::compare(recording, *t, words, answer, &mut findings);
             }
-            (step, Some(answer)) => {
-                answers::compare(recording, (step, answer), played, &mut findings);
+            Step::Command { .. } => {
+                findings.append(answers::compare(recording, step, answer, played));
             }
-            (_, None) => {}
         }
     }
     findings

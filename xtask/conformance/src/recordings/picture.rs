@@ -10,7 +10,9 @@ use super::programs::ends;
 
 /// The live tasks of each service.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Picture(BTreeMap<String, ServicePicture>);
+pub struct Picture {
+    services: BTreeMap<String, ServicePicture>,
+}
 
 /// The state in a recording, and in the model at the same step.
 #[derive(Clone, Debug)]
@@ -28,6 +30,7 @@ pub struct ServicePicture {
     pub nodes: BTreeMap<String, u32>,
     /// The slots of running tasks.
     pub slots: BTreeSet<u64>,
+    /// Whether any task is in transition.
     is_moving: bool,
     /// The state of its update.
     pub update: String,
@@ -35,43 +38,63 @@ pub struct ServicePicture {
 
 /// The observed state of a task.
 #[derive(Clone, Copy)]
-struct Seen<'t> {
+struct PicturedTask<'t> {
+    image: &'t str,
+    node: &'t str,
+    slot: u64,
     desired: TaskState,
     state: TaskState,
     err: &'t str,
 }
 
+impl PicturedTask<'_> {
+    fn is_wanted(self) -> bool {
+        self.desired <= TaskState::Complete
+    }
+
+    fn is_live(self) -> bool {
+        self.is_wanted() || (TaskState::Assigned..=TaskState::Running).contains(&self.state)
+    }
+
+    /// The state of the task, without the distinctions that depend on timing.
+    fn condition(self) -> &'static str {
+        match self.state {
+            state if state < TaskState::Assigned => "waits",
+            state if state < TaskState::Running => "comes",
+            TaskState::Running => "runs",
+            _ => "ended",
+        }
+    }
+
+    /// Whether a live task is in transition.
+    fn is_moving(self) -> bool {
+        if !self.is_wanted() {
+            return true;
+        }
+        match self.state {
+            // A task that waits without a reason has not been seen by the scheduler yet.
+            state if state < TaskState::Assigned => self.err.is_empty(),
+            // A running process that exits by itself is in transition, too.
+            TaskState::Running => ends(self.image),
+            state => state < TaskState::Running,
+        }
+    }
+}
+
 impl ServicePicture {
-    fn add(&mut self, image: &str, node: &str, slot: u64, seen: Seen<'_>) {
-        let Seen {
-            desired,
-            state,
-            err,
-        } = seen;
-        let is_wanted = desired <= TaskState::Complete;
-        if !is_wanted && (state > TaskState::Running || state < TaskState::Assigned) {
+    fn add(&mut self, task: PicturedTask<'_>) {
+        if !task.is_live() {
             return;
         }
-        let condition = if state < TaskState::Assigned {
-            "waits"
-        } else if state < TaskState::Running {
-            "comes"
-        } else if state == TaskState::Running {
-            "runs"
-        } else {
-            "ended"
-        };
-        let leaves = if is_wanted { "" } else { ", unwanted" };
-        let key = format!("{image} {condition}{leaves}");
+
+        let suffix = if task.is_wanted() { "" } else { ", unwanted" };
+        let key = format!("{} {}{suffix}", task.image, task.condition());
         *self.tasks.entry(key).or_default() += 1;
-        // A running process that exits by itself is in transition, too.
-        let passes = condition == "runs" && ends(image);
-        // A task that waits without a reason has not been seen by the scheduler yet.
-        let is_new = condition == "waits" && err.is_empty();
-        self.is_moving |= !is_wanted || condition == "comes" || passes || is_new;
-        if state == TaskState::Running && is_wanted {
-            *self.nodes.entry(node.to_owned()).or_default() += 1;
-            self.slots.insert(slot);
+        self.is_moving |= task.is_moving();
+
+        if task.state == TaskState::Running && task.is_wanted() {
+            *self.nodes.entry(task.node.to_owned()).or_default() += 1;
+            self.slots.insert(task.slot);
         }
     }
 
@@ -89,24 +112,28 @@ impl Picture {
         let mut picture = Self::default();
         for change in recording.services.iter().filter(|change| change.t <= t) {
             if change.action == "remove" {
-                picture.0.remove(&change.service);
+                picture.services.remove(&change.service);
                 continue;
             }
-            let service = picture.0.entry(change.service.clone()).or_default();
+            let service = picture.services.entry(change.service.clone()).or_default();
             let status = change.update_status.as_ref();
             service.update = status.map_or(String::new(), |status| status.state.clone());
         }
+
         for task in &recording.tasks {
             let is_deleted = task.deleted.is_some_and(|deleted| deleted <= t);
-            let last = task.changes.iter().rfind(|change| change.t <= t);
-            let service = picture.0.get_mut(&task.service);
-            if let (Some(last), Some(service), false) = (last, service, is_deleted) {
-                let seen = Seen {
+            if !is_deleted
+                && let Some(last) = task.changes.iter().rfind(|change| change.t <= t)
+                && let Some(service) = picture.services.get_mut(&task.service)
+            {
+                service.add(PicturedTask {
+                    image: &task.image,
+                    node: &last.node,
+                    slot: task.slot,
                     desired: last.desired,
                     state: last.state,
                     err: &last.err,
-                };
-                service.add(&task.image, &last.node, task.slot, seen);
+                });
             }
         }
         picture
@@ -118,21 +145,22 @@ impl Picture {
         let mut picture = Self::default();
         for service in store.services() {
             let name = service.spec.annotations.name.clone();
-            let seen = picture.0.entry(name).or_default();
+            let seen = picture.services.entry(name).or_default();
             let status = service.update_status.as_ref();
             seen.update = status.map_or(String::new(), |status| {
                 super::play::state_word(status.state).to_owned()
             });
+
             for task in store.tasks_of_service(service.id) {
                 let node = task.node_id.and_then(|id| store.node(id));
-                let node = node.map_or("", |node| node.hostname());
-                let image = &task.spec.container.image;
-                let of_task = Seen {
+                seen.add(PicturedTask {
+                    image: &task.spec.container.image,
+                    node: node.map_or("", |node| node.hostname()),
+                    slot: task.slot,
                     desired: task.desired_state,
                     state: task.status.state,
                     err: &task.status.err,
-                };
-                seen.add(image, node, task.slot, of_task);
+                });
             }
         }
         picture
@@ -144,7 +172,7 @@ impl Picture {
             service.update == "updating" || service.update == "rollback_started"
         };
         !self
-            .0
+            .services
             .values()
             .any(|service| service.is_moving || is_updating(service))
     }
@@ -152,21 +180,22 @@ impl Picture {
     /// Whether tasks and updates are in the same state.
     pub fn is_like(&self, other: &Self) -> bool {
         let alike = |(name, service): (&String, &ServicePicture)| {
-            let other = other.0.get(name);
-            other.is_some_and(|o| o.tasks == service.tasks && o.update == service.update)
+            let other = other.services.get(name);
+            other
+                .is_some_and(|other| other.tasks == service.tasks && other.update == service.update)
         };
-        self.0.len() == other.0.len() && self.0.iter().all(alike)
+        self.services.len() == other.services.len() && self.services.iter().all(alike)
     }
 
     /// The services by name.
     pub fn services(&self) -> impl Iterator<Item = (&str, &ServicePicture)> {
-        self.0
+        self.services
             .iter()
             .map(|(name, service)| (name.as_str(), service))
     }
 
     /// The service of this name.
     pub fn service(&self, name: &str) -> Option<&ServicePicture> {
-        self.0.get(name)
+        self.services.get(name)
     }
 }

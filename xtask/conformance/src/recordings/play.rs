@@ -10,10 +10,8 @@ use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{
     Availability, Node, NodeRole, NodeState, Platform, Service, ServiceMode, Task, UpdateState,
 };
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::scenario::{Action, NodeSetup, ParsedScenario};
-use swarmlab_core::simulation::RunOptions;
-use swarmlab_core::simulation::Simulation;
+use swarmlab_core::scenario::{Action, NodeSetup, ParsedScenario, Scenario};
+use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::time::SimTime;
 
@@ -22,16 +20,18 @@ use super::picture::{Picture, Pictures};
 use super::programs::images;
 use super::queries::Queries;
 use super::recording::{
-    NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange, UpdateStatus,
+    NodeAtStart, NodeChange, RecordedTask, Recording, ServiceChange, Step, TaskChange, UpdateStatus,
 };
 use super::{by_hand, join, losses, probes};
 
 /// The model may take this much longer than the recording to settle.
-const PATIENCE_S: f64 = 6.0;
+const EXTRA_SETTLE_MAX_S: f64 = 6.0;
 /// How often to check whether the model has settled.
-const GLANCE_S: f64 = 0.1;
+const SETTLE_POLL_S: f64 = 0.1;
 /// A command takes effect within this time.
 const CLIENT_S: f64 = 1.5;
+/// A killed container is seen to have exited within this time of the command.
+const KILL_S: f64 = 10.0;
 
 /// A promoted node that hangs does so after this time, just before its manager would start.
 const STALL_S: f64 = 0.4;
@@ -60,9 +60,8 @@ pub struct Answer {
     pub stderr: String,
 }
 
-/// A scenario with the cluster of a recording.
-pub fn scenario(recording: &Recording) -> ParsedScenario {
-    let nodes = recording.nodes.iter().map(|node| NodeSetup {
+fn node_setup(node: &NodeAtStart) -> NodeSetup {
+    NodeSetup {
         name: node.hostname.clone(),
         role: if node.role == "manager" {
             NodeRole::Manager
@@ -84,8 +83,12 @@ pub fn scenario(recording: &Recording) -> ParsedScenario {
         },
         joined: true,
         ..NodeSetup::default()
-    });
-    let mut nodes: Vec<NodeSetup> = nodes.collect();
+    }
+}
+
+/// A scenario with the cluster of a recording.
+pub fn scenario(recording: &Recording) -> ParsedScenario {
+    let mut nodes: Vec<NodeSetup> = recording.nodes.iter().map(node_setup).collect();
     if let Some(first) = nodes.first() {
         nodes.extend(join::machines(recording, first));
     }
@@ -95,6 +98,7 @@ pub fn scenario(recording: &Recording) -> ParsedScenario {
         paths: MISSING_PATHS.map(str::to_owned).into(),
         ..NodeSetup::default()
     });
+
     Scenario {
         seed: 1,
         nodes,
@@ -109,8 +113,9 @@ pub fn scenario(recording: &Recording) -> ParsedScenario {
 pub fn follow(recording: &Recording, choices: Choices) -> anyhow::Result<Played> {
     let mut simulation = simulation(recording, Some(choices))?;
     let mut stalls = losses::stuck(recording).peekable();
-    let mut processes = Vec::new();
-    let mut queries = Queries::of(recording);
+    let mut typed = Vec::new();
+    let mut queries = Queries::new(recording);
+
     let mut last_at = 0.0_f64;
     for step in &recording.steps {
         last_at = last_at.max(effect_at(recording, step));
@@ -121,12 +126,14 @@ pub fn follow(recording: &Recording, choices: Choices) -> anyhow::Result<Played>
                 node: node.to_owned(),
             });
         }
+
         simulation.run_until(moment(last_at));
         let step = with_victim(recording, step);
-        processes.push(act(recording, &mut simulation, &step));
+        typed.push(act(recording, &mut simulation, &step));
     }
+
     simulation.run_until(moment(recording.end.max(last_at)));
-    Ok(read(simulation, processes))
+    Ok(into_played(simulation, typed))
 }
 
 /// Plays a recording with the model's own choices. If the recorded swarm had settled before a
@@ -134,47 +141,64 @@ pub fn follow(recording: &Recording, choices: Choices) -> anyhow::Result<Played>
 /// by that time.
 pub fn play_freely(recording: &Recording) -> anyhow::Result<(Played, Vec<Option<Pictures>>)> {
     let mut simulation = simulation(recording, None)?;
-    let (mut processes, mut pictures) = (Vec::new(), Vec::new());
-    let mut queries = Queries::of(recording);
-    let mut late = 0.0_f64;
+    let mut queries = Queries::new(recording);
+    let mut typed = Vec::new();
+    let mut pictures = Vec::new();
+
+    let mut late_s = 0.0_f64;
     for step in &recording.steps {
         let t = step.t();
+        queries.type_before(&mut simulation, t, late_s);
+        simulation.run_until(moment(t + late_s));
+
         let expected = Picture::recorded(recording, t);
-        queries.type_before(&mut simulation, t, late);
-        let at = moment(t + late);
-        simulation.run_until(at);
-        let mut seen = Picture::seen(simulation.swarm());
         if expected.is_settled() && !losses::is_uncertain(recording, t) {
-            let mut waited = 0.0;
-            // Type the next command only after the previous one has returned.
-            let is_busy = |simulation: &Simulation| match processes.last() {
-                Some(Typed::Process(process)) => simulation.is_waiting(*process),
-                _ => false,
-            };
-            while (is_busy(&simulation) || !seen.is_like(&expected)) && waited < PATIENCE_S {
-                waited += GLANCE_S;
-                simulation.run_until(moment(t + late + waited));
-                seen = Picture::seen(simulation.swarm());
-            }
-            if seen.is_like(&expected) {
-                late += waited;
-            } else {
-                simulation.seek(at);
-                seen = Picture::seen(simulation.swarm());
-            }
+            late_s += let_settle(&mut simulation, &expected, typed.last(), t + late_s);
+            let seen = Picture::seen(simulation.swarm());
             pictures.push(Some(Pictures { expected, seen }));
         } else {
             pictures.push(None);
         }
-        processes.push(act(recording, &mut simulation, step));
+
+        typed.push(act(recording, &mut simulation, step));
     }
-    simulation.run_until(moment(recording.end + late));
-    Ok((read(simulation, processes), pictures))
+
+    simulation.run_until(moment(recording.end + late_s));
+    Ok((into_played(simulation, typed), pictures))
+}
+
+/// Runs on from `now_s` until the previous command has returned and the swarm is as expected, for a
+/// limited time. Returns the seconds that have passed. If the swarm is not as expected by then, the
+/// run goes back to `now_s`.
+fn let_settle(
+    simulation: &mut Simulation,
+    expected: &Picture,
+    previous: Option<&Typed>,
+    now_s: f64,
+) -> f64 {
+    let is_busy = |simulation: &Simulation| match previous {
+        Some(Typed::Process(process)) => simulation.is_waiting(*process),
+        _ => false,
+    };
+    let is_as_expected =
+        |simulation: &Simulation| Picture::seen(simulation.swarm()).is_like(expected);
+
+    let mut waited_s = 0.0;
+    while (is_busy(simulation) || !is_as_expected(simulation)) && waited_s < EXTRA_SETTLE_MAX_S {
+        waited_s += SETTLE_POLL_S;
+        simulation.run_until(moment(now_s + waited_s));
+    }
+
+    if is_as_expected(simulation) {
+        return waited_s;
+    }
+    simulation.seek(moment(now_s));
+    0.0
 }
 
 fn simulation(recording: &Recording, choices: Option<Choices>) -> anyhow::Result<Simulation> {
-    // Recorded durations already include the wait for the next batch of reports.
     let mut options = RunOptions::default();
+    // Recorded durations already include the wait for the next batch of reports.
     options.report_delay_ns = choices.is_some().then_some(FOLLOWED_REPORT_NS);
     options.choices = choices.map(Arc::new);
     Simulation::start(&scenario(recording), &options)
@@ -184,34 +208,38 @@ fn simulation(recording: &Recording, choices: Option<Choices>) -> anyhow::Result
 /// If a command kills the first container of a list, makes it kill the container that was killed in
 /// the recording.
 fn with_victim<'s>(recording: &Recording, step: &'s Step) -> Cow<'s, Step> {
-    const FIRST: &str = "docker ps -q | head -1";
+    const FIRST_CONTAINER: &str = "docker ps -q | head -1";
+
     let mut step = Cow::Borrowed(step);
-    let Step::Command { t, on, line, .. } = &*step else {
-        return step;
-    };
-    let is_kill = line.starts_with("docker kill $(") && line.contains(FIRST);
-    let victim = recording.tasks.iter().find(|task| {
-        let mut changes = task.changes.iter();
-        is_kill
-            && changes.any(|change| {
-                change.node == *on
-                    && change.t > *t
-                    && change.at < *t + 10.0
-                    && change.exit_code == Some(137)
-            })
-    });
-    if let Some(victim) = victim {
-        let named = format!(
+    if let Step::Command { t, on, line, .. } = &*step
+        && line.starts_with("docker kill $(")
+        && line.contains(FIRST_CONTAINER)
+        && let Some(victim) = killed_task(recording, on, *t)
+    {
+        let victim_container = format!(
             "docker ps -q --filter name={}.{}. | head -1",
             victim.service,
             victim.place()
         );
-        let named = line.replace(FIRST, &named);
         if let Step::Command { line, .. } = step.to_mut() {
-            *line = named;
+            *line = line.replace(FIRST_CONTAINER, &victim_container);
         }
     }
     step
+}
+
+/// The task whose container was killed on a node soon after `t`.
+fn killed_task<'r>(recording: &'r Recording, node: &str, t: f64) -> Option<&'r RecordedTask> {
+    let is_kill = |change: &TaskChange| {
+        change.node == node
+            && change.t > t
+            && change.at < t + KILL_S
+            && change.exit_code == Some(by_hand::EXIT_KILLED)
+    };
+    recording
+        .tasks
+        .iter()
+        .find(|task| task.changes.iter().any(is_kill))
 }
 
 /// Runs the command of a step, or applies its fault.
@@ -244,60 +272,59 @@ fn act(recording: &Recording, simulation: &mut Simulation, step: &Step) -> Typed
         Step::Command { on, line, .. } => Typed::Process(simulation.type_line(on, line)),
         Step::Fault { fault, nodes, .. } => {
             for node in nodes {
-                let node = node.clone();
-                simulation.act(match fault.as_str() {
-                    "power-off" => Action::Crash { node },
-                    "daemon-kill" => Action::KillEngine { node },
-                    "daemon-stop" => Action::StopEngine { node },
-                    "link-down" => Action::Partition {
-                        nodes: vec![node],
-                        one_way: false,
-                    },
-                    "link-up" => Action::Heal,
-                    _ => Action::Recover { node },
-                });
+                simulation.act(fault_action(fault, node.clone()));
             }
             Typed::Nothing
         }
     }
 }
 
+fn fault_action(fault: &str, node: String) -> Action {
+    match fault {
+        "power-off" => Action::Crash { node },
+        "daemon-kill" => Action::KillEngine { node },
+        "daemon-stop" => Action::StopEngine { node },
+        "link-down" => Action::Partition {
+            nodes: vec![node],
+            one_way: false,
+        },
+        "link-up" => Action::Heal,
+        _ => Action::Recover { node },
+    }
+}
+
 /// The result of a step.
 #[derive(Debug)]
 pub enum Typed {
-    /// It ran no command.
+    /// The step ran no command.
     Nothing,
-    /// It ran a command in a terminal, as this process.
+    /// The step ran a command in a terminal, as this process.
     Process(u32),
-    /// It ran a command that has returned.
+    /// The step ran a command that has returned.
     Answered(Answer),
 }
 
-fn read(simulation: Simulation, typed: Vec<Typed>) -> Played {
+/// Converts the records of a finished run. `typed` has an entry for each step.
+fn into_played(simulation: Simulation, typed: Vec<Typed>) -> Played {
     let mut reader = Reader::default();
     for record in simulation.records() {
-        reader.take(record.at, &record.what);
+        reader.read(record.at, &record.what);
     }
-    let Reader {
-        mut answers,
-        tasks,
-        services,
-        nodes,
-        ..
-    } = reader;
+
+    let answers = typed
+        .into_iter()
+        .map(|typed| match typed {
+            Typed::Nothing => None,
+            Typed::Process(process) => Some(reader.answers.remove(&process).unwrap_or_default()),
+            Typed::Answered(answer) => Some(answer),
+        })
+        .collect();
     Played {
         simulation,
-        answers: typed
-            .into_iter()
-            .map(|typed| match typed {
-                Typed::Nothing => None,
-                Typed::Process(process) => Some(answers.remove(&process).unwrap_or_default()),
-                Typed::Answered(answer) => Some(answer),
-            })
-            .collect(),
-        tasks,
-        services,
-        nodes,
+        answers,
+        tasks: reader.tasks,
+        services: reader.services,
+        nodes: reader.nodes,
     }
 }
 
@@ -314,38 +341,62 @@ fn effect_at(recording: &Recording, step: &Step) -> f64 {
     else {
         return step.t();
     };
+
     if join::is_join(line) && *exit_code == 0 {
         // A joining machine is a node as soon as it is ready.
-        let mut changes = recording.node_changes.iter();
-        let is_ready =
-            |change: &&NodeChange| change.t >= *t && change.node == *on && change.state == "ready";
-        return changes.find(is_ready).map_or(*t, |change| change.t);
+        let ready = recording
+            .node_changes
+            .iter()
+            .find(|change| change.t >= *t && change.node == *on && change.state == "ready");
+        return ready.map_or(*t, |change| change.t);
     }
-    let has_word = |word: &str| line.split([' ', '=']).any(|there| there == word);
-    let is_near = |at: f64| (*t..*t + CLIENT_S).contains(&at);
-    if let Some(at) = by_hand::signalled_at(recording, step).filter(|at| is_near(*at)) {
+
+    let window = *t..*t + CLIENT_S;
+    if let Some(at) = by_hand::signalled_at(recording, step)
+        && window.contains(&at)
+    {
         return at;
     }
-    // Not every change of the service is made by the command: the updater writes its status, while
-    // a command that changes the spec clears the status. Only a rollback command sets one.
-    let is_of_line = |change: &&ServiceChange| {
-        let status = change.update_status.as_ref();
-        status.is_none_or(|status| line.contains("rollback") && status.state == "rollback_started")
-    };
-    let services = recording.services.iter().filter(is_of_line);
-    let services = services.filter(|change| match change.service.split_once('_') {
-        Some((stack, _)) if line.starts_with("docker stack ") => *exit_code == 0 && has_word(stack),
-        _ => line.contains("service") && has_word(&change.service),
-    });
-    let nodes = recording.node_changes.iter();
-    let nodes = nodes.filter(|change| line.contains("node") && has_word(&change.node));
-    let effects = services
-        .map(|change| change.t)
-        .chain(nodes.map(|change| change.t));
-    effects
-        .filter(|at| is_near(*at))
+
+    // Any other command takes effect with the first change of a service or a node that it names.
+    let service_times = recording
+        .services
+        .iter()
+        .filter(|change| may_have_changed_service(line, *exit_code, change))
+        .map(|change| change.t);
+    let node_times = recording
+        .node_changes
+        .iter()
+        .filter(|change| line.contains("node") && has_word(line, &change.node))
+        .map(|change| change.t);
+    service_times
+        .chain(node_times)
+        .filter(|at| window.contains(at))
         .min_by(f64::total_cmp)
         .unwrap_or(*t)
+}
+
+/// Whether a command can have made a change of a service, whatever their times.
+fn may_have_changed_service(line: &str, exit_code: i32, change: &ServiceChange) -> bool {
+    // The updater writes the status of a service, while a command that changes the spec clears it.
+    // Only a rollback command sets one.
+    if let Some(status) = &change.update_status {
+        let starts_rollback = line.contains("rollback") && status.state == "rollback_started";
+        if !starts_rollback {
+            return false;
+        }
+    }
+
+    match change.service.split_once('_') {
+        Some((stack, _)) if line.starts_with("docker stack ") => {
+            exit_code == 0 && has_word(line, stack)
+        }
+        _ => line.contains("service") && has_word(line, &change.service),
+    }
+}
+
+fn has_word(line: &str, word: &str) -> bool {
+    line.split([' ', '=']).any(|it| it == word)
 }
 
 impl Played {
@@ -363,24 +414,17 @@ impl Played {
 
 /// The output so far of the command that was typed last.
 fn answer_of(simulation: &Simulation, process: u32) -> Answer {
-    let mut reader = Reader::default();
-    let records = simulation.records().iter().rev();
-    let is_other = |what: &RecordKind| match what {
-        RecordKind::Command { process: of, .. } => *of == process,
+    let records = simulation.records();
+    let command_index = records.iter().rposition(|record| match record.what {
+        RecordKind::Command { process: typed, .. } => typed == process,
         _ => false,
-    };
-    let mut printed: Vec<_> = records
-        .take_while(|record| !is_other(&record.what))
-        .filter(|record| {
-            matches!(
-                record.what,
-                RecordKind::Output { .. } | RecordKind::Exit { .. }
-            )
-        })
-        .collect();
-    printed.reverse();
-    for record in printed {
-        reader.take(record.at, &record.what);
+    });
+
+    let mut reader = Reader::default();
+    for record in &records[command_index.unwrap_or(0)..] {
+        if let RecordKind::Output { .. } | RecordKind::Exit { .. } = record.what {
+            reader.read(record.at, &record.what);
+        }
     }
     reader.answers.remove(&process).unwrap_or_default()
 }
@@ -388,13 +432,16 @@ fn answer_of(simulation: &Simulation, process: u32) -> Answer {
 /// Converts the records of a run.
 #[derive(Default)]
 struct Reader {
+    /// The output of each command, by its process.
     answers: BTreeMap<u32, Answer>,
     tasks: Vec<RecordedTask>,
+    /// The index of each task in `tasks`.
     indices: BTreeMap<TaskId, usize>,
     services: Vec<ServiceChange>,
     nodes: Vec<NodeChange>,
     hostnames: BTreeMap<NodeId, String>,
-    names: BTreeMap<ServiceId, String>,
+    service_names: BTreeMap<ServiceId, String>,
+    /// The spec versions that each service has had. Recordings number them from 1.
     versions: BTreeMap<ServiceId, Vec<u64>>,
 }
 
@@ -404,7 +451,7 @@ fn seconds(at: SimTime) -> f64 {
 }
 
 impl Reader {
-    fn take(&mut self, at: SimTime, what: &RecordKind) {
+    fn read(&mut self, at: SimTime, what: &RecordKind) {
         match what {
             RecordKind::Output {
                 process,
@@ -429,34 +476,42 @@ impl Reader {
     }
 
     fn task(&mut self, at: SimTime, delta: &Delta<Task>) {
-        let (task, is_new) = match delta {
-            Delta::Created(task) => (task, true),
-            Delta::Updated { new, .. } => (new, false),
+        match delta {
+            Delta::Created(task) => {
+                self.add_task(task);
+                self.add_task_change(at, task);
+            }
+            Delta::Updated { new, .. } => self.add_task_change(at, new),
             Delta::Deleted(task) => {
                 if let Some(&index) = self.indices.get(&task.id) {
                     self.tasks[index].deleted = Some(seconds(at));
                 }
-                return;
             }
-        };
-        if is_new {
-            self.indices.insert(task.id, self.tasks.len());
-            let service = task.service_id.and_then(|id| self.names.get(&id));
-            let versions = task.service_id.and_then(|id| self.versions.get(&id));
-            let spec = versions.and_then(|versions| {
-                let version = task.spec_version?.index;
-                versions.iter().position(|&known| known == version)
-            });
-            self.tasks.push(RecordedTask {
-                task: format!("T{}", self.tasks.len() + 1),
-                service: service.cloned().unwrap_or_default(),
-                slot: task.slot,
-                image: task.spec.container.image.clone(),
-                spec: spec.map_or(0, |spec| spec as u64 + 1),
-                changes: Vec::new(),
-                deleted: None,
-            });
         }
+    }
+
+    fn add_task(&mut self, task: &Task) {
+        self.indices.insert(task.id, self.tasks.len());
+        let service = task.service_id.and_then(|id| self.service_names.get(&id));
+        self.tasks.push(RecordedTask {
+            task: format!("T{}", self.tasks.len() + 1),
+            service: service.cloned().unwrap_or_default(),
+            slot: task.slot,
+            image: task.spec.container.image.clone(),
+            spec: self.spec_number(task).unwrap_or(0),
+            changes: Vec::new(),
+            deleted: None,
+        });
+    }
+
+    fn spec_number(&self, task: &Task) -> Option<u64> {
+        let versions = self.versions.get(&task.service_id?)?;
+        let version = task.spec_version?.index;
+        let index = versions.iter().position(|&other| other == version)?;
+        Some(index as u64 + 1)
+    }
+
+    fn add_task_change(&mut self, at: SimTime, task: &Task) {
         let node = task.node_id.and_then(|id| self.hostnames.get(&id));
         let change = TaskChange {
             t: seconds(at),
@@ -480,12 +535,14 @@ impl Reader {
             Delta::Updated { new, .. } => (new, "update"),
             Delta::Deleted(service) => (service, "remove"),
         };
+
         let name = service.spec.annotations.name.clone();
-        self.names.insert(service.id, name.clone());
+        self.service_names.insert(service.id, name.clone());
         let versions = self.versions.entry(service.id).or_default();
         if !versions.contains(&service.spec_version.index) {
             versions.push(service.spec_version.index);
         }
+
         let (mode, replicas) = match &service.spec.mode {
             ServiceMode::Replicated { replicas } => ("replicated", Some(*replicas)),
             ServiceMode::Global => ("global", None),
@@ -513,6 +570,7 @@ impl Reader {
             Delta::Deleted(node) => (node, "remove"),
         };
         self.hostnames.insert(node.id, node.hostname().to_owned());
+
         let role = |role: NodeRole| match role {
             NodeRole::Manager => "manager".to_owned(),
             NodeRole::Worker => "worker".to_owned(),
@@ -528,6 +586,7 @@ impl Reader {
             NodeState::Ready => "ready",
             NodeState::Disconnected => "disconnected",
         };
+
         self.nodes.push(NodeChange {
             t: seconds(at),
             node: node.hostname().to_owned(),

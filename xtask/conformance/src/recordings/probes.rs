@@ -1,9 +1,12 @@
 //! Compares attempts to connect to published ports.
 
 use super::play::Answer;
-use super::{Findings, Recording, Step};
+use super::{Findings, Recording};
 use crate::Difference;
 use crate::known::NO_IPVS;
+
+/// The exit code of curl if it cannot connect.
+const CURL_COULD_NOT_CONNECT: i32 = 7;
 
 /// A recorded attempt to connect.
 struct Probe<'r> {
@@ -14,10 +17,10 @@ struct Probe<'r> {
 
 impl<'r> Probe<'r> {
     /// Parses `TCP connect from a to b:80: refused`.
-    fn of(words: &'r str) -> Option<Self> {
-        let (_, rest) = words.split_once(" to ")?;
-        let (place, answer) = rest.split_once(": ")?;
-        let (to, port) = place.split_once(':')?;
+    fn parse(words: &'r str) -> Option<Self> {
+        let (_, from_target) = words.split_once(" to ")?;
+        let (target, answer) = from_target.split_once(": ")?;
+        let (to, port) = target.split_once(':')?;
         Some(Self {
             to,
             port,
@@ -28,34 +31,37 @@ impl<'r> Probe<'r> {
 
 /// The command that makes the same attempt.
 pub(super) fn line(recording: &Recording, words: &str) -> Option<String> {
-    let probe = Probe::of(words)?;
-    let mut nodes = recording.nodes.iter();
-    let to = nodes.find(|node| node.hostname == probe.to)?;
+    let probe = Probe::parse(words)?;
+    let to = recording
+        .nodes
+        .iter()
+        .find(|node| node.hostname == probe.to)?;
     Some(format!("curl http://{}:{}/", to.address, probe.port))
 }
 
 /// Compares whether the connection was refused.
 pub(super) fn compare(
     recording: &Recording,
-    (t, words): (f64, &str),
+    t: f64,
+    words: &str,
     answer: &Answer,
     findings: &mut Findings,
 ) {
-    let Some(probe) = Probe::of(words) else {
+    let Some(probe) = Probe::parse(words) else {
         return;
     };
-    let is_refused = answer.exit_code == Some(7);
+    let is_refused = answer.exit_code == Some(CURL_COULD_NOT_CONNECT);
     let Some(difference) =
         Difference::between(format!("at {t} {words}"), &probe.is_refused, &is_refused)
     else {
         return;
     };
-    let publishes = format!(" -p {}:", probe.port);
-    let is_of_mesh = recording
-        .steps
-        .iter()
-        .any(|step| matches!(step, Step::Command { line, .. } if line.contains(&publishes)));
-    if probe.is_refused && is_of_mesh {
+
+    let publish_flag = format!(" -p {}:", probe.port);
+    let is_mesh_port = recording
+        .command_lines()
+        .any(|line| line.contains(&publish_flag));
+    if probe.is_refused && is_mesh_port {
         findings.explain(difference, &NO_IPVS);
     } else {
         findings.unexplained.push(difference);

@@ -2,17 +2,28 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use swarmlab_core::engine::{Behaviour, Image};
+use swarmlab_core::time::SECOND;
+use swarmlab_core::units::Duration;
+
 use super::recording::{Recording, Step};
 
 /// The services whose containers did not just do what their image does.
 #[derive(Debug, Default)]
 pub struct Programs {
-    /// By service: when a health check was added for new containers (`true`) or removed (`false`).
-    checked: BTreeMap<String, Vec<(f64, bool)>>,
+    /// The commands that added or removed a health check, by service.
+    health_checks: BTreeMap<String, Vec<HealthCheckSwitch>>,
     /// Services that were created with a command after the image.
-    commanded: BTreeSet<String>,
+    with_command: BTreeSet<String>,
     /// Whether a stack file has a script that takes its time to stop.
     has_trap: bool,
+}
+
+/// From the time `t` on, the new containers of a service have a health check, or have none.
+#[derive(Debug)]
+struct HealthCheckSwitch {
+    t: f64,
+    is_enabled: bool,
 }
 
 /// The images whose processes exit by themselves.
@@ -24,7 +35,7 @@ const IMAGES: [&str; 7] = [
 
 impl Programs {
     /// Reads the commands of a recording.
-    pub fn of(recording: &Recording) -> Self {
+    pub fn new(recording: &Recording) -> Self {
         let mut programs = Self {
             has_trap: recording
                 .files
@@ -33,56 +44,56 @@ impl Programs {
             ..Self::default()
         };
         for step in &recording.steps {
-            let Step::Command { t, line, .. } = step else {
-                continue;
-            };
-            let words: Vec<&str> = line.split_whitespace().collect();
-            let name = match words[..] {
-                ["docker", "service", "create", ..] => {
-                    let mut pairs = words.windows(2);
-                    pairs.find(|pair| pair[0] == "--name").map(|pair| pair[1])
-                }
-                ["docker", "service", "update", .., name] => Some(name),
-                _ => None,
-            };
-            let Some(name) = name else {
-                continue;
-            };
-            let has = |flag: &str| {
-                let mut flags = words.iter().map(|word| word.split('=').next());
-                flags.any(|word| word == Some(flag))
-            };
-            if has("--health-cmd") || has("--no-healthcheck") {
-                let changes = programs.checked.entry(name.to_owned()).or_default();
-                changes.push((*t, has("--health-cmd")));
-            }
-            if words[2] != "create" {
-                continue;
-            }
-            let image = words.iter().position(|word| IMAGES.contains(word));
-            if image.is_some_and(|image| image + 1 < words.len()) {
-                programs.commanded.insert(name.to_owned());
+            if let Step::Command { t, line, .. } = step {
+                programs.read_command(*t, line);
             }
         }
         programs
     }
 
+    fn read_command(&mut self, t: f64, line: &str) {
+        let words: Vec<&str> = line.split_whitespace().collect();
+        let name = match words[..] {
+            ["docker", "service", "create", ..] => {
+                let Some(&name) = words.iter().skip_while(|word| **word != "--name").nth(1) else {
+                    return;
+                };
+                let image_index = words.iter().position(|word| IMAGES.contains(word));
+                if image_index.is_some_and(|index| index + 1 < words.len()) {
+                    self.with_command.insert(name.to_owned());
+                }
+                name
+            }
+            ["docker", "service", "update", .., name] => name,
+            _ => return,
+        };
+
+        let has_flag = |flag: &str| words.iter().any(|it| it.split('=').next() == Some(flag));
+        let is_enabled = has_flag("--health-cmd");
+        if is_enabled || has_flag("--no-healthcheck") {
+            let switches = self.health_checks.entry(name.to_owned()).or_default();
+            switches.push(HealthCheckSwitch { t, is_enabled });
+        }
+    }
+
     /// Whether every container did just what its image does.
     pub fn are_plain(&self) -> bool {
-        self.checked.is_empty() && self.commanded.is_empty() && !self.has_trap
+        self.health_checks.is_empty() && self.with_command.is_empty() && !self.has_trap
     }
 
     /// Whether the containers of a service that were created at this time have a health check.
     pub fn has_health_check(&self, service: &str, created_at: f64) -> bool {
-        let changes = self.checked.get(service).into_iter().flatten();
-        let before = changes.take_while(|(at, _)| *at <= created_at);
-        before.last().is_some_and(|(_, is_checked)| *is_checked)
+        let switches = self.health_checks.get(service).into_iter().flatten();
+        switches
+            .take_while(|switch| switch.t <= created_at)
+            .last()
+            .is_some_and(|switch| switch.is_enabled)
     }
 
     /// Whether the service's processes can exit without being stopped.
     pub fn may_end(&self, service: &str, image: &str, created_at: f64) -> bool {
         ends(image)
-            || self.commanded.contains(service)
+            || self.with_command.contains(service)
             || self.has_health_check(service, created_at)
     }
 }
@@ -93,10 +104,7 @@ pub fn ends(image: &str) -> bool {
 }
 
 /// The images of the recordings, as a scenario declares them.
-pub fn images() -> BTreeMap<String, swarmlab_core::engine::Image> {
-    use swarmlab_core::engine::{Behaviour, Image};
-    use swarmlab_core::time::SECOND;
-    use swarmlab_core::units::Duration;
+pub fn images() -> BTreeMap<String, Image> {
     let exits = |code, seconds: u64| Image {
         behaviour: Behaviour::Exits {
             code,
@@ -108,14 +116,15 @@ pub fn images() -> BTreeMap<String, swarmlab_core::engine::Image> {
         missing: true,
         ..Image::default()
     };
-    let app = |image: Image| Image {
+    let app = Image {
         command: Some("/bin/app.sh".to_owned()),
-        ..image
+        ..Image::default()
     };
+
     [
-        ("app:1", app(Image::default())),
-        ("app:2", app(Image::default())),
-        ("app:3", app(Image::default())),
+        ("app:1", app.clone()),
+        ("app:2", app.clone()),
+        ("app:3", app),
         ("app:bad", exits(1, 1)),
         ("job:ok", exits(0, 3)),
         ("job:fail", exits(1, 1)),

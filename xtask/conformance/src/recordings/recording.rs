@@ -157,6 +157,16 @@ pub struct Silence {
     pub answered: Option<f64>,
 }
 
+impl Recording {
+    /// The lines that were typed, in order.
+    pub(super) fn command_lines(&self) -> impl Iterator<Item = &str> {
+        self.steps.iter().filter_map(|step| match step {
+            Step::Command { line, .. } => Some(line.as_str()),
+            Step::Fault { .. } => None,
+        })
+    }
+}
+
 impl Step {
     /// When the step happened.
     pub fn t(&self) -> f64 {
@@ -167,6 +177,18 @@ impl Step {
 }
 
 impl RecordedTask {
+    /// The first change that leaves the task in this state.
+    pub(super) fn first_in_state(&self, state: TaskState) -> Option<&TaskChange> {
+        self.first_change(|change| change.state == state)
+    }
+
+    pub(super) fn first_change(
+        &self,
+        predicate: impl Fn(&TaskChange) -> bool,
+    ) -> Option<&TaskChange> {
+        self.changes.iter().find(|change| predicate(change))
+    }
+
     /// The slot, or the hostname of the node if the task belongs to a global service.
     pub fn place(&self) -> String {
         let first = self.changes.first();

@@ -16,6 +16,8 @@ use crate::Difference;
 const TOLERANCE_S: f64 = 0.7;
 /// A state that may be overtaken can be missing if it lasted no longer than this.
 const PASSING_S: f64 = 0.3;
+/// A difference shows this many states of each story.
+const EXCERPT_LENGTH: usize = 5;
 
 /// The beginning of the error if a container's network was already removed when it stopped.
 const NETWORK_ERROR: &str = "error while removing network: unknown network";
@@ -37,7 +39,8 @@ pub struct Moment {
 /// Stories by the name of the task, service or node.
 pub type Stories = BTreeMap<String, Vec<Moment>>;
 
-fn tell(story: &mut Vec<Moment>, t: f64, text: String) {
+/// Appends a state to a story, unless the story is in that state already.
+fn append(story: &mut Vec<Moment>, t: f64, text: String) {
     if story.last().is_none_or(|last| last.text != text) {
         story.push(Moment {
             t,
@@ -47,57 +50,74 @@ fn tell(story: &mut Vec<Moment>, t: f64, text: String) {
     }
 }
 
-/// The story of one task: its desired states, and its observed states. Different components write
-/// them, so their order is only compared through their times.
-fn of_task(task: &RecordedTask, tells_node: bool) -> [Vec<Moment>; 2] {
-    let (mut wishes, mut states) = (Vec::new(), Vec::new());
-    let mut assigned = String::new();
+/// Whether the story of a task names its node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NodeInStory {
+    Named,
+    Omitted,
+}
+
+fn desired_states(task: &RecordedTask) -> Vec<Moment> {
+    let mut story = Vec::new();
     for change in &task.changes {
-        tell(&mut wishes, change.t, format!("{} wanted", change.desired));
-        let node = if tells_node && !change.node.is_empty() {
-            format!(" on {}", change.node)
-        } else {
-            String::new()
-        };
-        let mut text = format!("{} ({}){node}", change.state, change.message);
-        if !change.err.is_empty() {
-            let _ = write!(text, ", {}", mask_ids(&change.err));
-        }
-        if change.state > TaskState::Running {
-            let _ = write!(text, ", exit {}", change.exit_code.unwrap_or(0));
-        }
+        append(&mut story, change.t, format!("{} wanted", change.desired));
+    }
+    story
+}
+
+fn text_of_task(change: &TaskChange, node: NodeInStory) -> String {
+    let mut text = format!("{} ({})", change.state, change.message);
+    if node == NodeInStory::Named && !change.node.is_empty() {
+        let _ = write!(text, " on {}", change.node);
+    }
+    if !change.err.is_empty() {
+        let _ = write!(text, ", {}", mask_ids(&change.err));
+    }
+    if change.state > TaskState::Running {
+        let _ = write!(text, ", exit {}", change.exit_code.unwrap_or(0));
+    }
+    text
+}
+
+fn observed_states(task: &RecordedTask, node: NodeInStory) -> Vec<Moment> {
+    let mut story = Vec::new();
+    let mut assigned_text = String::new();
+    for change in &task.changes {
+        // The states between ASSIGNED and RUNNING count as ASSIGNED.
+        let mut text = text_of_task(change, node);
         if change.state == TaskState::Assigned {
-            assigned.clone_from(&text);
+            assigned_text.clone_from(&text);
         } else if (TaskState::Accepted..TaskState::Running).contains(&change.state) {
-            text.clone_from(&assigned);
+            text.clone_from(&assigned_text);
         }
-        tell(&mut states, change.t, text);
+        append(&mut story, change.t, text);
+
         // It is up to chance which scheduling attempt finds which nodes available.
         let has_reason = change.state == TaskState::Pending && !change.err.is_empty();
-        if let Some(last) = states.last_mut().filter(|_| has_reason) {
+        if has_reason && let Some(last) = story.last_mut() {
             last.may_be_overtaken = true;
         }
     }
+
     if let Some(t) = task.deleted {
-        tell(&mut states, t, "deleted".to_owned());
+        append(&mut story, t, "deleted".to_owned());
     }
-    [wishes, states]
+    story
 }
 
 /// The states that a task went through, without times, nodes and reasons for waiting.
-pub fn kind(task: &RecordedTask) -> String {
-    let [wishes, states] = of_task(task, false);
-    let states = states
-        .iter()
-        .filter(|moment| !moment.may_be_overtaken && moment.text != "deleted");
-    let texts = wishes
-        .iter()
-        .chain(states)
-        .map(|moment| moment.text.as_str());
+pub fn state_sequence(task: &RecordedTask) -> String {
+    let desired = desired_states(task);
+    let mut observed = observed_states(task, NodeInStory::Omitted);
+    observed.retain(|moment| !moment.may_be_overtaken && moment.text != "deleted");
+
+    let texts = desired.iter().chain(&observed).map(|it| it.text.as_str());
     texts.collect::<Vec<_>>().join("; ")
 }
 
-/// The stories of tasks, by service, slot or node, and number there.
+/// The stories of tasks, by service, slot or node, and number there. A task has one story of its
+/// desired states and one of its observed states. Different components write them, so their order
+/// is only compared through their times.
 pub fn of_tasks(tasks: &[RecordedTask]) -> Stories {
     let mut counts: BTreeMap<String, u32> = BTreeMap::new();
     let mut stories = Stories::new();
@@ -106,9 +126,8 @@ pub fn of_tasks(tasks: &[RecordedTask]) -> Stories {
         let count = counts.entry(place.clone()).or_default();
         *count += 1;
         let name = format!("task {count} of {place} ({})", task.image);
-        let [wishes, states] = of_task(task, true);
-        stories.insert(format!("{name}, wanted"), wishes);
-        stories.insert(name, states);
+        stories.insert(format!("{name}, wanted"), desired_states(task));
+        stories.insert(name, observed_states(task, NodeInStory::Named));
     }
     stories
 }
@@ -120,20 +139,7 @@ pub fn of_services(changes: &[ServiceChange]) -> Stories {
         let story = stories
             .entry(format!("service {}", change.service))
             .or_default();
-        let mut text = format!("{} {}", change.action, change.mode.replace('_', "-"));
-        if change.action == "remove" {
-            "removed".clone_into(&mut text);
-        } else {
-            "there, ".clone_into(&mut text);
-            text.push_str(&change.mode.replace('_', "-"));
-            if let Some(replicas) = change.replicas.filter(|_| change.mode == "replicated") {
-                let _ = write!(text, " {replicas}");
-            }
-            if let Some(status) = &change.update_status {
-                let _ = write!(text, ", {}: {}", status.state, mask_ids(&status.message));
-            }
-        }
-        tell(story, change.t, text);
+        append(story, change.t, text_of_service(change));
         // An update may complete just before the next one replaces it.
         if let Some(last) = story.last_mut() {
             last.may_be_overtaken = true;
@@ -142,42 +148,58 @@ pub fn of_services(changes: &[ServiceChange]) -> Stories {
     stories
 }
 
+fn text_of_service(change: &ServiceChange) -> String {
+    if change.action == "remove" {
+        return "removed".to_owned();
+    }
+
+    let mut text = format!("there, {}", change.mode.replace('_', "-"));
+    if change.mode == "replicated"
+        && let Some(replicas) = change.replicas
+    {
+        let _ = write!(text, " {replicas}");
+    }
+    if let Some(status) = &change.update_status {
+        let _ = write!(text, ", {}: {}", status.state, mask_ids(&status.message));
+    }
+    text
+}
+
 /// The stories of the initial nodes, by hostname. They leave out the initial state, writes that
 /// change nothing shown here, and the UNKNOWN state of a node that opens a session.
 pub fn of_nodes(changes: &[NodeChange], nodes: &[NodeAtStart]) -> Stories {
     let mut stories = Stories::new();
-    let at_start = nodes
+    let mut last_texts: BTreeMap<&str, String> = nodes
         .iter()
-        .map(|node| (node.hostname.as_str(), text_at_start(node)));
-    let mut seen: BTreeMap<&str, String> = at_start.collect();
-    // A machine that joins again is a new node, and has no story.
-    let mut others: BTreeSet<&str> = BTreeSet::new();
+        .map(|node| (node.hostname.as_str(), text_at_start(node)))
+        .collect();
+    let mut later_node_ids: BTreeSet<&str> = BTreeSet::new();
+
     for change in changes {
-        let is_other = change.action == "create" && change.t > 0.0;
-        if let Some(nid) = change.nid.as_deref().filter(|_| is_other) {
-            others.insert(nid);
+        // A machine that joins again is a new node, and has no story.
+        if let Some(id) = change.nid.as_deref() {
+            if change.action == "create" && change.t > 0.0 {
+                later_node_ids.insert(id);
+            }
+            if later_node_ids.contains(id) {
+                continue;
+            }
         }
-        if change
-            .nid
-            .as_deref()
-            .is_some_and(|nid| others.contains(nid))
-        {
+        if change.state == "unknown" || !last_texts.contains_key(change.node.as_str()) {
             continue;
         }
-        if change.state == "unknown" || !seen.contains_key(change.node.as_str()) {
-            continue;
-        }
+
         let text = if change.action == "remove" {
             "removed".to_owned()
         } else {
             text_of_node(change)
         };
-        let before = seen.insert(&change.node, text.clone());
+        let before = last_texts.insert(&change.node, text.clone());
         if change.action == "create" || before.as_ref() == Some(&text) {
             continue;
         }
         let story = stories.entry(format!("node {}", change.node)).or_default();
-        tell(story, change.t, text);
+        append(story, change.t, text);
     }
     stories
 }
@@ -203,16 +225,16 @@ fn text_of_node(node: &NodeChange) -> String {
 /// Turns tasks that could not remove their network while stopping into ordinary shutdowns. Returns
 /// whether there were any.
 pub fn forgive_networks(stories: &mut Stories) -> bool {
-    let mut was_there = false;
+    let mut has_changed = false;
     for moment in stories.values_mut().flatten() {
         if let Some((before, _)) = moment.text.split_once(&format!(", {NETWORK_ERROR}"))
             && let Some((_, node)) = before.split_once(')')
         {
             moment.text = format!("shutdown (shutdown){node}, exit 0");
-            was_there = true;
+            has_changed = true;
         }
     }
-    was_there
+    has_changed
 }
 
 /// The service that a story is about: `web` of `task 2 of web.1 (app:1)` and of `service web`.
@@ -234,58 +256,69 @@ pub fn cut(stories: &mut Stories, name: &str, from: f64) {
 /// The differences between two runs. States just before the end may be missing on one side.
 pub fn compare(expected: &Stories, actual: &Stories, end: f64) -> Vec<Difference> {
     let names: BTreeSet<&String> = expected.keys().chain(actual.keys()).collect();
-    let empty = Vec::new();
-    let of = |name: &String| {
-        let expected: &Vec<Moment> = expected.get(name).unwrap_or(&empty);
-        compare_story(name, expected, actual.get(name).unwrap_or(&empty), end)
-    };
-    names.into_iter().filter_map(of).collect()
+    names
+        .into_iter()
+        .filter_map(|name| compare_story(name, story(expected, name), story(actual, name), end))
+        .collect()
 }
 
+/// The story of this name. Empty if there is none.
+fn story<'s>(stories: &'s Stories, name: &str) -> &'s [Moment] {
+    stories.get(name).map_or(&[], Vec::as_slice)
+}
+
+/// Goes through two stories side by side, and returns where they part.
 fn compare_story(
     name: &str,
     expected: &[Moment],
     actual: &[Moment],
     end: f64,
 ) -> Option<Difference> {
-    let is_late =
-        |moment: Option<&Moment>| moment.is_some_and(|moment| moment.t > end - TOLERANCE_S);
-    let is_same = |left: &Moment, right: &Moment| {
-        left.text == right.text && (left.t - right.t).abs() <= TOLERANCE_S
-    };
-    let is_passing = |story: &[Moment], at: usize| match story.get(at..at + 2) {
-        Some([now, next]) => now.may_be_overtaken && next.t - now.t < PASSING_S,
-        _ => false,
-    };
-    let (mut i, mut j) = (0, 0);
+    let mut expected_index = 0;
+    let mut actual_index = 0;
     loop {
-        match (expected.get(i), actual.get(j)) {
+        match (expected.get(expected_index), actual.get(actual_index)) {
             (Some(left), Some(right)) if is_same(left, right) => {
-                i += 1;
-                j += 1;
+                expected_index += 1;
+                actual_index += 1;
             }
-            _ if is_passing(expected, i) => i += 1,
-            _ if is_passing(actual, j) => j += 1,
+            _ if may_be_missing(expected, expected_index) => expected_index += 1,
+            _ if may_be_missing(actual, actual_index) => actual_index += 1,
             (None, None) => return None,
-            (left, right) if left.is_none() || right.is_none() => {
-                if is_late(left) || is_late(right) {
-                    return None;
-                }
-                break;
+            // The other run may have reached this state just after the end.
+            (Some(extra), None) | (None, Some(extra)) if extra.t > end - TOLERANCE_S => {
+                return None;
             }
             _ => break,
         }
     }
-    let show = |story: &[Moment], from: usize| {
-        let rest = story.iter().skip(from.saturating_sub(1)).take(5);
-        let rest: Vec<String> = rest
-            .map(|moment| format!("{:.2} {}", moment.t, moment.text))
-            .collect();
-        format!("(from {from}) {}", rest.join("; "))
-    };
+
     Some(Difference {
         what: name.to_owned(),
-        expected: show(expected, i),
-        actual: show(actual, j),
+        expected: excerpt(expected, expected_index),
+        actual: excerpt(actual, actual_index),
     })
+}
+
+fn is_same(left: &Moment, right: &Moment) -> bool {
+    left.text == right.text && (left.t - right.t).abs() <= TOLERANCE_S
+}
+
+/// Whether a state was overtaken so soon that the other run need not have it.
+fn may_be_missing(story: &[Moment], index: usize) -> bool {
+    match story.get(index..index + 2) {
+        Some([state, next]) => state.may_be_overtaken && next.t - state.t < PASSING_S,
+        _ => false,
+    }
+}
+
+/// Shows some states of a story, beginning with the one before `from`.
+fn excerpt(story: &[Moment], from: usize) -> String {
+    let states: Vec<String> = story
+        .iter()
+        .skip(from.saturating_sub(1))
+        .take(EXCERPT_LENGTH)
+        .map(|moment| format!("{:.2} {}", moment.t, moment.text))
+        .collect();
+    format!("(from {from}) {}", states.join("; "))
 }

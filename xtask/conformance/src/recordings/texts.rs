@@ -9,10 +9,19 @@ use crate::known::{
     NEWER_CLIENT, OUTPUT, PROGRESS, Rule,
 };
 
+/// The length of SwarmKit's ids.
+const ID_LENGTH: usize = 25;
+/// The length of an id in the first column of a list.
+const SHORT_ID_LENGTH: usize = 12;
+/// The length of a container's id or a digest.
+const HEX_ID_LENGTH: usize = 64;
+/// A complete join token is longer than this.
+const PARTIAL_TOKEN_LENGTH_MAX: usize = 40;
+
 /// Masks ids of 25 or 64 characters.
 pub fn mask_ids(text: &str) -> String {
     mask_words(text, |word, _| {
-        (is_id(word) || word.len() == 64).then_some("<id>")
+        (is_id(word) || word.len() == HEX_ID_LENGTH).then_some("<id>")
     })
 }
 
@@ -24,63 +33,74 @@ pub fn mask(text: &str) -> String {
         .replace("28.2.2", "<engine>")
         .replace("<task-id>", "<id>");
     let lines = text.trim_end().lines().map(|line| {
-        let line = mask_words(&mask_tokens(line), |word, at| {
-            let is_short_id = at == 0 && word.len() == 12 && is_base36(word);
-            if is_id(word) || is_short_id {
-                Some("<id>")
-            } else if word.len() == 64 && word.bytes().all(|byte| byte.is_ascii_hexdigit()) {
-                Some("<hex>")
-            } else {
-                None
-            }
-        });
+        let line = mask_words(&mask_tokens(line), id_placeholder);
         narrow(&mask_times(&mask_uptime(&mask_cut_id(&line))))
     });
     lines.collect::<Vec<_>>().join("\n")
 }
 
+/// The placeholder for a word that begins in this column of a line, if the word is an id.
+fn id_placeholder(word: &str, column: usize) -> Option<&'static str> {
+    let is_short_id = column == 0 && word.len() == SHORT_ID_LENGTH && is_base36(word);
+    if is_id(word) || is_short_id {
+        Some("<id>")
+    } else if word.len() == HEX_ID_LENGTH && word.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        Some("<hex>")
+    } else {
+        None
+    }
+}
+
 /// Masks the beginning of a task's id, where the client cut an error off in the name of its
 /// container.
 fn mask_cut_id(line: &str) -> String {
-    let masked = line
-        .split_once("No such container: ")
-        .and_then(|(before, rest)| {
-            let (name, after) = rest.split_once('…')?;
-            let (slot, id) = name.rsplit_once('.')?;
-            (slot.contains('.') && is_base36(id))
-                .then(|| format!("{before}No such container: {slot}.<id>…{after}"))
-        });
-    masked.unwrap_or_else(|| line.to_owned())
+    if let Some((before, from_name)) = line.split_once("No such container: ")
+        && let Some((name, after)) = from_name.split_once('…')
+        && let Some((slot, id)) = name.rsplit_once('.')
+        && slot.contains('.')
+        && is_base36(id)
+    {
+        format!("{before}No such container: {slot}.<id>…{after}")
+    } else {
+        line.to_owned()
+    }
 }
 
 /// Compares two texts. Known differences are removed from both first.
 pub fn compare(
     printed: Printed<'_>,
     what: &str,
-    [expected, actual]: [&str; 2],
+    expected: &str,
+    actual: &str,
     findings: &mut Findings,
 ) {
-    let Some(plain) = difference(what, expected, actual) else {
+    let Some(original) = difference(what, expected, actual) else {
         return;
     };
     if printed.line.starts_with("docker service logs") {
-        return findings.explain(plain, &OUTPUT);
+        return findings.explain(original, &OUTPUT);
     }
     if let Some(rule) = printed.whole_rule(expected, actual) {
-        return findings.explain(plain, rule);
+        return findings.explain(original, rule);
     }
-    let mut texts = [expected.to_owned(), actual.to_owned()];
-    let mut applied = None;
-    for (rule, apply) in RULES {
-        let changed = texts.each_ref().map(|text| apply(text));
-        if changed != texts {
-            applied = applied.or(Some(rule));
-            texts = changed;
+
+    let mut expected = expected.to_owned();
+    let mut actual = actual.to_owned();
+    let mut first_rule = None;
+    for (rule, rewrite) in RULES {
+        let new_expected = rewrite(&expected);
+        let new_actual = rewrite(&actual);
+        if new_expected != expected || new_actual != actual {
+            first_rule.get_or_insert(rule);
         }
+        expected = new_expected;
+        actual = new_actual;
     }
-    match (applied, difference(what, &texts[0], &texts[1])) {
-        (Some(rule), None) => findings.explain(plain, rule),
-        (_, left) => findings.unexplained.extend(left),
+
+    if let Some(remaining) = difference(what, &expected, &actual) {
+        findings.unexplained.push(remaining);
+    } else if let Some(rule) = first_rule {
+        findings.explain(original, rule);
     }
 }
 
@@ -104,10 +124,11 @@ impl Printed<'_> {
         if line.starts_with("docker info") {
             return (swarm_of_info(expected) == swarm_of_info(actual)).then_some(&ENGINE);
         }
-        let mut removed = jobs::removed(recording).into_iter();
+
+        let removed = jobs::removed(recording);
         let is_list = line.starts_with("docker node ps") || line.starts_with("docker ps");
-        if is_list && removed.any(|(_, at)| at <= t) {
-            let kept = |text: &str| without_tasks_of(&jobs::removed(recording), text);
+        if is_list && removed.values().any(|&removed_at| removed_at <= t) {
+            let kept = |text: &str| without_tasks_of(&removed, text);
             return (kept(expected) == kept(actual)).then_some(&JOB_TASKS_STAY);
         }
         None
@@ -116,48 +137,50 @@ impl Printed<'_> {
 
 /// The part of `docker info` about the swarm, without its address pool.
 fn swarm_of_info(text: &str) -> Vec<&str> {
-    let lines = text.lines().skip_while(|line| !line.contains("Swarm:"));
-    let mut lines = lines.enumerate();
-    let is_part = |(index, line): &(usize, &str)| *index == 0 || line.starts_with("  ");
-    let swarm = lines.by_ref().take_while(is_part).map(|(_, line)| line);
-    let pool = ["Default Address Pool:", "SubnetSize:"];
-    swarm
-        .filter(|line| !pool.iter().any(|word| line.contains(word)))
+    let mut lines = text.lines().skip_while(|line| !line.contains("Swarm:"));
+    let heading = lines.next();
+    let body = lines.take_while(|line| line.starts_with("  "));
+    heading
+        .into_iter()
+        .chain(body)
+        .filter(|line| !line.contains("Default Address Pool:") && !line.contains("SubnetSize:"))
         .collect()
 }
 
 /// A list of tasks or containers without those of removed services. After the removal, tasks are
 /// named after the id of the service.
 fn without_tasks_of(removed: &BTreeMap<&str, f64>, text: &str) -> String {
-    let is_of = |line: &str, name: &str| {
+    let names_task_of = |line: &str, name: &str| {
         line.split_whitespace().any(|word| {
             word.strip_prefix(name)
-                .is_some_and(|rest| rest.starts_with('.'))
+                .is_some_and(|suffix| suffix.starts_with('.'))
         })
     };
-    let is_gone = |line: &&str| is_of(line, "<id>") || removed.keys().any(|name| is_of(line, name));
+    let is_gone = |line: &&str| {
+        names_task_of(line, "<id>") || removed.keys().any(|name| names_task_of(line, name))
+    };
     let lines = text.lines().filter(|line| !is_gone(line));
     lines.collect::<Vec<_>>().join("\n")
 }
 
 /// Removes from a text what a rule is about.
-type Change = fn(&str) -> String;
+type TextRewrite = fn(&str) -> String;
 
 /// The rules, with the function that removes each difference.
-const RULES: [(&Rule, Change); 9] = [
+const RULES: [(&Rule, TextRewrite); 9] = [
     (&PROGRESS, without_progress),
     (&LOG_DRIVERS, |text| text.replace("logentries, ", "")),
     (&CERTIFICATES, without_certificates),
     (&HOST_PORTS_TWICE, with_ports_once),
-    (&NEWER_CLIENT, of_any_client),
-    (&NEWER_CLIENT, with_ports_of_any_client),
-    (&NEWER_CLIENT, of_any_engine),
-    (&NEWER_CLIENT, in_any_words),
+    (&NEWER_CLIENT, without_client_extras),
+    (&NEWER_CLIENT, with_uniform_ports),
+    (&NEWER_CLIENT, with_uniform_not_found),
+    (&NEWER_CLIENT, with_uniform_wording),
     (&HINTS, without_hints),
 ];
 
 /// Removes what only some versions of the client print.
-fn of_any_client(text: &str) -> String {
+fn without_client_extras(text: &str) -> String {
     let has_orchestrators = text.starts_with("NAME  SERVICES  ORCHESTRATOR");
     let lines = text.lines().filter(|line| {
         !line.starts_with("Since --detach=false was not specified")
@@ -172,8 +195,8 @@ fn of_any_client(text: &str) -> String {
 }
 
 /// Gives the ports in `docker ps` one form and order: client 20.10 writes `:::80` for `[::]:80`.
-fn with_ports_of_any_client(text: &str) -> String {
-    let cell = |cell: &str| {
+fn with_uniform_ports(text: &str) -> String {
+    let normalize = |cell: &str| {
         if !cell.starts_with("0.0.0.0:") {
             return cell.to_owned();
         }
@@ -184,25 +207,21 @@ fn with_ports_of_any_client(text: &str) -> String {
         ports.sort();
         ports.join(", ")
     };
-    text.split("  ").map(cell).collect::<Vec<_>>().join("  ")
+    text.split("  ")
+        .map(normalize)
+        .collect::<Vec<_>>()
+        .join("  ")
 }
 
 /// Gives "not found" errors of all engine and client versions the same form, and drops a field that
 /// old ones lack.
-fn of_any_engine(text: &str) -> String {
+fn with_uniform_not_found(text: &str) -> String {
     let text = text.replace(r#","NoNewPrivileges":false"#, "");
     let lines = text.lines().map(|line| {
         let line = line.strip_prefix("Status: ").unwrap_or(line);
         let line = line.strip_suffix(", Code: 1").unwrap_or(line);
         for kind in ["node", "service", "network", "secret", "config"] {
-            let today = line.split_once(&format!("Error response from daemon: {kind} "));
-            let today = today.and_then(|(before, rest)| {
-                rest.strip_suffix(" not found").map(|name| (before, name))
-            });
-            let once = ["Error: No", "Error: no", "no"]
-                .iter()
-                .find_map(|no| line.split_once(&format!("{no} such {kind}: ")));
-            if let Some((before, name)) = today.or(once) {
+            if let Some((before, name)) = split_not_found(line, kind) {
                 return format!("{before}<no such {kind}: {name}>");
             }
         }
@@ -211,46 +230,67 @@ fn of_any_engine(text: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
+/// Splits the error for a missing object into the text before it and the name of the object.
+fn split_not_found<'t>(line: &'t str, kind: &str) -> Option<(&'t str, &'t str)> {
+    let prefix = format!("Error response from daemon: {kind} ");
+    if let Some((before, from_name)) = line.split_once(&prefix)
+        && let Some(name) = from_name.strip_suffix(" not found")
+    {
+        return Some((before, name));
+    }
+
+    // Older versions say "no such".
+    ["Error: No", "Error: no", "no"]
+        .iter()
+        .find_map(|no| line.split_once(&format!("{no} such {kind}: ")))
+}
+
 /// Removes the usage help from an error of the client, and unifies wording that differs between
 /// versions.
-fn in_any_words(text: &str) -> String {
-    let says_how = |line: &&str| {
-        line.starts_with("See 'docker ")
-            || line.starts_with("Usage:  docker ") && !line.ends_with(" COMMAND")
-            || line.starts_with("Run 'docker ") && line.ends_with("for more information")
-    };
-    let is_misuse = text.lines().any(|line| says_how(&line));
-    let mut lines: Vec<String> = Vec::new();
-    for line in text.lines().filter(|line| !line.is_empty()) {
-        if is_misuse && says_how(&line) {
-            break;
-        }
-        let line = line.strip_prefix("docker: ").unwrap_or(line);
-        let line = match line.split_once(" requires at least ") {
-            Some((command, count)) => format!(
-                "{} requires at least {}",
-                command.trim_matches(['"', '\'']),
-                count.trim_end_matches('.')
-            ),
-            None => line.to_owned(),
-        };
-        if line.ends_with("invalid network config:") {
-            continue;
-        }
-        let line = match (line.find("nvalid subnet "), line.find("reading ")) {
-            (Some(at), _) => {
-                let range = line[at..].split([' ', ':']).nth(2).unwrap_or_default();
-                format!("<invalid subnet {range}>")
-            }
-            (_, Some(_)) if line.contains(": open ") => {
-                let (_, file) = line.rsplit_once(": open ").unwrap_or_default();
-                format!("<cannot read {file}>")
-            }
-            _ => line.replace("Invalid ", "invalid "),
-        };
-        lines.push(line.replace("Manage services", "Manage Swarm services"));
+fn with_uniform_wording(text: &str) -> String {
+    text.lines()
+        .filter(|line| !line.is_empty())
+        .take_while(|line| !begins_usage_help(line))
+        .map(with_uniform_misuse)
+        .filter(|line| !line.ends_with("invalid network config:"))
+        .map(|line| with_uniform_input_error(&line))
+        .map(|line| line.replace("Manage services", "Manage Swarm services"))
+        .collect::<Vec<_>>()
+        .join("\n")
+}
+
+fn begins_usage_help(line: &str) -> bool {
+    line.starts_with("See 'docker ")
+        || (line.starts_with("Usage:  docker ") && !line.ends_with(" COMMAND"))
+        || (line.starts_with("Run 'docker ") && line.ends_with("for more information"))
+}
+
+/// Removes the client's prefix from a line, and the punctuation of the error for missing arguments.
+fn with_uniform_misuse(line: &str) -> String {
+    let line = line.strip_prefix("docker: ").unwrap_or(line);
+    match line.split_once(" requires at least ") {
+        Some((command, count)) => format!(
+            "{} requires at least {}",
+            command.trim_matches(['"', '\'']),
+            count.trim_end_matches('.')
+        ),
+        None => line.to_owned(),
     }
-    lines.join("\n")
+}
+
+/// Gives the errors for invalid values and unreadable files one form.
+fn with_uniform_input_error(line: &str) -> String {
+    // The first letter is left out, so that both its cases match.
+    if let Some(at) = line.find("nvalid subnet ") {
+        let range = line[at..].split([' ', ':']).nth(2).unwrap_or_default();
+        format!("<invalid subnet {range}>")
+    } else if line.contains("reading ")
+        && let Some((_, file)) = line.rsplit_once(": open ")
+    {
+        format!("<cannot read {file}>")
+    } else {
+        line.replace("Invalid ", "invalid ")
+    }
 }
 
 fn without_hints(text: &str) -> String {
@@ -260,25 +300,6 @@ fn without_hints(text: &str) -> String {
 
 /// Removes the progress lines of an update.
 fn without_progress(text: &str) -> String {
-    let is_place = |line: &str| {
-        let place = line.split(':').next().unwrap_or_default();
-        let is_of_node = place == "<id>" && line.contains(": ");
-        is_of_node
-            || place.split_once('/').is_some_and(|(place, count)| {
-                let is_number =
-                    |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-                is_number(place) && is_number(count)
-            })
-    };
-    let is_progress = |line: &str| {
-        let words = [
-            "overall progress:",
-            "verify: Waiting",
-            "job progress:",
-            "active tasks:",
-        ];
-        words.iter().any(|words| line.starts_with(words)) || is_place(line)
-    };
     let lines = text.lines().filter(|line| !is_progress(line)).map(|line| {
         if line.starts_with("verify: Service ") && line.ends_with(" converged") {
             "verify: Service converged"
@@ -289,15 +310,40 @@ fn without_progress(text: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
+fn is_progress(line: &str) -> bool {
+    const PREFIXES: [&str; 4] = [
+        "overall progress:",
+        "verify: Waiting",
+        "job progress:",
+        "active tasks:",
+    ];
+    if PREFIXES.iter().any(|prefix| line.starts_with(prefix)) {
+        return true;
+    }
+
+    // The line of a task is labelled with its number, as in `1/3`, or with the id of its node.
+    let label = line.split(':').next().unwrap_or_default();
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    match label.split_once('/') {
+        Some((number, count)) => is_number(number) && is_number(count),
+        None => label == "<id>" && line.contains(": "),
+    }
+}
+
+/// Removes each section `TLS Info:`, whose last line has the issuer's key.
 fn without_certificates(text: &str) -> String {
-    let mut is_inside = false;
-    let lines = text.lines().filter(|line| {
-        is_inside |= *line == "TLS Info:";
-        let is_part = is_inside;
-        is_inside &= !line.starts_with(" Issuer Public Key:");
-        !is_part
-    });
-    lines.collect::<Vec<_>>().join("\n")
+    let mut kept = Vec::new();
+    let mut is_in_section = false;
+    for line in text.lines() {
+        if line == "TLS Info:" {
+            is_in_section = true;
+        } else if !is_in_section {
+            kept.push(line);
+        } else if line.starts_with(" Issuer Public Key:") {
+            is_in_section = false;
+        }
+    }
+    kept.join("\n")
 }
 
 /// Removes duplicate ports from the last column of a task list.
@@ -309,13 +355,14 @@ fn with_ports_once(text: &str) -> String {
         if !ports.starts_with("*:") {
             return line.to_owned();
         }
-        let mut once: Vec<&str> = Vec::new();
+
+        let mut distinct: Vec<&str> = Vec::new();
         for port in ports.split(',') {
-            if !once.contains(&port) {
-                once.push(port);
+            if !distinct.contains(&port) {
+                distinct.push(port);
             }
         }
-        format!("{before}  {}", once.join(","))
+        format!("{before}  {}", distinct.join(","))
     });
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -325,39 +372,39 @@ fn difference(what: &str, expected: &str, actual: &str) -> Option<Difference> {
     if expected == actual {
         return None;
     }
-    let only = |text: &str, other: &str| {
+
+    let lines_only_in = |text: &str, other: &str| {
         let lines = text
             .lines()
-            .filter(|line| !other.lines().any(|there| there == *line));
+            .filter(|line| !other.lines().any(|other_line| other_line == *line));
         lines.collect::<Vec<_>>().join("\n")
     };
-    let (mut more, mut less) = (only(expected, actual), only(actual, expected));
-    if more.is_empty() && less.is_empty() {
-        (more, less) = (expected.to_owned(), actual.to_owned());
+    let mut shown_expected = lines_only_in(expected, actual);
+    let mut shown_actual = lines_only_in(actual, expected);
+    if shown_expected.is_empty() && shown_actual.is_empty() {
+        // Only the order or the number of the lines differs, so show both texts whole.
+        expected.clone_into(&mut shown_expected);
+        actual.clone_into(&mut shown_actual);
     }
+
     Some(Difference {
         what: what.to_owned(),
-        expected: more,
-        actual: less,
+        expected: shown_expected,
+        actual: shown_actual,
     })
 }
 
 /// Masks join tokens. Recordings have placeholders instead.
 fn mask_tokens(line: &str) -> String {
-    let mut words = line.split(' ').map(|word| {
-        let is_token = word.starts_with("SWMTKN-1-") && word.len() > 40;
+    let words = line.split(' ').map(|word| {
+        let is_token = word.starts_with("SWMTKN-1-") && word.len() > PARTIAL_TOKEN_LENGTH_MAX;
         if is_token || word.starts_with("SWMTKN-1-<") || word.starts_with("{token:") {
             "<token>"
         } else {
             word
         }
     });
-    let mut masked = words.next().unwrap_or_default().to_owned();
-    for word in words {
-        masked.push(' ');
-        masked.push_str(word);
-    }
-    masked
+    words.collect::<Vec<_>>().join(" ")
 }
 
 fn is_base36(word: &str) -> bool {
@@ -366,37 +413,41 @@ fn is_base36(word: &str) -> bool {
 }
 
 fn is_id(word: &str) -> bool {
-    word.len() == 25 && is_base36(word)
+    word.len() == ID_LENGTH && is_base36(word)
 }
 
 /// Replaces alphanumeric words. The function gets each word and its position in the text.
 fn mask_words(text: &str, replacement: impl Fn(&str, usize) -> Option<&'static str>) -> String {
+    let is_word_char = |c: char| c.is_ascii_alphanumeric();
     let mut masked = String::new();
-    let mut rest = text;
-    while !rest.is_empty() {
-        let at = text.len() - rest.len();
-        let is_word = |c: char| c.is_ascii_alphanumeric();
-        let length = rest.find(|c| !is_word(c)).unwrap_or(rest.len());
-        if length == 0 {
-            let other = rest.find(is_word).unwrap_or(rest.len());
-            masked.push_str(&rest[..other]);
-            rest = &rest[other..];
-            continue;
-        }
-        let word = &rest[..length];
-        masked.push_str(replacement(word, at).unwrap_or(word));
-        rest = &rest[length..];
+    let mut remaining = text;
+    while let Some(start) = remaining.find(is_word_char) {
+        masked.push_str(&remaining[..start]);
+        remaining = &remaining[start..];
+
+        let position = text.len() - remaining.len();
+        let end = remaining.find(|c| !is_word_char(c));
+        let (word, after_word) = remaining.split_at(end.unwrap_or(remaining.len()));
+        masked.push_str(replacement(word, position).unwrap_or(word));
+        remaining = after_word;
     }
-    masked
+    masked + remaining
 }
 
 /// Masks the age in the status of a container: `Up 3 seconds`.
 fn mask_uptime(line: &str) -> String {
-    let Some((before, rest)) = line.split_once(" Up ") else {
+    let Some((before, from_age)) = line.split_once(" Up ") else {
         return line.to_owned();
     };
-    let end = ["  ", " ("].iter().filter_map(|next| rest.find(next)).min();
-    format!("{before} Up <age>{}", &rest[end.unwrap_or(rest.len())..])
+    // The age ends with its column, or before the health in brackets.
+    let end = ["  ", " ("]
+        .iter()
+        .filter_map(|next| from_age.find(next))
+        .min();
+    format!(
+        "{before} Up <age>{}",
+        &from_age[end.unwrap_or(from_age.len())..]
+    )
 }
 
 /// Masks ages such as `3 seconds ago`, and timestamps.
@@ -405,19 +456,7 @@ fn mask_times(line: &str) -> String {
     for unit in ["second", "minute", "hour"] {
         for ending in [format!(" {unit}s ago"), format!(" {unit} ago")] {
             while let Some(end) = line.find(&ending) {
-                let before = &line[..end];
-                let start = [
-                    "Less than a",
-                    "About a",
-                    "About an",
-                    "less than a",
-                    "about a",
-                ]
-                .iter()
-                .filter_map(|words| before.strip_suffix(words))
-                .map(str::len)
-                .next()
-                .unwrap_or_else(|| before.trim_end_matches(|c: char| c.is_ascii_digit()).len());
+                let start = strip_amount(&line[..end]).len();
                 line.replace_range(start..end + ending.len(), "<age>");
             }
         }
@@ -425,24 +464,44 @@ fn mask_times(line: &str) -> String {
     mask_moments(&line)
 }
 
+/// Removes the amount of an age, in words or in digits, from the end of a text.
+fn strip_amount(text: &str) -> &str {
+    const VAGUE_AMOUNTS: [&str; 5] = [
+        "Less than a",
+        "About a",
+        "About an",
+        "less than a",
+        "about a",
+    ];
+    VAGUE_AMOUNTS
+        .iter()
+        .find_map(|amount| text.strip_suffix(amount))
+        .unwrap_or_else(|| text.trim_end_matches(|c: char| c.is_ascii_digit()))
+}
+
 /// Masks timestamps such as `2026-01-01T10:00:00.123456789Z` and `2026-01-01 10:00:00.1 +0000 utc`.
 fn mask_moments(line: &str) -> String {
-    let is_part = |c: char| c.is_ascii_digit() || "-:.TZ+".contains(c);
-    let words = line.split_inclusive(|c: char| !is_part(c));
+    let is_time_char = |c: char| c.is_ascii_digit() || "-:.TZ+".contains(c);
+    let words = line.split_inclusive(|c: char| !is_time_char(c));
     let mut masked = String::new();
     for word in words {
-        let core = word.trim_end_matches(|c: char| !is_part(c));
-        let looks = core.len() >= 8
-            && core.bytes().filter(u8::is_ascii_digit).count() >= 6
-            && (core.matches(':').count() == 2 || core.matches('-').count() == 2);
-        if looks {
+        let candidate = word.trim_end_matches(|c: char| !is_time_char(c));
+        if is_date_or_time(candidate) {
             masked.push_str("<time>");
-            masked.push_str(&word[core.len()..]);
+            masked.push_str(&word[candidate.len()..]);
         } else {
             masked.push_str(word);
         }
     }
     masked
+}
+
+/// Whether a word has the separators of a date or a time, and at least the length and the digits of
+/// `10:00:00`.
+fn is_date_or_time(word: &str) -> bool {
+    let digit_count = word.bytes().filter(u8::is_ascii_digit).count();
+    let has_separators = word.matches(':').count() == 2 || word.matches('-').count() == 2;
+    word.len() >= 8 && digit_count >= 6 && has_separators
 }
 
 /// Shortens several spaces to two, and removes those at the end.

@@ -24,11 +24,12 @@ const WORDINGS: [(&str, &str); 6] = [
     ),
 ];
 /// The characters of an error that a task list shows without `--no-trunc`.
-const SHOWN: usize = 29;
+const TRUNCATED_LENGTH: usize = 29;
 
-/// A recording in today's words, and the rules that this took.
+/// Returns a recording in the words of 28.2.2, with a known difference for each replaced text.
 pub(super) fn translate(recorded: &Recording) -> (Recording, Findings) {
-    let (mut recording, mut findings) = (recorded.clone(), Findings::default());
+    let mut recording = recorded.clone();
+    let mut findings = Findings::default();
     let mut apply = |old: &str, new: &str, rule| {
         if replace(&mut recording, old, new)
             && let Some(difference) = Difference::between("wording", old, new)
@@ -36,12 +37,14 @@ pub(super) fn translate(recorded: &Recording) -> (Recording, Findings) {
             findings.explain(difference, rule);
         }
     };
+
     for (old, new) in WORDINGS {
         apply(old, new, &ENGINE_WORDING);
-        if let (Some(old), Some(new)) = (old.get(..SHOWN), new.get(..SHOWN)) {
+        if let (Some(old), Some(new)) = (old.get(..TRUNCATED_LENGTH), new.get(..TRUNCATED_LENGTH)) {
             apply(&format!("{old}…"), &format!("{new}…"), &ENGINE_WORDING);
         }
     }
+
     if recorded.cli.starts_with("20.") {
         apply("type=bind,source=./", "type=bind,source=", &DOT_SOURCE);
         apply(
@@ -71,6 +74,7 @@ fn replace(recording: &mut Recording, old: &str, new: &str) -> bool {
             texts.extend([line, stdout, stderr]);
         }
     }
+
     texts.retain(|text| text.contains(old));
     for text in &mut texts {
         **text = text.replace(old, new);
