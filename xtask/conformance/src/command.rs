@@ -49,20 +49,14 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
+
     let source = arguments.data.as_ref().map_or_else(Source::own, Source::at);
     let report = run(&source, arguments.only.as_deref())?;
-    let mut out = std::io::stdout().lock();
-    write!(out, "{}{}", report.table(), random_steps(&report))?;
-    for (missing, lines) in report.missing() {
-        writeln!(out, "not yet, {lines} lines: {missing}")?;
-    }
-    for (rule, lines) in report.known() {
-        writeln!(out, "known difference, {lines} lines: {rule}")?;
-    }
-    write!(out, "{}", report.disagreement_list())?;
+    print_report(&report)?;
     if report.rows().next().is_none() {
         anyhow::bail!("there is nothing to compare: no such directory, or no such kind");
     }
+
     if arguments.write {
         std::fs::write(page_path(), page(&report))?;
     }
@@ -73,14 +67,32 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
             "docs/internals/conformance.md is out of date: run `cargo xtask conformance --write`"
         );
     }
+
     // The page lists the project's random runs that differ, so `--check` notices any other.
-    let listed = if arguments.data.is_none() {
-        report.total("random")[3]
+    let listed_disagreements = if arguments.data.is_none() {
+        report.counts("random").disagree
     } else {
         0
     };
-    let fails = report.disagreements() > listed || (arguments.strict && report.not_yet() > 0);
-    Ok(ExitCode::from(u8::from(fails)))
+    let fails =
+        report.disagreements() > listed_disagreements || (arguments.strict && report.not_yet() > 0);
+    Ok(if fails {
+        ExitCode::FAILURE
+    } else {
+        ExitCode::SUCCESS
+    })
+}
+
+fn print_report(report: &Report) -> std::io::Result<()> {
+    let mut out = std::io::stdout().lock();
+    write!(out, "{}{}", report.table(), random_steps(report))?;
+    for (missing, lines) in report.missing() {
+        writeln!(out, "not yet, {lines} lines: {missing}")?;
+    }
+    for (rule, lines) in report.known() {
+        writeln!(out, "known difference, {lines} lines: {rule}")?;
+    }
+    write!(out, "{}", report.disagreement_list())
 }
 
 /// The path of docs/internals/conformance.md.
@@ -124,22 +136,26 @@ pub fn page(report: &Report) -> String {
         random_steps(report),
         differing_runs(report)
     );
-    let (known, mut later) = (report.known(), Vec::new());
+
+    let lines_by_rule = report.known();
+    let mut unused_rules = Vec::new();
     for rule in RULES {
-        match known.get(rule.title) {
+        match lines_by_rule.get(rule.title) {
             Some(lines) => {
                 let _ = writeln!(text, "- **{}** ({lines}): {}", rule.title, rule.reason);
             }
-            None => later.push(rule.title),
+            None => unused_rules.push(rule.title),
         }
     }
-    if !later.is_empty() {
+
+    if !unused_rules.is_empty() {
         let _ = writeln!(
             text,
             "\nFurther rules in `xtask/conformance/src/known.rs` cover {}.",
-            later.join("; ")
+            unused_rules.join("; ")
         );
     }
+
     for (missing, lines) in report.missing() {
         let _ = writeln!(
             text,

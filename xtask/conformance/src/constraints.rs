@@ -61,6 +61,7 @@ impl VectorNode {
                 ..NodeDescription::default()
             })
         });
+
         Node {
             listen_port: None,
             certificate: Certificate::default(),
@@ -88,10 +89,8 @@ impl VectorNode {
 /// Judges all lines.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     let vectors: Vec<Vector> = source.vectors("constraints")?;
-    let place = |vector: &Vector| ("constraints".to_owned(), vector.id.clone());
     for vector in &vectors {
-        let (row, name) = place(vector);
-        report.judge(&row, &name, || judge(vector));
+        report.judge("constraints", &vector.id, || judge(vector));
     }
     Ok(())
 }
@@ -112,14 +111,17 @@ pub fn judge(vector: &Vector) -> Verdict {
             (None, matches)
         }
     };
+
     let list = &vector.constraints;
-    let error = Difference::between(format!("error of {list:?}"), &vector.parse_error, &error);
-    let matches = Difference::between(
-        format!("match of {list:?} with {:?}", vector.node),
-        &vector.matches,
-        &matches,
-    );
-    Verdict::of(error.into_iter().chain(matches).collect())
+    let differences = [
+        Difference::between(format!("error of {list:?}"), &vector.parse_error, &error),
+        Difference::between(
+            format!("match of {list:?} with {:?}", vector.node),
+            &vector.matches,
+            &matches,
+        ),
+    ];
+    Verdict::of(differences.into_iter().flatten().collect())
 }
 
 #[cfg(test)]

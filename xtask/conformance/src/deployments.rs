@@ -67,9 +67,11 @@ pub struct RecordedService {
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     let mut recorded: Vec<Recorded> = source.lines("deployments")?;
     report.note_engines(ROW, recorded.iter().map(|it| it.engine.as_str()));
+
     let count = recorded.len();
     recorded.retain(|it| it.beyond_snapshot.is_none());
     report.figures.beyond_snapshot = count - recorded.len();
+
     let objects: Vec<Value> = source.lines("objects")?;
     report.judge_all(
         &recorded,
@@ -82,91 +84,105 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
 /// Plans and judges a deployment.
 pub fn judge(real: &Recorded, objects: &[Value]) -> Verdict {
     let Some(plan) = plan(real, objects) else {
-        return Verdict::of(
-            Difference::between("the snapshot", "a cluster", "none")
-                .into_iter()
-                .collect(),
-        );
+        let difference = Difference::between("the snapshot", "a cluster", "none");
+        return Verdict::of(difference.into_iter().collect());
     };
-    let mut found = vec![Difference::between(
-        "refused",
-        &real.refused,
-        &plan.refusal.is_some(),
-    )];
-    found.extend(
-        real.succeeds
-            .map(|it| Difference::between("succeeds", &it, &plan.succeeds())),
-    );
-    // Docker walks the services in random order, so what it did before an error is chance.
-    for (name, was) in real.services.iter().filter(|_| !real.refused) {
-        let what = |key: &str| format!("{name}: {key}");
-        let change = plan
-            .changes
-            .iter()
-            .find(|it| it.kind == "service" && it.name == *name);
-        let action = change.and_then(|it| serde_json::to_value(it.action).ok());
-        let action = action.as_ref().and_then(Value::as_str).unwrap_or("absent");
-        if !was.actions.iter().any(|it| it == action) {
-            found.push(Difference::between(
-                what("action"),
-                &*was.actions.join(" or "),
-                action,
-            ));
-        }
-        let replaced = change.map_or(0, |it| it.replaced_tasks);
-        found.extend(
-            was.replaced
-                .map(|it| Difference::between(what("replaced"), &it, &replaced)),
-        );
-        let pending = plan
-            .unplaced
-            .iter()
-            .filter(|it| service_of(&it.task) == name);
-        found.push(Difference::between(
-            what("pending"),
-            &was.pending,
-            &pending.count(),
-        ));
-        let runs_again = plan.reruns.contains(name);
-        found.extend(
-            was.job_ran_again
-                .map(|it| Difference::between(what("runs again"), &it, &runs_again)),
-        );
+
+    let mut differences = Vec::new();
+    let is_refused = plan.refusal.is_some();
+    differences.extend(Difference::between("refused", &real.refused, &is_refused));
+    if let Some(succeeds) = real.succeeds {
+        differences.extend(Difference::between("succeeds", &succeeds, &plan.succeeds()));
     }
-    for name in real.data_left_behind.iter().filter(|_| !real.refused) {
-        let mut risks = plan
+    // Docker walks the services in random order, so what it did before an error is chance.
+    if real.refused {
+        return Verdict::of(differences);
+    }
+
+    for (name, service) in &real.services {
+        differences.extend(compare_service(name, service, &plan));
+    }
+    for name in &real.data_left_behind {
+        let is_reported = plan
             .risks
             .iter()
-            .filter(|it| it.kind == RiskKind::DataLeftBehind);
-        let is_told = risks.any(|it| service_of(&it.subject) == name);
-        found.push(Difference::between(
-            format!("{name}: empty volume"),
-            &true,
-            &is_told,
+            .any(|risk| risk.kind == RiskKind::DataLeftBehind && service_of(&risk.subject) == name);
+        let what = format!("{name}: empty volume");
+        differences.extend(Difference::between(what, &true, &is_reported));
+    }
+    Verdict::of(differences)
+}
+
+/// Compares what a deployment did to a service with what the plan says.
+fn compare_service(name: &str, real: &RecordedService, plan: &DeploymentPlan) -> Vec<Difference> {
+    let what = |key: &str| format!("{name}: {key}");
+    let change = plan
+        .changes
+        .iter()
+        .find(|change| change.kind == "service" && change.name == name);
+    let mut differences = Vec::new();
+
+    let action_json = change.and_then(|change| serde_json::to_value(change.action).ok());
+    let action = action_json
+        .as_ref()
+        .and_then(Value::as_str)
+        .unwrap_or("absent");
+    if !real.actions.iter().any(|word| word == action) {
+        let expected = real.actions.join(" or ");
+        differences.extend(Difference::between(what("action"), &*expected, action));
+    }
+
+    if let Some(expected) = real.replaced {
+        let replaced = change.map_or(0, |change| change.replaced_tasks);
+        differences.extend(Difference::between(what("replaced"), &expected, &replaced));
+    }
+
+    let pending = plan
+        .unplaced
+        .iter()
+        .filter(|unplaced| service_of(&unplaced.task) == name)
+        .count();
+    differences.extend(Difference::between(
+        what("pending"),
+        &real.pending,
+        &pending,
+    ));
+
+    if let Some(expected) = real.job_ran_again {
+        let runs_again = plan.reruns.iter().any(|job| job == name);
+        differences.extend(Difference::between(
+            what("runs again"),
+            &expected,
+            &runs_again,
         ));
     }
-    Verdict::of(found.into_iter().flatten().collect())
+    differences
 }
 
 fn service_of(task: &str) -> &str {
     task.rsplit_once('.').map_or(task, |(service, _)| service)
 }
 
-fn plan(real: &Recorded, objects: &[Value]) -> Option<DeploymentPlan> {
-    let answer = |lines: &Vec<usize>| {
-        lines
+/// Imports the answers of the Engine API from just before a deployment.
+fn import_snapshot(real: &Recorded, objects: &[Value]) -> Option<ParsedScenario> {
+    let mut texts = Vec::new();
+    for lines in &real.before {
+        let answer: Option<Value> = lines
             .iter()
-            .map(|&it| objects.get(it).cloned())
-            .collect::<Option<Value>>()
-    };
-    let texts = real
-        .before
-        .iter()
-        .map(|lines| Some(answer(lines)?.to_string()));
-    let texts: Vec<String> = texts.collect::<Option<_>>()?;
+            .map(|&line| objects.get(line).cloned())
+            .collect();
+        texts.push(answer?.to_string());
+    }
+
     let inputs: Vec<_> = texts.iter().map(|text| InspectOutput { text }).collect();
     let text = ParsedScenario::from(import(&inputs, false).scenario?).to_yaml();
-    let (mut scenario, _) = ParsedScenario::parse(&text).ok()?;
+    let (scenario, _) = ParsedScenario::parse(&text).ok()?;
+    Some(scenario)
+}
+
+/// Plans a deployment for its snapshot. Returns `None` if the snapshot cannot be simulated.
+fn plan(real: &Recorded, objects: &[Value]) -> Option<DeploymentPlan> {
+    let mut scenario = import_snapshot(real, objects)?;
     let path = |name: &String| format!("{FOLDER}/{name}");
     scenario.files.extend(
         real.files
@@ -174,7 +190,8 @@ fn plan(real: &Recorded, objects: &[Value]) -> Option<DeploymentPlan> {
             .map(|(name, text)| (path(name), text.clone())),
     );
     scenario.environment.extend(real.environment.clone());
-    let question = Deployment {
+
+    let deployment = Deployment {
         stack: real.stack.clone(),
         files: real.compose_files.iter().map(path).collect(),
         prune: real.prune,
@@ -182,5 +199,5 @@ fn plan(real: &Recorded, objects: &[Value]) -> Option<DeploymentPlan> {
     };
     let mut simulation = Simulation::start(&scenario, &RunOptions::default()).ok()?;
     simulation.run_to_end();
-    Some(question.plan(&simulation, &scenario, &PlanOptions::default()))
+    Some(deployment.plan(&simulation, &scenario, &PlanOptions::default()))
 }

@@ -13,7 +13,7 @@ use swarmlab_core::model::{
 };
 use swarmlab_core::swarm::Swarm;
 
-use super::scene::{self, Mould};
+use super::scene::{self, VectorTaskTemplate};
 use super::{Difference, Report, Source, Verdict};
 
 /// A line of `placement-exact.jsonl`.
@@ -67,6 +67,8 @@ struct Expectation {
     err_settled: String,
 }
 
+/// The service whose tasks are placed. It is created first.
+const SERVICE: ServiceId = ServiceId(0);
 /// The spec version of the service. Any number would do.
 const SPEC_VERSION: u64 = 1;
 
@@ -94,49 +96,63 @@ pub fn judge(vector: &Vector) -> Verdict {
     Verdict::of(differences.into_iter().flatten().collect())
 }
 
-/// Plays a line on the model.
-fn play(vector: &Vector) -> Expectation {
-    const SERVICE: ServiceId = ServiceId(0);
-    let mould = mould(&vector.service, SERVICE);
-    let mut swarm = Swarm::founded(scene::settings(), |tx| {
+/// Creates a swarm with the nodes of a line, and the tasks that they already have.
+fn initial_swarm(vector: &Vector, template: &VectorTaskTemplate) -> Swarm {
+    Swarm::founded(scene::settings(), |tx| {
         tx.create_service(scene::service("service", SPEC_VERSION));
         let other = tx.create_service(scene::service("other", SPEC_VERSION));
-        let other = Mould {
+        let other = VectorTaskTemplate {
             service: Some(other),
-            ..Mould::default()
+            ..VectorTaskTemplate::default()
         };
+
         for described in &vector.nodes {
             let node = tx.create_node(node(described));
             let existing = [
-                (&mould, described.tasks_of_service, TaskState::Running),
+                (template, described.tasks_of_service, TaskState::Running),
                 (
-                    &mould,
+                    template,
                     described.stopping_tasks_of_service,
                     TaskState::Shutdown,
                 ),
                 (&other, described.other_tasks, TaskState::Running),
             ];
-            for (mould, count, desired) in existing {
+            for (template, count, desired) in existing {
                 for _ in 0..count {
-                    tx.create_task(mould.on_node(node, TaskState::Running, desired));
+                    tx.create_task(template.on_node(node, TaskState::Running, desired));
                 }
             }
         }
-    });
+    })
+}
+
+/// Tells the scheduler of the recent failures on each node.
+fn remember_failures(vector: &Vector, swarm: &mut Swarm) {
     let now = swarm.kernel.now;
-    if let Some(scheduler) = &mut swarm.leader.scheduler {
-        for (index, node) in vector.nodes.iter().enumerate() {
-            for _ in 0..node.recent_failures {
-                let node = NodeId::from_index(index);
-                scheduler.remember_failure(Some(SERVICE), SPEC_VERSION, node, now);
-            }
+    let Some(scheduler) = &mut swarm.leader.scheduler else {
+        return;
+    };
+    for (index, node) in vector.nodes.iter().enumerate() {
+        let id = NodeId::from_index(index);
+        for _ in 0..node.recent_failures {
+            scheduler.remember_failure(Some(SERVICE), SPEC_VERSION, id, now);
         }
     }
+}
+
+/// Plays a line on the model.
+fn play(vector: &Vector) -> Expectation {
+    let template = task_template(&vector.service, SERVICE);
+    let mut swarm = initial_swarm(vector, &template);
+    remember_failures(vector, &mut swarm);
+
+    let now = swarm.kernel.now;
     swarm.write(|tx| {
         for slot in 1..=vector.service.tasks {
-            tx.create_task(mould.pending(slot, None, now));
+            tx.create_task(template.pending(slot, None, now));
         }
     });
+
     // One step is one scheduling attempt. If it writes a new error text, the scheduler tries again.
     swarm.step();
     let first = observe(vector, &swarm, SERVICE);
@@ -148,30 +164,28 @@ fn play(vector: &Vector) -> Expectation {
     }
 }
 
-/// The current placement of the new tasks.
+/// The current placement of the new tasks. Their current error text is in `err_settled`.
 fn observe(vector: &Vector, swarm: &Swarm, service: ServiceId) -> Expectation {
     let mut seen = Expectation::default();
     // Only the new tasks have a slot.
     let tasks = swarm.kernel.store.tasks_of_service(service);
     for task in tasks.filter(|task| task.slot > 0) {
-        match task.node_id {
-            Some(node) => {
-                let name = vector.nodes[node.index()].id.clone();
-                *seen.placed.entry(name).or_default() += 1;
-            }
-            None => {
-                let text = task.status.err.as_str();
-                if seen.unplaced > 0 && seen.err_settled != text {
-                    // The tasks of a group share their text. If they do not, show all texts, so
-                    // that the comparison fails.
-                    seen.err_settled.push_str(" | ");
-                    seen.err_settled.push_str(text);
-                } else {
-                    text.clone_into(&mut seen.err_settled);
-                }
-                seen.unplaced += 1;
-            }
+        if let Some(node) = task.node_id {
+            let name = vector.nodes[node.index()].id.clone();
+            *seen.placed.entry(name).or_default() += 1;
+            continue;
         }
+
+        let text = task.status.err.as_str();
+        if seen.unplaced > 0 && seen.err_settled != text {
+            // The tasks of a group share their text. If they do not, show all texts, so that the
+            // comparison fails.
+            seen.err_settled.push_str(" | ");
+            seen.err_settled.push_str(text);
+        } else {
+            text.clone_into(&mut seen.err_settled);
+        }
+        seen.unplaced += 1;
     }
     seen
 }
@@ -196,6 +210,7 @@ fn node(described: &VectorNode) -> swarmlab_core::model::Node {
         engine: Some(Engine::default()),
         ..NodeDescription::default()
     };
+
     let spec = NodeSpec {
         annotations: Annotations {
             name: String::new(),
@@ -207,7 +222,7 @@ fn node(described: &VectorNode) -> swarmlab_core::model::Node {
     scene::node(spec, described.state, description)
 }
 
-fn mould(described: &VectorService, service: ServiceId) -> Mould {
+fn task_template(described: &VectorService, service: ServiceId) -> VectorTaskTemplate {
     let generic = described.reserve_generic.iter().map(|(kind, &value)| {
         let kind = kind.clone();
         GenericRequest { kind, value }
@@ -221,6 +236,7 @@ fn mould(described: &VectorService, service: ServiceId) -> Mould {
         os: "linux".to_owned(),
         architecture: described.platform_arch.clone(),
     });
+
     let spec = TaskSpec {
         resources: ResourceRequirements {
             reservations,
@@ -234,17 +250,18 @@ fn mould(described: &VectorService, service: ServiceId) -> Mould {
         },
         ..TaskSpec::default()
     };
-    let mut mould = Mould {
+
+    let mut template = VectorTaskTemplate {
         service: Some(service),
         version: Some(SPEC_VERSION),
         spec: Arc::new(spec),
-        ..Mould::default()
+        ..VectorTaskTemplate::default()
     };
     if described.host_port != 0 {
         let port = scene::port(PortProtocol::Tcp, described.host_port, PublishMode::Host);
-        mould.set_ports(vec![port]);
+        template.set_ports(vec![port]);
     }
-    mould
+    template
 }
 
 #[cfg(test)]

@@ -45,17 +45,19 @@ struct RecordedTrial {
     engine: String,
     managers: usize,
     fault: TrialFault,
+    /// The time and the winner of each election.
     elected: Vec<(f64, String)>,
     workers: BTreeMap<String, RecordedWorker>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
 struct RecordedWorker {
-    /// When it gave its session up.
+    /// When the worker gave its session up.
     #[serde(default)]
     noticed: Option<f64>,
-    /// When it had a new one.
+    /// When the worker had a new session.
     session: Option<f64>,
+    /// The time and the new state of each change of its node.
     states: Vec<(f64, String)>,
 }
 
@@ -69,39 +71,46 @@ struct TrialGroup {
 
 /// Judges the recorded trials, each kind as one distribution.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
-    let all: Vec<RecordedTrial> = source.lines("failover")?;
-    report.note_engines("failover", all.iter().map(|it| it.engine.as_str()));
+    let trials: Vec<RecordedTrial> = source.lines("failover")?;
+    report.note_engines("failover", trials.iter().map(|it| it.engine.as_str()));
+
     let mut counts: BTreeMap<_, OutcomeCounts> = BTreeMap::new();
-    for trial in &all {
-        let own = counts.entry((trial.fault, trial.managers)).or_default();
+    for trial in &trials {
+        let group_counts = counts.entry((trial.fault, trial.managers)).or_default();
         for outcome in trial.workers.values().filter_map(|it| it.outcome(trial)) {
-            *own.entry(outcome).or_default() += 1;
+            *group_counts.entry(outcome).or_default() += 1;
         }
     }
-    let groups = counts
+
+    let groups: Vec<TrialGroup> = counts
         .into_iter()
         .map(|((fault, managers), counts)| TrialGroup {
             name: format!("{fault:?} of {managers} managers"),
             fault,
             managers,
             counts,
-        });
-    let groups: Vec<TrialGroup> = groups.collect();
+        })
+        .collect();
     report.judge_all(&groups, |it| ("failover".to_owned(), &it.name), judge);
     Ok(())
 }
 
 impl RecordedWorker {
-    /// None if the worker has kept its session.
+    /// Returns the bucket that the worker counts in, or `None` if it has kept its session.
     fn outcome(&self, trial: &RecordedTrial) -> Option<String> {
-        let down = self.states.iter().find(|it| it.1 == "down");
+        let down_at_s = self
+            .states
+            .iter()
+            .find(|(_, state)| state == "down")
+            .map(|&(at, _)| at);
         if trial.fault == TrialFault::Workers {
-            let margin_ms = to_ms(down?.0).saturating_sub(to_ms(self.noticed?));
-            return Some(outcome(margin_ms, &MARGIN_LIMITS_MS));
+            let margin_ms = to_ms(down_at_s?).saturating_sub(to_ms(self.noticed?));
+            return Some(time_bucket(margin_ms, &MARGIN_LIMITS_MS));
         }
-        let from_ms = trial.elected.last().map_or(0, |it| to_ms(it.0));
+
+        let from_ms = trial.elected.last().map_or(0, |&(at, _)| to_ms(at));
         let session_ms = to_ms(self.session?).saturating_sub(from_ms);
-        Some(session_outcome(session_ms, down.is_some()))
+        Some(session_outcome(session_ms, down_at_s.is_some()))
     }
 }
 
@@ -114,13 +123,15 @@ fn session_outcome(session_ms: u64, was_down: bool) -> String {
     if was_down {
         "marked down".to_owned()
     } else {
-        outcome(session_ms, &SESSION_LIMITS_MS)
+        time_bucket(session_ms, &SESSION_LIMITS_MS)
     }
 }
 
-fn outcome(time_ms: u64, limits_ms: &[u64]) -> String {
-    let limit_ms = limits_ms.iter().find(|&&it| time_ms <= it);
-    limit_ms.map_or("later".to_owned(), |it| format!("within {it:5} ms"))
+fn time_bucket(time_ms: u64, limits_ms: &[u64]) -> String {
+    match limits_ms.iter().find(|&&limit_ms| time_ms <= limit_ms) {
+        Some(limit_ms) => format!("within {limit_ms:5} ms"),
+        None => "later".to_owned(),
+    }
 }
 
 fn judge(recorded: &TrialGroup) -> Verdict {
@@ -136,9 +147,7 @@ fn judge(recorded: &TrialGroup) -> Verdict {
     }])
 }
 
-/// Plays the failure with each seed, and counts the outcomes of the workers that lost their
-/// session.
-fn draw(recorded: &TrialGroup) -> anyhow::Result<OutcomeCounts> {
+fn scenario_text(recorded: &TrialGroup) -> String {
     let faults: &[(SimTime, &str)] = match recorded.fault {
         TrialFault::Leader => &[(FAULT_AT, "crash: manager1")],
         TrialFault::Follower => &[(FAULT_AT, "crash: manager2")],
@@ -149,22 +158,35 @@ fn draw(recorded: &TrialGroup) -> anyhow::Result<OutcomeCounts> {
             (POWER_OFF_AT, "crash: manager1"),
         ],
     };
+
     let steps = faults
         .iter()
         .map(|(at, fault)| format!("{{at: {at}, {fault}}}"));
-    let text = format!(
+    format!(
         "cluster: {{managers: {}, workers: 8}}\nsteps: [{}]\nuntil: 5m",
         recorded.managers,
         steps.collect::<Vec<_>>().join(", ")
-    );
-    let (scenario, _) = (ParsedScenario::parse(&text).ok()).context("the scenario is not valid")?;
+    )
+}
+
+/// Plays the failure with each seed, and counts the outcomes of the workers that lost their
+/// session.
+fn draw(recorded: &TrialGroup) -> anyhow::Result<OutcomeCounts> {
+    let (scenario, _) = ParsedScenario::parse(&scenario_text(recorded))
+        .ok()
+        .context("the scenario is not valid")?;
+
     let mut counts = OutcomeCounts::new();
     for seed in 1..=SEED_COUNT {
         let mut options = RunOptions::default();
-        (options.seed, options.forget_past, options.untraced) = (Some(seed), true, true);
+        options.seed = Some(seed);
+        options.forget_past = true;
+        options.untraced = true;
         options.notes_choices = true;
-        let run = Simulation::start(&scenario, &options).ok();
-        let mut run = run.context("the scenario is not simulated")?;
+        let mut run = Simulation::start(&scenario, &options)
+            .ok()
+            .context("the scenario is not simulated")?;
+
         let outcomes = match recorded.fault {
             TrialFault::Workers => Vec::from_iter(margin(&mut run)),
             _ => sessions(&mut run),
@@ -188,27 +210,31 @@ fn margin(run: &mut Simulation) -> Option<String> {
     };
     let margin_ns =
         delay_ns(ChoiceKind::LossNoticed)?.saturating_sub(delay_ns(ChoiceKind::LeaderMissed)?);
-    Some(outcome(margin_ns / MILLISECOND, &MARGIN_LIMITS_MS))
+    Some(time_bucket(margin_ns / MILLISECOND, &MARGIN_LIMITS_MS))
 }
 
 /// The outcome of each worker that starts a new session, which the leader writes into its node.
 fn sessions(run: &mut Simulation) -> Vec<String> {
-    let (mut from, mut outcomes) = (FAULT_AT, BTreeMap::new());
+    let mut measured_from = FAULT_AT;
+    let mut outcomes = BTreeMap::new();
     while run.step() {
-        let (store, now) = (&run.swarm().kernel.store, run.moment().time);
+        let store = &run.swarm().kernel.store;
+        let now = run.moment().time;
         for node in store.nodes().filter(|it| it.role == NodeRole::Worker) {
             if now <= FAULT_AT || node.meta.updated_at != now {
                 continue;
             }
+
             let is_down = match node.status.state {
                 NodeState::Ready => false,
                 NodeState::Down => true,
+                // A new leader sets all nodes to UNKNOWN. Times then count from its election.
                 _ => {
-                    from = now;
+                    measured_from = now;
                     continue;
                 }
             };
-            let outcome = session_outcome(now.since(from) / MILLISECOND, is_down);
+            let outcome = session_outcome(now.since(measured_from) / MILLISECOND, is_down);
             outcomes.entry(node.id).or_insert(outcome);
         }
     }

@@ -12,6 +12,9 @@ use super::{Difference, Report, Source, Verdict};
 
 /// The model runs with this many seeds, and the median counts.
 const SEED_COUNT: u64 = 5;
+/// The number of failed requests may differ by this many, or by [`TOLERANCE_PERCENT`].
+const TOLERANCE_REQUESTS: u64 = 3;
+const TOLERANCE_PERCENT: u64 = 15;
 
 /// The numbers of a client's requests by result: `ok`, `refused`, `connect_timeout` and so on.
 pub type Results = BTreeMap<String, u64>;
@@ -43,26 +46,17 @@ pub fn judge(experiment: &Experiment) -> Verdict {
     let played = match play(&experiment.scenario) {
         Ok(played) => played,
         Err(problem) => {
-            return Verdict::of(
-                Difference::between("the scenario", "a run", &problem)
-                    .into_iter()
-                    .collect(),
-            );
+            let difference = Difference::between("the scenario", "a run", &problem);
+            return Verdict::of(difference.into_iter().collect());
         }
     };
+
     let clients = experiment.runs.first().into_iter().flat_map(BTreeMap::keys);
     let differences = clients.filter_map(|client| {
         let results = experiment.runs.iter().filter_map(|run| run.get(client));
-        let failed = |results: &Results| {
-            results
-                .iter()
-                .filter(|it| it.0 != "ok")
-                .map(|it| it.1)
-                .sum()
-        };
-        let real: Vec<u64> = results.map(failed).collect();
+        let real: Vec<u64> = results.map(failed_count).collect();
         let median = played.get(client).map(|counts| counts[counts.len() / 2]);
-        let agrees = median.is_some_and(|ours| real.iter().any(|&theirs| is_close(ours, theirs)));
+        let agrees = median.is_some_and(|model| real.iter().any(|&count| is_close(model, count)));
         (!agrees).then(|| Difference {
             what: format!("failed requests of {client}"),
             expected: format!("{real:?}"),
@@ -72,14 +66,22 @@ pub fn judge(experiment: &Experiment) -> Verdict {
     Verdict::of(differences.collect())
 }
 
-/// Within 15 % or 3 requests, and at most 1 where no real request failed.
-fn is_close(ours: u64, theirs: u64) -> bool {
-    let off = ours.abs_diff(theirs);
-    if theirs == 0 {
-        off <= 1
-    } else {
-        off <= 3 || off * 100 <= theirs * 15
+fn failed_count(results: &Results) -> u64 {
+    results
+        .iter()
+        .filter(|(result, _)| *result != "ok")
+        .map(|(_, count)| count)
+        .sum()
+}
+
+/// Whether two numbers of failed requests agree. Where no real request failed, at most one may
+/// fail in the model.
+fn is_close(model: u64, real: u64) -> bool {
+    if real == 0 {
+        return model <= 1;
     }
+    let deviation = model.abs_diff(real);
+    deviation <= TOLERANCE_REQUESTS || deviation * 100 <= real * TOLERANCE_PERCENT
 }
 
 /// The sorted numbers of failed requests of each client that has sent any, one for each seed.
@@ -97,10 +99,11 @@ fn play(text: &str) -> Result<BTreeMap<String, Vec<u64>>, String> {
         if let Some(problem) = swarmlab_core::report::problems::of(&run, &[]).first() {
             return Err(problem.to_string());
         }
-        for client in traffic::sums(&run)
-            .into_iter()
-            .filter(|it| it.counts.sent > 0)
-        {
+
+        for client in traffic::sums(&run) {
+            if client.counts.sent == 0 {
+                continue;
+            }
             let counts = failed.entry(client.client).or_default();
             counts.push(client.counts.sent - client.counts.ok);
             counts.sort_unstable();

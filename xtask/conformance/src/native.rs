@@ -14,12 +14,12 @@ use swarmlab_core::simulation::{RunOptions, Simulation};
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
 enum Played {
-    /// It was played to its end.
+    /// The scenario was played to its end.
     Ended {
         fingerprint: String,
         timeline: String,
     },
-    /// It is invalid.
+    /// The scenario is invalid.
     Refused(String),
 }
 
@@ -34,17 +34,19 @@ pub fn play(file: &Path) -> anyhow::Result<String> {
 }
 
 fn play_text(text: &str) -> Played {
-    let played = || -> Result<Played, Diagnostics> {
-        let (scenario, _) = ParsedScenario::parse(text)?;
-        let mut simulation = Simulation::start(&scenario, &RunOptions::default())?;
-        simulation.run_to_end();
-        let store = &simulation.swarm().kernel.store;
-        let lines = timeline::lines(simulation.records(), store, &scenario);
-        Ok(Played::Ended {
-            fingerprint: simulation.fingerprint().to_string(),
-            timeline: timeline::text(&lines),
-        })
-    };
-    let refuse = |why: Diagnostics| Played::Refused(why.render(text, "scenario", false));
-    played().unwrap_or_else(refuse)
+    try_play_text(text)
+        .unwrap_or_else(|diagnostics| Played::Refused(diagnostics.render(text, "scenario", false)))
+}
+
+fn try_play_text(text: &str) -> Result<Played, Diagnostics> {
+    let (scenario, _) = ParsedScenario::parse(text)?;
+    let mut simulation = Simulation::start(&scenario, &RunOptions::default())?;
+    simulation.run_to_end();
+
+    let store = &simulation.swarm().kernel.store;
+    let lines = timeline::lines(simulation.records(), store, &scenario);
+    Ok(Played::Ended {
+        fingerprint: simulation.fingerprint().to_string(),
+        timeline: timeline::text(&lines),
+    })
 }

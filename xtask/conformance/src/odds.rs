@@ -39,6 +39,7 @@ pub struct RecordedOdds {
     /// The nodes in the order of their IDs, if the leader has changed.
     #[serde(default)]
     by_id: Vec<String>,
+    /// The command.
     run: String,
     outcome: CountedOutcome,
     counts: OutcomeCounts,
@@ -61,10 +62,10 @@ enum CountedOutcome {
 /// Judges all recorded odds.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     for file in ["odds", "joins"] {
-        let all: Vec<RecordedOdds> = source.lines(file)?;
-        report.note_engines(file, all.iter().map(|it| it.engine.as_str()));
+        let recorded: Vec<RecordedOdds> = source.lines(file)?;
+        report.note_engines(file, recorded.iter().map(|it| it.engine.as_str()));
         report.judge_all(
-            &all,
+            &recorded,
             |it| (file.to_owned(), &it.name),
             |it| judge(it, TieRule::Realistic),
         );
@@ -93,15 +94,11 @@ fn misfit(recorded: &RecordedOdds, rule: TieRule) -> anyhow::Result<Option<Outco
         .context("the scenario is not valid")?;
     scenario.set_tie_rule(rule);
     let is_large = scenario.nodes.len() > SMALL_NODE_COUNT_MAX;
-    let seeds = (1..=SEED_MAX).filter(|&seed| {
-        let ids = IdTexts::new(seed);
-        recorded.by_id.is_sorted_by_key(|name| {
-            let index = scenario.nodes.iter().position(|it| it.name == *name);
-            index.map(|it| ids.text(NodeId::from_index(it)))
-        })
-    });
+    let swarm_count = if is_large { SWARM_COUNT } else { 1 };
+    let seeds = (1..=SEED_MAX).filter(|&seed| gives_id_order(seed, &scenario, &recorded.by_id));
+
     let mut counts = OutcomeCounts::new();
-    for seed in seeds.take(if is_large { SWARM_COUNT } else { 1 }) {
+    for seed in seeds.take(swarm_count) {
         counts = draw(recorded, &scenario, seed)?;
         let is_fit = if is_large {
             fits(&by_rank(&recorded.counts), &by_rank(&counts))
@@ -115,6 +112,15 @@ fn misfit(recorded: &RecordedOdds, rule: TieRule) -> anyhow::Result<Option<Outco
     Ok(Some(counts))
 }
 
+/// Whether the nodes with these names get ascending IDs with a seed.
+fn gives_id_order(seed: u64, scenario: &ParsedScenario, names: &[String]) -> bool {
+    let ids = IdTexts::new(seed);
+    names.is_sorted_by_key(|name| {
+        let index = scenario.nodes.iter().position(|node| node.name == *name)?;
+        Some(ids.text(NodeId::from_index(index)))
+    })
+}
+
 /// Repeats the command on copies of one simulated swarm.
 fn draw(
     recorded: &RecordedOdds,
@@ -122,11 +128,14 @@ fn draw(
     seed: u64,
 ) -> anyhow::Result<OutcomeCounts> {
     let mut options = RunOptions::default();
-    (options.seed, options.forget_past, options.untraced) = (Some(seed), true, true);
+    options.seed = Some(seed);
+    options.forget_past = true;
+    options.untraced = true;
     let mut before = Simulation::start(scenario, &options)
         .ok()
         .context("the scenario is not simulated")?;
     before.run_to_end();
+
     let duration_ns = match recorded.outcome {
         CountedOutcome::Nodes | CountedOutcome::Services => 100 * MILLISECOND,
         CountedOutcome::Slots => MINUTE,
@@ -138,15 +147,15 @@ fn draw(
         copy.choose(ChoiceList::default(), Some(seed * DRAW_COUNT + number));
         copy.type_line(scenario.first_manager(), &recorded.run);
         copy.run_until(copy.moment().time + duration_ns);
-        *counts
-            .entry(recorded.outcome.of(&copy, before.moment().time).join(" "))
-            .or_default() += 1;
+
+        let outcome = recorded.outcome.observe(&copy, before.moment().time);
+        *counts.entry(outcome.join(" ")).or_default() += 1;
     }
     Ok(counts)
 }
 
 impl CountedOutcome {
-    fn of(self, run: &Simulation, typed_at: SimTime) -> Vec<String> {
+    fn observe(self, run: &Simulation, typed_at: SimTime) -> Vec<String> {
         let store = &run.swarm().kernel.store;
         let tasks = store.tasks().filter(|it| it.is_wanted());
         match self {
@@ -176,8 +185,10 @@ impl CountedOutcome {
 fn by_rank(counts: &OutcomeCounts) -> OutcomeCounts {
     let mut sorted: Vec<u32> = counts.values().copied().collect();
     sorted.sort_unstable();
-    let ranked = sorted.into_iter().rev().enumerate();
-    ranked
+    sorted
+        .into_iter()
+        .rev()
+        .enumerate()
         .map(|(rank, count)| (rank.to_string(), count))
         .collect()
 }
@@ -191,13 +202,22 @@ fn by_rank(counts: &OutcomeCounts) -> OutcomeCounts {
 pub(crate) fn fits(real: &OutcomeCounts, model: &OutcomeCounts) -> bool {
     /// The 99.9th percentile of the standard normal distribution.
     const Z: f64 = 3.09;
-    let [real_sum, model_sum] = [real, model].map(|it| f64::from(it.values().sum::<u32>()));
-    let (mut statistic, mut freedom) = (0.0, -1.0_f64);
-    for outcome in real.keys().chain(model.keys()).collect::<BTreeSet<_>>() {
-        let [a, b] = [real, model].map(|it| f64::from(it.get(outcome).copied().unwrap_or(0)));
-        statistic += (a * model_sum - b * real_sum).powi(2) / (real_sum * model_sum * (a + b));
+
+    let real_sum = f64::from(real.values().sum::<u32>());
+    let model_sum = f64::from(model.values().sum::<u32>());
+    let outcomes: BTreeSet<_> = real.keys().chain(model.keys()).collect();
+
+    let mut statistic = 0.0;
+    // The degrees of freedom are one less than the number of outcomes.
+    let mut freedom = -1.0_f64;
+    for outcome in outcomes {
+        let real_count = f64::from(real.get(outcome).copied().unwrap_or(0));
+        let model_count = f64::from(model.get(outcome).copied().unwrap_or(0));
+        let deviation = real_count * model_sum - model_count * real_sum;
+        statistic += deviation.powi(2) / (real_sum * model_sum * (real_count + model_count));
         freedom += 1.0;
     }
+
     // Wilson and Hilferty's approximation gives the percentile of the chi-squared distribution.
     let variance = 2.0 / (9.0 * freedom.max(1.0));
     statistic <= freedom * (1.0 - variance + Z * variance.sqrt()).powi(3)

@@ -5,12 +5,14 @@ use serde::Deserialize;
 use swarmlab_core::chance::{Choice, ChoiceKind, ChoiceValue};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::{MILLISECOND, MINUTE};
+use swarmlab_core::time::{MILLISECOND, MINUTE, SimTime};
 
 use super::{Difference, Report, Source, Verdict};
 
 /// The model plays each outage with this many seeds.
 const SEED_COUNT: u64 = 30;
+/// The model has to have a leader within this time of the repair.
+const RECOVERY_MAX_NS: u64 = 10 * MINUTE;
 
 /// An outage that cost a real swarm its quorum.
 #[derive(Clone, Debug, Deserialize)]
@@ -28,19 +30,17 @@ struct RecordedRecovery {
 
 /// Judges all recorded outages.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
-    let all: Vec<RecordedRecovery> = source.lines("recovery")?;
-    report.note_engines("recovery", all.iter().map(|it| it.engine.as_str()));
-    report.judge_all(&all, |it| ("recovery".to_owned(), &it.name), judge);
+    let outages: Vec<RecordedRecovery> = source.lines("recovery")?;
+    report.note_engines("recovery", outages.iter().map(|it| it.engine.as_str()));
+    report.judge_all(&outages, |it| ("recovery".to_owned(), &it.name), judge);
     Ok(())
 }
 
 fn judge(recorded: &RecordedRecovery) -> Verdict {
     let real_ms = recorded.leader_after_ms;
     let actual = match times_ms(recorded) {
-        Ok(all) if all.iter().any(|&it| it <= real_ms) && all.iter().any(|&it| it >= real_ms) => {
-            return Verdict::Agree;
-        }
-        Ok(all) => format!("{all:?}"),
+        Ok(times) if spans(&times, real_ms) => return Verdict::Agree,
+        Ok(times) => format!("{times:?}"),
         Err(why) => why.to_string(),
     };
     Verdict::Disagree(vec![Difference {
@@ -50,6 +50,11 @@ fn judge(recorded: &RecordedRecovery) -> Verdict {
     }])
 }
 
+/// Whether `real_ms` lies between the shortest and the longest of the times.
+fn spans(times_ms: &[u64], real_ms: u64) -> bool {
+    times_ms.iter().any(|&time| time <= real_ms) && times_ms.iter().any(|&time| time >= real_ms)
+}
+
 /// Returns the times of free draws and of the earliest `redial`. Only a routed network also gets
 /// the latest.
 fn times_ms(recorded: &RecordedRecovery) -> anyhow::Result<Vec<u64>> {
@@ -57,32 +62,43 @@ fn times_ms(recorded: &RecordedRecovery) -> anyhow::Result<Vec<u64>> {
         .ok()
         .context("the scenario is not valid")?;
     let repaired_at = scenario.steps.last().context("it has no steps")?.at;
-    let latest = recorded.routed.then_some(Some(ChoiceValue::Latest));
-    let mut all = Vec::new();
-    for redial in [None, Some(ChoiceValue::Earliest)]
-        .into_iter()
-        .chain(latest)
-    {
-        scenario.choices = redial
-            .into_iter()
-            .map(|it| Choice::new(ChoiceKind::Redial, it))
-            .collect();
+
+    let redial = |value| vec![Choice::new(ChoiceKind::Redial, value)];
+    let mut choice_lists = vec![Vec::new(), redial(ChoiceValue::Earliest)];
+    if recorded.routed {
+        choice_lists.push(redial(ChoiceValue::Latest));
+    }
+
+    let mut times = Vec::new();
+    for choices in choice_lists {
+        scenario.choices = choices.into();
         for seed in 1..=SEED_COUNT {
-            let mut options = RunOptions::default();
-            (options.seed, options.forget_past, options.untraced) = (Some(seed), true, true);
-            let mut run = Simulation::start(&scenario, &options)
-                .ok()
-                .context("the scenario is not simulated")?;
-            run.run_until(repaired_at);
-            while !run.swarm().can_act() {
-                let is_due = run
-                    .next_at()
-                    .is_some_and(|at| at < repaired_at + 10 * MINUTE);
-                anyhow::ensure!(is_due, "no leader with seed {seed}");
-                run.step();
-            }
-            all.push(run.moment().time.since(repaired_at) / MILLISECOND);
+            times.push(leader_after_ms(&scenario, seed, repaired_at)?);
         }
     }
-    Ok(all)
+    Ok(times)
+}
+
+/// Plays an outage, and returns the time from its repair until there is a leader.
+fn leader_after_ms(
+    scenario: &ParsedScenario,
+    seed: u64,
+    repaired_at: SimTime,
+) -> anyhow::Result<u64> {
+    let mut options = RunOptions::default();
+    options.seed = Some(seed);
+    options.forget_past = true;
+    options.untraced = true;
+    let mut run = Simulation::start(scenario, &options)
+        .ok()
+        .context("the scenario is not simulated")?;
+
+    run.run_until(repaired_at);
+    let deadline = repaired_at + RECOVERY_MAX_NS;
+    while !run.swarm().can_act() {
+        let has_event_left = run.next_at().is_some_and(|at| at < deadline);
+        anyhow::ensure!(has_event_left, "no leader with seed {seed}");
+        run.step();
+    }
+    Ok(run.moment().time.since(repaired_at) / MILLISECOND)
 }

@@ -72,7 +72,7 @@ pub(super) fn port(protocol: PortProtocol, port: u32, publish_mode: PublishMode)
 
 /// A template for the tasks of one spec.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Mould {
+pub(super) struct VectorTaskTemplate {
     pub(super) service: Option<ServiceId>,
     pub(super) version: Option<u64>,
     pub(super) spec: Arc<TaskSpec>,
@@ -80,7 +80,7 @@ pub(super) struct Mould {
     pub(super) endpoint: Option<Arc<Endpoint>>,
 }
 
-impl Mould {
+impl VectorTaskTemplate {
     /// Sets the published ports of the tasks.
     pub(super) fn set_ports(&mut self, ports: Vec<PortConfig>) {
         self.endpoint = (!ports.is_empty()).then(|| {

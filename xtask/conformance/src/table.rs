@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::iter::Sum;
 
 use super::known::Rule;
 use super::summary::Figures;
@@ -59,6 +60,33 @@ impl Difference {
     }
 }
 
+/// The numbers of lines by their verdict.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct VerdictCounts {
+    pub(crate) agree: usize,
+    pub(crate) known: usize,
+    pub(crate) not_yet: usize,
+    pub(crate) disagree: usize,
+}
+
+impl VerdictCounts {
+    /// The counts in the order of the table's columns.
+    fn cells(self) -> [usize; 4] {
+        [self.agree, self.known, self.not_yet, self.disagree]
+    }
+}
+
+impl Sum for VerdictCounts {
+    fn sum<I: Iterator<Item = Self>>(rows: I) -> Self {
+        rows.fold(Self::default(), |sum, row| Self {
+            agree: sum.agree + row.agree,
+            known: sum.known + row.known,
+            not_yet: sum.not_yet + row.not_yet,
+            disagree: sum.disagree + row.disagree,
+        })
+    }
+}
+
 /// The results of one kind.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Row {
@@ -73,7 +101,7 @@ pub struct Row {
 }
 
 impl Row {
-    fn take(&mut self, name: &str, verdict: Verdict) {
+    fn add(&mut self, name: &str, verdict: Verdict) {
         match verdict {
             Verdict::Agree => self.agree += 1,
             Verdict::Known(rule) => *self.known.entry(rule.title).or_default() += 1,
@@ -82,13 +110,13 @@ impl Row {
         }
     }
 
-    fn cells(&self) -> [usize; 4] {
-        [
-            self.agree,
-            self.known.values().sum(),
-            self.not_yet.values().sum(),
-            self.disagree.len(),
-        ]
+    fn counts(&self) -> VerdictCounts {
+        VerdictCounts {
+            agree: self.agree,
+            known: self.known.values().sum(),
+            not_yet: self.not_yet.values().sum(),
+            disagree: self.disagree.len(),
+        }
     }
 }
 
@@ -97,7 +125,7 @@ impl Row {
 pub struct Report {
     only: Option<String>,
     rows: Vec<(String, Row)>,
-    /// What the rows do not tell.
+    /// Further figures for the page, besides the verdicts.
     pub figures: Figures,
 }
 
@@ -112,25 +140,26 @@ impl Report {
 
     /// Notes the versions of Docker that a kind was recorded with.
     pub fn note_engines<'e>(&mut self, kind: &'static str, engines: impl Iterator<Item = &'e str>) {
-        let known = self.figures.engines.entry(kind).or_default();
-        known.extend(engines.map(str::to_owned));
+        let versions = self.figures.engines.entry(kind).or_default();
+        versions.extend(engines.map(str::to_owned));
     }
 
     /// Whether a row is selected.
     pub fn wants(&self, row: &str) -> bool {
         self.only
             .as_deref()
-            .is_none_or(|only| row == only || row.split('/').next() == Some(only))
+            .is_none_or(|only| is_selected_by(row, only))
     }
 
     /// Judges one line.
     pub fn judge(&mut self, row: &str, name: &str, verdict: impl FnOnce() -> Verdict) {
         if self.wants(row) {
-            self.row(row).take(name, verdict());
+            self.row(row).add(name, verdict());
         }
     }
 
-    /// Judges many lines in parallel. The report keeps their order.
+    /// Judges many lines in parallel. The report keeps their order. `place` returns the row and the
+    /// name of a line.
     pub fn judge_all<T: Sync>(
         &mut self,
         lines: &[T],
@@ -139,15 +168,20 @@ impl Report {
     ) {
         let wanted: Vec<&T> = lines
             .iter()
-            .filter(|line| self.wants(&place(line).0))
+            .filter(|line| {
+                let (row, _) = place(line);
+                self.wants(&row)
+            })
             .collect();
+
         let verdicts = in_parallel(&wanted, |line| verdict(line));
         for (line, verdict) in wanted.into_iter().zip(verdicts) {
             let (row, name) = place(line);
-            self.row(&row).take(name, verdict);
+            self.row(&row).add(name, verdict);
         }
     }
 
+    /// Returns the row of this name, and adds it if it is new.
     fn row(&mut self, name: &str) -> &mut Row {
         let index = self.rows.iter().position(|(row, _)| row == name);
         let index = index.unwrap_or_else(|| {
@@ -163,34 +197,36 @@ impl Report {
     }
 
     /// The sum of all rows whose name is `name`, or begins with it and a slash.
-    pub fn total(&self, name: &str) -> [usize; 4] {
-        let rows = self
-            .rows()
-            .filter(|(row, _)| *row == name || row.split('/').next() == Some(name));
-        sum(rows.map(|(_, row)| row.cells()))
+    pub(crate) fn counts(&self, name: &str) -> VerdictCounts {
+        self.rows()
+            .filter(|(row, _)| is_selected_by(row, name))
+            .map(|(_, row)| row.counts())
+            .sum()
     }
 
-    /// The sum of all rows: agree, known difference, not yet, disagree.
-    pub fn sum(&self) -> [usize; 4] {
-        sum(self.rows().map(|(_, row)| row.cells()))
+    /// The sum of the rows that `name` selects: agree, known difference, not yet, disagree.
+    pub fn total(&self, name: &str) -> [usize; 4] {
+        self.counts(name).cells()
+    }
+
+    fn sum(&self) -> VerdictCounts {
+        self.rows().map(|(_, row)| row.counts()).sum()
     }
 
     /// How many lines disagree.
     pub fn disagreements(&self) -> usize {
-        self.rows().map(|(_, row)| row.disagree.len()).sum()
+        self.sum().disagree
     }
 
     /// How many lines cannot be played.
     pub fn not_yet(&self) -> usize {
-        self.rows()
-            .map(|(_, row)| row.not_yet.values().sum::<usize>())
-            .sum()
+        self.sum().not_yet
     }
 
     /// The table in Markdown.
     pub fn table(&self) -> String {
-        let name_width = self.rows.iter().map(|(name, _)| name.len()).max();
-        let name_width = name_width.unwrap_or(0).max("kind".len());
+        let longest_name = self.rows.iter().map(|(name, _)| name.len()).max();
+        let name_width = longest_name.unwrap_or(0).max("kind".len());
         let mut text = String::new();
         let mut line = |name: &str, cells: [String; 4]| {
             let [agree, known, not_yet, disagree] = cells;
@@ -199,6 +235,7 @@ impl Report {
                 "| {name:<name_width$} | {agree:>6} | {known:>16} | {not_yet:>7} | {disagree:>8} |"
             );
         };
+
         let titles = ["agree", "known difference", "not yet", "disagree"];
         line("kind", titles.map(str::to_owned));
         line(
@@ -206,9 +243,9 @@ impl Report {
             [6, 16, 7, 8].map(|width| format!("{}:", "-".repeat(width - 1))),
         );
         for (name, row) in self.rows() {
-            line(name, row.cells().map(|count| count.to_string()));
+            line(name, row.counts().cells().map(|count| count.to_string()));
         }
-        line("all", self.sum().map(|count| count.to_string()));
+        line("all", self.sum().cells().map(|count| count.to_string()));
         text
     }
 
@@ -259,20 +296,17 @@ impl Report {
     }
 }
 
-fn sum(rows: impl Iterator<Item = [usize; 4]>) -> [usize; 4] {
-    rows.fold([0; 4], |mut sum, cells| {
-        for (sum, cell) in sum.iter_mut().zip(cells) {
-            *sum += cell;
-        }
-        sum
-    })
+/// Whether `name` is the full name of a row, or the part before its slash.
+fn is_selected_by(row: &str, name: &str) -> bool {
+    row == name || row.split('/').next() == Some(name)
 }
 
 /// Applies `work` to every item, on as many threads as there are cores.
 fn in_parallel<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
+
     // Deal the items out one by one: neighbours in a file take about the same time.
-    let dealt = std::thread::scope(|scope| {
+    let mut results_by_thread = std::thread::scope(|scope| {
         let work = &work;
         let handles: Vec<_> = (0..threads)
             .map(|first| {
@@ -288,9 +322,9 @@ fn in_parallel<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> 
         };
         handles.into_iter().map(join).collect::<Vec<_>>()
     });
-    let mut dealt = dealt;
+
     (0..items.len())
-        .filter_map(|index| dealt[index % threads].next())
+        .filter_map(|index| results_by_thread[index % threads].next())
         .collect()
 }
 

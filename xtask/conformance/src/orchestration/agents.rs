@@ -5,7 +5,7 @@ use swarmlab_core::model::{Task, TaskState};
 use swarmlab_core::time::MILLISECOND;
 
 use super::Failing;
-use super::play::{Play, is_new};
+use super::play::{Play, distinct_slots, has_new_spec};
 
 /// Tasks exit this long after they are running, if the vector has an `exit`.
 const EXIT_AFTER_MS: u64 = 5;
@@ -21,10 +21,11 @@ pub(super) enum Act {
 
 impl<'v> Play<'v> {
     /// Schedules the agent's next action for a task, if there is one.
-    pub(super) fn consider(&mut self, task: &Task) {
+    pub(super) fn schedule_next_act(&mut self, task: &Task) {
         let Some(times) = &self.vector.agent else {
             return;
         };
+
         let state = task.status.state;
         let (act, delay_ms) = match task.desired_state {
             TaskState::Ready if state < TaskState::Ready => (Act::Prepare, times.prepare_ms),
@@ -35,11 +36,11 @@ impl<'v> Play<'v> {
             _ => return,
         };
         if !self.is_silent(task) && self.armed.insert((task.id, act)) {
-            self.after(delay_ms, task.id, act);
+            self.schedule(delay_ms, task.id, act);
         }
     }
 
-    fn after(&mut self, delay_ms: u64, task: TaskId, act: Act) {
+    fn schedule(&mut self, delay_ms: u64, task: TaskId, act: Act) {
         let at = self.swarm.kernel.now + delay_ms * MILLISECOND;
         self.act_count += 1;
         self.acts.insert((at, self.act_count), (task, act));
@@ -48,12 +49,13 @@ impl<'v> Play<'v> {
     /// Whether a task is on a node that is down or removed.
     fn is_silent(&self, task: &Task) -> bool {
         let is_lost = matches!(self.vector.node_op.as_deref(), Some("down" | "remove"));
-        is_lost && self.is_on_op_node(task.node_id)
+        is_lost && self.is_op_node(task.node_id)
     }
 
-    fn is_on_op_node(&self, node: Option<NodeId>) -> bool {
-        let place = self.nodes.iter().position(|&other| Some(other) == node);
-        place.is_some_and(|place| self.vector.op_nodes.contains(&self.vector.nodes[place]))
+    /// Whether the vector's `node_op` applies to a node.
+    fn is_op_node(&self, node: Option<NodeId>) -> bool {
+        self.node_name(node)
+            .is_some_and(|name| self.vector.op_nodes.contains(name))
     }
 
     /// Performs an action, unless the task no longer needs it.
@@ -61,6 +63,7 @@ impl<'v> Play<'v> {
         let Some(task) = self.swarm.kernel.store.task(id).cloned() else {
             return;
         };
+
         let state = task.status.state;
         let next = match act {
             Act::Prepare
@@ -71,16 +74,20 @@ impl<'v> Play<'v> {
             Act::Start
                 if task.desired_state == TaskState::Running && state < TaskState::Running =>
             {
-                self.started(&task)
+                self.state_after_start(&task)
             }
             Act::Stop if state <= TaskState::Running => TaskState::Shutdown,
             Act::Exit(end) if state == TaskState::Running => end,
             _ => return,
         };
-        let spare = self.nodes.iter().copied();
-        let spare = spare
-            .into_iter()
-            .find(|&node| !self.is_on_op_node(Some(node)));
+
+        // No scheduler runs, so a task without a node gets the first one that `node_op` spares.
+        let spare = self
+            .nodes
+            .iter()
+            .copied()
+            .find(|&node| !self.is_op_node(Some(node)));
+
         self.swarm.write(|tx| {
             let now = tx.now();
             tx.update_task(id, |task| {
@@ -90,12 +97,11 @@ impl<'v> Play<'v> {
             })
         });
         if next == TaskState::Running {
-            self.consider_exit(&task);
+            self.schedule_exit(&task);
         }
     }
 
-    /// The state of a task after its start.
-    fn started(&mut self, task: &Task) -> TaskState {
+    fn state_after_start(&mut self, task: &Task) -> TaskState {
         if self.vector.exit.as_deref() == Some("rejected") && self.takes_exit(task.slot) {
             return TaskState::Rejected;
         }
@@ -107,7 +113,7 @@ impl<'v> Play<'v> {
     }
 
     /// Schedules the exit of a running task, if the vector has one.
-    pub(super) fn consider_exit(&mut self, task: &Task) {
+    pub(super) fn schedule_exit(&mut self, task: &Task) {
         let exit = match self.vector.exit.as_deref() {
             Some("failed") => Some(TaskState::Failed),
             Some("complete") => Some(TaskState::Complete),
@@ -116,8 +122,9 @@ impl<'v> Play<'v> {
         if let Some(end) = exit
             && self.takes_exit(task.slot)
         {
-            self.after(EXIT_AFTER_MS, task.id, Act::Exit(end));
+            self.schedule(EXIT_AFTER_MS, task.id, Act::Exit(end));
         }
+
         let Some(failing) = self.failing(task) else {
             return;
         };
@@ -126,7 +133,7 @@ impl<'v> Play<'v> {
             "after" => TaskState::Failed,
             _ => return,
         };
-        self.after(failing.after_ms.unwrap_or(0), task.id, Act::Exit(end));
+        self.schedule(failing.after_ms.unwrap_or(0), task.id, Act::Exit(end));
     }
 
     /// Counts an exit of a slot. Returns whether the vector allows it.
@@ -138,28 +145,27 @@ impl<'v> Play<'v> {
 
     /// The failure that the vector specifies for a task, if any.
     fn failing(&self, task: &Task) -> Option<&'v Failing> {
-        let failing = if is_new(task) {
+        let failing = if has_new_spec(task) {
             self.vector.fail.as_ref()?
         } else {
             self.vector.rollback_fail.as_ref()?
         };
-        let of_kind = self.seen.created.iter();
-        let of_kind: Vec<_> = of_kind
-            .filter(|other| is_new(other) == is_new(task))
-            .collect();
-        let first_of_slot = of_kind.iter().find(|other| other.slot == task.slot)?;
-        let mut slots: Vec<u64> = Vec::new();
-        for other in &of_kind {
-            if !slots.contains(&other.slot) {
-                slots.push(other.slot);
-            }
-        }
-        let ordinal = slots.iter().position(|&slot| slot == task.slot)? + 1;
-        let is_first = first_of_slot.id == task.id;
-        let fails = failing
-            .ordinals
+
+        // A vector numbers the slots from 1, in the order in which they got a task with this spec.
+        let same_spec: Vec<_> = self
+            .seen
+            .created
             .iter()
-            .any(|&other| other as usize == ordinal);
-        (fails && (is_first || failing.restarts_fail_too == Some(true))).then_some(failing)
+            .filter(|other| has_new_spec(other) == has_new_spec(task))
+            .collect();
+        let slots = distinct_slots(&same_spec);
+        let ordinal = slots.iter().position(|&slot| slot == task.slot)? + 1;
+        if !failing.ordinals.iter().any(|&it| it as usize == ordinal) {
+            return None;
+        }
+
+        let first_of_slot = same_spec.iter().find(|other| other.slot == task.slot)?;
+        let fails = first_of_slot.id == task.id || failing.restarts_fail_too == Some(true);
+        fails.then_some(failing)
     }
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use swarmlab_core::model::TaskState;
 use swarmlab_core::time::{MILLISECOND, SECOND, SimTime};
 
-use super::play::{Play, is_new};
+use super::play::{Play, distinct_slots, has_new_spec};
 use super::{Expectation, Kind, Vector};
 use crate::{Difference, Verdict, known};
 
@@ -25,61 +25,74 @@ const LOOK_AFTER_NS: u64 = 300 * MILLISECOND;
 /// Plays and judges a vector.
 pub(super) fn judge(vector: &Vector) -> Verdict {
     let seen = match vector.kind {
-        Kind::ScaleDown | Kind::ScaleUp => scale(vector),
-        Kind::Update => update(vector, None),
-        Kind::Restart | Kind::NodeEvent => tasks(vector),
+        Kind::ScaleDown | Kind::ScaleUp => play_scaling(vector),
+        Kind::Update => play_update(vector, None),
+        Kind::Restart | Kind::NodeEvent => play_replacements(vector),
     };
-    let mut first = None;
+
+    let mut first_differences = None;
     for expected in &vector.expect {
         let differences = compare(vector, expected, &seen);
         if differences.is_empty() {
             return Verdict::Agree;
         }
-        first.get_or_insert(differences);
+        first_differences.get_or_insert(differences);
     }
+
     // Real runs that differ from each other had a race, which need not have ended as it mostly
     // does.
-    let is_drawn = |seed| {
-        let seen = update(vector, Some(seed));
-        (vector.expect.iter()).any(|it| compare(vector, it, &seen).is_empty())
-    };
     let has_race = matches!(vector.kind, Kind::Update) && vector.expect.len() > 1;
-    if has_race && (1..=DRAWS_MAX).any(is_drawn) {
+    if has_race && (1..=DRAWS_MAX).any(|seed| update_agrees_with_seed(vector, seed)) {
         return Verdict::Agree;
     }
-    let differences = first.unwrap_or_default();
-    let is_only_spread = differences.iter().all(|what| what.what == "kept_multiset");
+
+    let differences = first_differences.unwrap_or_default();
+    let is_only_spread = differences.iter().all(|it| it.what == "kept_multiset");
     if is_only_spread && is_sort_unstable(vector) && has_crowded_slot(vector) {
         return Verdict::Known(&known::UNSTABLE_SORT);
     }
     Verdict::of(differences)
 }
 
-fn number<T: TryInto<u32>>(count: T) -> u32 {
+/// Whether an update has one of the recorded outcomes if this seed decides its races.
+fn update_agrees_with_seed(vector: &Vector, seed: u64) -> bool {
+    let seen = play_update(vector, Some(seed));
+    vector
+        .expect
+        .iter()
+        .any(|expected| compare(vector, expected, &seen).is_empty())
+}
+
+fn to_u32(count: usize) -> u32 {
     count.try_into().unwrap_or(u32::MAX)
 }
 
-fn scale(vector: &Vector) -> Expectation {
+fn play_scaling(vector: &Vector) -> Expectation {
     let mut play = Play::new(vector, vector.replicas_to);
     play.run_until(SimTime::ZERO);
+
     let kept = play.kept_per_node();
     let mut multiset: Vec<u32> = kept.values().copied().collect();
     multiset.sort_unstable_by(|a, b| b.cmp(a));
-    let removed = play.tasks();
-    let removed = removed
+
+    let mut removed: Vec<u64> = play
+        .tasks()
         .iter()
-        .filter(|task| task.desired_state == TaskState::Remove);
-    let mut removed: Vec<u64> = removed.map(|task| task.slot).collect();
+        .filter(|task| task.desired_state == TaskState::Remove)
+        .map(|task| task.slot)
+        .collect();
     removed.sort_unstable();
-    let initial = vector.tasks.len();
+
+    let initial_task_count = vector.tasks.len();
     let mut created: Vec<u64> = play
         .seen
         .created
         .iter()
-        .skip(initial)
+        .skip(initial_task_count)
         .map(|task| task.slot)
         .collect();
     created.sort_unstable();
+
     Expectation {
         removed_slots: Some(removed),
         created_slots: Some(created),
@@ -90,48 +103,53 @@ fn scale(vector: &Vector) -> Expectation {
     }
 }
 
-fn update(vector: &Vector, seed: Option<u64>) -> Expectation {
-    let mut play = Play::drawn(vector, vector.replicas.unwrap_or(vector.replicas_to), seed);
+fn play_update(vector: &Vector, seed: Option<u64>) -> Expectation {
+    let replicas = vector.replicas.unwrap_or(vector.replicas_to);
+    let mut play = Play::with_seed(vector, replicas, seed);
     play.run_until(SimTime::ZERO + SECOND);
     play.seen.created.clear();
+
     play.update();
     let end = play.swarm.kernel.now + SETTLE_LIMIT_NS;
-    let is_quiet = play.run_until(end);
-    let status_sequence = Some(play.seen.states.clone());
-    if !is_quiet && play.seen.last_created_at + SECOND > end {
+    let is_idle = play.run_until(end);
+
+    let still_creates_tasks = !is_idle && play.seen.last_created_at + SECOND > end;
+    if still_creates_tasks {
         return Expectation {
             never_settles: Some(true),
-            status_sequence,
+            status_sequence: Some(play.seen.states),
             ..Expectation::default()
         };
     }
-    let created = &play.seen.created;
-    let new_slots = created.iter().filter(|task| is_new(task));
-    let new_slots: Vec<u64> = new_slots.map(|task| task.slot).collect();
-    let mut sequence: Vec<u64> = Vec::new();
-    for slot in &new_slots {
-        if !sequence.contains(slot) {
-            sequence.push(*slot);
-        }
-    }
-    let running = |new: bool| {
-        let tasks = play.tasks();
-        let running = tasks
-            .iter()
-            .filter(|task| task.status.state == TaskState::Running && is_new(task) == new);
-        number(running.count())
-    };
-    let status = play.swarm.kernel.store.service(play.service);
-    let status = status.and_then(|service| service.update_status.as_ref());
+    settled_update(&play)
+}
+
+/// The outcome of an update that has come to an end.
+fn settled_update(play: &Play<'_>) -> Expectation {
+    let (created_new, created_old): (Vec<_>, Vec<_>) = play
+        .seen
+        .created
+        .iter()
+        .partition(|task| has_new_spec(task));
+    let sequence = distinct_slots(&created_new);
+
+    let (running_new, running_old): (Vec<_>, Vec<_>) = play
+        .tasks()
+        .into_iter()
+        .filter(|task| task.status.state == TaskState::Running)
+        .partition(|task| has_new_spec(task));
     let (min_running, max_running) = play.seen.running.unwrap_or_default();
+
+    let service = play.swarm.kernel.store.service(play.service);
+    let status = service.and_then(|service| service.update_status.as_ref());
     Expectation {
-        status_sequence,
+        status_sequence: Some(play.seen.states.clone()),
         final_message: status.map(|status| without_id(&status.message)),
-        slots_with_new_spec_tasks: Some(number(sequence.len())),
-        new_spec_tasks_created: Some(number(new_slots.len())),
-        old_spec_tasks_created: Some(number(created.len() - new_slots.len())),
-        running_new_spec: Some(running(true)),
-        running_old_spec: Some(running(false)),
+        slots_with_new_spec_tasks: Some(to_u32(sequence.len())),
+        new_spec_tasks_created: Some(to_u32(created_new.len())),
+        old_spec_tasks_created: Some(to_u32(created_old.len())),
+        running_new_spec: Some(to_u32(running_new.len())),
+        running_old_spec: Some(to_u32(running_old.len())),
         min_running: Some(min_running),
         max_running: Some(max_running),
         max_slots_in_flight: Some(play.seen.in_flight_max),
@@ -148,9 +166,9 @@ fn without_id(message: &str) -> String {
     }
 }
 
-fn tasks(vector: &Vector) -> Expectation {
+/// Plays a vector in which tasks exit or something happens to their nodes.
+fn play_replacements(vector: &Vector) -> Expectation {
     let mut play = Play::new(vector, vector.replicas_to);
-    let initial = vector.tasks.len();
     if let Some(op) = &vector.node_op {
         play.run_until(SimTime::ZERO + SECOND);
         play.node_op(op);
@@ -158,10 +176,11 @@ fn tasks(vector: &Vector) -> Expectation {
     } else {
         play.run_until(SimTime::ZERO + SETTLE_LIMIT_NS);
     }
+
     let mut created: BTreeMap<u64, u32> = BTreeMap::new();
     let mut states: BTreeMap<String, u32> = BTreeMap::new();
     for task in play.tasks() {
-        let is_initial = task.id.index() < initial;
+        let is_initial = task.id.index() < vector.tasks.len();
         if !is_initial {
             *created.entry(task.slot).or_default() += 1;
         }
@@ -212,6 +231,7 @@ fn compare(vector: &Vector, expected: &Expectation, seen: &Expectation) -> Vec<D
             })*
         };
     }
+
     check!(
         created_slots,
         status_sequence,

@@ -7,7 +7,7 @@ use swarmlab_core::context::{Components, RecordKind, Settings, Ties};
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::kernel::World as _;
 use swarmlab_core::model::{
-    Availability, NodeDescription, NodeSpec, NodeState, RestartPolicy, ServiceMode, Task,
+    Availability, NodeDescription, NodeSpec, NodeState, RestartPolicy, Service, ServiceMode, Task,
     TaskState, UpdateConfig, Version,
 };
 use swarmlab_core::store::{Change, Delta, Transaction};
@@ -21,15 +21,21 @@ use crate::scene;
 /// The image of the tasks that an update creates.
 pub(super) const NEW_IMAGE: &str = "v:2";
 const OLD_IMAGE: &str = "v:1";
+
 /// A vector that is being played.
 pub(super) struct Play<'v> {
     pub(super) vector: &'v Vector,
     pub(super) swarm: Swarm,
     pub(super) service: ServiceId,
+    /// The IDs of the vector's nodes, in its order.
     pub(super) nodes: Vec<NodeId>,
+    /// The coming actions of agents, by time and then in the order of scheduling.
     pub(super) acts: BTreeMap<(SimTime, u64), (TaskId, Act)>,
+    /// The actions that a desired state has called for, so that each is scheduled only once.
     pub(super) armed: BTreeSet<(TaskId, Act)>,
+    /// The number of actions that were scheduled so far.
     pub(super) act_count: u64,
+    /// By slot, how often a task was due to exit.
     pub(super) exits: BTreeMap<u64, u32>,
     /// What was observed. Running tasks are counted from [`Play::watch`] on.
     pub(super) seen: Seen,
@@ -53,6 +59,24 @@ pub(super) struct Seen {
     pub(super) last_created_at: SimTime,
 }
 
+/// Runs only the orchestrators.
+fn settings(seed: Option<u64>) -> Settings {
+    let mut settings = Settings {
+        ties: Ties::ByName,
+        components: Components {
+            orchestrators: true,
+            scheduler: false,
+            ..Components::SCHEDULER
+        },
+        ..Settings::default()
+    };
+    if let Some(seed) = seed {
+        settings.seed = seed;
+        settings.ties = Ties::Seeded;
+    }
+    settings
+}
+
 fn config(update: &Update) -> UpdateConfig {
     UpdateConfig {
         parallelism: update.parallelism,
@@ -67,42 +91,21 @@ fn config(update: &Update) -> UpdateConfig {
 impl<'v> Play<'v> {
     /// Creates the initial cluster, with this many replicas.
     pub(super) fn new(vector: &'v Vector, replicas: u64) -> Self {
-        Self::drawn(vector, replicas, None)
+        Self::with_seed(vector, replicas, None)
     }
 
-    /// The same with a seed that decides its races.
-    pub(super) fn drawn(vector: &'v Vector, replicas: u64, seed: Option<u64>) -> Self {
-        let settings = Settings {
-            seed: seed.unwrap_or(Settings::default().seed),
-            ties: seed.map_or(Ties::ByName, |_| Ties::Seeded),
-            components: Components {
-                orchestrators: true,
-                scheduler: false,
-                ..Components::SCHEDULER
-            },
-            ..Settings::default()
-        };
-        let mut founded = (Vec::new(), ServiceId(0));
-        let swarm = Swarm::founded(settings, |tx| {
-            let nodes = vector.nodes.iter().map(|name| {
-                let description = NodeDescription {
-                    hostname: name.clone(),
-                    ..NodeDescription::default()
-                };
-                tx.create_node(scene::node(
-                    NodeSpec::default(),
-                    NodeState::Ready,
-                    description,
-                ))
-            });
-            let nodes: Vec<NodeId> = nodes.collect();
-            let service = create_service(tx, vector, replicas);
+    /// Creates the initial cluster. A seed decides its races; without one, ties go by name.
+    pub(super) fn with_seed(vector: &'v Vector, replicas: u64, seed: Option<u64>) -> Self {
+        let mut nodes = Vec::new();
+        let mut service = ServiceId(0);
+        let swarm = Swarm::founded(settings(seed), |tx| {
+            nodes.extend(vector.nodes.iter().map(|name| create_node(tx, name)));
+            service = create_service(tx, vector, replicas);
             for task in &vector.tasks {
                 create_task(tx, vector, service, task, &nodes);
             }
-            founded = (nodes, service);
         });
-        let (nodes, service) = founded;
+
         let mut play = Self {
             vector,
             swarm,
@@ -115,14 +118,13 @@ impl<'v> Play<'v> {
             seen: Seen::default(),
             is_watching: false,
         };
+
         // Existing tasks may need an action, too.
-        let tasks = play.swarm.kernel.store.tasks();
-        let tasks: Vec<Arc<Task>> = tasks.cloned().collect();
         if vector.agent.is_some() {
-            for task in tasks {
-                play.consider(&task);
+            for task in play.tasks() {
+                play.schedule_next_act(&task);
                 if task.status.state == TaskState::Running {
-                    play.consider_exit(&task);
+                    play.schedule_exit(&task);
                 }
             }
         }
@@ -137,18 +139,18 @@ impl<'v> Play<'v> {
 
     /// Like `docker service update`, with a new image and a new number of replicas.
     pub(super) fn update(&mut self) {
-        let (vector, service) = (self.vector, self.service);
         self.swarm.kernel.trace.take_records();
         self.watch();
+
         let now = self.swarm.kernel.now;
         let written: Result<bool, ()> = self.swarm.kernel.store.update(now, |tx| {
-            Ok(tx.update_service(service, |service| {
+            Ok(tx.update_service(self.service, |service| {
                 service.previous_spec = Some(Arc::clone(&service.spec));
                 service.previous_spec_version = Some(service.spec_version);
                 service.spec_version = Version { index: 2 };
                 let spec = Arc::make_mut(&mut service.spec);
                 spec.mode = ServiceMode::Replicated {
-                    replicas: vector.replicas_to,
+                    replicas: self.vector.replicas_to,
                 };
                 let task = Arc::make_mut(&mut spec.task);
                 NEW_IMAGE.clone_into(&mut task.container.image);
@@ -160,8 +162,8 @@ impl<'v> Play<'v> {
     /// Applies the vector's event to its nodes.
     pub(super) fn node_op(&mut self, op: &str) {
         for name in &self.vector.op_nodes {
-            let place = self.vector.nodes.iter().position(|node| node == name);
-            let Some(&node) = place.and_then(|place| self.nodes.get(place)) else {
+            let index = self.vector.nodes.iter().position(|node| node == name);
+            let Some(&node) = index.and_then(|index| self.nodes.get(index)) else {
                 continue;
             };
             self.swarm.write(|tx| match op {
@@ -180,23 +182,24 @@ impl<'v> Play<'v> {
     pub(super) fn run_until(&mut self, end: SimTime) -> bool {
         loop {
             self.observe();
+
             let act_at = self.acts.first_key_value().map(|(&(at, _), _)| at);
             let event_at = self.swarm.next_at();
-            let (Some(at), is_act) = (match (act_at, event_at) {
-                (Some(act), Some(event)) => (Some(act.min(event)), act <= event),
-                (Some(act), None) => (Some(act), true),
-                (None, event) => (event, false),
-            }) else {
+            let Some(at) = act_at.into_iter().chain(event_at).min() else {
                 return true;
             };
             if at > end {
                 return false;
             }
-            if !is_act {
-                self.swarm.step();
-            } else if let Some((_, (task, act))) = self.acts.pop_first() {
+
+            // An agent acts before an event of the same time.
+            if act_at == Some(at)
+                && let Some((_, (task, act))) = self.acts.pop_first()
+            {
                 self.swarm.wait_until(at);
                 self.act(task, act);
+            } else {
+                self.swarm.step();
             }
         }
     }
@@ -204,34 +207,10 @@ impl<'v> Play<'v> {
     /// Evaluates what was written since the last call.
     fn observe(&mut self) {
         self.swarm.settle();
-        let now = self.swarm.kernel.now;
         for record in self.swarm.kernel.trace.take_records() {
             match record.what {
-                RecordKind::Change(Change::Task(delta)) => {
-                    match &delta {
-                        Delta::Created(task) => {
-                            self.seen.created.push(Arc::clone(task));
-                            self.seen.last_created_at = now;
-                        }
-                        Delta::Deleted(task) => {
-                            self.seen.deleted_slots.insert(task.slot);
-                        }
-                        Delta::Updated { .. } => {}
-                    }
-                    if let Some(task) = delta.present()
-                        && self.vector.agent.is_some()
-                    {
-                        self.consider(&Arc::clone(task));
-                    }
-                }
-                RecordKind::Change(Change::Service(delta)) => {
-                    if let Some(status) = &delta.object().update_status {
-                        let state = status.state.as_str().to_ascii_uppercase();
-                        if self.seen.states.last() != Some(&state) {
-                            self.seen.states.push(state);
-                        }
-                    }
-                }
+                RecordKind::Change(Change::Task(delta)) => self.observe_task(&delta),
+                RecordKind::Change(Change::Service(delta)) => self.observe_service(delta.object()),
                 _ => {}
             }
         }
@@ -240,20 +219,49 @@ impl<'v> Play<'v> {
         }
     }
 
+    fn observe_task(&mut self, delta: &Delta<Task>) {
+        match delta {
+            Delta::Created(task) => {
+                self.seen.created.push(Arc::clone(task));
+                self.seen.last_created_at = self.swarm.kernel.now;
+            }
+            Delta::Deleted(task) => {
+                self.seen.deleted_slots.insert(task.slot);
+            }
+            Delta::Updated { .. } => {}
+        }
+        if let Some(task) = delta.present() {
+            self.schedule_next_act(task);
+        }
+    }
+
+    fn observe_service(&mut self, service: &Service) {
+        let Some(status) = &service.update_status else {
+            return;
+        };
+        let state = status.state.as_str().to_ascii_uppercase();
+        if self.seen.states.last() != Some(&state) {
+            self.seen.states.push(state);
+        }
+    }
+
     /// Updates the counts of running tasks and of slots in flight.
     fn count(&mut self) {
-        let tasks = self.swarm.kernel.store.tasks_of_service(self.service);
-        let (mut running, mut waiting) = (0, BTreeSet::new());
-        for task in tasks {
-            running += u32::from(task.status.state == TaskState::Running);
-            if is_new(task) && task.status.state < TaskState::Running {
-                waiting.insert(task.slot);
+        let mut running = 0_u32;
+        let mut slots_in_flight = BTreeSet::new();
+        for task in self.swarm.kernel.store.tasks_of_service(self.service) {
+            if task.status.state == TaskState::Running {
+                running += 1;
+            }
+            if has_new_spec(task) && task.status.state < TaskState::Running {
+                slots_in_flight.insert(task.slot);
             }
         }
+
         let (fewest, most) = self.seen.running.unwrap_or((running, running));
         self.seen.running = Some((fewest.min(running), most.max(running)));
-        let waiting = u32::try_from(waiting.len()).unwrap_or(u32::MAX);
-        self.seen.in_flight_max = self.seen.in_flight_max.max(waiting);
+        let in_flight = u32::try_from(slots_in_flight.len()).unwrap_or(u32::MAX);
+        self.seen.in_flight_max = self.seen.in_flight_max.max(in_flight);
     }
 
     /// The tasks of the service, oldest first.
@@ -261,19 +269,20 @@ impl<'v> Play<'v> {
         self.swarm.kernel.store.tasks().cloned().collect()
     }
 
+    /// The name that the vector gives to a node.
+    pub(super) fn node_name(&self, node: Option<NodeId>) -> Option<&'v String> {
+        let index = self.nodes.iter().position(|&other| Some(other) == node)?;
+        Some(&self.vector.nodes[index])
+    }
+
     /// The number of tasks on each node that should run.
     pub(super) fn kept_per_node(&self) -> BTreeMap<String, u32> {
         let mut kept = BTreeMap::new();
         for task in self.tasks() {
-            if task.desired_state > TaskState::Running {
-                continue;
-            }
-            let place = self
-                .nodes
-                .iter()
-                .position(|&node| Some(node) == task.node_id);
-            if let Some(place) = place {
-                *kept.entry(self.vector.nodes[place].clone()).or_default() += 1;
+            if task.desired_state <= TaskState::Running
+                && let Some(name) = self.node_name(task.node_id)
+            {
+                *kept.entry(name.clone()).or_default() += 1;
             }
         }
         kept
@@ -281,8 +290,28 @@ impl<'v> Play<'v> {
 }
 
 /// Whether a task has the updated spec.
-pub(super) fn is_new(task: &Task) -> bool {
+pub(super) fn has_new_spec(task: &Task) -> bool {
     task.spec.container.image == NEW_IMAGE
+}
+
+/// The slots of some tasks, each once, in the order of their first task.
+pub(super) fn distinct_slots(tasks: &[&Arc<Task>]) -> Vec<u64> {
+    let mut slots = Vec::new();
+    for task in tasks {
+        if !slots.contains(&task.slot) {
+            slots.push(task.slot);
+        }
+    }
+    slots
+}
+
+fn create_node(tx: &mut Transaction<'_>, hostname: &str) -> NodeId {
+    let description = NodeDescription {
+        hostname: hostname.to_owned(),
+        ..NodeDescription::default()
+    };
+    let node = scene::node(NodeSpec::default(), NodeState::Ready, description);
+    tx.create_node(node)
 }
 
 fn create_service(tx: &mut Transaction<'_>, vector: &Vector, replicas: u64) -> ServiceId {
@@ -312,16 +341,15 @@ fn create_task(
     let Some(object) = tx.store().service(service) else {
         return;
     };
+
     let mut task = Task::new(TaskId(0), Arc::clone(&object.spec.task));
     task.spec_version = Some(object.spec_version);
     task.service_id = Some(service);
     task.slot = existing.slot;
-    let place = |name: &String| vector.nodes.iter().position(|node| node == name);
-    task.node_id = existing
-        .node
-        .as_ref()
-        .and_then(place)
-        .map(|place| nodes[place]);
+    task.node_id = existing.node.as_ref().and_then(|name| {
+        let index = vector.nodes.iter().position(|node| node == name)?;
+        Some(nodes[index])
+    });
     task.status.state = existing.state.unwrap_or(TaskState::Running);
     task.desired_state = existing.desired.unwrap_or(TaskState::Running);
     tx.create_task(task);

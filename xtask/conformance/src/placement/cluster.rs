@@ -12,11 +12,12 @@ use swarmlab_core::model::{
     PublishMode, ResourceAmounts, ResourceRequirements, Resources, TaskSpec, TaskState, Version,
 };
 use swarmlab_core::rng::Stream;
+use swarmlab_core::store::Transaction;
 use swarmlab_core::swarm::Swarm;
 use swarmlab_core::time::{HOUR, SECOND};
 
-use super::super::scene::{self, Mould};
 use super::vector::{Generic, Node, Outcome, Spec, Step, Vector};
+use crate::scene::{self, VectorTaskTemplate};
 
 /// Services with this prefix are background load, and are not compared.
 const LOAD_PREFIX: &str = "bg";
@@ -32,7 +33,9 @@ pub(super) struct Cluster {
     pub(super) node_names: Vec<String>,
     /// The last version of each node, including removed ones.
     pub(super) nodes: Vec<Arc<model::Node>>,
-    services: BTreeMap<String, Mould>,
+    /// By service name, the template for its new tasks.
+    services: BTreeMap<String, VectorTaskTemplate>,
+    /// The initial tasks, by the names that steps use.
     task_names: Arc<BTreeMap<String, TaskId>>,
 }
 
@@ -41,44 +44,38 @@ impl Cluster {
     pub(super) fn new(vector: &Vector) -> Self {
         let settings = scene::settings();
         let texts = IdTexts::new(settings.seed);
-        let mut services: BTreeMap<String, Mould> = BTreeMap::new();
-        let mut task_names = BTreeMap::new();
         let node_names: Vec<String> = vector.nodes.iter().map(|node| node.id.clone()).collect();
-        let mut id_of_service = BTreeMap::new();
+
+        let mut service_ids = BTreeMap::new();
+        let mut task_names = BTreeMap::new();
         let swarm = Swarm::founded(settings, |tx| {
-            let named_in_steps = vector.steps.iter().filter_map(service_of);
-            let named = vector.tasks.iter().map(|group| group.service.as_str());
-            for name in named.chain(named_in_steps) {
-                id_of_service
-                    .entry(name.to_owned())
-                    .or_insert_with(|| tx.create_service(scene::service(name, 0)));
-            }
+            service_ids = create_services(tx, vector);
             for node in &vector.nodes {
-                tx.create_node(described(node));
+                tx.create_node(model_node(node));
             }
             for group in &vector.tasks {
-                let node = find(&node_names, &group.node);
-                let mould = mould(
-                    &group.spec,
-                    id_of_service[&group.service],
-                    group.version,
-                    &node_names,
-                    &texts,
-                );
+                let node = node_id_of(&node_names, &group.node);
+                let service = service_ids[&group.service];
+                let template =
+                    task_template(&group.spec, service, group.version, &node_names, &texts);
                 for number in 1..=group.count {
-                    let id = tx.create_task(mould.on_node(node, group.state, group.desired));
+                    let id = tx.create_task(template.on_node(node, group.state, group.desired));
                     task_names.insert(format!("{}.{number}", group.id), id);
                 }
             }
         });
-        for (name, id) in id_of_service {
-            let mould = Mould {
+
+        // A service has an empty template until a step gives it a spec.
+        let mut services = BTreeMap::new();
+        for (name, id) in service_ids {
+            let template = VectorTaskTemplate {
                 service: Some(id),
-                ..Mould::default()
+                ..VectorTaskTemplate::default()
             };
-            services.insert(name, mould);
+            services.insert(name, template);
         }
-        let nodes = vector.nodes.iter().map(|node| Arc::new(described(node)));
+
+        let nodes = vector.nodes.iter().map(|node| Arc::new(model_node(node)));
         let mut cluster = Self {
             swarm,
             nodes: nodes.collect(),
@@ -86,7 +83,7 @@ impl Cluster {
             services,
             task_names: Arc::new(task_names),
         };
-        cluster.come_to_rest();
+        cluster.run_until_idle();
         cluster
     }
 
@@ -108,7 +105,7 @@ impl Cluster {
     }
 
     /// Runs the scheduler until it is idle.
-    pub(super) fn come_to_rest(&mut self) {
+    pub(super) fn run_until_idle(&mut self) {
         let limit = self.swarm.kernel.now + HOUR;
         assert!(
             self.swarm.run_until_idle(limit),
@@ -159,19 +156,13 @@ impl Cluster {
                 self.swarm.run_until(moment);
             }
             Step::AddNode { node } => self.add_node(node),
-            Step::UpdateNode { node } => {
-                let id = find(&self.node_names, &node.id);
-                let new = described(node);
-                self.nodes[id.index()] = Arc::new(new.clone());
-                self.swarm
-                    .write(|tx| tx.update_node(id, |node| *node = new));
-            }
+            Step::UpdateNode { node } => self.update_node(node),
             Step::RemoveNode { node_id } => {
-                let id = find(&self.node_names, node_id);
+                let id = node_id_of(&self.node_names, node_id);
                 self.swarm.write(|tx| tx.delete_node(id));
             }
-            Step::EndTasks { tasks, state } => self.set_tasks(tasks, Some(*state)),
-            Step::DesireShutdown { tasks } => self.set_tasks(tasks, None),
+            Step::EndTasks { tasks, state } => self.shut_down_tasks(tasks, Some(*state)),
+            Step::DesireShutdown { tasks } => self.shut_down_tasks(tasks, None),
         }
     }
 
@@ -179,38 +170,39 @@ impl Cluster {
     /// them, see [`set_version`].
     fn respec(&mut self, service: &str, version: u64, spec: &Spec) {
         let texts = &self.swarm.kernel.ids;
-        let id = self.services[service].service;
+        let id = self.services[service]
+            .service
+            .expect("every service has an id");
         let version = (version != 0).then_some(version);
-        let id = id.expect("every service has an id");
-        let mould = mould(spec, id, version, &self.node_names, texts);
-        self.services.insert(service.to_owned(), mould);
+        let template = task_template(spec, id, version, &self.node_names, texts);
+        self.services.insert(service.to_owned(), template);
     }
 
     fn add_tasks(&mut self, service: &str, count: u64) {
-        let mould = self.services[service].clone();
-        let Some(id) = mould.service else { return };
+        let template = self.services[service].clone();
+        let Some(id) = template.service else { return };
         let now = self.swarm.kernel.now;
         let tasks = self.swarm.kernel.store.tasks_of_service(id);
-        let last = tasks.map(|task| task.slot).max().unwrap_or(0);
+        let last_slot = tasks.map(|task| task.slot).max().unwrap_or(0);
         self.swarm.write(|tx| {
-            set_version(tx, id, mould.version);
-            for slot in last + 1..=last + count {
-                tx.create_task(mould.pending(slot, None, now));
+            set_version(tx, id, template.version);
+            for slot in last_slot + 1..=last_slot + count {
+                tx.create_task(template.pending(slot, None, now));
             }
         });
     }
 
     fn add_bound_tasks(&mut self, service: &str, nodes: &[String]) {
-        let mould = self.services[service].clone();
-        let Some(id) = mould.service else { return };
+        let template = self.services[service].clone();
+        let Some(id) = template.service else { return };
         let now = self.swarm.kernel.now;
         let names = &self.node_names;
         self.swarm.write(|tx| {
-            set_version(tx, id, mould.version);
+            set_version(tx, id, template.version);
             for node in nodes {
-                let known = names.iter().position(|name| name == node);
-                let node = known.map_or(NOWHERE, NodeId::from_index);
-                tx.create_task(mould.pending(0, Some(node), now));
+                let index = names.iter().position(|name| name == node);
+                let node = index.map_or(NOWHERE, NodeId::from_index);
+                tx.create_task(template.pending(0, Some(node), now));
             }
         });
     }
@@ -218,15 +210,15 @@ impl Cluster {
     /// Creates tasks, lets them fail and deletes them in one transaction. Only the scheduler's
     /// memory of the failures remains.
     fn fail(&mut self, service: &str, version: u64, node: &str, count: u64, state: TaskState) {
-        let mould = Mould {
+        let template = VectorTaskTemplate {
             service: self.services[service].service,
             version: (version != 0).then_some(version),
-            ..Mould::default()
+            ..VectorTaskTemplate::default()
         };
-        let node = find(&self.node_names, node);
+        let node = node_id_of(&self.node_names, node);
         self.swarm.write(|tx| {
             for _ in 0..count {
-                let task = mould.on_node(node, TaskState::Running, TaskState::Running);
+                let task = template.on_node(node, TaskState::Running, TaskState::Running);
                 let id = tx.create_task(task);
                 tx.update_task(id, |task| task.status.state = state);
                 tx.delete_task(id);
@@ -234,10 +226,11 @@ impl Cluster {
         });
     }
 
+    /// Adds a node. A node that was removed before gets its old id back.
     fn add_node(&mut self, node: &Node) {
-        let mut new = described(node);
-        let known = self.node_names.iter().position(|name| *name == node.id);
-        if let Some(index) = known {
+        let mut new = model_node(node);
+        let old_index = self.node_names.iter().position(|name| *name == node.id);
+        if let Some(index) = old_index {
             new.id = NodeId::from_index(index);
             self.nodes[index] = Arc::new(new.clone());
             self.swarm.write(|tx| tx.restore_node(new));
@@ -248,7 +241,16 @@ impl Cluster {
         }
     }
 
-    fn set_tasks(&mut self, tasks: &[String], state: Option<TaskState>) {
+    fn update_node(&mut self, node: &Node) {
+        let id = node_id_of(&self.node_names, &node.id);
+        let new = model_node(node);
+        self.nodes[id.index()] = Arc::new(new.clone());
+        self.swarm
+            .write(|tx| tx.update_node(id, |node| *node = new));
+    }
+
+    /// Sets the desired state of initial tasks to SHUTDOWN, and their state if one is given.
+    fn shut_down_tasks(&mut self, tasks: &[String], state: Option<TaskState>) {
         let names = Arc::clone(&self.task_names);
         self.swarm.write(|tx| {
             for name in tasks {
@@ -267,7 +269,7 @@ impl Cluster {
             .iter()
             .filter(|(name, _)| !name.starts_with(LOAD_PREFIX));
         reported
-            .map(|(name, mould)| (name.clone(), self.outcome(mould.service)))
+            .map(|(name, template)| (name.clone(), self.outcome(template.service)))
             .collect()
     }
 
@@ -276,6 +278,7 @@ impl Cluster {
         let Some(service) = service else {
             return outcome;
         };
+
         for task in self.swarm.kernel.store.tasks_of_service(service) {
             let state = task.status.state;
             if state == TaskState::Pending {
@@ -283,10 +286,12 @@ impl Cluster {
                 let text = task.status.err.as_str().to_owned();
                 *outcome.errs.entry(text).or_default() += 1;
             } else if let Some(node) = task.node_id {
-                let is_on = state >= TaskState::Assigned && state <= TaskState::Running;
-                outcome.on[node.index()] += u32::from(is_on && task.is_wanted());
-            } else {
-                outcome.shutdown += u32::from(state == TaskState::Shutdown);
+                let is_active = state >= TaskState::Assigned && state <= TaskState::Running;
+                if is_active && task.is_wanted() {
+                    outcome.on[node.index()] += 1;
+                }
+            } else if state == TaskState::Shutdown {
+                outcome.shutdown += 1;
             }
         }
         outcome
@@ -294,9 +299,21 @@ impl Cluster {
 
     /// The current spread descriptors of a service.
     pub(super) fn spread(&self, service: &str) -> &[String] {
-        let mould = self.services.get(service);
-        mould.map_or(&[], |mould| &mould.spec.placement.preferences)
+        let template = self.services.get(service);
+        template.map_or(&[], |template| &template.spec.placement.preferences)
     }
+}
+
+/// Creates every service that the tasks or the steps of a vector name. Returns their ids by name.
+fn create_services(tx: &mut Transaction<'_>, vector: &Vector) -> BTreeMap<String, ServiceId> {
+    let named_by_tasks = vector.tasks.iter().map(|group| group.service.as_str());
+    let named_by_steps = vector.steps.iter().filter_map(service_of);
+    let mut ids = BTreeMap::new();
+    for name in named_by_tasks.chain(named_by_steps) {
+        ids.entry(name.to_owned())
+            .or_insert_with(|| tx.create_service(scene::service(name, 0)));
+    }
+    ids
 }
 
 fn service_of(step: &Step) -> Option<&str> {
@@ -311,34 +328,33 @@ fn service_of(step: &Step) -> Option<&str> {
 }
 
 /// Updates the service's spec version, in the same transaction as the tasks that carry it.
-fn set_version(
-    tx: &mut swarmlab_core::store::Transaction<'_>,
-    service: ServiceId,
-    version: Option<u64>,
-) {
+fn set_version(tx: &mut Transaction<'_>, service: ServiceId, version: Option<u64>) {
     let version = Version {
         index: version.unwrap_or(0),
     };
-    let is_old = tx.store().service(service);
-    if is_old.is_some_and(|service| service.spec_version != version) {
+    let stored = tx.store().service(service);
+    if stored.is_some_and(|service| service.spec_version != version) {
         tx.update_service(service, |service| service.spec_version = version);
     }
 }
 
-fn find(names: &[String], name: &str) -> NodeId {
+fn node_id_of(names: &[String], name: &str) -> NodeId {
     let index = names.iter().position(|other| other == name);
     NodeId::from_index(index.unwrap_or_else(|| panic!("there is no node {name}")))
 }
 
-fn described(node: &Node) -> model::Node {
+/// Converts a node of a vector.
+fn model_node(node: &Node) -> model::Node {
     let platform = (node.os.is_some() || node.arch.is_some()).then(|| Platform {
         os: node.os.clone().unwrap_or_default(),
         architecture: node.arch.clone().unwrap_or_default(),
     });
     let plugins = node.plugins.iter().map(|plugin| {
         let (kind, name) = plugin.split_once('/').expect("Type/name");
-        let (kind, name) = (kind.to_owned(), name.to_owned());
-        Plugin { kind, name }
+        Plugin {
+            kind: kind.to_owned(),
+            name: name.to_owned(),
+        }
     });
     let generic = node.generic.iter().map(|generic| {
         let Generic { kind, value, name } = generic.clone();
@@ -347,6 +363,7 @@ fn described(node: &Node) -> model::Node {
             None => GenericResource::Discrete { kind, value },
         }
     });
+
     let description = NodeDescription {
         hostname: node.hostname.clone(),
         platform,
@@ -362,6 +379,7 @@ fn described(node: &Node) -> model::Node {
         }),
         ..NodeDescription::default()
     };
+
     let spec = NodeSpec {
         annotations: Annotations {
             name: String::new(),
@@ -376,74 +394,89 @@ fn described(node: &Node) -> model::Node {
     new
 }
 
-fn mould(
+/// Converts a spec of a vector.
+fn task_template(
     spec: &Spec,
     service: ServiceId,
     version: Option<u64>,
     nodes: &[String],
     texts: &IdTexts,
-) -> Mould {
+) -> VectorTaskTemplate {
+    let log_driver = spec.log_driver.as_ref().map(|name| DriverConfig {
+        name: name.clone(),
+        ..DriverConfig::default()
+    });
+    let task = TaskSpec {
+        container: ContainerSpec {
+            mounts: volume_mounts(&spec.volume_drivers),
+            ..ContainerSpec::default()
+        },
+        resources: ResourceRequirements {
+            reservations: reservations(spec),
+            ..ResourceRequirements::default()
+        },
+        placement: placement(spec, nodes, texts),
+        log_driver: log_driver.map(Arc::new),
+        ..TaskSpec::default()
+    };
+
+    let networks = spec.networks.iter().map(|driver| scene::attachment(driver));
+    let mut template = VectorTaskTemplate {
+        service: Some(service),
+        version,
+        spec: Arc::new(task),
+        networks: networks.collect(),
+        ..VectorTaskTemplate::default()
+    };
+
+    let host = ports(&spec.host_ports, PublishMode::Host);
+    let ingress = ports(&spec.ingress_ports, PublishMode::Ingress);
+    template.set_ports(host.chain(ingress).collect());
+    template
+}
+
+fn reservations(spec: &Spec) -> ResourceAmounts {
     let generic = spec.generic.iter().map(|generic| GenericRequest {
         kind: generic.kind.clone(),
         value: generic.value,
     });
-    let reservations = ResourceAmounts {
+    ResourceAmounts {
         cpu_nano: spec.cpu,
         memory_bytes: spec.mem,
         generic: generic.collect(),
-    };
+    }
+}
+
+fn placement(spec: &Spec, nodes: &[String], texts: &IdTexts) -> Placement {
+    let constraints = spec
+        .constraints
+        .iter()
+        .map(|text| with_id_text(text, nodes, texts));
     let platforms = spec.platforms.iter().map(|platform| {
         let (os, architecture) = platform.split_once('/').expect("os/arch");
-        let (os, architecture) = (os.to_owned(), architecture.to_owned());
-        Platform { architecture, os }
+        Platform {
+            architecture: architecture.to_owned(),
+            os: os.to_owned(),
+        }
     });
-    let mounts = spec.volume_drivers.iter().enumerate();
-    let mounts = mounts.map(|(index, driver)| Mount {
+    Placement {
+        constraints: constraints.collect(),
+        preferences: spec.prefs.clone(),
+        platforms: platforms.collect(),
+        max_replicas: spec.max_replicas,
+    }
+}
+
+/// One mount for each volume driver.
+fn volume_mounts(drivers: &[String]) -> Vec<Mount> {
+    let mounts = drivers.iter().enumerate().map(|(index, driver)| Mount {
         kind: MountType::Volume,
         source: format!("volume-{index}"),
         target: format!("/volume-{index}"),
         volume_driver: driver.clone(),
         ..Mount::default()
     });
-    let constraints = spec.constraints.iter();
-    let task = TaskSpec {
-        container: ContainerSpec {
-            mounts: mounts.collect(),
-            ..ContainerSpec::default()
-        },
-        resources: ResourceRequirements {
-            reservations,
-            ..ResourceRequirements::default()
-        },
-        placement: Placement {
-            constraints: constraints
-                .map(|text| with_id_text(text, nodes, texts))
-                .collect(),
-            preferences: spec.prefs.clone(),
-            platforms: platforms.collect(),
-            max_replicas: spec.max_replicas,
-        },
-        log_driver: spec.log_driver.as_ref().map(|name| {
-            let name = name.clone();
-            Arc::new(DriverConfig {
-                name,
-                ..DriverConfig::default()
-            })
-        }),
-        ..TaskSpec::default()
-    };
-    let networks = spec.networks.iter();
-    let mut mould = Mould {
-        service: Some(service),
-        version,
-        spec: Arc::new(task),
-        networks: networks.map(|driver| scene::attachment(driver)).collect(),
-        ..Mould::default()
-    };
-    let host = ports(&spec.host_ports, PublishMode::Host);
-    let ingress = ports(&spec.ingress_ports, PublishMode::Ingress);
-    mould.set_ports(host.chain(ingress).collect());
-    mould
+    mounts.collect()
 }
 
 fn ports(texts: &[String], mode: PublishMode) -> impl Iterator<Item = PortConfig> {
@@ -463,12 +496,13 @@ fn with_id_text(expression: &str, nodes: &[String], texts: &IdTexts) -> String {
     if !constraint.needs_id() {
         return expression.to_owned();
     }
-    let is_meant = |name: &&String| name.eq_ignore_ascii_case(constraint.value());
-    match (
-        nodes.iter().find(is_meant),
-        expression.rfind(constraint.value()),
-    ) {
-        (Some(name), Some(at)) => expression[..at].to_owned() + &texts.text(find(nodes, name)),
-        _ => expression.to_owned(),
+
+    let value = constraint.value();
+    if let Some(name) = nodes.iter().find(|name| name.eq_ignore_ascii_case(value))
+        && let Some(at) = expression.rfind(value)
+    {
+        expression[..at].to_owned() + &texts.text(node_id_of(nodes, name))
+    } else {
+        expression.to_owned()
     }
 }

@@ -5,6 +5,7 @@
 //! which have no other effect. So the labels are rewritten for one attempt: the branch that ends
 //! with the most tasks comes first.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -15,12 +16,15 @@ use super::replay::Outcomes;
 use super::summary::{Level, branch_value, effective_levels};
 use super::ties;
 
+/// The weight of each branch, by the label values that lead to it.
+type BranchWeights<'n> = BTreeMap<Vec<&'n str>, i64>;
+
 /// What the branches are sorted by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Order {
-    /// Their final number of tasks.
+    /// The number of tasks that a branch ends with.
     Total,
-    /// The number of tasks that they gain.
+    /// The number of tasks that a branch gains.
     Gain,
 }
 
@@ -32,6 +36,7 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
     let [group] = groups.as_slice() else {
         return None;
     };
+
     let placement = &group.sample.spec.placement;
     let levels = effective_levels(&placement.preferences);
     let is_read = |level: &Level<'_>| {
@@ -41,39 +46,41 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
     if levels.is_empty() || levels.iter().any(is_read) {
         return None;
     }
+
     let service = context.store.service(group.sample.service_id?)?;
-    let before = applied.outcomes();
-    let (had, has) = (before.get(service.name())?, recorded.get(service.name())?);
-    let mut weights: BTreeMap<Vec<&str>, i64> = BTreeMap::new();
+    let outcomes = applied.outcomes();
+    let before = outcomes.get(service.name())?;
+    let after = recorded.get(service.name())?;
+    let mut weights = BranchWeights::new();
     for node in context.store.nodes() {
-        let place = node.id.index();
-        let mut weight = i64::from(has.on[place]);
-        if order == Order::Gain {
-            weight -= i64::from(had.on[place]);
-        }
+        let index = node.id.index();
+        let weight = match order {
+            Order::Total => i64::from(after.on[index]),
+            Order::Gain => i64::from(after.on[index]) - i64::from(before.on[index]),
+        };
         for depth in 1..=levels.len() {
             *weights.entry(path(&levels[..depth], node)).or_default() += weight;
         }
     }
-    let rewritten: Vec<Node> = context
-        .store
-        .nodes()
-        .map(|node| {
-            let mut new = (**node).clone();
-            for depth in (1..=levels.len()).rev() {
-                let rank = rank(&weights, &path(&levels[..depth], node));
-                set_label(&mut new, levels[depth - 1], format!("{rank:04}"));
-            }
-            new
-        })
-        .collect();
+
     let mut cluster = applied.clone();
     cluster.swarm.write(|tx| {
-        for node in rewritten {
-            tx.update_node(node.id, |old| *old = node);
+        for node in context.store.nodes() {
+            let ranked = with_ranks_as_labels(node, &levels, &weights);
+            tx.update_node(node.id, |old| *old = ranked);
         }
     });
     Some(cluster)
+}
+
+/// Copies a node, with the rank of its branch as the value of each level's label.
+fn with_ranks_as_labels(node: &Node, levels: &[Level<'_>], weights: &BranchWeights<'_>) -> Node {
+    let mut ranked = node.clone();
+    for depth in (1..=levels.len()).rev() {
+        let rank = rank(weights, &path(&levels[..depth], node));
+        set_label(&mut ranked, levels[depth - 1], format!("{rank:04}"));
+    }
+    ranked
 }
 
 /// Restores the original labels of the nodes.
@@ -83,22 +90,25 @@ pub(super) fn restore(cluster: &mut Cluster, applied: &Cluster) {
             tx.update_node(node.id, |new| *new = (**node).clone());
         }
     });
-    cluster.come_to_rest();
+    cluster.run_until_idle();
 }
 
 fn path<'n>(levels: &[Level<'_>], node: &'n Node) -> Vec<&'n str> {
-    let values = levels.iter();
-    values.map(|&level| branch_value(level, node)).collect()
+    levels
+        .iter()
+        .map(|&level| branch_value(level, node))
+        .collect()
 }
 
 /// The position of a branch among its siblings, in descending order of weight.
-fn rank(weights: &BTreeMap<Vec<&str>, i64>, path: &[&str]) -> usize {
-    let own = (-weights.get(path).copied().unwrap_or(0), path.last());
-    let siblings = weights.iter().filter(|(other, _)| {
-        other.len() == path.len() && other[..path.len() - 1] == path[..path.len() - 1]
-    });
-    siblings
-        .filter(|(other, weight)| (-**weight, other.last()) < own)
+fn rank(weights: &BranchWeights<'_>, path: &[&str]) -> usize {
+    let parent = &path[..path.len() - 1];
+    let weight = weights.get(path).copied().unwrap_or(0);
+    let sort_key = (Reverse(weight), path.last());
+    weights
+        .iter()
+        .filter(|(other, _)| other.len() == path.len() && other.starts_with(parent))
+        .filter(|(sibling, weight)| (Reverse(**weight), sibling.last()) < sort_key)
         .count()
 }
 

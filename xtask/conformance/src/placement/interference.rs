@@ -5,13 +5,15 @@
 //! schedulers in one process, and now and then a filter compared a node with the task of another
 //! vector. This module looks for signs of that.
 
+use swarmlab_core::context::Context;
 use swarmlab_core::ids::NodeId;
+use swarmlab_core::model::Task;
 use swarmlab_core::scheduler::filters::{FilterKind, Pipeline};
+use swarmlab_core::scheduler::view::SchedulerView;
 
 use super::cluster::Cluster;
-use super::replay::Outcomes;
+use super::replay::{Outcomes, have_same_unassigned};
 use super::ties::{self, Waiting};
-use super::vector::Outcome;
 
 /// A sign that a filter answered for another task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,65 +37,64 @@ const WITH_MEMORY: [FilterKind; 6] = [
     FilterKind::MaxReplicas,
 ];
 
-/// The sign that a step shows, if one of these filters took part in it.
+/// The sign that a step shows, if a filter of [`WITH_MEMORY`] took part in it. `by_name` are the
+/// model's outcomes with ties broken by name.
 pub(super) fn sign(applied: &Cluster, recorded: &Outcomes, by_name: &Outcomes) -> Option<Sign> {
     let context = &applied.swarm.kernel;
     let scheduler = applied.swarm.leader.scheduler.as_ref()?;
     let groups = ties::waiting(context, scheduler);
-    let has_memory = |group: &Waiting<'_>| {
-        let pipeline = Pipeline::new(group.sample);
-        WITH_MEMORY
-            .into_iter()
-            .any(|kind| pipeline.is_enabled(kind))
-    };
-    if !groups.iter().any(has_memory) {
+    if !groups.iter().any(uses_filter_with_memory) {
         return None;
     }
-    let before = applied.outcomes();
-    let is_as_it_should = |service: &String, outcome: &Outcome| {
-        let waiting = |outcome: &Outcome| (outcome.un, outcome.errs.clone(), outcome.shutdown);
-        by_name.get(service).map(waiting) == Some(waiting(outcome))
-    };
-    let mut found = recorded
-        .iter()
-        .all(|(service, outcome)| is_as_it_should(service, outcome))
-        .then_some(Sign::Uneven);
+
+    let outcomes_before = applied.outcomes();
+    let mut is_refused = false;
     for group in &groups {
-        let Some(service) = group
-            .sample
-            .service_id
-            .and_then(|id| context.store.service(id))
-        else {
+        let service_id = group.sample.service_id;
+        let Some(service) = service_id.and_then(|id| context.store.service(id)) else {
             continue;
         };
-        let (Some(before), Some(after)) =
-            (before.get(service.name()), recorded.get(service.name()))
-        else {
+        let name = service.name();
+        let (Some(before), Some(after)) = (outcomes_before.get(name), recorded.get(name)) else {
             continue;
         };
-        let pipeline = Pipeline::new(group.sample);
-        for (place, (&had, &has)) in before.on.iter().zip(&after.on).enumerate() {
-            let gained = has.saturating_sub(had);
-            let info = scheduler.view().node(NodeId::from_index(place));
-            let can_take = info.map_or(0, |info| {
-                let passes = pipeline.first_failure(scheduler.view(), info, &context.ids);
-                if passes.is_none() {
-                    ties::room(scheduler.view(), info, group.sample)
-                } else {
-                    0
-                }
-            });
-            if i64::from(gained) > can_take {
+
+        // Room that is left is only a sign if no other group competed for it, and if the pending
+        // tasks could have gone to any node.
+        let should_fill_nodes = groups.len() == 1 && after.un > 0 && group.bound.is_empty();
+        for (index, (&had, &has)) in before.on.iter().zip(&after.on).enumerate() {
+            let gained = i64::from(has.saturating_sub(had));
+            let node = NodeId::from_index(index);
+            let capacity = capacity(context, scheduler.view(), node, group.sample);
+            if gained > capacity {
                 return Some(Sign::Misplaced);
             }
-            if groups.len() == 1
-                && after.un > 0
-                && group.bound.is_empty()
-                && i64::from(gained) < can_take
-            {
-                found = Some(Sign::Refused);
+            if should_fill_nodes && gained < capacity {
+                is_refused = true;
             }
         }
     }
-    found
+
+    if is_refused {
+        return Some(Sign::Refused);
+    }
+    have_same_unassigned(recorded, by_name).then_some(Sign::Uneven)
+}
+
+fn uses_filter_with_memory(group: &Waiting<'_>) -> bool {
+    let pipeline = Pipeline::new(group.sample);
+    WITH_MEMORY
+        .into_iter()
+        .any(|kind| pipeline.is_enabled(kind))
+}
+
+/// The number of tasks like this one that a node can take: 0 if it is gone or fails a filter.
+fn capacity(context: &Context, view: &SchedulerView, node: NodeId, task: &Task) -> i64 {
+    let Some(info) = view.node(node) else {
+        return 0;
+    };
+    match Pipeline::new(task).first_failure(view, info, &context.ids) {
+        Some(_) => 0,
+        None => ties::room(view, info, task),
+    }
 }

@@ -16,10 +16,10 @@ mod summary;
 mod ties;
 pub mod vector;
 
-use super::known::{FILTERS_OF_ANOTHER_TASK, GONE_WITH_ITS_NODE, NODE_PASSED_OVER};
+use super::known::{FILTERS_OF_ANOTHER_TASK, GONE_WITH_ITS_NODE, NODE_PASSED_OVER, Rule};
 use super::{Report, Source, Verdict};
 use interference::Sign;
-use replay::Astray;
+use replay::UnreproducedRun;
 use vector::Vector;
 
 /// Judges all lines. Each kind has its own row.
@@ -34,10 +34,10 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
 }
 
 /// The number of seeds with which all steps are played again.
-const OTHER_WAYS: u64 = 50;
+const SUMMARY_SEED_COUNT: u64 = 50;
 
-fn is_agreed_by_some_seed(vector: &Vector, start: &cluster::Cluster) -> bool {
-    (1..=OTHER_WAYS).any(|seed| {
+fn some_seed_matches_summary(vector: &Vector, start: &cluster::Cluster) -> bool {
+    (1..=SUMMARY_SEED_COUNT).any(|seed| {
         let mut start = start.clone();
         start.decide_ties(Some(seed));
         summary::differences(vector, start).is_empty()
@@ -47,28 +47,38 @@ fn is_agreed_by_some_seed(vector: &Vector, start: &cluster::Cluster) -> bool {
 /// Judges one line.
 pub fn judge(vector: &Vector) -> Verdict {
     let start = cluster::Cluster::new(vector);
-    let differences = summary::differences(vector, start.clone());
-    let astray = replay::astray(vector, &start);
-    if astray.is_empty()
-        && !differences.is_empty()
-        && summary::has_tasks_on_gone_nodes(vector, start.clone())
-        && is_agreed_by_some_seed(vector, &start)
+    let mut differences = summary::differences(vector, start.clone());
+    let unreproduced = replay::unreproduced_runs(vector, &start);
+
+    // A rule can explain the failure of one check, but not of both.
+    if unreproduced.is_empty() {
+        if !differences.is_empty()
+            && summary::has_tasks_on_gone_nodes(vector, start.clone())
+            && some_seed_matches_summary(vector, &start)
+        {
+            return Verdict::Known(&GONE_WITH_ITS_NODE);
+        }
+    } else if differences.is_empty()
+        && let Some(rule) = interference_rule(vector, &unreproduced)
     {
-        return Verdict::Known(&GONE_WITH_ITS_NODE);
+        return Verdict::Known(rule);
     }
-    if !differences.is_empty() || astray.is_empty() {
-        let of_runs = astray.into_iter().map(|run| run.difference);
-        return Verdict::of(differences.into_iter().chain(of_runs).collect());
-    }
+
+    differences.extend(unreproduced.into_iter().map(|run| run.difference));
+    Verdict::of(differences)
+}
+
+/// The rule that explains all of these runs by a filter that answered for another task.
+fn interference_rule(vector: &Vector, runs: &[UnreproducedRun]) -> Option<&'static Rule> {
     let contradicts_itself =
-        |run: &Astray| matches!(run.sign, Some(Sign::Misplaced | Sign::Refused));
-    if astray.iter().all(contradicts_itself) {
-        return Verdict::Known(&FILTERS_OF_ANOTHER_TASK);
+        |run: &UnreproducedRun| matches!(run.sign, Some(Sign::Misplaced | Sign::Refused));
+    if runs.iter().all(contradicts_itself) {
+        return Some(&FILTERS_OF_ANOTHER_TASK);
     }
-    let times: u32 = astray.iter().map(|run| run.times).sum();
-    let is_rare = astray.len() < vector.runs.len() && times * 4 <= vector.runs_total;
-    if is_rare && astray.iter().all(|run| run.sign.is_some()) {
-        return Verdict::Known(&NODE_PASSED_OVER);
-    }
-    Verdict::of(astray.into_iter().map(|run| run.difference).collect())
+
+    let times: u32 = runs.iter().map(|run| run.times).sum();
+    let is_at_most_a_quarter = times * 4 <= vector.runs_total;
+    let another_run_agrees = runs.len() < vector.runs.len();
+    let all_have_signs = runs.iter().all(|run| run.sign.is_some());
+    (is_at_most_a_quarter && another_run_agrees && all_have_signs).then_some(&NODE_PASSED_OVER)
 }

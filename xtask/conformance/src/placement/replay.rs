@@ -19,10 +19,11 @@ use crate::Difference;
 /// The number of seeds that are tried before the recorded outcome counts as unreachable.
 const SEEDS: u64 = 200;
 
+/// Outcomes by service name.
 pub(super) type Outcomes = BTreeMap<String, Outcome>;
 
 /// A recorded run that the model cannot reproduce.
-pub(super) struct Astray {
+pub(super) struct UnreproducedRun {
     pub(super) difference: Difference,
     /// The sign that a filter answered for another task, if there is one.
     pub(super) sign: Option<Sign>,
@@ -31,59 +32,34 @@ pub(super) struct Astray {
 }
 
 /// The recorded runs that the model cannot reproduce.
-pub(super) fn astray(vector: &Vector, start: &Cluster) -> Vec<Astray> {
-    let runs = vector.runs.iter().enumerate();
-    runs.filter_map(|(number, run)| {
-        let (what, expected, actual, sign) = match replay(vector, run, start) {
-            Ok(()) => return None,
-            Err(Failure::Length) => {
-                let (expected, actual) = (vector.steps.len(), run.after.len());
-                let what = "steps".to_owned();
-                (what, expected.to_string(), actual.to_string(), None)
-            }
-            Err(Failure::OutOfReach(step)) => {
-                let Step {
-                    index,
-                    recorded,
-                    by_name,
-                    sign,
-                } = *step;
-                let what = format!("after step {} ({:?})", index + 1, vector.steps[index]);
-                let (expected, actual) = (format!("{recorded:?}"), format!("{by_name:?}"));
-                (what, expected, actual, sign)
-            }
-        };
-        Some(Astray {
-            difference: Difference {
-                what: format!("run {}: {what}", number + 1),
-                expected,
-                actual,
-            },
-            sign,
-            times: run.times,
-        })
-    })
-    .collect()
+pub(super) fn unreproduced_runs(vector: &Vector, start: &Cluster) -> Vec<UnreproducedRun> {
+    vector
+        .runs
+        .iter()
+        .zip(1..)
+        .filter_map(|(run, number)| replay(vector, run, number, start).err())
+        .collect()
 }
 
-enum Failure {
-    /// The run and the vector have different numbers of steps.
-    Length,
-    OutOfReach(Box<Step>),
-}
-
-/// A step whose recorded outcome the model cannot reach.
-struct Step {
-    index: usize,
-    recorded: Outcomes,
-    by_name: Outcomes,
-    sign: Option<Sign>,
-}
-
-fn replay(vector: &Vector, run: &Run, start: &Cluster) -> Result<(), Failure> {
+/// Plays the recorded run with this number, up to the first step whose outcome is out of reach.
+fn replay(
+    vector: &Vector,
+    run: &Run,
+    number: usize,
+    start: &Cluster,
+) -> Result<(), UnreproducedRun> {
     if run.after.len() != vector.steps.len() {
-        return Err(Failure::Length);
+        return Err(UnreproducedRun {
+            difference: Difference {
+                what: format!("run {number}: steps"),
+                expected: vector.steps.len().to_string(),
+                actual: run.after.len().to_string(),
+            },
+            sign: None,
+            times: run.times,
+        });
     }
+
     let mut cluster = start.clone();
     let mut recorded = start.outcomes();
     for (index, (step, changed)) in vector.steps.iter().zip(&run.after).enumerate() {
@@ -92,13 +68,15 @@ fn replay(vector: &Vector, run: &Run, start: &Cluster) -> Result<(), Failure> {
         for outcome in recorded.values_mut() {
             *outcome = std::mem::take(outcome).padded(cluster.node_names.len());
         }
-        cluster = reach(&cluster, &recorded).map_err(|by_name| {
-            Failure::OutOfReach(Box::new(Step {
-                index,
-                sign: interference::sign(&cluster, &recorded, &by_name),
-                recorded: recorded.clone(),
-                by_name,
-            }))
+
+        cluster = reach(&cluster, &recorded).map_err(|by_name| UnreproducedRun {
+            difference: Difference {
+                what: format!("run {number}: after step {} ({step:?})", index + 1),
+                expected: format!("{recorded:?}"),
+                actual: format!("{by_name:?}"),
+            },
+            sign: interference::sign(&cluster, &recorded, &by_name),
+            times: run.times,
         })?;
     }
     Ok(())
@@ -112,21 +90,23 @@ fn reach(applied: &Cluster, recorded: &Outcomes) -> Result<Cluster, Outcomes> {
     for seed in std::iter::once(None).chain((1..=SEEDS).map(Some)) {
         let mut tried = applied.clone();
         tried.decide_ties(seed);
-        tried.come_to_rest();
+        tried.run_until_idle();
         let outcomes = tried.outcomes();
-        if let Some(exchange) = exchange(&classes, recorded, &outcomes) {
+        if let Some(exchange) = find_exchange(&classes, recorded, &outcomes) {
             tried.decide_ties(None);
             tried.exchange(applied, &exchange);
             return Ok(tried);
         }
         by_name.get_or_insert(outcomes);
     }
+
+    // No seed has led there, so visit the branches in an order that the outcome suggests.
     for order in [Order::Total, Order::Gain] {
         let Some(mut tried) = guided::relabelled(applied, recorded, order) else {
             continue;
         };
-        tried.come_to_rest();
-        if let Some(exchange) = exchange(&classes, recorded, &tried.outcomes()) {
+        tried.run_until_idle();
+        if let Some(exchange) = find_exchange(&classes, recorded, &tried.outcomes()) {
             guided::restore(&mut tried, applied);
             tried.exchange(applied, &exchange);
             return Ok(tried);
@@ -135,38 +115,46 @@ fn reach(applied: &Cluster, recorded: &Outcomes) -> Result<Cluster, Outcomes> {
     Err(by_name.unwrap_or_default())
 }
 
+/// Whether the tasks that got no node are as recorded for each service: how many are pending,
+/// their errors, and how many were shut down.
+pub(super) fn have_same_unassigned(recorded: &Outcomes, outcomes: &Outcomes) -> bool {
+    recorded.iter().all(|(service, expected)| {
+        outcomes.get(service).is_some_and(|actual| {
+            actual.un == expected.un
+                && actual.errs == expected.errs
+                && actual.shutdown == expected.shutdown
+        })
+    })
+}
+
+/// The number of tasks of each service on the node with this index.
+fn counts_on(outcomes: &Outcomes, node: usize) -> Vec<u32> {
+    outcomes.values().map(|outcome| outcome.on[node]).collect()
+}
+
 /// Maps nodes to the nodes that their new tasks have to move to, so that the outcome is the
 /// recorded one. `None` if no permutation of tied nodes achieves that. Nodes that keep their tasks
 /// are left out.
-fn exchange(
+fn find_exchange(
     classes: &[Vec<usize>],
     recorded: &Outcomes,
     outcomes: &Outcomes,
 ) -> Option<BTreeMap<NodeId, NodeId>> {
-    let rest = |outcome: &Outcome| (outcome.un, outcome.errs.clone(), outcome.shutdown);
-    let is_same_rest = recorded.len() == outcomes.len()
-        && recorded.iter().all(|(service, outcome)| {
-            outcomes
-                .get(service)
-                .is_some_and(|other| rest(outcome) == rest(other))
-        });
-    if !is_same_rest {
+    if recorded.len() != outcomes.len() || !have_same_unassigned(recorded, outcomes) {
         return None;
     }
-    let on = |outcomes: &Outcomes, place: usize| -> Vec<u32> {
-        outcomes.values().map(|outcome| outcome.on[place]).collect()
-    };
+
     let mut exchange = BTreeMap::new();
     for class in classes {
         // Nodes with the recorded outcome keep their tasks; the others exchange theirs.
-        let differs = |place: &usize| on(recorded, *place) != on(outcomes, *place);
+        let differs = |node: &usize| counts_on(recorded, *node) != counts_on(outcomes, *node);
         let mut givers: Vec<usize> = class.iter().copied().filter(differs).collect();
         for taker in givers.clone() {
-            let wanted = on(recorded, taker);
-            let found = givers
+            let wanted = counts_on(recorded, taker);
+            let position = givers
                 .iter()
-                .position(|&giver| on(outcomes, giver) == wanted)?;
-            let giver = givers.swap_remove(found);
+                .position(|&giver| counts_on(outcomes, giver) == wanted)?;
+            let giver = givers.swap_remove(position);
             exchange.insert(NodeId::from_index(giver), NodeId::from_index(taker));
         }
     }
@@ -179,7 +167,8 @@ impl Cluster {
         if exchange.is_empty() {
             return;
         }
-        let was_free = |id: TaskId| {
+
+        let was_unassigned = |id: TaskId| {
             let task = before.swarm.kernel.store.task(id);
             task.is_none_or(|task| task.node_id.is_none())
         };
@@ -188,9 +177,10 @@ impl Cluster {
             .tasks()
             .filter_map(|task| {
                 let node = *exchange.get(&task.node_id?)?;
-                was_free(task.id).then(|| (task.id, node))
+                was_unassigned(task.id).then(|| (task.id, node))
             })
             .collect();
+
         // The scheduler assumes that a task never changes its node, so replace the task by a new
         // one.
         self.swarm.write(|tx| {
@@ -204,6 +194,6 @@ impl Cluster {
                 tx.create_task(moved);
             }
         });
-        self.come_to_rest();
+        self.run_until_idle();
     }
 }

@@ -11,27 +11,31 @@ use crate::Difference;
 /// The differences from the summary.
 pub(super) fn differences(vector: &Vector, mut cluster: Cluster) -> Vec<Difference> {
     let mut differences = Vec::new();
-    if vector.summary.len() != vector.steps.len() {
-        let (steps, summaries) = (vector.steps.len(), vector.summary.len());
-        differences.extend(Difference::between("summaries", &steps, &summaries));
-    }
-    let mut run = BTreeMap::new();
+    differences.extend(Difference::between(
+        "summaries",
+        &vector.steps.len(),
+        &vector.summary.len(),
+    ));
+
+    // A recorded run lists only the outcomes that a step has changed, so they are accumulated.
+    let mut first_run = BTreeMap::new();
     for (index, (step, summary)) in vector.steps.iter().zip(&vector.summary).enumerate() {
         cluster.apply(step);
-        cluster.come_to_rest();
+        cluster.run_until_idle();
         let outcomes = cluster.outcomes();
         if let Some(after) = vector.runs.first().and_then(|run| run.after.get(index)) {
-            run.extend(after.clone());
+            first_run.extend(after.clone());
         }
+
         for (service, summary) in summary {
-            let judged = Judged {
+            let check = SummaryCheck {
                 what: format!("after step {} ({service})", index + 1),
                 summary,
                 outcome: &outcomes[service],
                 branches: branches(&cluster, service, &outcomes[service]),
-                names: &cluster.node_names,
+                node_names: &cluster.node_names,
             };
-            differences.extend(judged.differences(run.get(service)));
+            differences.extend(check.differences(first_run.get(service)));
         }
     }
     differences
@@ -42,8 +46,9 @@ pub(super) fn differences(vector: &Vector, mut cluster: Cluster) -> Vec<Differen
 pub(super) fn has_tasks_on_gone_nodes(vector: &Vector, mut cluster: Cluster) -> bool {
     for step in &vector.steps {
         cluster.apply(step);
-        cluster.come_to_rest();
+        cluster.run_until_idle();
     }
+
     let store = &cluster.swarm.kernel.store;
     store.tasks().any(|task| {
         task.node_id
@@ -51,24 +56,25 @@ pub(super) fn has_tasks_on_gone_nodes(vector: &Vector, mut cluster: Cluster) -> 
     })
 }
 
-/// A service after a step.
-struct Judged<'j> {
+/// The outcome of a service after a step, and the summary that it has to fit.
+struct SummaryCheck<'j> {
     what: String,
     summary: &'j Summary,
     outcome: &'j Outcome,
     /// The number of tasks by branch, for every level.
     branches: Vec<BTreeMap<String, u32>>,
-    names: &'j [String],
+    node_names: &'j [String],
 }
 
-impl Judged<'_> {
-    fn differences(&self, a_run: Option<&Outcome>) -> Vec<Difference> {
+impl SummaryCheck<'_> {
+    fn differences(&self, recorded: Option<&Outcome>) -> Vec<Difference> {
         let mut differences = Vec::new();
         // The total number of tasks is the same in every run.
         let total =
             |outcome: &Outcome| outcome.on.iter().sum::<u32>() + outcome.un + outcome.shutdown;
-        let expected = a_run.map(total);
+        let expected = recorded.map(total);
         differences.extend(self.difference("total", &expected, &Some(total(self.outcome))));
+
         if self.summary.incomplete {
             // The lists are incomplete, so another outcome is not an error in itself. `replay`
             // checks whether the model can do what was recorded.
@@ -77,25 +83,27 @@ impl Judged<'_> {
             }
             return differences;
         }
+
         differences.extend(self.placement());
-        differences.extend(self.branch_differences());
-        let Summary {
-            stable,
-            unassigned,
-            errs,
-            ..
-        } = self.summary;
+        for expected in &self.summary.branches {
+            differences.extend(self.branch_difference(expected));
+        }
+        let unassigned = &self.summary.unassigned;
         if !unassigned.contains(&self.outcome.un) {
             differences.push(self.not_listed("unassigned", unassigned, &self.outcome.un));
         }
-        let texts: BTreeSet<&String> = self.outcome.errs.keys().collect();
-        let listed: BTreeSet<&String> = errs.iter().collect();
-        if *stable {
-            differences.extend(self.difference("texts", &listed, &texts));
-        } else if !texts.is_subset(&listed) {
-            differences.push(self.not_listed("texts", &listed, &texts));
-        }
+
+        differences.extend(self.error_texts());
         differences
+    }
+
+    fn error_texts(&self) -> Option<Difference> {
+        let texts: BTreeSet<&String> = self.outcome.errs.keys().collect();
+        let listed: BTreeSet<&String> = self.summary.errs.iter().collect();
+        if self.summary.stable {
+            return self.difference("texts", &listed, &texts);
+        }
+        (!texts.is_subset(&listed)).then(|| self.not_listed("texts", &listed, &texts))
     }
 
     fn placement(&self) -> Option<Difference> {
@@ -111,28 +119,26 @@ impl Judged<'_> {
         }
     }
 
-    fn branch_differences(&self) -> Vec<Difference> {
-        let judge = |expected: &Branches| {
-            let what = format!("branches of level {}", expected.level);
-            let Some(actual) = self.branches.get(expected.level.wrapping_sub(1)) else {
-                return Some(self.not_listed(&what, expected, &"no such level"));
-            };
-            match (&expected.counts, &expected.multisets) {
-                (Some(counts), _) => self.difference(&what, counts, actual),
-                (None, Some(listed)) => {
-                    let actual = descending(actual.values().copied());
-                    (!listed.contains(&actual)).then(|| self.not_listed(&what, listed, &actual))
-                }
-                (None, None) => Some(self.not_listed(&what, expected, actual)),
-            }
+    fn branch_difference(&self, expected: &Branches) -> Option<Difference> {
+        let what = format!("branches of level {}", expected.level);
+        let Some(actual) = self.branches.get(expected.level.wrapping_sub(1)) else {
+            return Some(self.not_listed(&what, expected, &"no such level"));
         };
-        self.summary.branches.iter().filter_map(judge).collect()
+        match (&expected.counts, &expected.multisets) {
+            (Some(counts), _) => self.difference(&what, counts, actual),
+            (None, Some(listed)) => {
+                let actual = descending(actual.values().copied());
+                (!listed.contains(&actual)).then(|| self.not_listed(&what, listed, &actual))
+            }
+            (None, None) => Some(self.not_listed(&what, expected, actual)),
+        }
     }
 
     /// The number of tasks by node, without nodes that have none.
     fn counts(&self) -> BTreeMap<String, u32> {
-        let counts = self.names.iter().zip(&self.outcome.on);
-        counts
+        self.node_names
+            .iter()
+            .zip(&self.outcome.on)
             .filter(|&(_, &count)| count > 0)
             .map(|(name, &count)| (name.clone(), count))
             .collect()
@@ -171,14 +177,14 @@ fn descending(counts: impl Iterator<Item = u32>) -> Vec<u32> {
 fn branches(cluster: &Cluster, service: &str, outcome: &Outcome) -> Vec<BTreeMap<String, u32>> {
     let levels = effective_levels(cluster.spread(service));
     let mut counts = vec![BTreeMap::new(); levels.len()];
-    for (node, on) in cluster.nodes.iter().zip(&outcome.on) {
+    for (node, task_count) in cluster.nodes.iter().zip(&outcome.on) {
         let mut path = String::new();
         for (depth, counts) in counts.iter_mut().enumerate() {
             if depth > 0 {
                 path.push('|');
             }
             path.push_str(branch_value(levels[depth], node));
-            *counts.entry(path.clone()).or_insert(0) += on;
+            *counts.entry(path.clone()).or_insert(0) += task_count;
         }
     }
     counts

@@ -4,7 +4,7 @@
 //! tasks of the service, the same filter result, the same remaining capacity for the pending tasks,
 //! and the same branch. If tasks of several services are pending, all of this has to hold for each.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use swarmlab_core::context::Context;
@@ -23,15 +23,35 @@ const FAILURE_CLASS_MIN: u32 = 5;
 
 /// What tied nodes have in common.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Key {
-    numbers: Vec<i64>,
-    texts: Vec<String>,
+enum TieClass {
+    /// A missing node is tied with no other.
+    Missing(NodeId),
+    Present {
+        active_tasks: i64,
+        /// One for each group of pending tasks.
+        standings: Vec<GroupStanding>,
+        capacity: Vec<i64>,
+    },
+}
+
+/// How the scheduler sees a node for one group of pending tasks.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct GroupStanding {
+    failure_class: u32,
+    service_tasks: u32,
+    passes_filters: bool,
+    bound_tasks: u32,
+    /// The node's label value at each spread level.
+    branch: Vec<String>,
 }
 
 /// The pending tasks of one service and spec version.
 pub(super) struct Waiting<'t> {
+    /// Any one of the tasks.
     pub(super) sample: &'t Arc<Task>,
+    /// The number of tasks that are not bound to a node.
     pub(super) free: u32,
+    /// The number of tasks that are bound to each node.
     pub(super) bound: BTreeMap<NodeId, u32>,
 }
 
@@ -43,18 +63,23 @@ pub(super) fn classes(cluster: &Cluster) -> Vec<Vec<usize>> {
         return Vec::new();
     };
     let groups = placeable(context, scheduler);
-    let mut classes: BTreeMap<Key, Vec<usize>> = BTreeMap::new();
-    for place in 0..cluster.node_names.len() {
-        let node = NodeId::from_index(place);
-        let key = match scheduler.view().node(node) {
-            Some(info) => key(context, scheduler.view(), info, &groups),
-            // A missing node is tied with no other.
-            None => Key {
-                numbers: vec![-1, i64::try_from(place).unwrap_or(i64::MAX)],
-                texts: Vec::new(),
+
+    let view = scheduler.view();
+    let mut classes: BTreeMap<TieClass, Vec<usize>> = BTreeMap::new();
+    for index in 0..cluster.node_names.len() {
+        let node = NodeId::from_index(index);
+        let class = match view.node(node) {
+            Some(info) => TieClass::Present {
+                active_tasks: i64::from(info.active_tasks),
+                standings: groups
+                    .iter()
+                    .map(|group| standing(context, view, info, group))
+                    .collect(),
+                capacity: capacity(view, info, &groups),
             },
+            None => TieClass::Missing(node),
         };
-        classes.entry(key).or_default().push(place);
+        classes.entry(class).or_default().push(index);
     }
     classes.into_values().collect()
 }
@@ -74,16 +99,14 @@ pub(super) fn placeable<'k>(context: &'k Context, scheduler: &Scheduler) -> Vec<
 
 /// The pending tasks, grouped by service and spec version.
 pub(super) fn waiting<'k>(context: &'k Context, scheduler: &Scheduler) -> Vec<Waiting<'k>> {
-    let mut groups: BTreeMap<(Option<ServiceId>, Option<u64>), Waiting<'k>> = BTreeMap::new();
-    let pending = context.store.tasks().filter(|task| {
-        let is_bound = task.node_id.is_some() && task.status.state == TaskState::Pending;
-        is_bound || task.node_id.is_none()
+    let queued: BTreeSet<_> = scheduler.queued().collect();
+    let pending = context.store.tasks().filter(|task| match task.node_id {
+        Some(_) => task.status.state == TaskState::Pending,
+        None => queued.contains(&task.id),
     });
-    let queued: std::collections::BTreeSet<_> = scheduler.queued().collect();
+
+    let mut groups: BTreeMap<(Option<ServiceId>, Option<u64>), Waiting<'k>> = BTreeMap::new();
     for task in pending {
-        if task.node_id.is_none() && !queued.contains(&task.id) {
-            continue;
-        }
         let version = task.spec_version.map(|version| version.index);
         let group = groups
             .entry((task.service_id, version))
@@ -100,52 +123,63 @@ pub(super) fn waiting<'k>(context: &'k Context, scheduler: &Scheduler) -> Vec<Wa
     groups.into_values().collect()
 }
 
-fn key(context: &Context, view: &SchedulerView, info: &NodeInfo, groups: &[Waiting<'_>]) -> Key {
-    let mut numbers = vec![i64::from(info.active_tasks)];
-    let mut texts = Vec::new();
-    for group in groups {
-        let task = group.sample;
-        let version = task.spec_version.map_or(0, |version| version.index);
-        let failures = view.recent_failures((task.service_id, version), context.now);
-        let failures = failures
-            .filter(|&(node, _)| node == info.node.id)
-            .map(|(_, count)| count)
-            .sum::<u32>();
-        let failures = if failures < FAILURE_CLASS_MIN {
-            0
-        } else {
-            failures
-        };
-        let passes = Pipeline::new(task)
-            .first_failure(view, info, &context.ids)
-            .is_none();
-        let service_tasks = view.active_tasks_of_service(task.service_id, info.node.id);
-        let bound = group.bound.get(&info.node.id).copied().unwrap_or(0);
-        let counts = [failures, service_tasks, u32::from(passes), bound];
-        numbers.extend(counts.map(i64::from));
-        let levels = effective_levels(&task.spec.placement.preferences);
-        let branch = levels
-            .into_iter()
-            .map(|level| branch_value(level, &info.node));
-        texts.extend(branch.map(str::to_owned));
+fn standing(
+    context: &Context,
+    view: &SchedulerView,
+    info: &NodeInfo,
+    group: &Waiting<'_>,
+) -> GroupStanding {
+    let task = group.sample;
+    let version = task.spec_version.map_or(0, |version| version.index);
+    let failures: u32 = view
+        .recent_failures((task.service_id, version), context.now)
+        .filter(|&(node, _)| node == info.node.id)
+        .map(|(_, count)| count)
+        .sum();
+    let failure_class = if failures < FAILURE_CLASS_MIN {
+        0
+    } else {
+        failures
+    };
+
+    let passes_filters = Pipeline::new(task)
+        .first_failure(view, info, &context.ids)
+        .is_none();
+    let branch = effective_levels(&task.spec.placement.preferences)
+        .into_iter()
+        .map(|level| branch_value(level, &info.node).to_owned())
+        .collect();
+
+    GroupStanding {
+        failure_class,
+        service_tasks: view.active_tasks_of_service(task.service_id, info.node.id),
+        passes_filters,
+        bound_tasks: group.bound.get(&info.node.id).copied().unwrap_or(0),
+        branch,
     }
+}
+
+/// Returns numbers that are equal for two nodes if they have the same room for the pending tasks.
+fn capacity(view: &SchedulerView, info: &NodeInfo, groups: &[Waiting<'_>]) -> Vec<i64> {
     match groups {
-        [] => {}
+        [] => Vec::new(),
         [only] => {
             let waiting = only.free + only.bound.values().sum::<u32>();
-            numbers.push(room(view, info, only.sample).min(i64::from(waiting)));
+            vec![room(view, info, only.sample).min(i64::from(waiting))]
         }
         _ => {
             // Tasks with different needs compete, so the available amounts themselves have to be
             // equal.
-            numbers.extend([info.available_cpu_nano, info.available_memory_bytes]);
-            let kinds = groups.iter().flat_map(|group| reserved(group.sample));
-            numbers.extend(kinds.map(|(kind, _)| generic::amount(&info.available_generic, kind)));
+            let mut amounts = vec![info.available_cpu_nano, info.available_memory_bytes];
+            for (kind, _) in groups.iter().flat_map(|group| reserved(group.sample)) {
+                amounts.push(generic::amount(&info.available_generic, kind));
+            }
+            amounts
         }
     }
-    Key { numbers, texts }
 }
 
+/// The kind and the amount of each generic resource that a task reserves.
 fn reserved(task: &Task) -> impl Iterator<Item = (&str, i64)> {
     let generic = task.spec.resources.reservations.generic.iter();
     generic.map(|request| (request.kind.as_str(), request.value))
@@ -159,19 +193,22 @@ pub(super) fn room(view: &SchedulerView, info: &NodeInfo, task: &Task) -> i64 {
             room = room.min(available.div_euclid(needed));
         }
     };
+
     let reservations = &task.spec.resources.reservations;
     limit(info.available_cpu_nano, reservations.cpu_nano);
     limit(info.available_memory_bytes, reservations.memory_bytes);
     for (kind, value) in reserved(task) {
         limit(generic::amount(&info.available_generic, kind), value);
     }
+
     let max_replicas = i64::try_from(task.spec.placement.max_replicas).unwrap_or(i64::MAX);
-    let has = view.active_tasks_of_service(task.service_id, info.node.id);
     if max_replicas > 0 {
-        limit(max_replicas - i64::from(has), 1);
+        let replicas = view.active_tasks_of_service(task.service_id, info.node.id);
+        room = room.min(max_replicas - i64::from(replicas));
     }
+    // Only one task on a node can have a host port.
     if Pipeline::new(task).is_enabled(FilterKind::HostPort) {
-        limit(1, 1);
+        room = room.min(1);
     }
     room
 }

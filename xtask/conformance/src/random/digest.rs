@@ -20,38 +20,52 @@ type Names = BTreeMap<String, String>;
 
 /// Replaces IDs and join tokens, which are random.
 pub(super) fn masked(text: &str) -> String {
-    let is_of_word = |it: char| it.is_ascii_alphanumeric() || it == '_';
-    let (mut out, mut rest) = (String::new(), text);
-    while let Some(start) = rest.find(is_of_word) {
-        out.push_str(&rest[..start]);
-        rest = &rest[start..];
-        let is_token = rest.starts_with("SWMTKN-");
-        let end = rest.find(|it| !(is_of_word(it) || is_token && it == '-'));
-        let (word, after) = rest.split_at(end.unwrap_or(rest.len()));
-        let has_digits_of = |radix| {
-            word.chars()
-                .all(|it| it.is_digit(radix) && !it.is_uppercase())
-        };
-        out.push_str(match word.len() {
-            _ if is_token => "TOKEN",
-            12 | 64 if has_digits_of(16) => "ID",
-            25 if has_digits_of(36) => "ID",
-            _ => word,
-        });
-        rest = after;
+    let is_word_char = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let mut result = String::new();
+    let mut remaining = text;
+    while let Some(start) = remaining.find(is_word_char) {
+        result.push_str(&remaining[..start]);
+        remaining = &remaining[start..];
+
+        // A token counts as one word, with its dashes.
+        let is_token = remaining.starts_with("SWMTKN-");
+        let continues_word = |c| is_word_char(c) || (is_token && c == '-');
+        let end = remaining.find(|c| !continues_word(c));
+        let (word, after_word) = remaining.split_at(end.unwrap_or(remaining.len()));
+        remaining = after_word;
+
+        if is_token {
+            result.push_str("TOKEN");
+        } else if is_id(word) {
+            result.push_str("ID");
+        } else {
+            result.push_str(word);
+        }
     }
-    out + rest
+    result + remaining
+}
+
+/// Whether a word is a short or a full ID of an engine, or an ID of SwarmKit.
+fn is_id(word: &str) -> bool {
+    let radix = match word.len() {
+        12 | 64 => 16,
+        25 => 36,
+        _ => return false,
+    };
+    word.chars().all(|c| c.is_digit(radix) && !c.is_uppercase())
 }
 
 /// The state, apart from who was asked and from the containers. `lists` are the answers to
-/// [`ROUTES`].
+/// [`ROUTES`], and `listed` is the output of `docker service ls` in [`LIST_FORMAT`].
 pub(super) fn state(lists: &[Vec<Value>; 6], listed: &str) -> SwarmState {
     let [nodes, services, tasks, networks, secrets, configs] = lists;
-    let networks_by_id = networks
+    let mut names: Names = networks
         .iter()
-        .map(|it| (text(&it["Id"]), text(&it["Name"])));
-    let mut names: Names = networks_by_id.collect();
+        .map(|network| (text(&network["Id"]), text(&network["Name"])))
+        .collect();
     let mut state = SwarmState::default();
+
+    // The newest node of a machine gets its hostname, and each older one another `~`.
     for node in by_age(nodes).into_iter().rev() {
         let mut name = text(&node["Description"]["Hostname"]);
         while state.nodes.contains_key(&name) {
@@ -60,6 +74,7 @@ pub(super) fn state(lists: &[Vec<Value>; 6], listed: &str) -> SwarmState {
         names.insert(text(&node["ID"]), name.clone());
         state.nodes.insert(name, seen_node(node));
     }
+
     for service in services {
         let name = text(&service["Spec"]["Name"]);
         state.services.insert(name, seen_service(service, &names));
@@ -72,22 +87,29 @@ pub(super) fn state(lists: &[Vec<Value>; 6], listed: &str) -> SwarmState {
             service.listed_ports = Some(ports.to_owned());
         }
     }
-    let tasks = by_age(tasks).into_iter().map(|task| {
-        let owner = services.iter().find(|it| it["ID"] == task["ServiceID"]);
-        seen_task(task, owner, &names)
-    });
-    state.tasks = tasks.collect();
-    for (kind, all) in ROUTES[3..].iter().zip([networks, secrets, configs]) {
-        let all = all
-            .iter()
-            .filter(|it| it["Scope"].as_str().is_none_or(|it| it == "swarm"));
-        let mut all: Vec<String> = all
-            .map(|it| text(&it.get("Spec").unwrap_or(it)["Name"]))
-            .collect();
-        all.sort();
-        state.objects.insert((*kind).to_owned(), all);
+
+    for task in by_age(tasks) {
+        let service = services.iter().find(|it| it["ID"] == task["ServiceID"]);
+        state.tasks.push(seen_task(task, service, &names));
     }
+
+    state.objects = BTreeMap::from([
+        ("networks".to_owned(), swarm_object_names(networks)),
+        ("secrets".to_owned(), swarm_object_names(secrets)),
+        ("configs".to_owned(), swarm_object_names(configs)),
+    ]);
     state
+}
+
+/// The sorted names of networks, secrets or configs, without the local networks of an engine.
+fn swarm_object_names(objects: &[Value]) -> Vec<String> {
+    let mut names: Vec<String> = objects
+        .iter()
+        .filter(|object| matches!(object["Scope"].as_str(), None | Some("swarm")))
+        .map(|object| text(&object.get("Spec").unwrap_or(object)["Name"]))
+        .collect();
+    names.sort();
+    names
 }
 
 fn text(value: &Value) -> String {
@@ -102,7 +124,8 @@ fn by_age(objects: &[Value]) -> Vec<&Value> {
 }
 
 fn seen_node(node: &Value) -> SeenNode {
-    let (spec, manager) = (&node["Spec"], &node["ManagerStatus"]);
+    let spec = &node["Spec"];
+    let manager = &node["ManagerStatus"];
     let labels = spec["Labels"].as_object().into_iter().flatten();
     SeenNode {
         role: text(&spec["Role"]),
@@ -116,26 +139,28 @@ fn seen_node(node: &Value) -> SeenNode {
     }
 }
 
+/// Writes a published port as `ingress:8080:80/tcp`.
+fn port_text(port: &Value) -> String {
+    let mode = port["PublishMode"].as_str().unwrap_or("ingress");
+    let published = port["PublishedPort"].as_u64().unwrap_or(0);
+    let target = &port["TargetPort"];
+    let protocol = text(&port["Protocol"]);
+    format!("{mode}:{published}:{target}/{protocol}")
+}
+
 fn seen_service(service: &Value, names: &Names) -> SeenService {
-    let ports = service["Endpoint"]["Ports"]
+    let mut ports: Vec<String> = service["Endpoint"]["Ports"]
         .as_array()
         .into_iter()
-        .flatten();
-    let ports = ports.map(|it| {
-        let mode = it["PublishMode"].as_str().unwrap_or("ingress");
-        let published = it["PublishedPort"].as_u64().unwrap_or(0);
-        format!(
-            "{mode}:{published}:{}/{}",
-            it["TargetPort"],
-            text(&it["Protocol"])
-        )
-    });
-    let mut ports: Vec<String> = ports.collect();
+        .flatten()
+        .map(port_text)
+        .collect();
     ports.sort();
+
     let update = &service["UpdateStatus"];
     SeenService {
-        spec: plain(&service["Spec"], names),
-        previous: plain(&service["PreviousSpec"], names),
+        spec: normalized(&service["Spec"], names),
+        previous: normalized(&service["PreviousSpec"], names),
         update: update["State"].as_str().map(str::to_owned),
         message: masked(&text(&update["Message"])),
         ports,
@@ -143,69 +168,91 @@ fn seen_service(service: &Value, names: &Names) -> SeenService {
     }
 }
 
-fn seen_task(task: &Value, owner: Option<&Value>, names: &Names) -> SeenTask {
+/// Says which spec of its service a task has: `current`, `previous` or `older`.
+fn spec_age(task: &Value, service: &Value, names: &Names) -> &'static str {
+    let iteration = |object: &Value| object["JobIteration"]["Index"].as_u64().unwrap_or(0);
+    if let Some(job_status) = service.get("JobStatus")
+        && iteration(job_status) != iteration(task)
+    {
+        return "older";
+    }
+
     let comparable = |spec: &Value| {
-        let mut spec = plain(spec, names);
+        let mut spec = normalized(spec, names);
         if let Some(Value::Array(networks)) = spec.get_mut("Networks") {
             networks.sort_by_key(Value::to_string);
         }
         spec
     };
-    let own = comparable(&task["Spec"]);
-    let iteration = |of: &Value| of["JobIteration"]["Index"].as_u64().unwrap_or(0);
-    let spec = owner.filter(|it| {
-        it.get("JobStatus")
-            .is_none_or(|it| iteration(it) == iteration(task))
-    });
-    let spec = spec.and_then(|owner| {
-        let mut specs = [("current", "Spec"), ("previous", "PreviousSpec")].into_iter();
-        specs.find(|(_, key)| comparable(&owner[key]["TaskTemplate"]) == own)
-    });
-    let node = task["NodeID"].as_str().filter(|id| !id.is_empty());
-    let node = node.map(|id| names.get(id).map_or(REMOVED, String::as_str));
-    SeenTask {
-        service: owner.map_or(REMOVED.to_owned(), |it| text(&it["Spec"]["Name"])),
-        slot: task["Slot"].as_u64().unwrap_or(0),
-        node: node.unwrap_or_default().to_owned(),
-        desired: text(&task["DesiredState"]),
-        state: text(&task["Status"]["State"]),
-        error: masked(&text(&task["Status"]["Err"])),
-        spec: spec.map_or("older", |(word, _)| word).to_owned(),
+    let task_spec = comparable(&task["Spec"]);
+    if task_spec == comparable(&service["Spec"]["TaskTemplate"]) {
+        "current"
+    } else if task_spec == comparable(&service["PreviousSpec"]["TaskTemplate"]) {
+        "previous"
+    } else {
+        "older"
     }
 }
 
-/// A spec without empty values, and with names in place of IDs.
-fn plain(value: &Value, names: &Names) -> Value {
-    const LEFT_OUT: [&str; 3] = ["SecretID", "ConfigID", "Runtime"];
-    const TELLING: [&str; 7] = [
-        "Global",
-        "GlobalJob",
-        "Replicas",
-        "Parallelism",
-        "RestartPolicy",
-        "UpdateConfig",
-        "RollbackConfig",
-    ];
-    let is_empty = |value: &Value| match value {
+fn seen_task(task: &Value, service: Option<&Value>, names: &Names) -> SeenTask {
+    let node = match task["NodeID"].as_str() {
+        None | Some("") => "",
+        Some(id) => names.get(id).map_or(REMOVED, String::as_str),
+    };
+    let spec = service.map_or("older", |service| spec_age(task, service, names));
+    SeenTask {
+        service: service.map_or(REMOVED.to_owned(), |it| text(&it["Spec"]["Name"])),
+        slot: task["Slot"].as_u64().unwrap_or(0),
+        node: node.to_owned(),
+        desired: text(&task["DesiredState"]),
+        state: text(&task["Status"]["State"]),
+        error: masked(&text(&task["Status"]["Err"])),
+        spec: spec.to_owned(),
+    }
+}
+
+/// The keys of a spec that are not compared.
+const IGNORED_KEYS: [&str; 3] = ["SecretID", "ConfigID", "Runtime"];
+/// The keys of a spec whose value means something even if it is empty or zero.
+const KEYS_KEPT_IF_EMPTY: [&str; 7] = [
+    "Global",
+    "GlobalJob",
+    "Replicas",
+    "Parallelism",
+    "RestartPolicy",
+    "UpdateConfig",
+    "RollbackConfig",
+];
+
+fn is_empty(value: &Value) -> bool {
+    match value {
         Value::Null | Value::Bool(false) => true,
         Value::Bool(true) => false,
         Value::Number(number) => number.as_u64() == Some(0),
         Value::String(text) => text.is_empty(),
         Value::Array(items) => items.is_empty(),
         Value::Object(fields) => fields.is_empty(),
-    };
+    }
+}
+
+/// A spec without empty values, and with names in place of IDs.
+fn normalized(value: &Value, names: &Names) -> Value {
     match value {
         Value::Object(fields) => {
-            let fields = fields
-                .iter()
-                .filter(|(key, _)| !LEFT_OUT.contains(&key.as_str()));
-            let fields = fields.map(|(key, value)| (key.clone(), plain(value, names)));
-            let is_kept = |(key, value): &(String, Value)| {
-                !is_empty(value) || TELLING.contains(&key.as_str()) && !value.is_null()
-            };
-            fields.filter(is_kept).collect::<Map<_, _>>().into()
+            let mut kept = Map::new();
+            for (key, value) in fields {
+                if IGNORED_KEYS.contains(&key.as_str()) {
+                    continue;
+                }
+                let value = normalized(value, names);
+                let may_be_empty = KEYS_KEPT_IF_EMPTY.contains(&key.as_str()) && !value.is_null();
+                if may_be_empty || !is_empty(&value) {
+                    kept.insert(key.clone(), value);
+                }
+            }
+            kept.into()
         }
-        Value::Array(items) => items.iter().map(|it| plain(it, names)).collect(),
+        Value::Array(items) => items.iter().map(|it| normalized(it, names)).collect(),
         Value::String(text) => names
             .get(text)
             .cloned()

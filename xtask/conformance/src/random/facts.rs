@@ -6,22 +6,27 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::digest::{REMOVED, masked};
-use super::recording::{Printed, RandomStep, SeenService, SeenTask, SwarmState};
+use super::recording::{Printed, RandomStep, SeenNode, SeenService, SeenTask, SwarmState};
+
+/// The commands that print in the order of a Go map.
+const UNORDERED_COMMANDS: [&str; 3] = ["docker stack", "docker service ls", "docker service scale"];
 
 /// How much a fact counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Weight {
-    /// It is judged.
+    /// The fact has to agree.
     Judged,
-    /// It is judged, and names nodes, which ties choose.
+    /// The fact has to agree, but names nodes, which ties choose. Free draws need not match it.
     Placed,
-    /// It is not judged. Later steps depend on it, so the search tries to match it.
+    /// The fact need not agree. Later steps depend on it, so the search tries to match it.
     Track,
 }
 
 /// Values by their weight and name.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Facts(BTreeMap<(Weight, String), Value>);
+pub(super) struct Facts {
+    values: BTreeMap<(Weight, String), Value>,
+}
 
 /// A fact that the real swarm and the model do not share.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,9 +38,9 @@ pub(super) struct Mismatch {
 }
 
 impl Facts {
-    /// `looped` are the services that are or have been in a restart loop: how many tasks it has
-    /// left is chance.
-    pub(super) fn of(
+    /// Collects the facts of the real swarm or of the model after a step. `looped` are the services
+    /// that are or have been in a restart loop. How many ended tasks they have is chance.
+    pub(super) fn new(
         step: &RandomStep,
         printed: &Printed,
         state: &SwarmState,
@@ -46,92 +51,71 @@ impl Facts {
             facts.add_printed(line, printed);
         }
         facts.add(Weight::Judged, "quorum", "", state.at.is_some());
-        for (node, all) in &state.containers {
-            let steady: Vec<_> = all
+        for (node, services) in &state.containers {
+            let steady: Vec<_> = services
                 .iter()
-                .filter(|it| !step.restless.contains(it))
+                .filter(|service| !step.restless.contains(service))
                 .collect();
             facts.add(Weight::Placed, "containers", node, steady);
         }
+        // Everything else comes from a manager.
         if state.at.is_none() {
             return facts;
         }
-        for (name, it) in &state.nodes {
-            let node = json!([
-                it.role,
-                it.availability,
-                it.state,
-                it.labels,
-                it.reachability
-            ]);
-            facts.add(Weight::Judged, "node", name, node);
-            facts.add(Weight::Track, "leader", name, it.leader);
+
+        for (name, node) in &state.nodes {
+            facts.add_node(name, node);
         }
         facts.add(Weight::Judged, "objects", "", &state.objects);
-        let tasks_of = |name: &str| {
-            state
-                .tasks
-                .iter()
-                .filter(|it| it.service == name)
-                .collect::<Vec<_>>()
-        };
-        let orphans: BTreeSet<_> = tasks_of(REMOVED).into_iter().map(|it| &it.state).collect();
-        facts.add(Weight::Judged, "history", REMOVED, orphans);
+        let orphan_states: BTreeSet<_> = state.tasks_of(REMOVED).map(|task| &task.state).collect();
+        facts.add(Weight::Judged, "history", REMOVED, orphan_states);
+
         for (name, service) in &state.services {
             facts.add_service(name, service);
-            let tasks = tasks_of(name);
-            let mut live: Vec<&SeenTask> =
-                tasks.iter().copied().filter(|it| it.is_live()).collect();
+
+            let tasks: Vec<&SeenTask> = state.tasks_of(name).collect();
+            let (live, ended): (Vec<&SeenTask>, Vec<&SeenTask>) =
+                tasks.iter().copied().partition(|task| task.is_live());
             if step.restless.contains(name) {
-                live.retain(|it| !["shutdown", "remove"].contains(&it.desired.as_str()));
-                facts.add_loop(name, service, &tasks, &live);
-                live.retain(|it| it.spec != "current");
+                facts.add_restart_loop(name, service, &live);
+                facts.add_task_ends(name, &tasks);
             } else {
-                facts.add_rest(name, service, &live);
+                facts.add_idle_service(name, service, &live);
             }
             if !looped.contains(name) {
-                let ended: Vec<&SeenTask> =
-                    tasks.iter().copied().filter(|it| !it.is_live()).collect();
-                facts.count(Weight::Judged, "history", name, &ended, |it| {
-                    format!("{} {} {}", it.desired, it.state, it.error)
-                });
-                facts.count(Weight::Track, "history", name, &ended, |it| {
-                    format!("{} {}", it.node, it.state)
-                });
+                facts.add_history(name, &ended);
             }
-            facts.add_live(name, &live);
         }
         facts
     }
 
     /// Where a model differs from these facts, the weightiest first.
     pub(super) fn against(&self, model: &Self) -> Vec<Mismatch> {
-        let mut keys: BTreeSet<_> = self.0.keys().chain(model.0.keys()).collect();
+        let mut keys: BTreeSet<_> = self.values.keys().chain(model.values.keys()).collect();
+        keys.retain(|&key| self.values.get(key) != model.values.get(key));
+
         // Without a quorum no manager tells anything else.
         let quorum = (Weight::Judged, "quorum ".to_owned());
-        if self.0.get(&quorum) != model.0.get(&quorum) {
+        if keys.contains(&quorum) {
             keys.retain(|key| **key == quorum);
         }
-        let keys = keys
-            .into_iter()
-            .filter(|key| self.0.get(key) != model.0.get(key));
-        let shown = |facts: &Self, key| {
-            facts
-                .0
-                .get(key)
-                .map_or("nothing".to_owned(), Value::to_string)
-        };
-        keys.map(|key| Mismatch {
-            weight: key.0,
-            name: key.1.clone(),
-            real: shown(self, key),
-            model: shown(model, key),
-        })
-        .collect()
+
+        let show = |value: Option<&Value>| value.map_or("nothing".to_owned(), Value::to_string);
+        keys.into_iter()
+            .map(|key| {
+                let (weight, name) = key.clone();
+                Mismatch {
+                    weight,
+                    name,
+                    real: show(self.values.get(key)),
+                    model: show(model.values.get(key)),
+                }
+            })
+            .collect()
     }
 
     fn add(&mut self, weight: Weight, kind: &str, subject: &str, value: impl Serialize) {
-        self.0
+        self.values
             .insert((weight, format!("{kind} {subject}")), json!(value));
     }
 
@@ -153,23 +137,34 @@ impl Facts {
 
     fn add_printed(&mut self, line: &str, printed: &Printed) {
         self.add(Weight::Judged, "exit", "", printed.exit);
-        // These print in the order of a Go map.
-        let tables = ["docker stack", "docker service ls", "docker service scale"];
-        for (stream, text) in [("stdout", &printed.stdout), ("stderr", &printed.stderr)] {
-            let text = masked(text);
-            let lines = text
-                .lines()
-                .filter(|it| !it.trim().is_empty() && !it.starts_with("hint: "));
-            let mut lines: Vec<String> = lines
-                .map(|it| it.split_whitespace().collect::<Vec<_>>().join(" "))
-                .collect();
-            if tables.iter().any(|it| line.starts_with(it)) {
-                lines.sort();
-            }
-            if printed.exit.is_some() {
-                self.add(Weight::Judged, stream, "", lines);
-            }
+        if printed.exit.is_none() {
+            return;
         }
+
+        let has_random_order = UNORDERED_COMMANDS.iter().any(|it| line.starts_with(it));
+        for (stream, text) in [("stdout", &printed.stdout), ("stderr", &printed.stderr)] {
+            let mut rows: Vec<String> = masked(text)
+                .lines()
+                .filter(|row| !row.trim().is_empty() && !row.starts_with("hint: "))
+                .map(|row| row.split_whitespace().collect::<Vec<_>>().join(" "))
+                .collect();
+            if has_random_order {
+                rows.sort();
+            }
+            self.add(Weight::Judged, stream, "", rows);
+        }
+    }
+
+    fn add_node(&mut self, name: &str, node: &SeenNode) {
+        let fields = json!([
+            node.role,
+            node.availability,
+            node.state,
+            node.labels,
+            node.reachability
+        ]);
+        self.add(Weight::Judged, "node", name, fields);
+        self.add(Weight::Track, "leader", name, node.leader);
     }
 
     fn add_service(&mut self, name: &str, service: &SeenService) {
@@ -189,6 +184,7 @@ impl Facts {
         self.add_leaves(&format!("previous spec {name}"), &service.previous);
     }
 
+    /// Adds each value in nested objects as a fact of its own, named by its path.
     fn add_leaves(&mut self, path: &str, value: &Value) {
         match value.as_object().filter(|fields| !fields.is_empty()) {
             Some(fields) => {
@@ -200,76 +196,91 @@ impl Facts {
         }
     }
 
-    /// Where a restart loop stands just now is chance, so only its size and the ways in which its
-    /// tasks end count.
-    fn add_loop(
-        &mut self,
-        name: &str,
-        service: &SeenService,
-        tasks: &[&SeenTask],
-        wanted: &[&SeenTask],
-    ) {
-        let looping = || wanted.iter().filter(|it| it.spec == "current");
-        if service.spec["Mode"].get("ReplicatedJob").is_some() {
-            // A job has gaps between its tasks.
-            self.add(
-                Weight::Judged,
-                "loop",
-                name,
-                looping().any(|it| it.state != "complete"),
-            );
-        } else {
-            let places = looping().map(|it| (it.slot, (it.slot == 0).then_some(&it.node)));
-            self.add(
-                Weight::Judged,
-                "loop",
-                name,
-                places.collect::<BTreeSet<_>>().len(),
-            );
-        }
-        let mut nodes: Vec<&String> = looping().map(|it| &it.node).collect();
-        nodes.sort();
-        self.add(Weight::Track, "loop", name, nodes);
-        let has_ended = |it: &&&SeenTask| {
-            it.spec == "current" && ["failed", "rejected", "complete"].contains(&it.state.as_str())
-        };
-        let ends = tasks
-            .iter()
-            .filter(has_ended)
-            .map(|it| (&it.state, &it.error));
-        self.add(Weight::Judged, "ends", name, ends.collect::<BTreeSet<_>>());
-    }
-
-    fn add_rest(&mut self, name: &str, service: &SeenService, live: &[&SeenTask]) {
-        self.add(Weight::Judged, "replicas", name, &service.replicas);
-        let slots: BTreeSet<u64> = live.iter().map(|it| it.slot).collect();
-        self.add(Weight::Judged, "slots", name, slots);
-        let troubled: Vec<&SeenTask> = live
+    /// Adds the live tasks of a service that is in a restart loop. Where the loop stands just now
+    /// is chance, so only its size counts. Tasks with an earlier spec are not part of it.
+    fn add_restart_loop(&mut self, name: &str, service: &SeenService, live: &[&SeenTask]) {
+        let (looping, outdated): (Vec<&SeenTask>, Vec<&SeenTask>) = live
             .iter()
             .copied()
-            .filter(|it| !it.error.is_empty())
+            .filter(|task| !matches!(task.desired.as_str(), "shutdown" | "remove"))
+            .partition(|task| task.spec == "current");
+        self.add_live(name, &outdated);
+
+        if service.spec["Mode"].get("ReplicatedJob").is_some() {
+            // A job has gaps between its tasks.
+            let is_unfinished = looping.iter().any(|task| task.state != "complete");
+            self.add(Weight::Judged, "loop", name, is_unfinished);
+        } else {
+            // The tasks of a global service have no slot, and are told apart by their node.
+            let places: BTreeSet<_> = looping
+                .iter()
+                .map(|task| (task.slot, (task.slot == 0).then_some(&task.node)))
+                .collect();
+            self.add(Weight::Judged, "loop", name, places.len());
+        }
+
+        let mut nodes: Vec<&String> = looping.iter().map(|task| &task.node).collect();
+        nodes.sort();
+        self.add(Weight::Track, "loop", name, nodes);
+    }
+
+    /// Adds the ways in which the tasks of a restart loop end, but not how many end in each.
+    fn add_task_ends(&mut self, name: &str, tasks: &[&SeenTask]) {
+        let ends: BTreeSet<_> = tasks
+            .iter()
+            .filter(|task| task.spec == "current")
+            .filter(|task| matches!(task.state.as_str(), "failed" | "rejected" | "complete"))
+            .map(|task| (&task.state, &task.error))
             .collect();
-        self.count(Weight::Judged, "reasons", name, &troubled, |it| {
-            it.error.clone()
+        self.add(Weight::Judged, "ends", name, ends);
+    }
+
+    fn add_history(&mut self, name: &str, ended: &[&SeenTask]) {
+        self.count(Weight::Judged, "history", name, ended, |task| {
+            format!("{} {} {}", task.desired, task.state, task.error)
+        });
+        self.count(Weight::Track, "history", name, ended, |task| {
+            format!("{} {}", task.node, task.state)
+        });
+    }
+
+    fn add_idle_service(&mut self, name: &str, service: &SeenService, live: &[&SeenTask]) {
+        self.add_live(name, live);
+        self.add(Weight::Judged, "replicas", name, &service.replicas);
+        let slots: BTreeSet<u64> = live.iter().map(|task| task.slot).collect();
+        self.add(Weight::Judged, "slots", name, slots);
+
+        let with_error: Vec<&SeenTask> = live
+            .iter()
+            .copied()
+            .filter(|task| !task.error.is_empty())
+            .collect();
+        self.count(Weight::Judged, "reasons", name, &with_error, |task| {
+            task.error.clone()
         });
     }
 
     fn add_live(&mut self, name: &str, live: &[&SeenTask]) {
-        self.count(Weight::Judged, "tasks", name, live, |it| {
-            format!("{} {} {}", it.desired, it.state, it.spec)
+        self.count(Weight::Judged, "tasks", name, live, |task| {
+            format!("{} {} {}", task.desired, task.state, task.spec)
         });
+
         let mut by_node: BTreeMap<&str, usize> = BTreeMap::new();
-        for task in live.iter().filter(|it| !it.node.is_empty()) {
+        for task in live.iter().filter(|task| !task.node.is_empty()) {
             *by_node.entry(&task.node).or_default() += 1;
         }
         let mut spread: Vec<usize> = by_node.into_values().collect();
         spread.sort_unstable();
         self.add(Weight::Judged, "spread", name, spread);
-        self.count(Weight::Placed, "placement", name, live, |it| {
-            format!("{} {} {} {}", it.node, it.desired, it.state, it.spec)
+
+        self.count(Weight::Placed, "placement", name, live, |task| {
+            format!(
+                "{} {} {} {}",
+                task.node, task.desired, task.state, task.spec
+            )
         });
-        self.count(Weight::Track, "slots", name, live, |it| {
-            format!("{} {} {} {}", it.slot, it.node, it.state, it.spec)
+        self.count(Weight::Track, "slots", name, live, |task| {
+            format!("{} {} {} {}", task.slot, task.node, task.state, task.spec)
         });
     }
 }

@@ -16,13 +16,28 @@ use self::recording::RandomRun;
 pub use self::search::{Odds, Score, score};
 use super::{Report, Source, Verdict};
 
-/// The files, and the rows of their runs. The model was not corrected with the first. The steps of
-/// the last were written to answer questions, so they count in no rate of random runs.
-pub const SETS: [(&str, &str); 3] = [
-    ("random-unseen", "random/unseen"),
-    ("random", "random/seen"),
-    ("written", "written"),
-];
+/// A file of runs, and its row in the report.
+pub(crate) struct RandomRunSet {
+    file: &'static str,
+    pub(crate) row: &'static str,
+}
+
+/// The runs that the model was not corrected with.
+pub(crate) const UNSEEN: RandomRunSet = RandomRunSet {
+    file: "random-unseen",
+    row: "random/unseen",
+};
+/// The runs that the model was corrected with.
+pub(crate) const SEEN: RandomRunSet = RandomRunSet {
+    file: "random",
+    row: "random/seen",
+};
+/// The runs whose steps were written to answer questions. They count in no rate of random runs.
+pub(crate) const WRITTEN: RandomRunSet = RandomRunSet {
+    file: "written",
+    row: "written",
+};
+pub(crate) const SETS: [RandomRunSet; 3] = [UNSEEN, SEEN, WRITTEN];
 
 /// The steps of the runs of one row.
 #[derive(Clone, Debug, Default)]
@@ -33,11 +48,25 @@ pub struct StepFigures {
     pub differing: usize,
 }
 
+impl StepFigures {
+    pub(crate) fn step_count(&self) -> usize {
+        self.odds.len() + self.differing
+    }
+
+    fn add(&mut self, score: &Score) {
+        self.odds.extend(&score.odds);
+        if !score.differences.is_empty() {
+            self.differing += 1;
+        }
+    }
+}
+
 /// Judges all runs.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
-    for (file, row) in SETS {
+    for RandomRunSet { file, row } in SETS {
         let runs: Vec<RandomRun> = source.lines(file)?;
         report.note_engines(row, runs.iter().map(RandomRun::release));
+
         let named: Vec<_> = runs.iter().map(|it| (it.seed.to_string(), it)).collect();
         let figures = Mutex::new(StepFigures::default());
         report.judge_all(
@@ -46,12 +75,12 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
             |(_, run)| {
                 let score = score(run);
                 if let Ok(mut figures) = figures.lock() {
-                    figures.differing += usize::from(!score.differences.is_empty());
-                    figures.odds.extend(&score.odds);
+                    figures.add(&score);
                 }
                 Verdict::of(score.differences)
             },
         );
+
         let figures = figures.into_inner().unwrap_or_default();
         report.figures.random.insert(row, figures);
     }

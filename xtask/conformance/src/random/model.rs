@@ -13,9 +13,9 @@ use super::digest::{self, LIST_FORMAT, ROUTES};
 use super::recording::{Printed, RandomRun, RandomStep, SwarmState};
 
 /// The recorder ended a command after this long.
-const PATIENCE_NS: u64 = 30 * SECOND;
-/// It waited this long for the answer of a manager.
-const ANSWER_NS: u64 = 4 * SECOND;
+const COMMAND_TIMEOUT_NS: u64 = 30 * SECOND;
+/// The recorder waited this long for the answer of a manager.
+const QUERY_TIMEOUT_NS: u64 = 4 * SECOND;
 
 /// The model of a recorded swarm.
 #[derive(Clone, Debug)]
@@ -28,17 +28,19 @@ fn nanoseconds(seconds: f64) -> u64 {
     u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX)
 }
 
+/// A scenario with the machines and images of a run, and no steps.
 fn scenario(run: &RandomRun) -> Value {
     let names: Vec<&Value> = run.nodes.iter().filter_map(|it| it.get("name")).collect();
-    let images = run.images.iter().map(|(name, end)| {
+    let mut images = Map::new();
+    for (name, exit) in &run.images {
         let mut image = json!({"missing": true, "preloaded_on": names});
-        if let Some((after, code)) = end {
-            image["exits"] = json!({"after": format!("{after}s"), "code": code});
+        if let Some((after_s, code)) = exit {
+            image["exits"] = json!({"after": format!("{after_s}s"), "code": code});
         }
-        (name.clone(), image)
-    });
-    let mut images: Map<String, Value> = images.collect();
+        images.insert(name.clone(), image);
+    }
     images.insert("nope:1".to_owned(), json!({"missing": true}));
+
     let nodes = run.nodes.iter().map(|node| {
         let mut node = Value::from(node.clone());
         node["memory"] = node["memory"].to_string().into();
@@ -54,20 +56,19 @@ fn scenario(run: &RandomRun) -> Value {
 
 impl Model {
     /// The swarm before the first step.
-    pub(super) fn of(run: &RandomRun, seed: u64) -> anyhow::Result<Self> {
+    pub(super) fn new(run: &RandomRun, seed: u64) -> anyhow::Result<Self> {
         let parsed = ParsedScenario::parse(&scenario(run).to_string());
         let (scenario, _) = parsed.ok().context("the cluster is not valid")?;
         let mut options = RunOptions::default();
         options.seed = Some(seed);
-        (
-            options.forget_past,
-            options.hand_over_records,
-            options.notes_choices,
-        ) = (true, true, true);
-        let simulation = Simulation::start(&scenario, &options).ok();
-        let mut model = Self {
-            simulation: simulation.context("the cluster is not simulated")?,
-        };
+        options.forget_past = true;
+        options.hand_over_records = true;
+        options.notes_choices = true;
+        let simulation = Simulation::start(&scenario, &options)
+            .ok()
+            .context("the cluster is not simulated")?;
+        let mut model = Self { simulation };
+
         for kind in ["networks", "secrets", "configs"] {
             for name in run.objects.get(kind).into_iter().flatten() {
                 let line = match kind.trim_end_matches('s') {
@@ -89,43 +90,52 @@ impl Model {
     pub(super) fn play(&mut self, step: &RandomStep, pause_ns: u64) -> Printed {
         let start = self.now() + pause_ns;
         self.simulation.run_until(start);
+
         for (name, text) in &step.files {
             self.command(&step.on, &format!("printf %s {} > {name}", quoted(text)));
         }
         let printed = step.run.as_ref().map(|line| self.command(&step.on, line));
-        let crashed = step.crash.iter().chain(&step.reboot).chain(&step.crash_all);
-        let crashes = crashed.cloned().map(|node| Action::Crash { node });
-        let stopped = step.stop_engine.iter().chain(&step.restart_engine);
-        let stops = stopped.cloned().map(|node| Action::StopEngine { node });
-        let partition = (!step.partition.is_empty()).then(|| Action::Partition {
-            nodes: step.partition.clone(),
-            one_way: false,
-        });
-        for action in crashes
-            .chain(stops)
-            .chain(partition)
-            .chain(step.heal.then_some(Action::Heal))
-        {
-            self.simulation.act(action);
-        }
-        for node in step
+
+        self.apply_faults(step);
+        let returning = step
             .recover
             .iter()
             .chain(&step.reboot)
-            .chain(&step.restart_engine)
-        {
+            .chain(&step.restart_engine);
+        for node in returning {
             self.simulation.run_until(start + nanoseconds(step.back));
             self.simulation.act(Action::Recover { node: node.clone() });
         }
-        self.simulation
-            .run_until(self.now().max(start + nanoseconds(step.seconds)));
+
+        let end = self.now().max(start + nanoseconds(step.seconds));
+        self.simulation.run_until(end);
         self.simulation.take_records();
         printed.unwrap_or_default()
     }
 
+    /// Takes the machines and engines of a step down, and begins or ends its partition.
+    fn apply_faults(&mut self, step: &RandomStep) {
+        let simulation = &mut self.simulation;
+        for node in step.crash.iter().chain(&step.reboot).chain(&step.crash_all) {
+            simulation.act(Action::Crash { node: node.clone() });
+        }
+        for node in step.stop_engine.iter().chain(&step.restart_engine) {
+            simulation.act(Action::StopEngine { node: node.clone() });
+        }
+        if !step.partition.is_empty() {
+            simulation.act(Action::Partition {
+                nodes: step.partition.clone(),
+                one_way: false,
+            });
+        }
+        if step.heal {
+            simulation.act(Action::Heal);
+        }
+    }
+
     /// Runs until a process has ended, at most for a time.
-    fn wait(&mut self, process: u32, patience_ns: u64) {
-        let until = self.now() + patience_ns;
+    fn wait(&mut self, process: u32, timeout_ns: u64) {
+        let until = self.now() + timeout_ns;
         while self.simulation.is_waiting(process) {
             if self.simulation.next_at().is_none_or(|at| at > until) {
                 return self.simulation.run_until(until);
@@ -134,9 +144,11 @@ impl Model {
         }
     }
 
+    /// Runs a command on a machine, and interrupts it when the recorder would have.
     fn command(&mut self, on: &str, line: &str) -> Printed {
-        let own = self.simulation.type_line(on, line);
-        self.wait(own, PATIENCE_NS);
+        let client = self.simulation.type_line(on, line);
+        self.wait(client, COMMAND_TIMEOUT_NS);
+
         let mut printed = Printed::default();
         for record in self.simulation.take_records() {
             match record.what {
@@ -144,7 +156,7 @@ impl Model {
                     process,
                     is_error,
                     text,
-                } if process == own => {
+                } if process == client => {
                     let stream = if is_error {
                         &mut printed.stderr
                     } else {
@@ -152,51 +164,71 @@ impl Model {
                     };
                     stream.push_str(&text);
                 }
-                RecordKind::Exit { process, code } if process == own => printed.exit = Some(code),
+                RecordKind::Exit { process, code } if process == client => {
+                    printed.exit = Some(code)
+                }
                 _ => {}
             }
         }
+
         if printed.exit.is_none() {
-            self.simulation.interrupt(own);
+            self.simulation.interrupt(client);
         }
         printed
     }
 
+    /// Gets a list from the Engine API of a machine. Returns `None` for an error or a timeout.
     fn list(&mut self, on: &str, route: &str) -> Option<Vec<Value>> {
-        let process =
-            (self.simulation).ask(on, Request::new("GET", &format!("/v1.50/{route}"), ""));
-        self.wait(process, ANSWER_NS);
+        let request = Request::new("GET", &format!("/v1.50/{route}"), "");
+        let process = self.simulation.ask(on, request);
+        self.wait(process, QUERY_TIMEOUT_NS);
         serde_json::from_str(&self.simulation.answer(process)?.body).ok()
     }
 
     /// The state, asked of a copy as the recorder asked for the `real` one.
     pub(super) fn state(&self, real: &SwarmState) -> SwarmState {
-        let ask = |at: &String| {
-            let mut copy = self.clone();
-            let lists: Option<Vec<_>> = ROUTES.iter().map(|route| copy.list(at, route)).collect();
-            let lists = lists?.try_into().ok()?;
-            let listed = copy.command(at, &format!("docker service ls --format '{LIST_FORMAT}'"));
-            Some(SwarmState {
-                at: Some(at.clone()),
-                ..digest::state(&lists, &listed.stdout)
-            })
-        };
-        // If no real manager answered, none must here.
-        let mut asked = real
+        // Ask the manager that answered the recorder. If none did, no machine may answer here.
+        let mut state = real
             .containers
             .keys()
-            .filter(|it| real.at.as_ref().is_none_or(|at| at == *it));
-        let mut state = asked.find_map(ask).unwrap_or_default();
+            .filter(|&machine| real.at.as_ref().is_none_or(|at| at == machine))
+            .find_map(|machine| self.clone().query_manager(machine))
+            .unwrap_or_default();
+
         let mut copy = self.clone();
         for machine in real.containers.keys() {
-            let all = copy.list(machine, "containers/json").unwrap_or_default();
-            let names = all
-                .iter()
-                .filter_map(|it| it["Names"][0].as_str()?[1..].split('.').next());
-            let mut services: Vec<String> = names.map(str::to_owned).collect();
-            services.sort();
+            let services = copy.running_services(machine);
             state.containers.insert(machine.clone(), services);
         }
         state
+    }
+
+    /// Returns the state without its containers, or `None` if the machine does not answer as a
+    /// manager.
+    fn query_manager(&mut self, machine: &str) -> Option<SwarmState> {
+        let mut lists = <[Vec<Value>; ROUTES.len()]>::default();
+        for (list, route) in lists.iter_mut().zip(ROUTES) {
+            *list = self.list(machine, route)?;
+        }
+        let line = format!("docker service ls --format '{LIST_FORMAT}'");
+        let listed = self.command(machine, &line);
+        Some(SwarmState {
+            at: Some(machine.to_owned()),
+            ..digest::state(&lists, &listed.stdout)
+        })
+    }
+
+    /// The service of each running container of a machine, sorted.
+    fn running_services(&mut self, machine: &str) -> Vec<String> {
+        let containers = self.list(machine, "containers/json").unwrap_or_default();
+        // The name of a container is `/SERVICE.SLOT.TASK`.
+        let mut services: Vec<String> = containers
+            .iter()
+            .filter_map(|container| container["Names"][0].as_str())
+            .filter_map(|name| name[1..].split('.').next())
+            .map(str::to_owned)
+            .collect();
+        services.sort();
+        services
     }
 }

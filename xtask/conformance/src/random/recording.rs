@@ -113,7 +113,7 @@ pub struct SeenNode {
 pub struct SeenService {
     /// Its spec without empty values.
     pub spec: Value,
-    /// The same for its previous spec.
+    /// Its previous spec without empty values.
     pub previous: Value,
     /// The state of its update.
     pub update: Option<String>,
@@ -153,8 +153,16 @@ impl RandomRun {
     }
 }
 
+impl SwarmState {
+    pub(super) fn tasks_of(&self, service: &str) -> impl Iterator<Item = &SeenTask> {
+        self.tasks
+            .iter()
+            .filter(move |task| task.service == service)
+    }
+}
+
 impl SeenTask {
-    /// Whether it has not ended, or is still wanted.
+    /// Whether the task has not ended, or is still wanted.
     pub(super) fn is_live(&self) -> bool {
         const ENDED: [&str; 6] = [
             "complete", "shutdown", "failed", "rejected", "orphaned", "remove",

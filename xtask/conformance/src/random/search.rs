@@ -16,6 +16,12 @@ const HITS_MAX: u64 = 4;
 const DRAWS_MAX: u64 = 40;
 /// A step is played at most this often.
 const ATTEMPTS_MAX: u64 = 150;
+/// The search gives up after this many attempts without a new result, and after
+/// [`STALE_ATTEMPTS_PER_RESULT`] more for each different result so far.
+const STALE_ATTEMPTS_MIN: u64 = 10;
+const STALE_ATTEMPTS_PER_RESULT: u64 = 4;
+/// At most this many races of an attempt are tried with their other outcome.
+const FLIPPED_RACES_MAX: usize = 8;
 /// A run that differs is begun again up to this often: an earlier step may have agreed in the wrong
 /// way.
 const PASSES_MAX: u64 = 4;
@@ -25,7 +31,7 @@ const PASSES_MAX: u64 = 4;
 pub struct Score {
     /// One for each step up to the first that differs.
     pub odds: Vec<Odds>,
-    /// How that step differs at best.
+    /// How the best attempt at the first step that differs is unlike the real result.
     pub differences: Vec<Difference>,
 }
 
@@ -33,17 +39,42 @@ pub struct Score {
 /// that ties chose.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Odds {
-    /// The number of draws that did.
+    /// The number of draws that gave the real result.
     pub hits: u64,
     /// The number of all draws.
     pub draws: u64,
 }
 
+impl Odds {
+    fn add_draw(&mut self, attempt: &Attempt) {
+        self.draws += 1;
+        if attempt.count(Weight::Judged) == 0 {
+            self.hits += 1;
+        }
+    }
+}
+
+/// How to play a step.
+struct AttemptPlan {
+    /// Determines the random draws, and the pause before the step.
+    number: u64,
+    /// The choices that are asked for.
+    choices: Vec<Choice>,
+}
+
+impl AttemptPlan {
+    fn free_draw(number: u64) -> Self {
+        Self {
+            number,
+            choices: Vec::new(),
+        }
+    }
+}
+
 /// One way in which a step has gone.
 struct Attempt {
     model: Model,
-    number: u64,
-    list: Vec<Choice>,
+    plan: AttemptPlan,
     mismatches: Vec<Mismatch>,
 }
 
@@ -55,27 +86,34 @@ impl Attempt {
             .count()
     }
 
+    /// The sort key of the attempt: lower is better. Facts that are only tracked break ties.
     fn cost(&self) -> (usize, usize) {
-        let track = self.count(Weight::Track);
-        (self.mismatches.len() - track, track)
+        let tracked = self.count(Weight::Track);
+        (self.mismatches.len() - tracked, tracked)
     }
 
-    /// Its list with the other outcome of one race, for each race that it has had.
-    fn upsets(&self) -> Vec<(u64, Vec<Choice>)> {
-        let made = self.model.simulation.choices_made().iter();
-        let races = made.filter(|it| Race::ALL.iter().any(|race| race.kind == it.choice.kind));
-        let flipped = races.filter_map(|made| {
+    /// For each race of the attempt, a plan that repeats it with the other outcome of that race.
+    fn flipped_races(&self) -> Vec<AttemptPlan> {
+        let choices_made = self.model.simulation.choices_made();
+        let races = choices_made
+            .iter()
+            .filter(|made| Race::ALL.iter().any(|race| race.kind == made.choice.kind));
+
+        let plans = races.filter_map(|made| {
             let ChoiceOptions::OneOf(options) = &made.options else {
                 return None;
             };
-            let mut words = options
+            let mut flipped = made.choice.clone();
+            flipped.is = options
                 .iter()
-                .map(|(word, _)| ChoiceValue::Word(word.clone()));
-            let mut other = made.choice.clone();
-            other.is = words.find(|it| *it != made.choice.is)?;
-            Some((self.number, [vec![other], self.list.clone()].concat()))
+                .map(|(word, _)| ChoiceValue::Word(word.clone()))
+                .find(|outcome| *outcome != made.choice.is)?;
+            Some(AttemptPlan {
+                number: self.plan.number,
+                choices: [vec![flipped], self.plan.choices.clone()].concat(),
+            })
         });
-        flipped.take(8).collect()
+        plans.take(FLIPPED_RACES_MAX).collect()
     }
 }
 
@@ -83,35 +121,33 @@ impl Attempt {
 struct StepSearch<'s> {
     before: &'s Model,
     step: &'s RandomStep,
+    /// The services that are or have been in a restart loop.
     looped: &'s BTreeSet<String>,
     real: Facts,
-    /// What all attempts ask for.
+    /// The choices that later steps reveal. All attempts ask for them.
     hindsight: Vec<Choice>,
-    /// The seed of its first attempt.
+    /// The seed of the first attempt.
     seed: u64,
 }
 
 impl StepSearch<'_> {
-    fn attempt(&self, number: u64, list: Vec<Choice>) -> Attempt {
+    fn attempt(&self, plan: AttemptPlan) -> Attempt {
         let mut model = self.before.clone();
-        let wishes = [&list[..], &self.hindsight].concat();
-        model
-            .simulation
-            .choose(wishes.into(), Some(self.seed + number));
+        let choices = [&plan.choices[..], &self.hindsight].concat();
+        let seed = self.seed + plan.number;
+        model.simulation.choose(choices.into(), Some(seed));
+
         // When the step comes in the cycle of a restart loop is chance too. The golden ratio
         // spreads the pauses over 6 s.
-        let pause_ns = SECOND / 2 + number * 618 % 1_000 * 6 * MILLISECOND;
+        let phase_per_mille = plan.number * 618 % 1_000;
+        let pause_ns = SECOND / 2 + phase_per_mille * 6 * MILLISECOND;
         let printed = model.play(self.step, pause_ns);
-        let facts = Facts::of(
-            self.step,
-            &printed,
-            &model.state(&self.step.state),
-            self.looped,
-        );
+
+        let state = model.state(&self.step.state);
+        let facts = Facts::new(self.step, &printed, &state, self.looped);
         Attempt {
             model,
-            number,
-            list,
+            plan,
             mismatches: self.real.against(&facts),
         }
     }
@@ -139,79 +175,97 @@ impl StepSearch<'_> {
     /// Asks for the order in which the real client went through the services of a stack.
     fn real_stack_order(&self) -> Choice {
         let names = self.step.printed.stdout.lines().filter_map(|line| {
-            let rest = line
+            let from_name = line
                 .strip_prefix("Creating service ")
                 .or(line.strip_prefix("Updating service "))?;
-            rest.split(' ').next().map(str::to_owned)
+            from_name.split(' ').next().map(str::to_owned)
         });
         Choice::new(ChoiceKind::StackOrder, ChoiceValue::Order(names.collect()))
     }
 
-    /// The list of an attempt after the free draws.
-    fn list(&self, number: u64) -> Vec<Choice> {
-        let nodes = self.real_nodes().filter(|_| number % 4 != 3);
-        let leader = self.real_leader().filter(|_| number.is_multiple_of(2));
-        // A node that is back just in time, or just too late.
-        let delays = [
-            ChoiceKind::LossNoticed,
-            ChoiceKind::Reconnect,
-            ChoiceKind::Redial,
-        ];
-        let extreme = [
-            None,
-            None,
-            None,
-            Some(ChoiceValue::Earliest),
-            Some(ChoiceValue::Latest),
-        ];
-        let extreme = extreme
-            .into_iter()
-            .nth(usize::try_from(number % 5).unwrap_or(0))
-            .flatten();
-        let delays = delays
-            .into_iter()
-            .filter_map(|kind| Some(Choice::new(kind, extreme.clone()?)));
-        nodes
-            .chain(leader)
-            .chain(delays)
-            .chain([self.real_stack_order()])
-            .collect()
+    /// Plans an attempt that asks for some of what really happened. Its number decides for what,
+    /// so that successive attempts try different combinations.
+    fn guided_plan(&self, number: u64) -> AttemptPlan {
+        let mut choices = Vec::new();
+        if number % 4 != 3 {
+            choices.extend(self.real_nodes());
+        }
+        if number.is_multiple_of(2) {
+            choices.extend(self.real_leader());
+        }
+
+        // A node may have been back just in time, or just too late.
+        let extreme_delay = match number % 5 {
+            3 => Some(ChoiceValue::Earliest),
+            4 => Some(ChoiceValue::Latest),
+            _ => None,
+        };
+        if let Some(delay) = extreme_delay {
+            let kinds = [
+                ChoiceKind::LossNoticed,
+                ChoiceKind::Reconnect,
+                ChoiceKind::Redial,
+            ];
+            choices.extend(kinds.map(|kind| Choice::new(kind, delay.clone())));
+        }
+
+        choices.push(self.real_stack_order());
+        AttemptPlan { number, choices }
     }
 
-    fn run(&self) -> (Attempt, Odds) {
-        let mut best = self.attempt(0, Vec::new());
-        let mut odds = Odds {
-            hits: u64::from(best.count(Weight::Judged) == 0),
-            draws: 1,
-        };
+    /// Leaves the step to chance several times. Returns the best attempt, and how often the real
+    /// result came.
+    fn draw_freely(&self) -> (Attempt, Odds) {
+        let mut best = self.attempt(AttemptPlan::free_draw(0));
+        let mut odds = Odds::default();
+        odds.add_draw(&best);
+
         let is_certain = best.model.simulation.choices_made().is_empty() && self.looped.is_empty();
-        while !is_certain && odds.hits < HITS_MAX && odds.draws < DRAWS_MAX {
-            let attempt = self.attempt(odds.draws, Vec::new());
-            odds.hits += u64::from(attempt.count(Weight::Judged) == 0);
-            odds.draws += 1;
-            if attempt.cost() < best.cost() {
-                best = attempt;
-            }
+        if is_certain {
+            return (best, odds);
         }
-        let (mut upsets, mut seen, mut news_at) = (best.upsets(), Vec::new(), odds.draws);
-        for number in odds.draws..ATTEMPTS_MAX {
-            let is_exhausted = number - news_at >= 10 + 4 * seen.len() as u64;
-            if best.mismatches.is_empty() || is_exhausted {
-                break;
-            }
-            let upset = (number % 3 == 2).then(|| upsets.pop()).flatten();
-            let (draw, list) = upset.unwrap_or_else(|| (number, self.list(number)));
-            let attempt = self.attempt(draw, list);
-            if !seen.contains(&attempt.mismatches) {
-                seen.push(attempt.mismatches.clone());
-                news_at = number;
-            }
+
+        while odds.hits < HITS_MAX && odds.draws < DRAWS_MAX {
+            let attempt = self.attempt(AttemptPlan::free_draw(odds.draws));
+            odds.add_draw(&attempt);
             if attempt.cost() < best.cost() {
-                upsets = attempt.upsets();
                 best = attempt;
             }
         }
         (best, odds)
+    }
+
+    /// Looks for a better attempt than `best`, until all facts match or no new results come.
+    fn improve(&self, mut best: Attempt, first_number: u64) -> Attempt {
+        let mut flipped_races = best.flipped_races();
+        let mut results = Vec::new();
+        let mut last_new_result = first_number;
+        for number in first_number..ATTEMPTS_MAX {
+            let stale_max = STALE_ATTEMPTS_MIN + STALE_ATTEMPTS_PER_RESULT * results.len() as u64;
+            if best.mismatches.is_empty() || number - last_new_result >= stale_max {
+                break;
+            }
+
+            // Every third attempt repeats the best one, with the other outcome of a race.
+            let plan = if number % 3 == 2
+                && let Some(plan) = flipped_races.pop()
+            {
+                plan
+            } else {
+                self.guided_plan(number)
+            };
+            let attempt = self.attempt(plan);
+
+            if !results.contains(&attempt.mismatches) {
+                results.push(attempt.mismatches.clone());
+                last_new_result = number;
+            }
+            if attempt.cost() < best.cost() {
+                flipped_races = attempt.flipped_races();
+                best = attempt;
+            }
+        }
+        best
     }
 }
 
@@ -222,6 +276,7 @@ pub fn score(run: &RandomRun) -> Score {
         if best.differences.is_empty() {
             break;
         }
+
         let mut next = pass(run, seed);
         if next.odds.len() > best.odds.len() {
             // The odds are those of the first pass, in which no draw gave the step that differed.
@@ -251,6 +306,7 @@ fn slot_orders(steps: &[RandomStep]) -> Vec<Choice> {
             .iter()
             .take_while(has_spec)
             .flat_map(|it| &it.state.tasks);
+
         let mut order = Vec::new();
         for task in tasks.filter(|it| it.service == *name && it.spec == "current" && it.slot > 0) {
             let slot = format!("{name}.{}", task.slot);
@@ -263,9 +319,11 @@ fn slot_orders(steps: &[RandomStep]) -> Vec<Choice> {
     orders.collect()
 }
 
+/// Plays a run from its start, up to the first step that differs. Each step goes on from the best
+/// attempt at the one before.
 fn pass(run: &RandomRun, seed: u64) -> Score {
     let mut score = Score::default();
-    let mut model = match Model::of(run, seed) {
+    let mut model = match Model::new(run, seed) {
         Ok(model) => model,
         Err(why) => {
             let difference = Difference::between("the start", "a swarm", &why.to_string());
@@ -273,31 +331,38 @@ fn pass(run: &RandomRun, seed: u64) -> Score {
             return score;
         }
     };
+
     let mut looped = BTreeSet::new();
     for ((index, step), number) in run.steps.iter().enumerate().zip(1..) {
         looped.extend(step.restless.iter().cloned());
         looped.retain(|name| step.state.services.contains_key(name));
+        // Only every second pass asks for the real orders of updates.
+        let hindsight = if seed.is_multiple_of(2) {
+            slot_orders(&run.steps[index..])
+        } else {
+            Vec::new()
+        };
+
         let search = StepSearch {
             before: &model,
             step,
             looped: &looped,
-            real: Facts::of(step, &step.printed, &step.state, &looped),
-            hindsight: if seed.is_multiple_of(2) {
-                slot_orders(&run.steps[index..])
-            } else {
-                Vec::new()
-            },
+            real: Facts::new(step, &step.printed, &step.state, &looped),
+            hindsight,
+            // Each step of each pass has its own range of seeds.
             seed: (seed * 100 + number) * ATTEMPTS_MAX,
         };
-        let (best, odds) = search.run();
+        let (best_draw, odds) = search.draw_freely();
+        let best = search.improve(best_draw, odds.draws);
+
         let judged = best
             .mismatches
             .into_iter()
-            .filter(|it| it.weight != Weight::Track);
-        score.differences.extend(judged.map(|it| Difference {
-            what: format!("step {number}: {}", it.name.trim_end()),
-            expected: it.real,
-            actual: it.model,
+            .filter(|mismatch| mismatch.weight != Weight::Track);
+        score.differences.extend(judged.map(|mismatch| Difference {
+            what: format!("step {number}: {}", mismatch.name.trim_end()),
+            expected: mismatch.real,
+            actual: mismatch.model,
         }));
         if !score.differences.is_empty() {
             break;
