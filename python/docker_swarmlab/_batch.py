@@ -82,36 +82,50 @@ def collect(
     batch = recipe()
     if batch.warning:
         warnings.warn(batch.warning, stacklevel=4)
-    total = batch.run_count
-    pending: deque[tuple[Pending, int]] = deque()
+
     with (
         closing(engine(recipe, batch)) as workers,
         closing(_native.Results(batch, resume)) as results,
     ):
         if warning := results.warning():
             warnings.warn(warning, stacklevel=4)
-        start, size = results.count(), 1
-        try:
-            while results.count() < total:
-                window = CHUNKS_PER_THREAD * workers.thread_count()
-                while start < total and len(pending) < window:
-                    # Chunks shrink towards the end, so that all threads finish together.
-                    count = max(
-                        1,
-                        min(
-                            size, max(size // GROWTH_MAX, (total - start) // window), total - start
-                        ),
-                    )
-                    pending.append((workers.submit(start, start + count), count))
-                    start += count
-                future, count = pending[0]
-                records, run_s = future.result()
-                pending.popleft()
-                results.add(records)
-                size = min(GROWTH_MAX * count, int(workers.chunk_s / max(run_s, 1e-6)))
-                if progress:
-                    progress(results.count(), total)
-        finally:
-            for future, _ in pending:
-                future.cancel()
+        _play_remaining(workers, results, batch.run_count, progress)
     return batch, results
+
+
+def _play_remaining(
+    workers: Workers, results: _native.Results, run_count: int, progress: Progress | None
+) -> None:
+    """Keep the workers busy with chunks of runs until `results` has all of them."""
+    pending: deque[tuple[Pending, int]] = deque()
+    next_run = results.count()
+    target_size = 1
+
+    try:
+        while results.count() < run_count:
+            window = CHUNKS_PER_THREAD * workers.thread_count()
+            while next_run < run_count and len(pending) < window:
+                size = _chunk_size(target_size, run_count - next_run, window)
+                pending.append((workers.submit(next_run, next_run + size), size))
+                next_run += size
+
+            # The oldest chunk stays in the queue during the wait, so that an interrupt cancels it.
+            future, size = pending[0]
+            records, run_s = future.result()
+            pending.popleft()
+            results.add(records)
+
+            # Aim for chunks that take `chunk_s` seconds.
+            target_size = min(GROWTH_MAX * size, int(workers.chunk_s / max(run_s, 1e-6)))
+            if progress:
+                progress(results.count(), run_count)
+    finally:
+        for future, _ in pending:
+            future.cancel()
+
+
+def _chunk_size(target_size: int, remaining_runs: int, window: int) -> int:
+    """The number of runs in the next chunk, if `window` chunks are under way at a time."""
+    # Chunks shrink towards the end, so that all threads finish together.
+    share = max(target_size // GROWTH_MAX, remaining_runs // window)
+    return max(1, min(target_size, share, remaining_runs))

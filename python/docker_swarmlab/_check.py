@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from typing import Any
 
 from . import _native
 from ._batch import Engine, Progress, Threads, collect
@@ -65,26 +66,19 @@ class Findings(Document, Table):
         self.requirements = native.requirements()
         self.problems = decode_rows(Problem, data["problems"])
         """What goes wrong without any fault."""
-        self._found = {
-            (index, number): Violation(
-                requirement=self.requirements[index],
-                cause=" + ".join(f"{one['kind']} {one['subject']}" for one in way["mishaps"]),
-                broken=way["broken"],
-                tried=way["of"],
-                effect=way["cost"]["text"],
-                size=way["cost"]["size"],
-                seed=way["worst"]["seed"],
-                faults=decode_rows(Fault, way["worst"]["faults"]),
-            )
-            for index, finding in enumerate(data["promises"])
-            for number, way in enumerate(finding["ways"])
+
+        # The core finds a violation by the index of its requirement, and its index within that.
+        self._by_indices = {
+            (requirement, index): _violation(self.requirements[requirement], way)
+            for requirement, finding in enumerate(data["promises"])
+            for index, way in enumerate(finding["ways"])
         }
-        self.violations = Rows(self._found.values(), Violation)
+        self.violations = Rows(self._by_indices.values(), Violation)
 
     def scenario(self, violation: Violation) -> str:
         """The worst run of a violation as a scenario file, which fails when it is run."""
-        for place, own in self._found.items():
-            if own == violation and (text := self._core.scenario(*place)):
+        for indices, candidate in self._by_indices.items():
+            if candidate == violation and (text := self._core.scenario(*indices)):
                 return text
         raise ValueError("the violation is not one of these findings")
 
@@ -93,6 +87,20 @@ class Findings(Document, Table):
 
     def __bool__(self) -> bool:
         return self.hold
+
+
+def _violation(requirement: str, way: dict[str, Any]) -> Violation:
+    """Read an entry of `ways` in the core's JSON: one set of faults that breaks a requirement."""
+    return Violation(
+        requirement=requirement,
+        cause=" + ".join(f"{fault['kind']} {fault['subject']}" for fault in way["mishaps"]),
+        broken=way["broken"],
+        tried=way["of"],
+        effect=way["cost"]["text"],
+        size=way["cost"]["size"],
+        seed=way["worst"]["seed"],
+        faults=decode_rows(Fault, way["worst"]["faults"]),
+    )
 
 
 def check(

@@ -20,6 +20,7 @@ _SPELLED_KIND_COUNT_MAX = 4
 _NAME_COUNTS = (0, 1, 2, 3, 4, None)
 # Services and nodes share this many flags, so that removing a node shifts no later draw.
 _SUBJECT_FLAG_COUNT = 16
+# A choice about one node draws among this many options. Those that it lacks give no entry.
 _NODE_ODDS = 11
 
 
@@ -56,16 +57,17 @@ def _draw_occurrences(
 ) -> list[str]:
     """Entries with a seed, which shrink to entries for single occurrences."""
 
-    def highest(count: int, limit: int) -> tuple[int, ...]:
+    def draw_row(count: int, limit: int) -> tuple[int, ...]:
+        """Numbers below `limit`: the highest if the mix has seeds, and else 0."""
         return dice.row([limit] * count, [limit - 1 if mix.seeds else 0] * count)
 
     seeded = chance.seeded(dice.below(_SEED_LIMIT))
     services = {choice.of for choice in chance.choices() if choice.of and not choice.node}
     subjects = [*sorted(services), *places]
 
-    kind_flags = highest(len(seeded), 2)
-    subject_flags = highest(_SUBJECT_FLAG_COUNT, 2)
-    name_counts = [_NAME_COUNTS[index] for index in highest(_OCCURRENCE_COUNT, len(_NAME_COUNTS))]
+    kind_flags = draw_row(len(seeded), 2)
+    subject_flags = draw_row(_SUBJECT_FLAG_COUNT, 2)
+    name_counts = [_NAME_COUNTS[index] for index in draw_row(_OCCURRENCE_COUNT, len(_NAME_COUNTS))]
 
     kept = [entry for entry, is_kept in zip(seeded, kind_flags, strict=True) if is_kept]
     if all(subject_flags) and set(name_counts) == {None}:
@@ -91,32 +93,47 @@ def _draw_constants(
     dice: Dice, mix: _Mix, choices: Sequence[_native.OpenChoice], places: Places
 ) -> list[str]:
     """Entries that hold for a whole run."""
+    branch_choices = [choice for choice in choices if choice.kind == "branch-order"]
+    node_choices = [choice for choice in choices if choice.node is not None]
+    general_choices = [
+        choice for choice in choices if choice.node is None and choice not in branch_choices
+    ]
 
-    def take(choice: _native.OpenChoice) -> str | None:
-        if not choice.is_order:
-            # Most nodes follow the entry for all, which still fits when operations move to others.
-            limit = 1 + (_NODE_ODDS if choice.node else len(choice.options))
-            index = dice.below(limit, () if mix.extremes else [0])
-            return choice.entry(choice.options[index - 1 : index] if index else [])
+    entries = [_draw_entry(dice, mix, choice, places) for choice in general_choices]
+    if node_choices:
+        entries += _draw_node_entries(dice, mix, node_choices, places)
+    # Only some clusters have branches, so they are drawn last.
+    entries += [_draw_entry(dice, mix, choice, places) for choice in branch_choices]
+    return [entry for entry in entries if entry]
 
+
+def _draw_node_entries(
+    dice: Dice, mix: _Mix, choices: Sequence[_native.OpenChoice], places: Places
+) -> list[str | None]:
+    """Entries for the choices about single nodes, in the order of `places`."""
+    entries = []
+    for name in places:
+        # A gap draws as much as a node, so that the nodes behind it keep their draws.
+        is_gap = name is None
+        node = choices[0].node if is_gap else name
+        drawn = [
+            _draw_entry(dice, mix, choice, places) for choice in choices if choice.node == node
+        ]
+        if not is_gap:
+            entries += drawn
+    return entries
+
+
+def _draw_entry(dice: Dice, mix: _Mix, choice: _native.OpenChoice, places: Places) -> str | None:
+    """The entry for one choice, or `None` if it keeps its default."""
+    if choice.is_order:
         names = places if choice.kind == "node-order" else choice.options
         length = dice.random.randint(0, len(names)) if mix.orders else 0
         picks = dice.several(len(names), length, lambda: dice.below(len(names)))
         return choice.entry([name for pick in picks if (name := names[pick]) is not None])
 
-    branches = [choice for choice in choices if choice.kind == "branch-order"]
-    entries = [take(choice) for choice in choices if choice.node is None and choice not in branches]
-
-    of_nodes = [choice for choice in choices if choice.node is not None]
-    for name in places if of_nodes else ():
-        if name is None:
-            # A gap draws as much as a node, so that those behind it keep their draws.
-            for choice in of_nodes:
-                if choice.node == of_nodes[0].node:
-                    take(choice)
-        else:
-            entries += [take(choice) for choice in of_nodes if choice.node == name]
-
-    # Only some clusters have branches, so they are drawn last.
-    entries += map(take, branches)
-    return [entry for entry in entries if entry]
+    # Most nodes follow the entry for all, which still fits when operations move to others.
+    limit = 1 + (_NODE_ODDS if choice.node else len(choice.options))
+    number = dice.below(limit, () if mix.extremes else [0])
+    # Options are numbered from 1. Any other number picks none.
+    return choice.entry(choice.options[number - 1 : number] if number else [])

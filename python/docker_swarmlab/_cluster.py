@@ -19,11 +19,16 @@ class Node:
     """Such as `16GiB`; `8GiB` by default."""
     drained: bool = field(default=False, kw_only=True)
     outside: bool = field(default=False, kw_only=True)
-    """It is not in the swarm until the operation `join NAME`."""
+    """The machine is not in the swarm until the operation `join NAME`."""
     paused: bool = field(default=False, kw_only=True)
-    """It keeps its tasks, but takes no new ones. `drained` wins over it."""
+    """The node keeps its tasks, but takes no new ones. `drained` takes precedence."""
     _drawn_labels: tuple[str, ...] = field(default=(), kw_only=True, compare=False)
     """The keys of the labels that its strategy draws, even if it has none of them."""
+
+    def _availability(self) -> str | None:
+        if self.drained:
+            return "drain"
+        return "pause" if self.paused else None
 
     def _keys(self) -> dict[str, object]:
         keys = {
@@ -32,7 +37,7 @@ class Node:
             "labels": dict(self.labels) or None,
             "cpus": self.cpus,
             "memory": self.memory,
-            "availability": "drain" if self.drained else "pause" if self.paused else None,
+            "availability": self._availability(),
             "joined": False if self.outside else None,
         }
         return {key: value for key, value in keys.items() if value is not None}
@@ -61,22 +66,31 @@ def describe(cluster: Machines) -> list[str]:
     """A line for each entry of a cluster, such as `worker w1: zone=a, 4GiB`."""
     lines = []
     for role, nodes in (("manager", cluster["managers"]), ("worker", cluster["workers"])):
-        if not isinstance(nodes, Sequence):
+        if isinstance(nodes, Sequence):
+            lines += [_describe_node(role, node) for node in nodes]
+        else:
             lines.append(f"{role}s: {nodes}")
-            continue
-        for node in nodes:
-            name = node.name if node.count is None else f"{node.name}1"
-            if (node.count or 1) > 1:
-                name += f" to {node.name}{node.count}"
-            facts = [
-                *(f"{key}={value}" for key, value in node.labels.items()),
-                f"{node.cpus:g} CPUs" if node.cpus else None,
-                node.memory,
-                "drained" if node.drained else "paused" if node.paused else None,
-                "not joined" if node.outside else None,
-            ]
-            lines.append(f"{role} {name}: {', '.join(filter(None, facts))}".removesuffix(": "))
     return lines
+
+
+def _describe_node(role: str, node: Node) -> str:
+    name = node.name if node.count is None else f"{node.name}1"
+    if node.count and node.count > 1:
+        name += f" to {node.name}{node.count}"
+
+    facts = [f"{key}={value}" for key, value in node.labels.items()]
+    if node.cpus:
+        facts.append(f"{node.cpus:g} CPUs")
+    if node.memory:
+        facts.append(node.memory)
+    if node.drained:
+        facts.append("drained")
+    elif node.paused:
+        facts.append("paused")
+    if node.outside:
+        facts.append("not joined")
+
+    return f"{role} {name}: {', '.join(facts)}".removesuffix(": ")
 
 
 def absent_drawn_labels(managers: Nodes, workers: Nodes) -> tuple[str, ...]:

@@ -45,6 +45,7 @@ class Dice:
     def several(self, most: int, length: int, item: Callable[[], T]) -> list[T]:
         """Up to `most` items. A seed dictates `length` of them."""
         items: list[T] = []
+        # Before each item, a draw says whether there is one more. Shrinking it ends the list.
         while self.below(2, [int(len(items) < length)]) and len(items) < most:
             items.append(item())
         return items

@@ -5,6 +5,7 @@ when another one is gone, and what only some clusters have is drawn last.
 """
 
 from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from . import _native
 from ._cluster import Machines, Node
@@ -17,7 +18,7 @@ Places = Sequence[str | None]
 _ZONES = ("a", "b", "c")
 _MEMORY = ("4GiB", "8GiB", "16GiB")
 _ON_NODES = ("outage", "maintain")
-# How much likelier each of these is than an operation on one service.
+# How much likelier each kind in `_ON_NODES` is than an operation on one service.
 _NODE_WEIGHT = 3
 
 
@@ -27,36 +28,58 @@ class DrawnWorkers(list[Node]):
     places: Places = ()
 
 
+class _WorkerDraw(NamedTuple):
+    """The numbers that are drawn for each place, whether or not it gets a worker."""
+
+    is_present: bool
+    zone_index: int
+    memory_index: int
+
+
 def draw_cluster(dice: Dice, min_workers: int, max_workers: int) -> Machines:
     """A cluster that often has the fewest or the most workers, and often equal ones."""
-    some = dice.random.randint(min_workers, max_workers)
-    count = dice.random.choice([min_workers] * 2 + [some] * 3 + [max_workers])
-    sizes = dice.random.choice([range(len(_MEMORY))] * 4 + [[0], [0], [1], [2], [2]])
-    managers = (1, 3)[dice.below(2, [0, 0, 1])]
+    # An option that is listed several times is so much likelier.
+    any_count = dice.random.randint(min_workers, max_workers)
+    worker_count = dice.random.choice([min_workers] * 2 + [any_count] * 3 + [max_workers])
+    memory_indices = dice.random.choice([range(len(_MEMORY))] * 4 + [[0], [0], [1], [2], [2]])
+    manager_count = 3 if dice.below(2, [0, 0, 1]) else 1
+
     # Leaving out a worker changes one draw, and shifts no other.
-    drawn = [
-        (
-            dice.below(2, [int(place < count)]),
-            dice.below(len(_ZONES)),
-            dice.below(len(_MEMORY), sizes),
+    draws = [
+        _WorkerDraw(
+            is_present=bool(dice.below(2, [int(place < worker_count)])),
+            zone_index=dice.below(len(_ZONES)),
+            memory_index=dice.below(len(_MEMORY), memory_indices),
         )
         for place in range(max_workers)
     ]
-    missing = min_workers - sum(is_there for is_there, _, _ in drawn)
+
+    manager = Node("manager", count=manager_count, drained=True, _drawn_labels=("zone",))
+    return {"managers": [manager], "workers": _make_workers(draws, min_workers)}
+
+
+def _make_workers(draws: Sequence[_WorkerDraw], min_workers: int) -> DrawnWorkers:
+    """The workers that are present. If they are too few, the first gaps get a worker too."""
+    missing_count = min_workers - sum(draw.is_present for draw in draws)
     workers = DrawnWorkers()
     places: list[str | None] = []
-    for is_there, zone, memory in drawn:
-        if not is_there and missing <= 0:
-            places.append(None)
-            continue
-        missing -= not is_there
+
+    for draw in draws:
+        if not draw.is_present:
+            if missing_count <= 0:
+                places.append(None)
+                continue
+            missing_count -= 1
+
+        # The first workers cover all zones, whatever was drawn.
         index = len(workers)
-        labels = {"zone": _ZONES[index if index < len(_ZONES) else zone]}
-        workers.append(Node(f"w{index + 1}", labels=labels, memory=_MEMORY[memory]))
-        places.append(workers[-1].name)
+        zone = _ZONES[index if index < len(_ZONES) else draw.zone_index]
+        worker = Node(f"w{index + 1}", labels={"zone": zone}, memory=_MEMORY[draw.memory_index])
+        workers.append(worker)
+        places.append(worker.name)
+
     workers.places = places
-    manager = Node("manager", count=managers, drained=True, _drawn_labels=("zone",))
-    return {"managers": [manager], "workers": workers}
+    return workers
 
 
 def drawn_places(workers: object) -> Places:
@@ -83,20 +106,37 @@ def draw_operations(
     dice: Dice, operations: Sequence[str], places: Places, max_size: int, workers: Places
 ) -> list[str]:
     """Up to `max_size` operations in a valid order. `workers` are likelier than other machines."""
-    on_nodes = {kind: [f"{kind} {name}" for name in places] for kind in _ON_NODES}
-    rows = [row for row in on_nodes.values() if set(row) & set(operations)] * _NODE_WEIGHT
-    others = [one for one in operations if not any(one in row for row in on_nodes.values())]
-    # Zones come and go with their nodes.
-    rows += [[one] for one in sorted(others, key=lambda one: one.startswith(_ON_NODES))]
-
-    def at(row: list[str], place: int) -> str:
-        return next(one for one in row[place:] + row[:place] if one in operations)
-
+    rows = _operation_rows(operations, places)
     machines = [place for place, name in enumerate(places) if name]
     likely = machines + [place for place in machines if places[place] in workers] * 2
+
     # Long sequences are likelier, because a sequence also tests each of its beginnings.
     length = dice.random.randint(dice.random.randint(0, max_size), max_size)
     picks = dice.several(
         max_size, length, lambda: (dice.below(len(rows)), dice.below(len(places), likely))
     )
-    return valid((at(rows[row], place) for row, place in picks), operations)
+
+    drawn = (_first_allowed(rows[row], place, operations) for row, place in picks)
+    return valid(drawn, operations)
+
+
+def _operation_rows(operations: Sequence[str], places: Places) -> list[list[str]]:
+    """The table from which an operation is drawn by its row and its place.
+
+    A kind of operation on nodes has rows with an entry for each place, also where that entry is not
+    among `operations`. Any other operation is a row by itself.
+    """
+    node_rows = [[f"{kind} {name}" for name in places] for kind in _ON_NODES]
+    rows = [row for row in node_rows if set(row) & set(operations)] * _NODE_WEIGHT
+
+    others = [
+        operation for operation in operations if not any(operation in row for row in node_rows)
+    ]
+    # Zones come and go with their nodes, so the operations on them are last.
+    others.sort(key=lambda operation: operation.startswith(_ON_NODES))
+    return rows + [[operation] for operation in others]
+
+
+def _first_allowed(row: list[str], place: int, operations: Sequence[str]) -> str:
+    """The first entry of a row that is among `operations`, from `place` on and wrapping around."""
+    return next(entry for entry in row[place:] + row[:place] if entry in operations)

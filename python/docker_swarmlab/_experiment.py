@@ -14,13 +14,13 @@ class Experiment(Answer):
     @property
     def answers(self) -> dict[str, str]:
         """By the name of each variant, what goes wrong in its runs and how it differs."""
-        return {it["name"]: it["answer"]["text"] for it in self.data()["variants"]}
+        return {variant["name"]: variant["answer"]["text"] for variant in self.data()["variants"]}
 
     @property
     def table(self) -> dict[str, dict[str, str]]:
         """The cells by variant and by row, as `pandas.DataFrame` takes them."""
         data = self.data()
-        table: dict[str, dict[str, str]] = {it["name"]: {} for it in data["variants"]}
+        table: dict[str, dict[str, str]] = {variant["name"]: {} for variant in data["variants"]}
         for row in data["rows"]:
             for column, cell in zip(table.values(), row["cells"], strict=True):
                 # A story can have the same command twice.
@@ -38,4 +38,6 @@ def experiment(lab: Lab, vary: Vary | None = None, *, seeds: int | None = None) 
     """
     if seeds is not None and not 0 <= seeds <= _SEED_COUNT_MAX:
         raise ValueError(f"seeds must be from 0 to {_SEED_COUNT_MAX}, found {seeds}")
-    return Experiment(_native.Answer.experiment(lab._core, read_vary(vary)[1], seeds))
+
+    _, texts = read_vary(vary)
+    return Experiment(_native.Answer.experiment(lab._core, texts, seeds))

@@ -92,14 +92,14 @@ def require(module: str, extra: str) -> None:
 def decode(kind: type[T], data: dict[str, Any]) -> T:
     """Make a dataclass from a JSON object."""
     values: dict[str, Any] = {}
-    for name, field in _fields(kind).items():
-        if get_origin(field) is Rows:
+    for name, field_type in _fields(kind).items():
+        if get_origin(field_type) is Rows:
             # The core leaves out some empty lists.
-            values[name] = decode_rows(get_args(field)[0], data.get(name, ()))
+            values[name] = decode_rows(get_args(field_type)[0], data.get(name, ()))
         elif name not in data:
-            continue  # It leaves out some zeros, too. These fields have a default.
-        elif isinstance(data[name], dict) and get_origin(field) is not dict:
-            values[name] = decode(field, data[name])
+            continue  # The core leaves out some zeros, too. These fields have a default.
+        elif isinstance(data[name], dict) and get_origin(field_type) is not dict:
+            values[name] = decode(field_type, data[name])
         else:
             values[name] = data[name]
     return kind(**values)
@@ -122,11 +122,12 @@ def _fields(kind: Any) -> dict[str, Any]:
 
 
 def _flatten(kind: Any, rows: list[Any], prefix: str) -> Iterator[Column]:
-    for name, field in _fields(kind).items():
+    """The columns of dataclasses of one kind. Fields that are `Rows` themselves are left out."""
+    for name, field_type in _fields(kind).items():
         values = [None if row is None else getattr(row, name) for row in rows]
-        if is_dataclass(field):
-            yield from _flatten(field, values, f"{prefix}{name}.")
-        elif get_origin(field) in (list, dict):
+        if is_dataclass(field_type):
+            yield from _flatten(field_type, values, f"{prefix}{name}.")
+        elif get_origin(field_type) in (list, dict):
             yield Column(prefix + name, str, [json.dumps(value) for value in values])
-        elif get_origin(field) is not Rows:
-            yield Column(prefix + name, field, values)
+        elif get_origin(field_type) is not Rows:
+            yield Column(prefix + name, field_type, values)

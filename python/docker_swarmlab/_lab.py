@@ -80,6 +80,7 @@ class Lab:
             raise ValueError(f"budget must be from 1 to 2**32 - 1, found {budget}")
         if isinstance(allow_read, str):
             raise TypeError("allow_read takes a list of paths")
+
         source = Source(
             text=text,
             name=name,
@@ -124,6 +125,7 @@ class Lab:
         options.setdefault("directory", path.parent)
         files = options.get("files") or {}
         options["files"] = files if path.name in files else {path.name: read(path), **files}
+
         line = "docker stack deploy --detach -c " + shlex.join([path.name, stack or path.stem])
         step = json.dumps(line, ensure_ascii=False)
         lab = cls(f"{cluster_text(managers, workers)}steps:\n- run: {step}\n", **options)
@@ -162,11 +164,12 @@ class Lab:
     def _amended(self, choices: Sequence[str], services: Sequence[str]) -> Self:
         if not choices and not services:
             return self
-        text, count = (
-            self._core.amended(choices, services, self._source.settling),
-            self._core.expectation_count(),
-        )
-        return self._with_text(text, tuple(range(count - len(self._source.settling), count)))
+
+        text = self._core.amended(choices, services, self._source.settling)
+        # The core has moved the expectations of `always` to the end.
+        count = self._core.expectation_count()
+        settling = tuple(range(count - len(self._source.settling), count))
+        return self._with_text(text, settling)
 
     def _with_text(self, text: str, settling: tuple[int, ...] | None = None) -> Self:
         if settling is None:

@@ -18,6 +18,7 @@ def stored(kind: type[T]) -> type[T]:
 def _restore(self: Any, state: list[Any] | dict[str, Any]) -> None:
     if isinstance(state, list):
         state = dict(zip((field.name for field in fields(self)), state, strict=False))
+
     for field in fields(self):
         if field.name in state:
             value = state[field.name]

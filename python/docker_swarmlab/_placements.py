@@ -96,7 +96,8 @@ def placements(
 
     Every drawn service has all features in `require`, which need not be among `features`.
     """
-    workers, services = (min_workers, max_workers), (min_services, max_services)
+    workers = (min_workers, max_workers)
+    services = (min_services, max_services)
     return _cases(None, workers, services, features, require, max_operations, operations)
 
 
@@ -114,9 +115,9 @@ def placements_on(
 
     The operations also scale and update the lab's own services, except jobs.
     """
-    return _cases(
-        lab, (0, 0), (min_services, max_services), features, require, max_operations, operations
-    )
+    no_workers = (0, 0)
+    services = (min_services, max_services)
+    return _cases(lab, no_workers, services, features, require, max_operations, operations)
 
 
 def any_clusters(min_workers: int = 1, max_workers: int = 6) -> st.SearchStrategy[Machines]:
@@ -125,7 +126,15 @@ def any_clusters(min_workers: int = 1, max_workers: int = 6) -> st.SearchStrateg
     A node may have the labels `zone` and `rack`, has 2 to 8 CPUs and 2 to 16 GiB, and may be
     paused or drained. Zones can be uneven or missing.
     """
-    cases = _cases(None, (min_workers, max_workers), (0, 0), None, (), 0, None)
+    cases = _cases(
+        lab=None,
+        workers=(min_workers, max_workers),
+        services=(0, 0),
+        features=None,
+        require=(),
+        max_operations=0,
+        operations=None,
+    )
     return cases.map(lambda case: case.cluster)
 
 
@@ -143,6 +152,7 @@ def _cases(
     max_operations: int | None,
     operations: Sequence[str] | None,
 ) -> st.SearchStrategy[PlacementCase]:
+    """The strategy for cases. `workers` and `services` are each a minimum and a maximum."""
     if max_operations is None:
         max_operations = 0 if operations is None else 3
     if (least := min(*workers, *services, max_operations)) < 0:
@@ -151,6 +161,7 @@ def _cases(
         raise TypeError("features and operations take a list of names")
     if isinstance(require, str):
         raise TypeError("require takes a list of names")
+
     core = _native.PlacementCases(
         lab._core if lab else None, workers, services, features, require, max_operations, operations
     )
@@ -159,17 +170,22 @@ def _cases(
     @st.composite
     def case(draw: st.DrawFn) -> PlacementCase:
         dice = Dice(draw)
+        # The core chooses the numbers with its odds. Drawing them again lets them shrink.
         likely = core.numbers(dice.random.getrandbits(64))
-        data = json.loads(core.case(list(map(dice.row, limits, likely))))
-        machines = [] if lab else data["machines"]
-        cluster: Machines = {
-            "managers": [_node(one) for one in machines if one["role"] == "manager"],
-            "workers": [_node(one) for one in machines if one["role"] == "worker"],
-        }
-        drawn = [Service(**one) for one in data["services"]]
-        return PlacementCase(cluster, drawn, data["operations"], data["seed"], lab)
+        numbers = list(map(dice.row, limits, likely))
+        return _decode_case(json.loads(core.case(numbers)), lab)
 
     return case()
+
+
+def _decode_case(data: dict[str, Any], lab: Lab | None) -> PlacementCase:
+    machines = [] if lab else data["machines"]
+    cluster: Machines = {
+        "managers": [_node(machine) for machine in machines if machine["role"] == "manager"],
+        "workers": [_node(machine) for machine in machines if machine["role"] == "worker"],
+    }
+    services = [Service(**fields) for fields in data["services"]]
+    return PlacementCase(cluster, services, data["operations"], data["seed"], lab)
 
 
 def _node(machine: dict[str, Any]) -> Node:

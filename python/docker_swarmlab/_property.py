@@ -52,10 +52,12 @@ class Property:
 
     def __post_init__(self) -> None:
         limits = [limit for limit in (self.at_least, self.at_most) if limit is not None]
-        if not limits and not self.other and self.kind not in ("stays", "max_reserved"):
+        needs_limit = not self.other and self.kind not in ("stays", "max_reserved")
+        if needs_limit and not limits:
             raise ValueError("expected at_least, at_most or both")
         if limits != sorted(limits) or any(limit < 0 for limit in limits):
             raise ValueError(f"expected 0 <= at_least <= at_most, found {limits}")
+
         for percent in (self.cpu_percent, self.memory_percent):
             if not isinstance(percent, int) or not 0 <= percent <= 100:
                 raise ValueError(f"expected a whole percentage from 0 to 100, found {percent!r}")
@@ -155,5 +157,5 @@ class Property:
         return replace(self, nodes=_text(nodes))
 
     def tolerate(self, duration: Duration) -> Self:
-        """Under `Lab.always`, it may be false for so long at a stretch."""
+        """Under `Lab.always`, the property may be false for so long at a stretch."""
         return replace(self, tolerance=written(duration))

@@ -44,10 +44,14 @@ def size(lab: Lab, paths: Sequence[StrPath] = (), *, lose: str = "node") -> Answ
 
 
 def _with_files(lab: Lab, paths: Sequence[StrPath]) -> tuple[_native.Lab, list[str]]:
-    """The lab with stack files, and their names. Absolute ones cannot hide the lab's own files."""
+    """The lab with these stack files added, and their names in it.
+
+    The names are absolute paths, so that they cannot hide the lab's own files.
+    """
     files = [Path(path).absolute() for path in paths]
     if not files:
         return lab._core, []
+
     source = replace(
         lab._source,
         files=lab._core.files() | {file.as_posix(): read(file) for file in files},

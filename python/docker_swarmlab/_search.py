@@ -32,7 +32,7 @@ class SequenceSearch:
     faults: int = field(default=0, kw_only=True)
     """The maximum number of failures during and between the operations."""
     kinds: Sequence[str] | None = field(default=None, kw_only=True)
-    """Of these failures, such as `["power", "network"]`."""
+    """The kinds of the failures, such as `["power", "network"]`."""
     random_runs: int | None = field(default=None, kw_only=True)
     """The number of random runs in all, on top of `runs`. By default, each operation and each
     failure gets 20."""
@@ -46,6 +46,7 @@ class SequenceSearch:
             raise ValueError(f"kinds must be a list such as ['power'], found {self.kinds!r}")
         if self.kinds and not self.faults:
             raise ValueError("kinds chooses among the failures: add faults=1")
+
         check_count("seeds", self.seeds)
         check_count("runs", self.runs)
         if self.random_runs:
@@ -59,21 +60,25 @@ class SequenceFindings(Answer):
         super().__init__(native)
         data = self.data()
         self.coverage = decode(Coverage, data["coverage"])
-        found = zip(data["requirements"], native.scenarios(), strict=True)
-        stories = (_story(finding, scenario) for finding, scenario in found if scenario)
-        self.counterexamples = Rows(stories, Counterexample)
+
+        findings = zip(data["requirements"], native.scenarios(), strict=True)
+        counterexamples = (
+            _counterexample(finding, scenario) for finding, scenario in findings if scenario
+        )
+        self.counterexamples = Rows(counterexamples, Counterexample)
         """For each broken requirement, the shortest sequence that breaks it."""
 
 
-def _story(finding: dict[str, Any], scenario: str) -> Counterexample:
-    story, remedy = finding["counterexample"], (finding["remedy"] or {}).get("found")
+def _counterexample(finding: dict[str, Any], scenario: str) -> Counterexample:
+    data = finding["counterexample"]
+    remedy = (finding["remedy"] or {}).get("found")
     return Counterexample(
         requirement=finding["text"],
-        operations=[step["operation"] for step in story["steps"][1:]],
-        effect=story["effect"],
+        operations=[step["operation"] for step in data["steps"][1:]],
+        effect=data["effect"],
         remedy=remedy["what"] if remedy else None,
         scenario=scenario,
-        odds=story["odds"]["broken"] / story["odds"]["runs"] if "odds" in story else None,
+        odds=data["odds"]["broken"] / data["odds"]["runs"] if "odds" in data else None,
     )
 
 
@@ -97,7 +102,8 @@ def search_on(
     progress: Progress | None,
 ) -> SequenceFindings:
     """`search` on threads or on Dask."""
-    _, results = collect(partial(_batch, lab, limits or SequenceSearch()), engine, resume, progress)
+    recipe = partial(_batch, lab, limits or SequenceSearch())
+    _, results = collect(recipe, engine, resume, progress)
     return SequenceFindings(results.stories())
 
 

@@ -51,10 +51,12 @@ class Service:
 
     def __repr__(self) -> str:
         words = [repr(self.name)]
-        for one in fields(self)[1:]:
-            default = one.default if one.default_factory is MISSING else one.default_factory()
-            if (value := getattr(self, one.name)) != default:
-                words.append(f"{one.name}={value!r}")
+        for setting in fields(self)[1:]:
+            factory = setting.default_factory
+            default = setting.default if factory is MISSING else factory()
+            value = getattr(self, setting.name)
+            if value != default:
+                words.append(f"{setting.name}={value!r}")
         return f"Service({', '.join(words)})"
 
 

@@ -1,5 +1,6 @@
 """What the core gets: scenarios and values as texts."""
 
+import codecs
 from dataclasses import dataclass
 from datetime import timedelta
 from os import PathLike
@@ -46,7 +47,8 @@ def written(value: Value) -> str:
 def read(path: Path) -> str:
     """Read a file as the program does: UTF-8 or UTF-16, with its own line endings."""
     data = path.read_bytes()
-    return data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
+    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return data.decode("utf-16" if is_utf16 else "utf-8-sig")
 
 
 def check_count(name: str, count: int | None) -> None:

@@ -39,30 +39,48 @@ class Sweep(Table):
         return decode(Outcome, json.loads(self._batch.play(run, run + 1))["outcome"])
 
     def _columns(self) -> Iterator[Column]:
+        # Each column begins with its name. The parameters come first, and then the results.
         columns = zip(*self._results.rows(), strict=True)
         for texts, parsed in json.loads(self._results.values()):
             name, *cells = next(columns)
-            values: dict[str, Any] = dict(zip(texts, parsed, strict=True))
-            # Texts stay texts even if they look like numbers, as image tags do.
-            values.update(
-                (written(one), one)
-                for one in self._given.get(name, ())
-                if isinstance(one, str | bool)
-            )
-            kinds = {type(value) for value in values.values()}
-            kind: type = float if kinds == {int, float} else kinds.pop() if len(kinds) == 1 else str
-            yield Column(
-                name, kind, cells if kind is str else [kind(values[cell]) for cell in cells]
-            )
+            yield self._parameter_column(name, cells, dict(zip(texts, parsed, strict=True)))
+
         for name, *cells in columns:
-            kind = str if name == "fingerprint" else float if name.endswith("_s") else int
+            kind = _result_type(name)
             yield Column(name, kind, [kind(cell) if cell else None for cell in cells])
+
+    def _parameter_column(self, name: str, cells: list[str], parsed: dict[str, Any]) -> Column:
+        """The column of a parameter. `parsed` has the value that the core reads from each text."""
+        # Texts stay texts even if they look like numbers, as image tags do.
+        given = self._given.get(name, ())
+        values = parsed | {
+            written(value): value for value in given if isinstance(value, str | bool)
+        }
+
+        kind = _common_type(values.values())
+        if kind is str:
+            return Column(name, kind, cells)
+        return Column(name, kind, [kind(values[cell]) for cell in cells])
 
     def __len__(self) -> int:
         return self._batch.run_count
 
     def __repr__(self) -> str:
         return self._results.table() + "".join(f"✗ {text}\n" for text in self.mistakes)
+
+
+def _common_type(values: Iterable[object]) -> type:
+    """The type of a column with these values. It is `str` if they have no other in common."""
+    kinds = {type(value) for value in values}
+    if kinds == {int, float}:
+        return float
+    return kinds.pop() if len(kinds) == 1 else str
+
+
+def _result_type(column_name: str) -> type:
+    if column_name == "fingerprint":
+        return str
+    return float if column_name.endswith("_s") else int
 
 
 def sweep(
@@ -95,7 +113,9 @@ def sweep_on(
     """`sweep` on threads or on Dask."""
     check_count("seeds", seeds)
     given, texts = read_vary(vary)
-    result = Sweep(*collect(partial(_batch, lab, texts, seeds), engine, resume, progress), given)
+    batch, results = collect(partial(_batch, lab, texts, seeds), engine, resume, progress)
+
+    result = Sweep(batch, results, given)
     if check and result.mistakes:
         raise RunError("\n".join(result.mistakes))
     return result

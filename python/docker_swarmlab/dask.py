@@ -25,6 +25,9 @@ if TYPE_CHECKING:
 
 __all__ = ["check", "search", "sweep"]
 
+# How long the number of threads of a cluster is taken as current.
+_RECOUNT_INTERVAL_S = 2
+
 
 def sweep(
     lab: Lab,
@@ -65,6 +68,8 @@ def search(
 
 
 class _Cluster:
+    """The workers of a Dask cluster."""
+
     # Long enough that the scheduler's milliseconds for each task do not count.
     chunk_s = 0.5
 
@@ -82,7 +87,7 @@ class _Cluster:
         # Workers come and go, as with Slurm.
         if time.monotonic() >= self._recount_at:
             self._count = max(1, sum(self._client.nthreads().values()))
-            self._recount_at = time.monotonic() + 2
+            self._recount_at = time.monotonic() + _RECOUNT_INTERVAL_S
         return self._count
 
     def submit(self, start: int, stop: int) -> Pending:

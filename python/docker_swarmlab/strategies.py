@@ -15,7 +15,7 @@ from .errors import NotFoundError, ViolationError
 
 require("hypothesis", "hypothesis")
 
-# `require` says how to install it.
+# These imports come after `require`, whose error says how to install Hypothesis.
 from hypothesis import note, stateful  # noqa: E402
 from hypothesis import strategies as st  # noqa: E402
 
@@ -175,29 +175,32 @@ def stories(
     @st.composite
     def story(draw: st.DrawFn) -> Story:
         dice = Dice(draw)
-        count = (1, _CANDIDATE_COUNT)[dice.below(2, [0, 0, 1])]
-        drawn = [draw(clusters) for _ in range(count)]
+        count = _CANDIDATE_COUNT if dice.below(2, [0, 0, 1]) else 1
+        candidates = [draw(clusters) for _ in range(count)]
+
         # The index is a draw of its own, so it stays while the clusters shrink.
-        index = _fullest(drawn, lab_of) if count > 1 and dice.dictates else 0
-        cluster = drawn[dice.below(len(drawn), [index])]
+        index = _fullest(candidates, lab_of) if count > 1 and dice.dictates else 0
+        cluster = candidates[dice.below(len(candidates), [index])]
         return draw(_stories(lab_of(cluster), cluster, max_size))
 
     return story()
 
 
-def _fullest(drawn: list[Machines], lab_of: Callable[[Machines], Lab]) -> int:
+def _fullest(candidates: list[Machines], lab_of: Callable[[Machines], Lab]) -> int:
     """The index of the fullest cluster on which every task has a node, or else 0."""
     shares = []
-    for cluster in drawn:
+    for cluster in candidates:
         share = lab_of(cluster)._core.reserved_percent()
         if share == 0:
+            # The lab reserves next to nothing, so the clusters need no comparison.
             return 0
+        # The share is `None` if a task has found no node.
         shares.append(share or 0)
     return shares.index(max(shares))
 
 
 def stories_on(lab: Lab, max_size: int = 3) -> st.SearchStrategy[Story]:
-    """The same for a lab that has its own machines."""
+    """Like `stories`, for a lab that has its own machines."""
     return _stories(lab, {"managers": [], "workers": []}, max_size)
 
 
@@ -263,6 +266,7 @@ class LabMachine(stateful.RuleBasedStateMachine):
         """Add the scenario to the report of a failure."""
         if self._swarm:
             note(f"# The run as a scenario file:\n{self._swarm.scenario()}")
-            # One can only be left if a rule has raised an error, which it must not hide.
+            # A violation can only be unreported if a rule has raised an error, and must not hide
+            # that error.
             with suppress(ViolationError):
                 self._swarm.check_invariants()
