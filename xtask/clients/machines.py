@@ -14,7 +14,8 @@ import signal
 import subprocess
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
+from pathlib import Path
+from typing import IO, Any
 
 import docker
 
@@ -22,12 +23,14 @@ from served import PROGRAM, Served, eventually
 
 SECONDS_PER_CALL = 10
 CALLS_PER_REBOOT = 6
+# Stands in for `docker` and the hooks: writes the call to the pipe `$CALLS`, and runs the reply.
 ASK = """#!/bin/sh
 mkfifo "$CALLS.$$"
 printf '%s\\n' "$$ ${0##*/} ${NODE:--} ${ADDRESS:--} $*" >"$CALLS"
 read -r reply <"$CALLS.$$"
 eval "$reply"
 """
+# Stands in for `date`: the file `clock` has a byte for each second that has passed.
 DATE = """#!/bin/sh
 if [ "$1" = +%s ]; then wc -c <"$HOME/clock"; else echo today; fi
 """
@@ -56,20 +59,34 @@ class Ending:
 class Machines:
     def __init__(self, served: Served, entry: str) -> None:
         """The script's `docker` talks to the manager `entry`."""
-        self.served, self.folder, self.entry = served, served.folder, entry
+        self.served = served
+        self.folder = served.folder
+        self.entry = entry
         self.docker = shlex.quote(shutil.which("docker") or "docker")
-        self.nodes = {it["Description"]["Hostname"]: it for it in self.api(entry).nodes()}
-        self.managers = sorted(name for name, it in self.nodes.items() if "ManagerStatus" in it)
+
+        self.nodes = {node["Description"]["Hostname"]: node for node in self.api(entry).nodes()}
+        self.managers = sorted(name for name, node in self.nodes.items() if "ManagerStatus" in node)
         self.key = self.api(entry).get_unlock_key()["UnlockKey"]
+
         self.boots = dict.fromkeys(self.nodes, 0)
         self.away: set[str] = set()
+        # Steps to take once the number of calls has passed theirs.
         self.due: list[tuple[int, Callable[[], None]]] = []
-        self.calls = self.marks = self.starts = 0
+        self.calls = 0
+        # How often `do` has typed `seed`.
+        self.marks = 0
+        self.starts = 0
         self.printed = ""
+
+        self._write_stand_ins()
+
+    def _write_stand_ins(self) -> None:
         (self.folder / "bin").mkdir()
         for name in ["docker", "restart", "boot", "unlock", "date"]:
-            (self.folder / "bin" / name).write_text(DATE if name == "date" else ASK)
-            (self.folder / "bin" / name).chmod(0o755)
+            program = self.folder / "bin" / name
+            program.write_text(DATE if name == "date" else ASK)
+            program.chmod(0o755)
+
         (self.folder / "countdown").write_text(COUNTDOWN)
         (self.folder / "clock").touch()
 
@@ -111,7 +128,7 @@ class Machines:
         self.due.append((self.calls + delay + CALLS_PER_REBOOT, unless_booted(self.recover)))
 
     def state(self, node: str) -> str:
-        """As in `docker info`, or `off`."""
+        """The node's state in the swarm as `docker info` shows it, or `off`."""
         try:
             return str(self.api(node).info()["Swarm"]["LocalNodeState"])
         except docker.errors.APIError:
@@ -124,6 +141,7 @@ class Machines:
     def repair(self) -> None:
         while self.due:
             self.advance()
+
         self.do("heal")
         self.away.clear()
         for node in self.nodes:
@@ -133,12 +151,14 @@ class Machines:
         self.do("tick 2m")
 
     def advance(self) -> None:
+        """Lets the time of one call pass, and takes the steps that are due."""
         self.calls += 1
         with (self.folder / "clock").open("a") as clock:
             clock.write("." * SECONDS_PER_CALL)
         self.served.type(f"tick {SECONDS_PER_CALL}s")
+
         due = [step for at, step in self.due if at < self.calls]
-        self.due = [it for it in self.due if it[0] >= self.calls]
+        self.due = [(at, step) for at, step in self.due if at >= self.calls]
         for step in due:
             step()
 
@@ -161,24 +181,17 @@ class Machines:
         """Runs the script until all its processes have ended. `reply` may replace what a call does."""
         self.starts += 1
         self.printed = ""
-        path = self.folder / f"calls{self.starts}"
-        os.mkfifo(path)
+        pipe = self.folder / f"calls{self.starts}"
+        os.mkfifo(pipe)
         (self.folder / "lines").unlink(missing_ok=True)
-        environment = self.served.environment(self.entry) | {
-            "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}",
-            "CALLS": str(path),
-            "TMPDIR": str(self.folder),
-            "BASH_ENV": str(self.folder / "countdown"),
-            "REBOOT": "restart",
-            "UNLOCK": "unlock",
-            "POLL": "0",
-        }
+        environment = self._environment(pipe) | variables
+
         with contextlib.ExitStack() as stack:
-            calls = stack.enter_context(open(path, "rb+", buffering=0))
+            calls = stack.enter_context(open(pipe, "rb+", buffering=0))
             self.script = subprocess.Popen(
                 [*shell.split(), "maintain.sh"],
                 cwd=self.folder,
-                env=environment | variables,
+                env=environment,
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
@@ -187,20 +200,44 @@ class Machines:
             stack.callback(self.end_script)
             assert self.script.stdout
             output = stack.enter_context(self.script.stdout)
+
             while True:
-                if output in select.select([output, calls], [], [])[0]:
-                    if not (more := os.read(output.fileno(), 1 << 16)):
+                readable, _, _ = select.select([output, calls], [], [])
+                if output in readable:
+                    if not self._read_output(output):
                         return Ending(self.script.wait(), self.printed)
-                    self.printed += more.decode()
-                    print(more.decode(), end="")
                     continue
+
+                # The line is the one that `ASK` prints.
                 pid, *words = calls.readline().decode().rstrip("\n").split(" ", 4)
                 call = Call(*words)
                 self.advance()
                 line = reply(call)
-                # It stays open, since the caller may open its end later.
-                answer = stack.enter_context(open(f"{path}.{pid}", "rb+", buffering=0))
-                answer.write(f"{self.usual(call) if line is None else line}\n".encode())
+
+                # The pipe for the answer stays open, since the caller may open its end later.
+                answer = stack.enter_context(open(f"{pipe}.{pid}", "rb+", buffering=0))
+                if line is None:
+                    line = self.usual(call)
+                answer.write(f"{line}\n".encode())
+
+    def _environment(self, pipe: Path) -> dict[str, str]:
+        """The variables that make the script use the stand-ins, which report to `pipe`."""
+        return self.served.environment(self.entry) | {
+            "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}",
+            "CALLS": str(pipe),
+            "TMPDIR": str(self.folder),
+            "BASH_ENV": str(self.folder / "countdown"),
+            "REBOOT": "restart",
+            "UNLOCK": "unlock",
+            "POLL": "0",
+        }
+
+    def _read_output(self, output: IO[bytes]) -> bool:
+        """Keeps and shows what the script has printed. Returns false at the end of its output."""
+        text = os.read(output.fileno(), 1 << 16).decode()
+        self.printed += text
+        print(text, end="")
+        return bool(text)
 
     def end_script(self) -> None:
         with contextlib.suppress(ProcessLookupError, PermissionError):

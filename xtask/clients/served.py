@@ -19,9 +19,9 @@ NODES = ["swarm-manager", "swarm-worker1", "swarm-worker2"]
 
 def eventually(look: Callable[[], T | None]) -> T:
     """Polls until the result is true. The timeout of the test ends it otherwise."""
-    while not (found := look()):
+    while not (result := look()):
         time.sleep(0.02)
-    return found
+    return result
 
 
 class Served:
@@ -33,10 +33,10 @@ class Served:
         with self.log.open("w") as log:
             command = [PROGRAM, "serve", "--port", "0", "--speed", "50", *scenario]
             # The server takes commands only from a terminal.
-            self.terminal, own_end = pty.openpty()
-            stdin = own_end if scenario else subprocess.DEVNULL
+            self.terminal, server_end = pty.openpty()
+            stdin = server_end if scenario else subprocess.DEVNULL
             self.process = subprocess.Popen(command, cwd=folder, stdin=stdin, stdout=log)
-            os.close(own_end)
+            os.close(server_end)
 
     def __enter__(self) -> "Served":
         return self

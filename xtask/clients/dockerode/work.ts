@@ -38,6 +38,7 @@ await test("services with configs, secrets and networks", async () => {
   await docker.createConfig({ Name: "settings", Data: btoa("a=1") });
   assert.equal((await docker.listConfigs())[0]?.Spec?.Data, btoa("a=1"));
   await docker.createNetwork({ Name: "back", Driver: "overlay" });
+
   const File = { Name: "key", UID: "0", GID: "0", Mode: 0o444 };
   await docker.createService({
     Name: "web",
@@ -49,10 +50,12 @@ await test("services with configs, secrets and networks", async () => {
   });
   await awaitRunning(3);
   await assert.rejects(docker.getSecret("key").remove(), { statusCode: 400 });
+
   const service = docker.getService("web");
   const { Version, Spec } = await service.inspect();
   await service.update({ ...Spec, version: Version.Index, Mode: { Replicated: { Replicas: 5 } } });
   await awaitRunning(5);
+
   await service.remove();
   await assert.rejects(service.inspect(), { statusCode: 404 });
 });
@@ -63,6 +66,7 @@ await test("containers, volumes and exec", async () => {
   const container = await docker.createContainer({ Image: "nginx", HostConfig: { Binds: ["data:/data"] } });
   await container.start();
   assert.equal((await container.inspect()).Mounts[0]?.Name, "data");
+
   const exec = await container.exec({ Cmd: ["cat"], AttachStdin: true, AttachStdout: true });
   const stream = await exec.start({ hijack: true, stdin: true });
   const output = new PassThrough();
@@ -70,6 +74,7 @@ await test("containers, volumes and exec", async () => {
   stream.on("end", () => output.end()).end("hello\n");
   assert.equal(await text(output), "hello\n");
   assert.equal((await exec.inspect()).ExitCode, 0);
+
   await assert.rejects(docker.getVolume("data").remove(), { statusCode: 409 });
   await container.stop();
   await container.remove();

@@ -30,5 +30,5 @@ DEPLOYABLE = {
 
 
 def deployable(random: Random) -> Value:
-    """One file."""
+    """A random stack file of the narrowed grammar."""
     return draw(random, DEPLOYABLE, random.choice([0.3, 0.6, 1]))

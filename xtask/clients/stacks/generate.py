@@ -192,8 +192,10 @@ def draw(random: Random, grammar: object, density: float) -> Value:
             return draw(random, random.choice(grammar), density)
         case [item]:
             items = [draw(random, item, density) for _ in range(random.randrange(5))]
-            return [one for index, one in enumerate(items) if one not in items[:index]]
+            # Drop the duplicates.
+            return [value for index, value in enumerate(items) if value not in items[:index]]
         case dict():
+            # The fewer keys a mapping has, the likelier each is.
             chance = density * max(0.3, 3 / (len(grammar) + 2))
             chosen = [key for key in grammar if key.endswith("!") or random.random() < chance]
             random.shuffle(chosen)
@@ -207,17 +209,25 @@ def mappings(value: Value) -> list[dict[str, Value]]:
     """The mappings in a value that are not empty."""
     if isinstance(value, dict) and value:
         return [value, *mappings(list(value.values()))]
-    return [found for item in value for found in mappings(item)] if isinstance(value, list) else []
+    if isinstance(value, list):
+        return [mapping for item in value for mapping in mappings(item)]
+    return []
 
 
 def stack(random: Random) -> list[Value]:
     """The files of one command. Some have an older version, and some one wrong value."""
     is_old = random.random() < 0.08
     version = f"3.{random.randrange(13)}" if is_old else random.choice([None, "3", "3.13"])
-    files = [draw(random, FILE, 0.15 if is_old else 1) for _ in range(random.choice([1, 2, 2, 3]))]
+    density = 0.15 if is_old else 1
+    file_count = random.choice([1, 2, 2, 3])
+    files = [draw(random, FILE, density) for _ in range(file_count)]
+
     if not is_old and random.random() < 0.2:
         mapping = random.choice(mappings(files))
         mapping[random.choice(list(mapping))] = draw(random, WRONG, 1)
-    for file in files if version else []:
-        mappings(file)[0]["version"] = version
+
+    if version:
+        for file in files:
+            top_level = mappings(file)[0]
+            top_level["version"] = version
     return files

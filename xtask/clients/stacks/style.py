@@ -31,64 +31,98 @@ class Writer:
 
     def flow(self, value: Value, indent: str) -> str:
         if isinstance(value, dict):
-            ends, items = (
-                "{}",
-                [f"{self.scalar(key)}: {self.flow(item, indent)}" for key, item in value.items()],
-            )
+            opening = "{"
+            closing = "}"
+            items = [f"{self.scalar(key)}: {self.flow(item, indent)}" for key, item in value.items()]
         elif isinstance(value, list):
-            ends, items = "[]", [self.flow(item, indent) for item in value]
+            opening = "["
+            closing = "]"
+            items = [self.flow(item, indent) for item in value]
         else:
             return self.scalar(value)
+
         if self.sometimes(0.3):
             lines = "".join(f"\n{indent}{item}," for item in items)
-            return f"{ends[0]}{lines}\n{indent.removesuffix(self.step)}{ends[1]}"
-        return ends[0] + ", ".join(items) + ends[1]
+            return f"{opening}{lines}\n{indent.removesuffix(self.step)}{closing}"
+        return opening + ", ".join(items) + closing
 
     def block(self, value: Value, indent: str) -> str:
         """The text after a colon or a dash."""
         if repr(value) in self.anchors:
             return f" *{self.anchors[repr(value)]}"
+
         text = self.content(value, indent)
         if isinstance(value, dict | list) and self.sometimes(0.03):
             text = " !override" + text
         if self.sometimes():
-            return f" &{self.anchors.setdefault(repr(value), f'a{len(self.anchors)}')}{text}"
+            anchor = self.anchors.setdefault(repr(value), f"a{len(self.anchors)}")
+            return f" &{anchor}{text}"
         return text
 
     def content(self, value: Value, indent: str) -> str:
-        inner = indent + self.step
+        """A value without its anchor and tag, in block or flow style."""
         if value is None:
             return self.random.choice(["", " ~", " null"])
         if isinstance(value, str) and re.fullmatch(r"[a-z][ -~\n]*", value) and self.sometimes():
-            head = self.random.choice("|>") + ("+" if value.endswith("\n") else "-")
-            return f" {head}" + "".join(f"\n{indent}{line}" for line in value.splitlines())
+            return self.block_scalar(value, indent)
         if isinstance(value, list) and value and self.sometimes(0.7):
-            items = [self.block(item, indent + "  ") for item in value]
-            return "".join(f"\n{indent}-" + item.removeprefix(f"\n{indent} ") for item in items)
+            return self.block_sequence(value, indent)
         if isinstance(value, dict) and value and self.sometimes(0.85):
-            pairs = list(value.items())
-            text = ""
-            if len(pairs) > 2 and self.sometimes():
-                merged: list[Value] = [dict([pairs.pop()]), {pairs[0][0]: "overridden"}]
-                text = f"\n{indent}<<:{self.content(merged if self.sometimes(0.5) else merged[0], inner)}"
-            return text + "".join(
-                f"\n{indent}{self.scalar(key)}:{self.block(item, inner)}" for key, item in pairs
-            )
-        return f" {self.flow(value, indent)}" + (" # note!, too" if self.sometimes() else "")
+            return self.block_mapping(value, indent)
+
+        text = self.flow(value, indent)
+        comment = " # note!, too" if self.sometimes() else ""
+        return f" {text}{comment}"
+
+    def block_scalar(self, value: str, indent: str) -> str:
+        style = self.random.choice("|>")
+        chomping = "+" if value.endswith("\n") else "-"
+        return f" {style}{chomping}" + "".join(f"\n{indent}{line}" for line in value.splitlines())
+
+    def block_sequence(self, value: list[Value], indent: str) -> str:
+        items = [self.block(item, indent + "  ") for item in value]
+        # A nested collection begins on the line of its dash.
+        return "".join(f"\n{indent}-" + item.removeprefix(f"\n{indent} ") for item in items)
+
+    def block_mapping(self, value: dict[str, Value], indent: str) -> str:
+        inner = indent + self.step
+        pairs = list(value.items())
+        text = ""
+
+        # The last pair may come from a merge key, perhaps with a pair that the mapping overrides.
+        if len(pairs) > 2 and self.sometimes():
+            last_key, last_item = pairs.pop()
+            first_key, _ = pairs[0]
+            merged: Value = {last_key: last_item}
+            if self.sometimes(0.5):
+                merged = [merged, {first_key: "overridden"}]
+            text = f"\n{indent}<<:{self.content(merged, inner)}"
+
+        for key, item in pairs:
+            text += f"\n{indent}{self.scalar(key)}:{self.block(item, inner)}"
+        return text
+
+
+def with_typo(random: Random, text: str) -> str:
+    """The text with a typing mistake in one line."""
+    lines = text.split("\n")
+    at = random.randrange(len(lines))
+    line = lines[at]
+    mistakes = [f" {line}", f"\t{line}", f"{line}\n{line}", f"{line}: x", f"{line}]", line[:-1]]
+    lines[at] = random.choice([*mistakes, line.replace(": ", ":"), line.replace(": ", ": *")])
+    return "\n".join(lines)
 
 
 def write(random: Random, value: Value) -> bytes:
-    """A file. A few get a typing mistake."""
+    """The bytes of a YAML file with this value. A few files get a typing mistake."""
     writer = Writer(random)
     text = random.choice(["", "---\n", "# stack\n\n"]) + writer.content(value, "").lstrip()
     text += random.choice(["", "\n", "\n", "\n...\n", "\n---\nsecond: document\n"])
+
     if writer.sometimes(0.04):
-        lines = text.split("\n")
-        at = random.randrange(len(lines))
-        line = lines[at]
-        mistakes = [f" {line}", f"\t{line}", f"{line}\n{line}", f"{line}: x", f"{line}]", line[:-1]]
-        lines[at] = random.choice([*mistakes, line.replace(": ", ":"), line.replace(": ", ": *")])
-        text = "\n".join(lines)
+        text = with_typo(random, text)
     if writer.sometimes():
         text = text.replace("\n", "\r\n")
-    return text.encode(random.choices(["utf-8", "utf-8-sig", "utf-16"], [30, 1, 1])[0])
+
+    [encoding] = random.choices(["utf-8", "utf-8-sig", "utf-16"], weights=[30, 1, 1])
+    return text.encode(encoding)

@@ -35,6 +35,7 @@ async fn nodes(docker: &Docker) -> Result {
         Some(3)
     );
     assert!(docker.inspect_swarm().await?.join_tokens.is_some());
+
     let node = docker.inspect_node("swarm-worker1").await?;
     let version = node
         .version
@@ -43,6 +44,7 @@ async fn nodes(docker: &Docker) -> Result {
     let options = UpdateNodeOptionsBuilder::new()
         .version(version.try_into()?)
         .build();
+
     let mut spec = node.spec.ok_or("no spec")?;
     spec.labels = from_value(json!({"disk": "ssd"}))?;
     docker
@@ -61,7 +63,12 @@ async fn services(docker: &Docker) -> Result {
     docker
         .create_network(from_value(json!({"Name": "back", "Driver": "overlay"}))?)
         .await?;
-    let secret = json!({"SecretID": secret.id, "SecretName": "key", "File": {"Name": "key", "UID": "0", "GID": "0"}});
+
+    let secret = json!({
+        "SecretID": secret.id,
+        "SecretName": "key",
+        "File": {"Name": "key", "UID": "0", "GID": "0"},
+    });
     let spec = |replicas: u32| {
         from_value(json!({
             "Name": "web",
@@ -72,6 +79,7 @@ async fn services(docker: &Docker) -> Result {
             },
         }))
     };
+
     docker.create_service(spec(3)?, None).await?;
     await_running(docker, 3).await?;
     assert_eq!(docker.list_containers(None).await?.len(), 1);
@@ -79,6 +87,7 @@ async fn services(docker: &Docker) -> Result {
         docker.inspect_network("back", None).await?.scope.as_deref(),
         Some("swarm")
     );
+
     let service = docker.inspect_service("web", None).await?;
     let version = service
         .version
@@ -91,6 +100,8 @@ async fn services(docker: &Docker) -> Result {
         .update_service("web", spec(5)?, options, None)
         .await?;
     await_running(docker, 5).await?;
+
+    // A secret cannot be removed while a service uses it.
     assert!(docker.delete_secret("key").await.is_err());
     docker.delete_service("web").await?;
     Ok(docker.delete_secret("key").await?)
@@ -117,12 +128,14 @@ async fn containers(docker: &Docker) -> Result {
         .await?;
     let volume: VolumeCreateRequest = from_value(json!({"Name": "data"}))?;
     assert_eq!(docker.create_volume(volume).await?.driver, "local");
+
     let body =
         json!({"Image": "redis:7", "Hostname": "cache", "HostConfig": {"Binds": ["data:/data"]}});
     let id = docker.create_container(None, from_value(body)?).await?.id;
     docker.start_container(&id, None).await?;
     let state = docker.inspect_container(&id, None).await?.state;
     assert_eq!(state.and_then(|state| state.running), Some(true));
+
     let exec: ExecConfig = from_value(json!({"Cmd": ["hostname"], "AttachStdout": true}))?;
     let exec = docker.create_exec(&id, exec).await?.id;
     let StartExecResults::Attached { output, .. } = docker.start_exec(&exec, None).await? else {
@@ -134,6 +147,7 @@ async fn containers(docker: &Docker) -> Result {
         .await?;
     assert_eq!(output, "cache\n");
     assert_eq!(docker.inspect_exec(&exec).await?.exit_code, Some(0));
+
     docker.stop_container(&id, None).await?;
     docker.remove_container(&id, None).await?;
     Ok(docker
