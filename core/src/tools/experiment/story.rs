@@ -209,7 +209,7 @@ pub(super) fn timed_clauses(
         previous = moment;
     }
 
-    let omitted = moments
+    let omitted: u64 = moments
         .iter()
         .skip(count_max)
         .map(|it| it.len() as u64)
