@@ -329,8 +329,8 @@ impl TextReader<'_> {
         let is_refused = invalid_part.as_ref() == Some(&written);
 
         let mut unset = Vec::new();
-        for (name, place) in &variables {
-            let has_no_value = place.is_empty() && self.client.variable(name).is_none();
+        for VariableInText { name, range } in &variables {
+            let has_no_value = range.is_empty() && self.client.variable(name).is_none();
             if has_no_value && is_used_without_default(&written, name) {
                 unset.push(name.clone());
             }

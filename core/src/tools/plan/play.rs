@@ -586,7 +586,7 @@ fn with_remedies(
         for task in alike {
             task.may_fit = is_placement_guessed && remedies.fits_without_others;
             task.remedies = remedies.messages.iter().map(ToString::to_string).collect();
-            task.messages.clone_from(&remedies);
+            task.messages.clone_from(&remedies.messages);
         }
     }
     waiting
