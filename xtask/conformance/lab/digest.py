@@ -21,36 +21,44 @@ KEPT_KEYS = {
 
 def mask(text: str) -> str:
     """Hides join tokens and IDs."""
-    return re.sub(
-        r"\b([0-9a-f]{64}|[0-9a-z]{25}|[0-9a-f]{12})\b", "ID", re.sub(r"SWMTKN-[\w-]+", "TOKEN", text)
-    )
+    without_tokens = re.sub(r"SWMTKN-[\w-]+", "TOKEN", text)
+    return re.sub(r"\b([0-9a-f]{64}|[0-9a-z]{25}|[0-9a-f]{12})\b", "ID", without_tokens)
 
 
 def state(view: View, listed: str) -> Json:
     """`listed` is the output of `docker service ls` with `LIST_FORMAT`."""
     names = {it["Id"]: it["Name"] for it in view.lists["networks"]}
+
+    # The newest node of a machine gets its hostname, and each older one another `~`.
     nodes: Json = {}
     for node in sorted(view.lists["nodes"], key=_created, reverse=True):
         name = node["Description"].get("Hostname", "")
         while name in nodes:
             name += "~"
-        names[node["ID"]], nodes[name] = name, _node(node)
+        names[node["ID"]] = name
+        nodes[name] = _node(node)
+
     services = {name: _service(it, names) for name, it in view.services.items()}
     for line in listed.splitlines():
         name, _, replicas, _, ports = line.split("|")
         if name in services:
             services[name] |= {"replicas": replicas, "listed_ports": ports}
-    owners = {it["ID"]: it for it in view.lists["services"]}
+
+    services_by_id = {it["ID"]: it for it in view.lists["services"]}
     tasks = sorted(view.lists["tasks"], key=_created)
     return {
         "at": view.at,
         "off": view.off,
         "nodes": nodes,
         "services": services,
-        "tasks": [_task(it, owners.get(it["ServiceID"]), names) for it in tasks],
+        "tasks": [_task(it, services_by_id.get(it["ServiceID"]), names) for it in tasks],
         "objects": {kind: _swarm_names(view.lists[kind]) for kind in OBJECTS},
-        "containers": {node: sorted(it.split(".")[0] for it in own) for node, own in view.containers.items()},
+        "containers": {node: _service_names(containers) for node, containers in view.containers.items()},
     }
+
+
+def _service_names(containers: list[str]) -> list[str]:
+    return sorted(container.split(".")[0] for container in containers)
 
 
 def _swarm_names(objects: list[Json]) -> list[str]:
@@ -62,18 +70,25 @@ def _created(item: Json) -> str:
     return str(item["CreatedAt"]).removesuffix("Z")
 
 
-def _plain(value: Any, names: dict[str, str]) -> Any:
+def _normalized(value: Any, names: dict[str, str]) -> Any:
     """Removes the empty values of a spec, and replaces IDs by names."""
     if isinstance(value, dict):
-        pairs = ((key, _plain(it, names)) for key, it in value.items() if key not in DROPPED_KEYS)
-        return {key: it for key, it in pairs if it or (key in KEPT_KEYS and it is not None)}
+        kept = {}
+        for key, field in value.items():
+            if key in DROPPED_KEYS:
+                continue
+            normalized = _normalized(field, names)
+            if normalized or (key in KEPT_KEYS and normalized is not None):
+                kept[key] = normalized
+        return kept
     if isinstance(value, list):
-        return [_plain(it, names) for it in value]
+        return [_normalized(it, names) for it in value]
     return names.get(value, mask(value)) if isinstance(value, str) else value
 
 
 def _node(node: Json) -> Json:
-    spec, manager = node["Spec"], node.get("ManagerStatus", {})
+    spec = node["Spec"]
+    manager = node.get("ManagerStatus", {})
     return {
         "role": spec["Role"],
         "availability": spec["Availability"],
@@ -84,18 +99,20 @@ def _node(node: Json) -> Json:
     }
 
 
+def _port(port: Json) -> str:
+    mode = port.get("PublishMode", "ingress")
+    published = port.get("PublishedPort", 0)
+    return f"{mode}:{published}:{port['TargetPort']}/{port['Protocol']}"
+
+
 def _service(service: Json, names: dict[str, str]) -> Json:
     update = service.get("UpdateStatus", {})
-    ports = (
-        f"{it.get('PublishMode', 'ingress')}:{it.get('PublishedPort', 0)}:{it['TargetPort']}/{it['Protocol']}"
-        for it in service["Endpoint"].get("Ports", [])
-    )
     return {
-        "spec": _plain(service["Spec"], names),
-        "previous": _plain(service.get("PreviousSpec"), names),
+        "spec": _normalized(service["Spec"], names),
+        "previous": _normalized(service.get("PreviousSpec"), names),
         "update": update.get("State"),
         "message": mask(update.get("Message", "")),
-        "ports": sorted(ports),
+        "ports": sorted(_port(port) for port in service["Endpoint"].get("Ports", [])),
     }
 
 
@@ -113,12 +130,14 @@ def _task(task: Json, service: Json | None, names: dict[str, str]) -> Json:
 
 def _which_spec(task: Json, service: Json, names: dict[str, str]) -> str:
     def comparable(template: Json) -> Json:
-        plain = _plain(template, names)
-        return {**plain, "Networks": sorted(plain.get("Networks", []), key=str)}
+        spec = _normalized(template, names)
+        return {**spec, "Networks": sorted(spec.get("Networks", []), key=str)}
 
     iteration = service.get("JobStatus", {}).get("JobIteration", {})
-    if task.get("JobIteration", {}) == iteration:
-        for word, key in (("current", "Spec"), ("previous", "PreviousSpec")):
-            if key in service and comparable(task["Spec"]) == comparable(service[key]["TaskTemplate"]):
-                return word
+    if task.get("JobIteration", {}) != iteration:
+        return "older"
+
+    for word, key in (("current", "Spec"), ("previous", "PreviousSpec")):
+        if key in service and comparable(task["Spec"]) == comparable(service[key]["TaskTemplate"]):
+            return word
     return "older"

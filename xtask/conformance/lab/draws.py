@@ -27,8 +27,12 @@ class Draws(random.Random):
         return [flag] if self.chance(probability) else []
 
     def labels(self) -> dict[str, str]:
-        zone = {"zone": self.choice("aabbc")} if self.chance(0.85) else {}
-        return zone | ({"disk": "ssd"} if self.chance(0.4) else {})
+        labels = {}
+        if self.chance(0.85):
+            labels["zone"] = self.choice("aabbc")
+        if self.chance(0.4):
+            labels["disk"] = "ssd"
+        return labels
 
     def replicas(self) -> int:
         return self.one(1, 1, 2) if self.is_crowded else self.one(1, 1, 2, 2, 2, 3, 3, 4, 5)
@@ -69,6 +73,7 @@ class Draws(random.Random):
             return flags(
                 "health", {"cmd": "exit 1", "interval": self.one("3s", "6s"), "retries": self.one(1, 2)}
             )
+
         # A check that passes is rare after the start, because each one costs the guest time.
         start = {"start-period": "20s", "start-interval": self.one("1s", "6s")}
         return flags("health", {"cmd": "true", "interval": "5m"} | start)
@@ -80,6 +85,7 @@ class Draws(random.Random):
 
     def policy(self, kind: str) -> dict[str, object]:
         """Draws the settings of an `update`, a `rollback` or a `restart`."""
+        # For each key, the probability that it is set and the values to draw from.
         options: dict[str, tuple[float, Words]]
         if kind == "restart":
             options = {
@@ -98,11 +104,19 @@ class Draws(random.Random):
                 "max-failure-ratio": (0.15, [0.3, 0.5, 1]),
                 "failure-action": (0.4, [*rollbacks, "continue", "pause"]),
             }
-        return {key: self.choice(values) for key, (odds, values) in options.items() if self.chance(odds)}
+
+        settings = {}
+        for key, (probability, values) in options.items():
+            if self.chance(probability):
+                settings[key] = self.choice(values)
+        return settings
 
     def policy_flags(self, kind: str) -> Words:
         return flags(kind, self.policy(kind))
 
 
 def flags(prefix: str, settings: Mapping[str, object]) -> Words:
-    return [word for key, value in settings.items() for word in (f"--{prefix}-{key}", value)]
+    words: list[object] = []
+    for key, value in settings.items():
+        words += [f"--{prefix}-{key}", value]
+    return words

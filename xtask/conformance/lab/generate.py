@@ -9,9 +9,13 @@ from stack import Stack
 from world import ADDRESSES, NODES, Json, View
 
 SERVICE_NAMES = ["web", "api", "db", "agent", "cron"]
+# From this many running tasks on, services get fewer replicas.
+CROWDED_TASK_COUNT = 7
 
 
 class Run:
+    """The cluster of a run, and what the generator keeps from one step to the next."""
+
     def __init__(self, seed: int) -> None:
         self.draw = draw = Draws(seed)
         self.length = draw.randint(10, 16)
@@ -27,7 +31,8 @@ class Run:
 
     def step(self, number: int, view: View) -> Json | None:
         """Returns the step with a number from 1, or None if no repair can bring the quorum back."""
-        self.draw.is_crowded = sum(it["Status"]["State"] == "running" for it in view.lists["tasks"]) >= 7
+        running_count = sum(task["Status"]["State"] == "running" for task in view.lists["tasks"])
+        self.draw.is_crowded = running_count >= CROWDED_TASK_COUNT
         return _Step(self, view).choose(number)
 
 
@@ -35,32 +40,43 @@ class _Step:
     """Each kind of step has a method, which returns None if the swarm offers nothing to apply it to."""
 
     def __init__(self, run: Run, view: View) -> None:
-        self.run, self.view, self.draw = run, view, run.draw
+        self.run = run
+        self.view = view
+        self.draw = run.draw
         self.manager = self.draw.choice(view.managers) if view.managers else ""
         self.outside = [it for it in run.names if it not in view.members + view.off]
         self.nodes = sorted(view.lists["nodes"], key=_hostname)
         self.down = [_hostname(it) for it in self.nodes if it["Status"]["State"] == "down"]
 
     def choose(self, number: int) -> Json | None:
-        view, draw = self.view, self.draw
+        view = self.view
+        draw = self.draw
         if not view.at:
-            if self.manager and draw.chance(0.3):
-                return self._docker("service ls")
-            if view.partitioned:
-                return self.heal()
-            return self.recover() if view.off else None
+            return self._without_quorum()
         if number == self.run.outage_at and not view.partitioned:
             return self.partition() if draw.chance(0.65) else self.lose_quorum()
         if view.looping and draw.chance(0.6):
             return self.end_loop(draw.choice(view.looping))
+
         while True:
-            if step := draw.weighted(self._weights())():
+            make_step = draw.weighted(self._weights())
+            if step := make_step():
                 return step
 
+    def _without_quorum(self) -> Json | None:
+        """Tries a command or repairs something. Returns None if nothing is left to repair."""
+        if self.manager and self.draw.chance(0.3):
+            return self._docker("service ls")
+        if self.view.partitioned:
+            return self.heal()
+        return self.recover() if self.view.off else None
+
     def _weights(self) -> dict[Callable[[], Json | None], float]:
-        view, has_stack = self.view, bool(self.run.stack.services)
+        view = self.view
+        has_stack = bool(self.run.stack.services)
         if not view.services:
             return {self.create: 10, self.deploy: 9 if has_stack else 5}
+
         return {
             self.create: {1: 30, 2: 10, 3: 10}.get(len(view.services), 1),
             self.deploy: 9 if has_stack else 5,
@@ -87,6 +103,7 @@ class _Step:
         }
 
     def _docker(self, text: str, *words: object, on: str = "") -> Json:
+        """Returns a step that runs a command, by default on the manager. Only `words` are quoted."""
         quoted = (shlex.quote(str(it)) for it in words)
         return {"on": on or self.manager, "run": " ".join(["docker", text, *quoted])}
 
@@ -111,11 +128,17 @@ class _Step:
         return step | {"files": self.run.stack.files()}
 
     def scale(self) -> Json | None:
-        draw, listed = self.draw, sorted(self.view.services.items())
-        names = [name for name, it in listed if "Replicated" in it["Spec"]["Mode"] or draw.chance(0.3)]
+        draw = self.draw
+        names = [
+            name
+            for name, service in sorted(self.view.services.items())
+            if "Replicated" in service["Spec"]["Mode"] or draw.chance(0.3)
+        ]
         if not names:
             return None
-        picked = draw.sample(names, 2 if len(names) > 1 and draw.chance(0.2) else 1)
+
+        scales_two = len(names) > 1 and draw.chance(0.2)
+        picked = draw.sample(names, 2 if scales_two else 1)
         counts = [f"{name}={0 if draw.chance(0.12) else draw.replicas()}" for name in picked]
         return self._docker("service scale -d", *counts)
 
@@ -133,7 +156,9 @@ class _Step:
             return self._docker("service rollback -d", name)
         if self.draw.chance(0.4):
             return self._docker("service rm", name)
-        image = "batch:1" if any("Job" in it for it in service["Spec"]["Mode"]) else "web:2"
+
+        is_job = any("Job" in mode for mode in service["Spec"]["Mode"])
+        image = "batch:1" if is_job else "web:2"
         return self._docker(
             f"service update -d --no-resolve-image --image {image} --no-healthcheck --args", "", name
         )
@@ -152,27 +177,34 @@ class _Step:
 
     def role(self) -> Json:
         node = self.draw.choice(self.nodes)
-        demotes = (node["Spec"]["Role"] == "manager") != self.draw.chance(0.08)
+        demotes = node["Spec"]["Role"] == "manager"
+        # Now and then, ask for the role that the node already has.
+        if self.draw.chance(0.08):
+            demotes = not demotes
         return self._docker("node demote" if demotes else "node promote", _hostname(node))
 
     def end_container(self) -> Json | None:
         running = sorted((node, name) for node, names in self.view.containers.items() for name in names)
         if not running:
             return None
+
         node, name = self.draw.choice(running)
         service, slot = name.split(".")[:2]
+        # A task of a global service has the ID of its node in place of a slot.
+        prefix = f"{service}.{slot}" if slot.isdigit() else f"{service}."
         verb = self.draw.one("kill", "kill", "stop", "rm -f")
-        return self._docker(
-            f"{verb} $(docker ps -q -f name={service}.{slot if slot.isdigit() else ''})", on=node
-        )
+        return self._docker(f"{verb} $(docker ps -q -f name={prefix})", on=node)
 
     def fail(self) -> Json | None:
-        node, running = self._node(), self.view.managers
+        node = self._node()
+        running = self.view.managers
         manager_count = sum(it["Spec"]["Role"] == "manager" for it in self.nodes)
         costs_quorum = node in running and (len(running) - 1) * 2 <= manager_count
         if node in self.view.off or (costs_quorum and self.draw.chance(0.6)):
             return None
-        return {self.draw.weighted({"crash": 5, "stop_engine": 2, "restart_engine": 2.5, "reboot": 1}): node}
+
+        fault = self.draw.weighted({"crash": 5, "stop_engine": 2, "restart_engine": 2.5, "reboot": 1})
+        return {fault: node}
 
     def recover(self) -> Json:
         return {"recover": self.draw.choice(sorted(self.view.off))}
@@ -195,7 +227,8 @@ class _Step:
         return self._docker("swarm leave", *force, on=node)
 
     def join(self) -> Json:
-        node, role = self.draw.choice(self.outside), self.draw.one("worker", "worker", "manager")
+        node = self.draw.choice(self.outside)
+        role = self.draw.one("worker", "worker", "manager")
         return self._docker(f"swarm join --token {{token:{role}}} {ADDRESSES[self.manager]}:2377", on=node)
 
     def remove_node(self) -> Json:
@@ -205,20 +238,29 @@ class _Step:
         kind, name = self.draw.one(
             "network front", "network back", "secret key1", "secret key2", "config conf1"
         ).split()
-        exists = any(it.get("Spec", it)["Name"] == name for it in self.view.lists[kind + "s"])
-        if exists != self.draw.chance(0.15):
+
+        removes = any(it.get("Spec", it)["Name"] == name for it in self.view.lists[kind + "s"])
+        # Now and then, remove an object that is missing, or create one that exists.
+        if self.draw.chance(0.15):
+            removes = not removes
+
+        if removes:
             return self._docker(f"{kind} rm", name)
         if kind == "network":
             return self._docker("network create -d overlay", name)
         return {"on": self.manager, "run": f"echo new | docker {kind} create {name} -"}
 
     def mistake(self) -> Json:
-        name, view = self._service(), self.view
+        """Returns a command that is typed on a worker, or one that is likely to be refused."""
+        name = self._service()
+        view = self.view
         workers = sorted(set(view.members) - set(view.managers + view.off))
         if workers and self.draw.chance(0.12):
             line = self.draw.one(f"service scale -d {name}=2", "node ls", "swarm init")
             return self._docker(line, on=self.draw.choice(workers))
-        create, update = "service create -d --no-resolve-image", "service update -d --no-resolve-image"
+
+        create = "service create -d --no-resolve-image"
+        update = "service update -d --no-resolve-image"
         line = self.draw.one(
             f"{create} --name {name} web:1",
             f"{create} --name my.app web:1",

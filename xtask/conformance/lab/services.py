@@ -15,24 +15,31 @@ def create(draw: Draws, free_names: list[str]) -> Words:
         words += ["--replicas", draw.replicas()]
     if mode == "replicated-job" and draw.chance(0.5):
         words += ["--max-concurrent", draw.one(1, 2)]
+
     for probability, option in _create_options(draw, mode):
         if draw.chance(probability):
             words += option()
-    if "job" in mode:
-        image = draw.weighted({"batch:1": 8, "crash:1": 1.5, "web:1": 0.7})
-    else:
-        image = "web:1" if draw.chance(0.75) else draw.image()
-    command = (
-        draw.one(SLEEP, SLEEP, ["sh", "-c", "sleep 3; exit 3"], ["sleep", "3"]) if draw.chance(0.08) else []
-    )
+
+    image = _image(draw, mode)
+    command = []
+    if draw.chance(0.08):
+        command = draw.one(SLEEP, SLEEP, ["sh", "-c", "sleep 3; exit 3"], ["sleep", "3"])
     exits = image in ("crash:1", "late:1") or command not in ([], SLEEP)
     if exits and "--restart-max-attempts" not in words and draw.chance(0.7):
         words += ["--restart-max-attempts", draw.one(1, 2)]
+
     words += ["web:1", *command] if command else [image]
     return [draw.wait_flag(), "--no-resolve-image", "--name", draw.choice(free_names), *words]
 
 
+def _image(draw: Draws, mode: str) -> str:
+    if "job" in mode:
+        return draw.weighted({"batch:1": 8, "crash:1": 1.5, "web:1": 0.7})
+    return "web:1" if draw.chance(0.75) else draw.image()
+
+
 def _create_options(draw: Draws, mode: str) -> list[tuple[float, Callable[[], Words]]]:
+    """Returns the probability of each option, with a function that draws its words."""
     is_job = "job" in mode
     return [
         (0.35, lambda: ["--constraint", draw.constraint()]),
@@ -58,6 +65,19 @@ def _create_options(draw: Draws, mode: str) -> list[tuple[float, Callable[[], Wo
 
 
 def update(draw: Draws, spec: Json, networks: list[Json]) -> Words:
+    changes = _update_changes(draw, spec, networks)
+    change_count = draw.one(1, 1, 2, 2, 3)
+    # A change that is drawn twice counts once. Unlike a set, a dict keeps the order.
+    picked = dict.fromkeys(draw.weighted(changes) for _ in range(change_count))
+
+    words: list[object] = [draw.wait_flag(), "--no-resolve-image"]
+    for change in picked:
+        words += change()
+    return [*words, spec["Name"]]
+
+
+def _update_changes(draw: Draws, spec: Json, networks: list[Json]) -> dict[Callable[[], Words], float]:
+    """Returns functions that each draw the words of one change, with their weights."""
     present = _removable(spec, networks)
     has_check = spec["TaskTemplate"]["ContainerSpec"].get("Healthcheck")
 
@@ -66,7 +86,7 @@ def update(draw: Draws, spec: Json, networks: list[Json]) -> Words:
             return [f"--{kind}-rm", draw.choice(present[kind])]
         return [f"--{kind}-add", new]
 
-    changes: dict[Callable[[], Words], float] = {
+    return {
         lambda: ["--image", draw.image()]: 22,
         lambda: ["--force"]: 6,
         lambda: ["--replicas", draw.replicas()]: 5 if "Replicated" in spec["Mode"] else 0.5,
@@ -88,15 +108,14 @@ def update(draw: Draws, spec: Json, networks: list[Json]) -> Words:
         lambda: draw.policy_flags("restart"): 4,
         lambda: ["--args", draw.one("sleep 100000", "false", "")]: 1.5,
     }
-    picked = dict.fromkeys(draw.weighted(changes) for _ in range(draw.one(1, 1, 2, 2, 3)))
-    return [draw.wait_flag(), "--no-resolve-image", *(word for it in picked for word in it()), spec["Name"]]
 
 
 def _removable(spec: Json, networks: list[Json]) -> dict[str, Words]:
     """Returns the values that each `--KIND-rm` can name."""
     task = spec["TaskTemplate"]
-    container, placement = task["ContainerSpec"], task.get("Placement") or {}
-    names = {it["Id"]: it["Name"] for it in networks}
+    container = task["ContainerSpec"]
+    placement = task.get("Placement") or {}
+    network_names = {it["Id"]: it["Name"] for it in networks}
     preferences = placement.get("Preferences") or []
     return {
         "env": [it.split("=")[0] for it in container.get("Env") or []],
@@ -104,7 +123,7 @@ def _removable(spec: Json, networks: list[Json]) -> dict[str, Words]:
         "constraint": placement.get("Constraints") or [],
         "placement-pref": ["spread=" + it["Spread"]["SpreadDescriptor"] for it in preferences],
         "publish": [it["TargetPort"] for it in (spec.get("EndpointSpec") or {}).get("Ports") or []],
-        "network": [names.get(it["Target"], it["Target"]) for it in task.get("Networks") or []],
+        "network": [network_names.get(it["Target"], it["Target"]) for it in task.get("Networks") or []],
         "secret": [it["SecretName"] for it in container.get("Secrets") or []],
         "config": [it["ConfigName"] for it in container.get("Configs") or []],
         "mount": [it["Target"] for it in container.get("Mounts") or []],

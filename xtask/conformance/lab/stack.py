@@ -32,10 +32,13 @@ class Stack:
         self.secret = "one"
 
     def change(self) -> None:
-        draw, services = self.draw, self.services
+        """Draws the first services, or else adds, removes and edits some."""
+        draw = self.draw
+        services = self.services
         if not services:
             services.update({name: self._service() for name in draw.sample(NAMES, draw.one(1, 2, 2))})
             return
+
         for _ in range(draw.one(0, 1, 1, 1, 2, 2, 3)):
             name = draw.choice(NAMES)
             if name not in services and draw.chance(0.35):
@@ -44,17 +47,24 @@ class Stack:
                 del services[name]
             else:
                 self._edit(services[draw.choice(sorted(services))])
+
         if draw.chance(0.06):
             self.secret = draw.one("one", "two")
 
     def files(self) -> dict[str, str]:
+        """Returns the stack file and the file of its secret. Only what a service uses is declared."""
         document: Json = {"version": "3.12", "services": self.services}
-        own: Json = {"own": {"file": "./own.txt"}}
-        for key, declared in (("secrets", own), ("configs", own), ("volumes", {"data": {}})):
-            if any(key in it for it in self.services.values()):
-                document[key] = declared
-        if used := {name for it in self.services.values() for name in it.get("networks", [])}:
-            document["networks"] = {it: {"external": True} if it == "front" else {} for it in sorted(used)}
+        from_file = {"own": {"file": "./own.txt"}}
+        declarations: Json = {"secrets": from_file, "configs": from_file, "volumes": {"data": {}}}
+        for key, declaration in declarations.items():
+            if any(key in service for service in self.services.values()):
+                document[key] = declaration
+
+        networks = {name for service in self.services.values() for name in service.get("networks", [])}
+        if networks:
+            document["networks"] = {
+                name: {"external": True} if name == "front" else {} for name in sorted(networks)
+            }
         return {"shop.yml": _yaml(document), "own.txt": self.secret + "\n"}
 
     def _service(self) -> Json:
@@ -68,7 +78,8 @@ class Stack:
         return service
 
     def _edit(self, service: Json) -> None:
-        draw, deploy = self.draw, service["deploy"]
+        draw = self.draw
+        deploy = service["deploy"]
         match key := draw.weighted(EDIT_WEIGHTS):
             case "image":
                 service[key] = draw.image()
@@ -90,6 +101,7 @@ class Stack:
             parent[key] = value
 
     def _value(self, key: str) -> object:
+        """Draws a value for a key of a service or of its `deploy` section."""
         draw = self.draw
         match key:
             case "environment":
@@ -105,7 +117,8 @@ class Stack:
                     {"max_replicas_per_node": 1},
                 )
             case "resources":
-                cpus, memory = draw.one("0.4", "0.6"), draw.one("1500M", "2G", "3G")
+                cpus = draw.one("0.4", "0.6")
+                memory = draw.one("1500M", "2G", "3G")
                 return {"reservations": draw.one({"cpus": cpus}, {"memory": memory})}
             case "update_config":
                 return self._policy("update") or {"order": "start-first"}
@@ -131,8 +144,8 @@ class Stack:
 def _yaml(mapping: Json, indent: str = "") -> str:
     text = ""
     for key, value in mapping.items():
-        is_block = isinstance(value, dict) and value
-        text += f"{indent}{key}:" + (
-            "\n" + _yaml(value, indent + "  ") if is_block else f" {json.dumps(value)}\n"
-        )
+        if isinstance(value, dict) and value:
+            text += f"{indent}{key}:\n" + _yaml(value, indent + "  ")
+        else:
+            text += f"{indent}{key}: {json.dumps(value)}\n"
     return text

@@ -19,12 +19,15 @@ class View:
     at: str | None
     """The manager that answered."""
     lists: dict[str, list[Json]]
-    """Its answers by route, such as `nodes`. They are empty without a quorum."""
+    """That manager's answers by route, such as `nodes`. They are empty without a quorum."""
     containers: dict[str, list[str]]
+    """The names of the running containers, by machine."""
     members: list[str]
+    """All machines but those whose engine says that it is in no swarm."""
     managers: list[str]
     """The managers that are running."""
     off: list[str]
+    """The machines without a running engine."""
     partitioned: list[str]
     looping: list[str]
     """The services that were still changing."""
