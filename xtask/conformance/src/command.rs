@@ -124,8 +124,11 @@ up to its first step that differs. This is how often free draws give the real re
 const KNOWN: &str = "
 ## Known differences
 
-A line is counted only under the first rule that it needs.
+A line is counted only under the first rule that it needs. `xtask/conformance/src/known.rs` has each rule in full, with its limits.
+The cause of the two rules about filters has not been reproduced, and the first could hide a mistake in the model's own filters.
 
+| difference | lines | in short |
+|---|---:|---|
 ";
 
 /// The text of docs/internals/conformance.md.
@@ -142,7 +145,7 @@ pub fn page(report: &Report) -> String {
     for rule in RULES {
         match lines_by_rule.get(rule.title) {
             Some(lines) => {
-                let _ = writeln!(text, "- **{}** ({lines}): {}", rule.title, rule.reason);
+                let _ = writeln!(text, "| {} | {lines} | {} |", rule.title, rule.summary());
             }
             None => unused_rules.push(rule.title),
         }

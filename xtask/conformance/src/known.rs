@@ -8,8 +8,16 @@
 pub struct Rule {
     /// What differs, in a few words.
     pub title: &'static str,
-    /// Why it differs, in terms of behaviour.
+    /// Why it differs, in terms of behaviour. The manual shows the first sentence.
     pub reason: &'static str,
+}
+
+impl Rule {
+    /// Returns the first sentence of the reason.
+    pub(crate) fn summary(&self) -> &'static str {
+        let first = self.reason.split_inclusive(". ").next();
+        first.unwrap_or_default().trim_end()
+    }
 }
 
 /// A recorded run that contradicts SwarmKit's own filters.
