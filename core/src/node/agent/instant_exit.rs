@@ -33,7 +33,8 @@ pub(super) enum ExitRace {
 }
 
 impl ExitRace {
-    /// Opens the race of a task that is running from now. In a recording, the recorded times decide.
+    /// Opens the race of a task that is running from now. In a recording, the recorded times
+    /// decide.
     pub(super) fn begin(context: &Context) -> Self {
         match context.followed {
             Some(_) => Self::None,

@@ -140,8 +140,8 @@ impl DataPlane<'_> {
         }
     }
 
-    /// Connects to a port of a machine. A task in host mode comes first, then the routing mesh, then
-    /// a standalone container.
+    /// Connects to a port of a machine. A task in host mode comes first, then the routing mesh,
+    /// then a standalone container.
     fn connect_to_node(
         &mut self,
         asker: Asker,

@@ -184,8 +184,8 @@ impl GossipGap {
     }
 }
 
-/// The periods in which the engine on `node` learns nothing of `owner`. Its own absences come first:
-/// an engine that does not run drops no peers.
+/// The periods in which the engine on `node` learns nothing of `owner`. Its own absences come
+/// first: an engine that does not run drops no peers.
 fn gossip_gaps(context: &Context, node: NodeId, owner: NodeId) -> Vec<GossipGap> {
     let local_gaps = context.absences.of(node).iter().map(|absence| GossipGap {
         from: absence.from,

@@ -612,7 +612,8 @@ impl Reader<'_> {
         Some((host.to_owned(), Upstream::Name(host.to_owned())))
     }
 
-    /// The name of a service, and what DNS answers for it now. None while no task takes connections.
+    /// The name of a service, and what DNS answers for it now. None while no task takes
+    /// connections.
     fn current_addresses(&self, named: NamedService) -> Option<(String, Upstream)> {
         let context = self.cluster.context;
         let tasks: Vec<_> = candidates_of(self.cluster, named.service)

@@ -454,7 +454,8 @@ impl<'s> DynamicConfig<'s> {
         Ok(effect)
     }
 
-    /// Applies the middlewares of a router in turn. A chain adds its members to the end of the list.
+    /// Applies the middlewares of a router in turn. A chain adds its members to the end of the
+    /// list.
     fn apply_middlewares(
         &self,
         router: &str,

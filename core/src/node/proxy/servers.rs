@@ -77,7 +77,8 @@ impl<'s> ServerGroup<'s> {
         }
     }
 
-    /// Adds the servers that a swarm service gives to it. False if they do not fit those that it has.
+    /// Adds the servers that a swarm service gives to it. False if they do not fit those that it
+    /// has.
     fn merge(&mut self, servers: Handling) -> bool {
         let Handling::Forwards(call) = &mut self.handling else {
             self.handling = servers;

@@ -189,7 +189,8 @@ impl IncludeReader<'_> {
         })
     }
 
-    /// The directives of a file, with those that it includes. A file that cannot be read is a doubt.
+    /// The directives of a file, with those that it includes. A file that cannot be read is a
+    /// doubt.
     fn file(&mut self, path: &str, depth: usize) -> Result<Vec<Directive>, Message> {
         let text = self.files.get(path).map_or("", String::as_str);
         self.bytes_left = self.bytes_left.saturating_sub(text.len() + path.len());

@@ -178,7 +178,8 @@ impl<'s> SwarmCauseIndex<'s> {
             .filter_map(|tasks| EmptySlot::new(tasks, period))
             .collect();
 
-        // The waits are those of the slot that has recovered, or else of the one that was lost last.
+        // The waits are those of the slot that has recovered, or else of the one that was lost
+        // last.
         let mut waits = WaitList::new(self, period.from, period.until);
         if period.is_over
             && let Some(recovered) = service

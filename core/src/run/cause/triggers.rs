@@ -457,7 +457,8 @@ impl<'s> SwarmCauseIndex<'s> {
         node_meets(&constraints, node, &self.swarm.kernel.ids)
     }
 
-    /// Returns the oldest setback of one of `kinds` that a node has at `at`, or that ends just then.
+    /// Returns the oldest setback of one of `kinds` that a node has at `at`, or that ends just
+    /// then.
     pub(crate) fn setback_at(
         &self,
         node: Option<NodeId>,

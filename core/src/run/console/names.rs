@@ -71,7 +71,8 @@ impl Console {
     }
 }
 
-/// Whether a task is to run. The task of a job stays wanted after it has ended, so its state counts.
+/// Whether a task is to run. The task of a job stays wanted after it has ended, so its state
+/// counts.
 pub(super) fn is_wanted(task: &Task) -> bool {
     task.desired_state <= TaskState::Running
         || (task.is_wanted() && task.status.state <= TaskState::Running)

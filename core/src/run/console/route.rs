@@ -103,7 +103,8 @@ impl Console {
         }
     }
 
-    /// Runs a line at each machine that a word such as `zone=a` names. The highest exit code counts.
+    /// Runs a line at each machine that a word such as `zone=a` names. The highest exit code
+    /// counts.
     fn answer_at_each(&mut self, nodes: &str, line: &Line) -> Result<LineReply, String> {
         let mut combined = LineReply::default();
         for node in self.named_nodes(nodes)? {
@@ -144,7 +145,8 @@ fn is_unknown_to_machines(name: &str) -> bool {
     !name.contains('/') && crate::shell::find(name).is_none()
 }
 
-/// Splits `@NODE COMMAND` into the node and the command, which is a line of its own, such as a loop.
+/// Splits `@NODE COMMAND` into the node and the command, which is a line of its own, such as a
+/// loop.
 pub(super) fn addressed(text: &str) -> Option<(String, &str)> {
     let (first, command) = text.split_once(char::is_whitespace)?;
     let word = split(first).ok()?.pop()?;

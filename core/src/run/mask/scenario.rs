@@ -101,7 +101,8 @@ impl KnownValues {
             self.add_variable(name, value);
         }
 
-        // Operations and overrides have values too. An override is read as the command it stands for.
+        // Operations and overrides have values too. An override is read as the command it stands
+        // for.
         let mut extra_lines: Vec<Line> = scenario.operations.commands().map(Line::from).collect();
         for spec in &scenario.overrides.specs {
             if let Some(flags) = &spec.update_flags {
@@ -136,7 +137,8 @@ impl KnownValues {
         }
     }
 
-    /// Runs the commands of a scenario and some further lines dry, and adds the values that they use.
+    /// Runs the commands of a scenario and some further lines dry, and adds the values that they
+    /// use.
     fn add_lines(&mut self, scenario: &Scenario, extra_lines: &[Line]) {
         let mut watch = ShellVariableWatch::new(scenario);
         let followed = follow_calls(scenario, extra_lines, &mut |call, client| {
@@ -319,7 +321,8 @@ impl KnownValues {
         self.add_command(entrypoint, arguments);
     }
 
-    /// Adds what only certain docker commands have: stack files, a secret, node labels or a password.
+    /// Adds what only certain docker commands have: stack files, a secret, node labels or a
+    /// password.
     fn add_command_specific_values(
         &mut self,
         invocation: &Invocation,

@@ -267,7 +267,8 @@ impl KnownValues {
         }
     }
 
-    /// Hides the value of a variable, which fills `range` of the expanded text, and records its use.
+    /// Hides the value of a variable, which fills `range` of the expanded text, and records its
+    /// use.
     fn hide_variable(
         &mut self,
         name: &str,

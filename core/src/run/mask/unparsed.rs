@@ -108,7 +108,8 @@ impl KnownValues {
         let value = value.trim();
 
         if let Some(after_quote) = value.strip_prefix(QUOTES) {
-            // Also hide the text inside the quotes alone, because a comment or a bracket may follow.
+            // Also hide the text inside the quotes alone, because a comment or a bracket may
+            // follow.
             let quoted = after_quote.split(QUOTES).next().unwrap_or_default();
             self.add(ValueSource::Environment, name, quoted);
         } else if let Some(alias) = value.strip_prefix('*') {

@@ -9,8 +9,8 @@ use crate::shell::syntax::{Command, CommandKind};
 use crate::shell::{Files, programs};
 
 impl Process {
-    /// Expands a command with the `outputs` of its substitutions so far, and runs it if no output is
-    /// missing.
+    /// Expands a command with the `outputs` of its substitutions so far, and runs it if no output
+    /// is missing.
     pub(super) fn step_command(
         &mut self,
         command: Arc<Command>,
@@ -35,8 +35,8 @@ impl Process {
         };
         self.shell = shell;
 
-        // A program sets the exit code itself, and `exit` needs the previous one. Without a program,
-        // the exit code of the last substitution stays.
+        // A program sets the exit code itself, and `exit` needs the previous one. Without a
+        // program, the exit code of the last substitution stays.
         let is_simple = matches!(command.kind, CommandKind::Simple { .. });
         let calls_program = is_simple && !expanded.words.is_empty();
         if outputs.is_empty() && !calls_program {

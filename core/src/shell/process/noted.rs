@@ -15,8 +15,8 @@ const NOTED_FILES_MAX: usize = 2 * SOUGHT_FILES_MAX;
 pub(in crate::shell) struct NotedFiles {
     /// The files that the script has read.
     read: Vec<String>,
-    /// The files that it has looked for in any way, each after its working directory. Folders end with
-    /// a slash.
+    /// The files that it has looked for in any way, each after its working directory. Folders end
+    /// with a slash.
     sought: Vec<(Arc<str>, String)>,
 }
 

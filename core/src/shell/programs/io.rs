@@ -163,8 +163,8 @@ impl Io<'_> {
             .cloned()
     }
 
-    /// Like [`Self::missing_path`], but an empty directory counts as missing too. A bind mount of an
-    /// unknown file looks like one.
+    /// Like [`Self::missing_path`], but an empty directory counts as missing too. A bind mount of
+    /// an unknown file looks like one.
     pub(in crate::shell) fn missing_file(&self) -> Option<String> {
         let is_empty_directory = |path: &&String| self.files.is_empty_directory(path);
         self.missing_path()

@@ -35,7 +35,8 @@ enum Instruction {
     End,
     /// `\b`, `\<`, `\>`: the start or end of a word.
     WordBoundary,
-    /// Record the position in a slot. Group N has the slots 2N and 2N + 1; group 0 is the whole match.
+    /// Record the position in a slot. Group N has the slots 2N and 2N + 1; group 0 is the whole
+    /// match.
     Save(usize),
     /// Try the first target, then the second.
     Split(usize, usize),
@@ -453,8 +454,8 @@ impl RegexParser {
         Ok((min, max))
     }
 
-    /// Replaces the steps from `from` on by `min` copies, and optional copies up to `max`. Without a
-    /// maximum, there is one optional copy that loops.
+    /// Replaces the steps from `from` on by `min` copies, and optional copies up to `max`. Without
+    /// a maximum, there is one optional copy that loops.
     fn unroll(&mut self, from: usize, min: u64, max: Option<u64>) -> Result<(), String> {
         let unit = self.steps.split_off(from);
         let copies = max.unwrap_or(min.saturating_add(1)).max(min);

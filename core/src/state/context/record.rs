@@ -127,8 +127,8 @@ impl super::Context {
 }
 
 impl Record {
-    /// Returns the record with the values hidden in its line, its output, its message or the error of
-    /// its task.
+    /// Returns the record with the values hidden in its line, its output, its message or the error
+    /// of its task.
     pub(crate) fn masked(&self, mask: &ValueMask) -> Cow<'_, Self> {
         if mask.is_empty() {
             return Cow::Borrowed(self);

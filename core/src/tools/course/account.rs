@@ -209,7 +209,8 @@ impl<'r> EventSummaryWriter<'r> {
         }
     }
 
-    /// Returns up to `ENTRY_COUNT_MAX` entries. If there are more, the first stands for the earliest.
+    /// Returns up to `ENTRY_COUNT_MAX` entries. If there are more, the first stands for the
+    /// earliest.
     fn into_latest_entries(self) -> Vec<AccountEntry> {
         let mut entries = self.entries;
         if entries.len() > ENTRY_COUNT_MAX {

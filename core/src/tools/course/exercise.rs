@@ -170,7 +170,8 @@ impl Exercise {
         breaches.iter().any(ForbiddenChange::is_destructive)
     }
 
-    /// Returns whether a solution still solves the lesson, either whole or from one of its lines on.
+    /// Returns whether a solution still solves the lesson, either whole or from one of its lines
+    /// on.
     fn has_working_solution(
         &self,
         lesson: &Lesson,

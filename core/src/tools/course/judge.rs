@@ -405,8 +405,8 @@ impl<'e> LessonGrader<'e> {
         scenario
     }
 
-    /// Returns the last moment at which the cluster is as the learner found it. That is the start of
-    /// the lesson, or a nanosecond earlier if a line was typed at the very start.
+    /// Returns the last moment at which the cluster is as the learner found it. That is the start
+    /// of the lesson, or a nanosecond earlier if a line was typed at the very start.
     fn untouched_until(&self, work: &LearnerWork) -> Option<SimTime> {
         let begins = self.begins();
         if work.typed.iter().any(|step| step.at == begins) {

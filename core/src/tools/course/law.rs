@@ -193,8 +193,8 @@ impl AnswerGenerator<'_> {
         }
     }
 
-    /// Gives a job its wrong command when it is created. A later update would run the job twice, and
-    /// the answer would be rejected for that reason instead.
+    /// Gives a job its wrong command when it is created. A later update would run the job twice,
+    /// and the answer would be rejected for that reason instead.
     fn add_job_with_other_command(&mut self) {
         const CREATE: &str = "docker service create ";
 

@@ -16,8 +16,8 @@ const SERVICE_COUNT_MAX: usize = 3;
 /// The port that a broken health check asks.
 const WRONG_PORT: u32 = 9999;
 
-/// Returns harmful commands for a session that has solved a lesson and waited for its end, each with
-/// the kind of wrong answer that it makes.
+/// Returns harmful commands for a session that has solved a lesson and waited for its end, each
+/// with the kind of wrong answer that it makes.
 pub(super) fn harmful_commands(
     lesson: &ParsedScenario,
     solved: &Console,

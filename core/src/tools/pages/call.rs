@@ -26,7 +26,8 @@ impl WrittenWord {
         })
     }
 
-    /// Returns whether the word is an operator or a redirection, at which a command's arguments end.
+    /// Returns whether the word is an operator or a redirection, at which a command's arguments
+    /// end.
     fn ends_arguments(&self) -> bool {
         self.text.starts_with([';', '|', '&', '>']) || self.text.starts_with("2>")
     }

@@ -407,8 +407,8 @@ impl<'p> ClusterReader<'p> {
         names(&block.prose).find_map(|name| self.find(name))
     }
 
-    /// Returns how many machines the page needs at least. Without a `docker swarm join`, a new swarm
-    /// has one node.
+    /// Returns how many machines the page needs at least. Without a `docker swarm join`, a new
+    /// swarm has one node.
     fn needed_machine_count(&self) -> usize {
         const USUAL_WORKER_COUNT: usize = 2;
 

@@ -146,7 +146,8 @@ struct CommandMachines {
 }
 
 /// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred
-/// for them. `expected_to_join` has the machines that the page has to let join before it creates a service.
+/// for them. `expected_to_join` has the machines that the page has to let join before it creates a
+/// service.
 pub(super) fn blocks<'p>(
     drafts: &'p [DraftBlock],
     machines: &[PageMachine],
@@ -516,7 +517,8 @@ impl<'p> ContextReader<'p> {
         }
     }
 
-    /// Returns what the page says about the command at `index`, apart from its machine and its files.
+    /// Returns what the page says about the command at `index`, apart from its machine and its
+    /// files.
     fn context(&self, draft: &DraftBlock, index: usize) -> CommandContext {
         let entry = &draft.entries[index];
         let call = &entry.call;

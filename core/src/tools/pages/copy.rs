@@ -40,7 +40,8 @@ impl MarkdownPage {
         Ok(copy)
     }
 
-    /// Returns `body`, from which `parsed` was read, with the marks for the page and for each block.
+    /// Returns `body`, from which `parsed` was read, with the marks for the page and for each
+    /// block.
     fn insert_marks(&self, body: &str, parsed: &PageDraft, runs: &[BlockRun]) -> String {
         let newline = if body.contains("\r\n") { "\r\n" } else { "\n" };
         let line_start = |at: usize| body[..at].rfind('\n').map_or(0, |it| it + 1);
@@ -214,7 +215,8 @@ impl TypedLines<'_> {
         unmatched == &written[position..]
     }
 
-    /// Returns whether a mark for the whole block can say what `marks` say of the command at `index`.
+    /// Returns whether a mark for the whole block can say what `marks` say of the command at
+    /// `index`.
     fn fits_block_mark(&self, index: usize, marks: &LineMarks) -> bool {
         marks.added.is_empty()
             && marks.files.is_empty()

@@ -229,8 +229,8 @@ impl OutputFacts {
         });
     }
 
-    /// Returns the words of each row of the list that `call` prints, and notes whether that list has
-    /// a heading. The rows under the heading of another list are skipped.
+    /// Returns the words of each row of the list that `call` prints, and notes whether that list
+    /// has a heading. The rows under the heading of another list are skipped.
     fn find_rows<'o>(
         &mut self,
         kind: OutputKind,
@@ -248,7 +248,8 @@ impl OutputFacts {
             if let Some(list_kind) = Self::heading(&words) {
                 is_wanted_list = list_kind == kind
                     || (list_kind == OutputKind::Tasks && call.path == ["node", "ps"]);
-                // Of several lists of one kind, such as the screens of `watch`, the last one counts.
+                // Of several lists of one kind, such as the screens of `watch`, the last one
+                // counts.
                 if is_wanted_list {
                     self.has_heading = true;
                     rows.clear();

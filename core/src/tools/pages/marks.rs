@@ -285,7 +285,8 @@ pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
         "'<",
     ];
 
-    // Look for something like `swarmlab` before one of the first separators, and a setting after it.
+    // Look for something like `swarmlab` before one of the first separators, and a setting after
+    // it.
     let comment = comment.trim_start_matches(['-', ' ', '\n']);
     let is_mark = comment
         .match_indices([' ', ':', '-', '_', ','])

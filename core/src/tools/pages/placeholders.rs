@@ -92,7 +92,8 @@ impl<'m> MarkedTexts<'m> {
     }
 }
 
-/// Returns the key that sorts ranges by their start, and the longest first among those that share it.
+/// Returns the key that sorts ranges by their start, and the longest first among those that share
+/// it.
 fn leftmost_longest(range: &Range<usize>) -> (usize, usize) {
     (range.start, usize::MAX - range.end)
 }

@@ -44,8 +44,9 @@ impl RepairPolicy {
 }
 
 impl MarkdownPage {
-    /// Runs each block in `console`, which must be at the start of the page's scenario. `load_files` is
-    /// called before each command to provide its files. All blocks share the budget of the console.
+    /// Runs each block in `console`, which must be at the start of the page's scenario.
+    /// `load_files` is called before each command to provide its files. All blocks share the budget
+    /// of the console.
     pub fn play(&self, console: &mut Console, load_files: LineFileLoader<'_>) -> Vec<BlockRun> {
         PagePlayer::new(console, load_files, RepairPolicy::Offered).play(self)
     }
@@ -290,8 +291,8 @@ impl<'p> PagePlayer<'p> {
         Ok(())
     }
 
-    /// Moves what has been done for the current command into the result, without the values that the
-    /// marks of `block` give already.
+    /// Moves what has been done for the current command into the result, without the values that
+    /// the marks of `block` give already.
     fn record_reached_command(&mut self, block: &PageBlock) {
         self.marks.approach = self.take_approach();
         let mut marks = std::mem::take(&mut self.marks);

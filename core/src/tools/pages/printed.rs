@@ -191,8 +191,8 @@ pub(super) struct PrintedObjects {
 }
 
 impl PrintedObjects {
-    /// Records the objects in a command's output. `is_defined` returns whether an earlier command has
-    /// defined a name.
+    /// Records the objects in a command's output. `is_defined` returns whether an earlier command
+    /// has defined a name.
     pub(super) fn learn(
         &mut self,
         call: &WrittenCall,

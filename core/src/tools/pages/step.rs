@@ -317,7 +317,8 @@ fn suitable_machine<'c>(
     }
 }
 
-/// Returns the manager that the page states for a command, or else any manager if `machine` is none.
+/// Returns the manager that the page states for a command, or else any manager if `machine` is
+/// none.
 fn suitable_manager<'c>(
     console: &'c Console,
     context: &CommandContext,

@@ -90,7 +90,8 @@ impl MarkdownPage {
             let joined = &search.with_joins[index];
             let needs_joins = rank(joined) < rank(unjoined);
             let best = if needs_joins { joined } else { unjoined };
-            // The suggestion names `--repair`, which takes all joins, so the block has to pass with them.
+            // The suggestion names `--repair`, which takes all joins, so the block has to pass with
+            // them.
             if joined.failure.is_some() || !is_cured(&runs[index], best) {
                 continue;
             }

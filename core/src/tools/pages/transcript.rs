@@ -227,8 +227,8 @@ pub(super) fn all_commands_follow(text: &str, sign: char) -> bool {
         && !text.lines().any(is_other_command)
 }
 
-/// Returns whether the first line that has neither `sign` nor `#`, and continues no other line, is a
-/// command. The text below an editor is none.
+/// Returns whether the first line that has neither `sign` nor `#`, and continues no other line, is
+/// a command. The text below an editor is none.
 fn is_first_bare_line_command(text: &str, sign: char) -> bool {
     let mut pairs = std::iter::once("").chain(text.lines()).zip(text.lines());
     let first_bare = pairs.find(|(previous, line)| {

@@ -147,7 +147,8 @@ impl HiddenValues {
         field.path += &self.mask.text(&key);
     }
 
-    /// Returns the names and values of the hidden variables that may end up in a field of a service.
+    /// Returns the names and values of the hidden variables that may end up in a field of a
+    /// service.
     fn variables_in(&self, service: &str, path: &str) -> Vec<(&str, &str)> {
         let keys = stack_keys(path);
         let sets_field = |key: &str| match keys {

@@ -151,8 +151,8 @@ impl TrialCluster<'_> {
             return Err(rejected_for("its test did not reach an answer"));
         }
 
-        // Ignore the findings that the change cannot have caused. A new node can cause any, since it
-        // can take tasks of any service.
+        // Ignore the findings that the change cannot have caused. A new node can cause any, since
+        // it can take tasks of any service.
         if !adds_nodes {
             after.findings.retain(|other| {
                 other.id == finding.id

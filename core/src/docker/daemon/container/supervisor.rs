@@ -163,8 +163,8 @@ impl Supervisor {
             .find(|host| !self.is_stopped(host) && !self.is_restarting(swarm, host))
     }
 
-    /// Adds the containers that the latest changes concern to `due`. `is_awaited` says whether a run
-    /// waits for the effects of these changes.
+    /// Adds the containers that the latest changes concern to `due`. `is_awaited` says whether a
+    /// run waits for the effects of these changes.
     fn take_news(&mut self, swarm: &mut Swarm, is_awaited: bool, due: &mut FlatMap<TaskId, bool>) {
         let news = std::mem::take(&mut swarm.kernel.container_news);
         let mut woken = news.written;

@@ -213,7 +213,8 @@ impl Fetch {
         result
     }
 
-    /// Goes through the states of the request until it ends, or has to wait until the returned time.
+    /// Goes through the states of the request until it ends, or has to wait until the returned
+    /// time.
     fn advance(&mut self, swarm: &mut Swarm) -> Result<Fetched, SimTime> {
         if matches!(self.state, FetchState::New) {
             self.resolve(swarm);
@@ -273,7 +274,8 @@ impl Fetch {
         attempt.began_at + share_ns.min(SYN_TIMEOUT_NS)
     }
 
-    /// Sends one SYN. Returns the result if that ends the request, and otherwise sets its next state.
+    /// Sends one SYN. Returns the result if that ends the request, and otherwise sets its next
+    /// state.
     fn connect(
         &mut self,
         swarm: &mut Swarm,

@@ -149,7 +149,8 @@ impl ParsedScenario {
         Ok(())
     }
 
-    /// The last active member with a role, or else the last with the role, or else the last manager.
+    /// The last active member with a role, or else the last with the role, or else the last
+    /// manager.
     fn machine_to_copy(&self, role: NodeRole) -> Option<&NodeSetup> {
         self.members(role)
             .rfind(|node| node.availability == Availability::Active)

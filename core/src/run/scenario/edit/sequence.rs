@@ -49,7 +49,8 @@ impl EditSequence {
         Some(self.postponed.remove(index))
     }
 
-    /// Hands over the changes that still wait for their machine, so that each variant can make them.
+    /// Hands over the changes that still wait for their machine, so that each variant can make
+    /// them.
     pub(in crate::run::scenario) fn take_postponed(&mut self) -> Vec<ScenarioEdit> {
         std::mem::take(&mut self.postponed)
     }

@@ -255,7 +255,8 @@ fn sort_by_importance(events: &mut [NarratedEvent<'_>]) {
     });
 }
 
-/// Groups sorted events by their kind. The loss of the leader is left out if the quorum is lost too.
+/// Groups sorted events by their kind. The loss of the leader is left out if the quorum is lost
+/// too.
 fn group_by_kind<'e, 's>(events: &'e [NarratedEvent<'s>]) -> Vec<&'e [NarratedEvent<'s>]> {
     let lacks_quorum = events.iter().any(|it| it.kind == Kind::QuorumLost);
     events

@@ -294,8 +294,8 @@ pub(crate) fn cases(
     cases
 }
 
-/// Returns up to `count_max` cases with several faults. Each number of faults at once and pairs in a row
-/// take turns, so that a longer list contains a shorter one.
+/// Returns up to `count_max` cases with several faults. Each number of faults at once and pairs in
+/// a row take turns, so that a longer list contains a shorter one.
 pub(crate) fn combinations(
     single_faults: &[TimedFault],
     seeds: &[u64],

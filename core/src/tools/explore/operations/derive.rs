@@ -177,7 +177,8 @@ fn unjoined_machines<'s>(
         .filter(move |name| store.nodes().all(|node| node.hostname() != *name))
 }
 
-/// Returns the shared node labels that do not count as zones, and for which `operations` has no outage.
+/// Returns the shared node labels that do not count as zones, and for which `operations` has no
+/// outage.
 pub(crate) fn other_labels(
     swarm: &Swarm,
     scenario: &Scenario,

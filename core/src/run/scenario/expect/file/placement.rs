@@ -140,8 +140,8 @@ impl ExpectationReader<'_, '_> {
         })
     }
 
-    /// Completes a claim about groups of nodes. `grouping_key` is the first of [`GROUPING_KEYS`] that
-    /// the expectation has.
+    /// Completes a claim about groups of nodes. `grouping_key` is the first of [`GROUPING_KEYS`]
+    /// that the expectation has.
     fn grouped_claim(&mut self, selected: PlacementClaim, grouping_key: &str) -> PlacementClaim {
         let file = self.file;
 

@@ -147,8 +147,8 @@ struct CaseRarity {
 }
 
 impl CaseRarity {
-    /// Rates how unlikely a [`Case`] is to break the requirements whose indexes `is_relevant` accepts.
-    /// If the check does not vary ties and timing, all cases get the same rating.
+    /// Rates how unlikely a [`Case`] is to break the requirements whose indexes `is_relevant`
+    /// accepts. If the check does not vary ties and timing, all cases get the same rating.
     fn of(
         check: &Check,
         case: &Case,

@@ -138,7 +138,8 @@ impl Findings {
     }
 
     /// Returns the measured odds of the `effects` that violate a requirement, skipping those in
-    /// `unmeasured`. None if one has no odds, or if together they occur in at least half of the runs.
+    /// `unmeasured`. None if one has no odds, or if together they occur in at least half of the
+    /// runs.
     fn rare_odds(
         &self,
         requirement: usize,

@@ -119,7 +119,8 @@ impl Findings {
         };
         let changed = change.set_in(&self.check.given)?;
 
-        // If node checks alone save most of the failed requests, the client was calling a lost node.
+        // If node checks alone save most of the failed requests, the client was calling a lost
+        // node.
         let failed_count =
             self.failed_without_new_retries(&changed, &worst.worst, &broken.promise)?;
         Some(ClientRemedy {
