@@ -297,3 +297,9 @@ printf -- '-%s\n' a; touch -- -f; ls; rm -- -f; ls
 touch f; chmod -x f; chmod -R 644 f; chmod -w nothing
 X=1; unset -f X; echo $X; unset -v X; echo $X
 trap -- 'echo end' EXIT; set -- a b; set -; echo $#; set --; echo $#; set -eu; set +eu; false; echo $Y
+false; if [ $? -ne 0 ]; then echo failed; else echo fine; fi
+if (exit 3); then :; elif [ $? = 4 ]; then :; else echo $?; fi
+false; { echo $?; }; false; (echo $?); false; for i in a; do echo $?; done
+false; while [ $? = 1 ]; do echo once; done; false; while false; do :; done; echo $?
+false; for i in $NONE; do :; done; echo $?; false; if false; then :; fi; echo $?
+false; case a in b) ;; esac; echo $?; false; case a in a) ;; esac; echo $?

@@ -96,7 +96,10 @@ impl Process {
             if self.frames.is_empty() && self.interrupted.is_none() {
                 self.run_exit_trap();
             }
-            let starts_iteration = matches!(self.frames.last(), Some(Frame::While(_)));
+            let starts_iteration = matches!(
+                self.frames.last(),
+                Some(Frame::WhileEntry(_) | Frame::While(_))
+            );
             if self.steps >= SPIN_STEPS && starts_iteration && self.spins(files) {
                 return Err(Snag::Spin);
             }
@@ -256,6 +259,7 @@ impl Process {
                 .any(in_command),
             Frame::Pipe { commands, next, .. } => commands[*next..].iter().any(in_command),
             Frame::Command { command, .. }
+            | Frame::WhileEntry(command)
             | Frame::While(command)
             | Frame::WhileCondition { command, .. }
             | Frame::For { command, .. } => in_command(command),
@@ -279,7 +283,9 @@ impl Process {
     fn is_in_unconditional_loop_with(&self, accepts_body: impl Fn(&Script) -> bool) -> bool {
         self.frames.iter().any(|frame| match frame {
             Frame::Watch { .. } => true,
-            Frame::While(command) | Frame::WhileCondition { command, .. } => {
+            Frame::WhileEntry(command)
+            | Frame::While(command)
+            | Frame::WhileCondition { command, .. } => {
                 endless_loop_body(command).is_some_and(&accepts_body)
             }
             _ => false,

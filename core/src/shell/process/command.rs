@@ -35,11 +35,10 @@ impl Process {
         };
         self.shell = shell;
 
-        // A program sets the exit code itself, and `exit` needs the previous one. Without a
-        // program, the exit code of the last substitution stays.
+        // Programs and compound commands can read the previous exit code, and set the next one
+        // themselves. Mere assignments and redirections end with that of their last substitution.
         let is_simple = matches!(command.kind, CommandKind::Simple { .. });
-        let calls_program = is_simple && !expanded.words.is_empty();
-        if outputs.is_empty() && !calls_program {
+        if is_simple && expanded.words.is_empty() && outputs.is_empty() {
             self.shell.status = 0;
         }
 
@@ -105,17 +104,19 @@ impl Process {
                 self.frames.push(Frame::list(Arc::clone(body)));
             }
             CommandKind::If(branches) => self.try_branch(Arc::clone(branches), 0),
-            CommandKind::While { .. } => self.frames.push(Frame::While(command)),
+            CommandKind::While { .. } => self.frames.push(Frame::WhileEntry(command)),
+            CommandKind::For { .. } if expanded.words.is_empty() => self.shell.status = 0,
             CommandKind::For { .. } => self.frames.push(Frame::For {
                 command,
                 values: expanded.words.into(),
                 next: 0,
             }),
-            CommandKind::Case { arms, .. } => {
-                if let Some((_, body)) = expanded.arm.and_then(|arm| arms.get(arm)) {
+            CommandKind::Case { arms, .. } => match expanded.arm.and_then(|arm| arms.get(arm)) {
+                Some((_, body)) if !body.items.is_empty() => {
                     self.frames.push(Frame::list(Arc::clone(body)));
                 }
-            }
+                _ => self.shell.status = 0,
+            },
         }
         None
     }

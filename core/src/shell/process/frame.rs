@@ -58,7 +58,9 @@ pub(super) enum Frame {
         branches: IfBranches,
         index: usize,
     },
-    /// `while` or `until`, before its condition runs.
+    /// `while` or `until`, before its condition runs for the first time.
+    WhileEntry(Arc<Command>),
+    /// `while` or `until`, whose body is running.
     While(Arc<Command>),
     /// `while` or `until`, whose condition is running.
     WhileCondition {
@@ -161,7 +163,8 @@ impl Process {
                 self.frames.push(Frame::list(Arc::clone(body)));
             }
             Frame::If { branches, index } => self.try_branch(branches, index + 1),
-            Frame::While(command) => self.start_loop_condition(command),
+            Frame::WhileEntry(command) => self.start_loop_condition(command, 0),
+            Frame::While(command) => self.start_loop_condition(command, self.shell.status),
             Frame::WhileCondition {
                 command,
                 body_status,
@@ -291,8 +294,8 @@ impl Process {
 
     /// Starts the condition of a branch of `if`, or the body of `else`.
     pub(super) fn try_branch(&mut self, branches: IfBranches, index: usize) {
-        self.shell.status = 0;
         let Some((condition, body)) = branches.get(index) else {
+            self.shell.status = 0;
             return;
         };
 
@@ -306,7 +309,7 @@ impl Process {
         }
     }
 
-    fn start_loop_condition(&mut self, command: Arc<Command>) {
+    fn start_loop_condition(&mut self, command: Arc<Command>, body_status: u8) {
         let CommandKind::While { condition, .. } = &command.kind else {
             return;
         };
@@ -314,7 +317,7 @@ impl Process {
         let condition = Frame::list(Arc::clone(condition));
         self.frames.push(Frame::WhileCondition {
             command,
-            body_status: self.shell.status,
+            body_status,
         });
         self.frames.push(condition);
     }
