@@ -303,3 +303,4 @@ false; { echo $?; }; false; (echo $?); false; for i in a; do echo $?; done
 false; while [ $? = 1 ]; do echo once; done; false; while false; do :; done; echo $?
 false; for i in $NONE; do :; done; echo $?; false; if false; then :; fi; echo $?
 false; case a in b) ;; esac; echo $?; false; case a in a) ;; esac; echo $?
+set --; for a in "$@" "${@}"; do echo "x$a"; done; set -- ''; for a in "$@"; do echo "y$a"; done

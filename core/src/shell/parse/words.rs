@@ -128,8 +128,11 @@ impl<'t> Parser<'t> {
                 b'\'' if !is_quoted => self.single_quoted(word)?,
                 b'"' if end != WordEnd::Text => {
                     self.at += 1;
-                    // `""` is a word, too.
-                    word.push_text("", true);
+                    // `""` is a word, too, but `"$@"` is none if there are no arguments.
+                    let quoted = self.rest();
+                    if !quoted.starts_with("$@\"") && !quoted.starts_with("${@}\"") {
+                        word.push_text("", true);
+                    }
                     self.parts(word, WordEnd::Quote, true)?;
                 }
                 _ => self.plain_text(word, is_quoted),
