@@ -41,6 +41,7 @@ pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, Classified> {
         rest: text,
         shell,
         depth: 0,
+        is_skipping: false,
     };
     let value = parser.expression(LOWEST_PRECEDENCE)?;
     match parser.rest.trim_start() {
@@ -53,6 +54,8 @@ struct ArithmeticParser<'r> {
     rest: &'r str,
     shell: &'r mut Shell,
     depth: u32,
+    /// Whether the current operand is only parsed, because `&&`, `||` or `?:` does not need it.
+    is_skipping: bool,
 }
 
 impl ArithmeticParser<'_> {
@@ -77,8 +80,15 @@ impl ArithmeticParser<'_> {
             && precedence > outer_precedence
         {
             self.eat(sign);
-            let right = self.expression(precedence)?;
-            value = apply_binary(value, sign, right)?;
+            let needs_right = match sign {
+                "&&" => value != 0,
+                "||" => value == 0,
+                _ => true,
+            };
+            let right = self.expression_if(needs_right, precedence)?;
+            if !self.is_skipping {
+                value = apply_binary(value, sign, right)?;
+            }
         }
         if outer_precedence == LOWEST_PRECEDENCE && self.eat("?") {
             value = self.conditional(value)?;
@@ -86,6 +96,15 @@ impl ArithmeticParser<'_> {
 
         self.depth -= 1;
         Ok(value)
+    }
+
+    /// Evaluates an expression if it is needed. Otherwise skips it, and its value means nothing.
+    fn expression_if(&mut self, is_needed: bool, outer_precedence: u8) -> Result<i64, Classified> {
+        let was_skipping = self.is_skipping;
+        self.is_skipping |= !is_needed;
+        let value = self.expression(outer_precedence);
+        self.is_skipping = was_skipping;
+        value
     }
 
     /// The binary operator that comes next, with its precedence.
@@ -105,13 +124,13 @@ impl ArithmeticParser<'_> {
 
     /// Evaluates what follows the `?` of `condition ? a : b`.
     fn conditional(&mut self, condition: i64) -> Result<i64, Classified> {
-        let if_true = self.expression(LOWEST_PRECEDENCE)?;
+        let if_true = self.expression_if(condition != 0, LOWEST_PRECEDENCE)?;
         if !self.eat(":") {
             return Err("arithmetic syntax error: `?` without its `:`"
                 .to_owned()
                 .into());
         }
-        let if_false = self.expression(LOWEST_PRECEDENCE)?;
+        let if_false = self.expression_if(condition == 0, LOWEST_PRECEDENCE)?;
 
         Ok(if condition == 0 { if_false } else { if_true })
     }
@@ -163,7 +182,7 @@ impl ArithmeticParser<'_> {
         // A postfix operator yields the old value.
         for (sign, step) in [("++", 1), ("--", -1)] {
             if self.eat(sign) {
-                self.shell.set(name, old.wrapping_add(step).to_string());
+                self.assign(name, old.wrapping_add(step));
                 return Ok(old);
             }
         }
@@ -180,8 +199,14 @@ impl ArithmeticParser<'_> {
         } else {
             return Ok(old);
         };
-        self.shell.set(name, new.to_string());
+        self.assign(name, new);
         Ok(new)
+    }
+
+    fn assign(&mut self, name: &str, value: i64) {
+        if !self.is_skipping {
+            self.shell.set(name, value.to_string());
+        }
     }
 }
 

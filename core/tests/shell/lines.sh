@@ -304,3 +304,4 @@ false; while [ $? = 1 ]; do echo once; done; false; while false; do :; done; ech
 false; for i in $NONE; do :; done; echo $?; false; if false; then :; fi; echo $?
 false; case a in b) ;; esac; echo $?; false; case a in a) ;; esac; echo $?
 set --; for a in "$@" "${@}"; do echo "x$a"; done; set -- ''; for a in "$@"; do echo "y$a"; done
+n=0; echo $((n ? 4/n : 0)) $((n && 4/n)) $((1 || (n=5))) $((1 ? 2 : (n=6))) $n
