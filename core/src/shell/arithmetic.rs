@@ -144,6 +144,10 @@ impl ArithmeticParser<'_> {
                     .into());
             }
             Ok(value)
+        } else if self.eat_before_name("++") {
+            self.increment(1)
+        } else if self.eat_before_name("--") {
+            self.increment(-1)
         } else if self.eat("-") {
             Ok(self.expression(UNARY_PRECEDENCE)?.wrapping_neg())
         } else if self.eat("+") {
@@ -157,10 +161,26 @@ impl ArithmeticParser<'_> {
         }
     }
 
+    /// Consumes a token only if the name of a variable follows it: `--1` has two signs.
+    fn eat_before_name(&mut self, token: &str) -> bool {
+        let starts_name = |letter: char| letter.is_ascii_alphabetic() || letter == '_';
+        let after = self.rest.trim_start().strip_prefix(token);
+        after.is_some_and(|after| after.starts_with(starts_name)) && self.eat(token)
+    }
+
+    /// Adds `step` to the variable that comes next, and returns its new value.
+    fn increment(&mut self, step: i64) -> Result<i64, Classified> {
+        let (name, after) = split_word(self.rest);
+        self.rest = after;
+
+        let new = self.variable(name)?.wrapping_add(step);
+        self.assign(name, new);
+        Ok(new)
+    }
+
     fn number_or_variable(&mut self) -> Result<i64, Classified> {
         let rest = self.rest.trim_start();
-        let end = rest.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
-        let (word, after) = rest.split_at(end.unwrap_or(rest.len()));
+        let (word, after) = split_word(rest);
         self.rest = after;
 
         if word.starts_with(|letter: char| letter.is_ascii_digit()) || word.is_empty() {
@@ -208,6 +228,12 @@ impl ArithmeticParser<'_> {
             self.shell.set(name, value.to_string());
         }
     }
+}
+
+/// Splits a text after the name or number that it starts with.
+fn split_word(text: &str) -> (&str, &str) {
+    let end = text.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+    text.split_at(end.unwrap_or(text.len()))
 }
 
 /// Applies one of [`OPERATORS`].

@@ -106,6 +106,12 @@ fn scripts_print_the_same_as_in_dash() {
     assert!(different.is_empty(), "{different}");
 }
 
+#[test]
+fn prefix_operators_change_a_variable_as_in_bash() {
+    let result = run_simulated("i=1; echo $((++i)) $i $((--i)) $i $((--3))");
+    assert_eq!(result.stdout, "2 2 1 1 3\n");
+}
+
 /// Scripts made of tokens that are special to the shell and its programs.
 fn scripts() -> impl Strategy<Value = String> {
     let tokens = [
