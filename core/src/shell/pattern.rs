@@ -46,8 +46,19 @@ fn match_letter(pattern: &[char], letter: char) -> Option<usize> {
 }
 
 /// The length of the `[...]` at the start of a pattern, and whether a character is in it.
-pub(super) fn class(pattern: &[char], letter: char) -> Option<(usize, bool)> {
+fn class(pattern: &[char], letter: char) -> Option<(usize, bool)> {
     let is_negated = matches!(pattern.get(1), Some('!' | '^'));
+    let (length, is_listed) = class_lists(pattern, is_negated, letter)?;
+    Some((length, is_listed != is_negated))
+}
+
+/// The length of the `[...]` at the start of a pattern, and whether it lists a character. With
+/// `is_negated`, the list begins after the sign of negation.
+pub(super) fn class_lists(
+    pattern: &[char],
+    is_negated: bool,
+    letter: char,
+) -> Option<(usize, bool)> {
     let first = if is_negated { 2 } else { 1 };
     let mut at = first;
     let mut is_in = false;
@@ -55,7 +66,7 @@ pub(super) fn class(pattern: &[char], letter: char) -> Option<(usize, bool)> {
     loop {
         match pattern.get(at..)? {
             // In the first place, `]` is an ordinary member.
-            [']', ..] if at > first => return Some((at + 1, is_in != is_negated)),
+            [']', ..] if at > first => return Some((at + 1, is_in)),
             ['[', ':', rest @ ..] => {
                 let end = rest.iter().position(|&letter| letter == ':')?;
                 let name: String = rest[..end].iter().collect();

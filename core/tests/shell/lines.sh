@@ -305,3 +305,5 @@ false; for i in $NONE; do :; done; echo $?; false; if false; then :; fi; echo $?
 false; case a in b) ;; esac; echo $?; false; case a in a) ;; esac; echo $?
 set --; for a in "$@" "${@}"; do echo "x$a"; done; set -- ''; for a in "$@"; do echo "y$a"; done
 n=0; echo $((n ? 4/n : 0)) $((n && 4/n)) $((1 || (n=5))) $((1 ? 2 : (n=6))) $n
+echo abc | grep -i '[A-Z]'; echo ABC | grep -i '[^a-z]'
+echo b | grep '[!a]'; echo 'a!' | grep -o '[!]'

@@ -5,7 +5,7 @@
 //! longest. Not supported: back-references in patterns.
 
 use crate::base::budget::{Allowance, Expense};
-use crate::shell::pattern::class;
+use crate::shell::pattern::class_lists;
 
 /// The maximum size of a compiled pattern.
 const STEPS_MAX: usize = 2_000;
@@ -151,13 +151,26 @@ impl Regex {
         match instruction {
             Instruction::Letter(expected) => self.fold_case(*expected) == self.fold_case(letter),
             Instruction::Any => true,
-            Instruction::Class(class_text) => {
-                let is_in = |letter| class(class_text, letter).is_some_and(|(_, is_in)| is_in);
-                is_in(letter) || (self.ignores_case && is_in(self.fold_case(letter)))
-            }
+            Instruction::Class(class_text) => self.class_accepts(class_text, letter),
             _ => false,
         }
     }
+
+    fn class_accepts(&self, class_text: &[char], letter: char) -> bool {
+        let is_negated = is_negated_class(class_text);
+        let lists = |letter| matches!(class_lists(class_text, is_negated, letter), Some((_, true)));
+
+        let mut is_listed = lists(letter);
+        if self.ignores_case {
+            is_listed |= letter.to_lowercase().any(lists) || letter.to_uppercase().any(lists);
+        }
+        is_listed != is_negated
+    }
+}
+
+/// Whether a class starts with `[^`. Unlike in a pattern of the shell, `!` is an ordinary member.
+fn is_negated_class(class_text: &[char]) -> bool {
+    class_text.get(1) == Some(&'^')
 }
 
 /// A search for a pattern in one text.
@@ -361,7 +374,8 @@ impl RegexParser {
             '[' => {
                 let rest = &self.letters[self.at - 1..];
                 // Only the length of the class matters here, so any character will do.
-                let (length, _) = class(rest, 'x').ok_or("Unmatched [")?;
+                let (length, _) =
+                    class_lists(rest, is_negated_class(rest), 'x').ok_or("Unmatched [")?;
                 let class_text = rest[..length].to_vec();
                 self.at += length - 1;
                 Instruction::Class(class_text)
