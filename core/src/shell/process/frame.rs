@@ -395,7 +395,7 @@ impl Process {
     pub(super) fn restore(&mut self, saved: Restore) {
         self.streams = saved.streams;
         self.inputs.truncate(saved.input_count);
-        for (name, value) in saved.assigned {
+        for (name, value) in saved.assigned.into_iter().rev() {
             self.shell.put_back(&name, value);
         }
         if let Some(parent) = saved.parent_shell {
