@@ -308,3 +308,5 @@ n=0; echo $((n ? 4/n : 0)) $((n && 4/n)) $((1 || (n=5))) $((1 ? 2 : (n=6))) $n
 echo abc | grep -i '[A-Z]'; echo ABC | grep -i '[^a-z]'
 echo b | grep '[!a]'; echo 'a!' | grep -o '[!]'
 A=0; A=1 A=2 true; echo $A
+for i in 1 2; do break 2; done; echo after $i
+for i in 1 2; do continue 2; done; break; echo after $i

@@ -369,16 +369,30 @@ impl Process {
         ProcessStep::Ended
     }
 
+    /// The number of running loops in the current shell or subshell.
+    fn loop_depth(&self) -> u64 {
+        let mut depth = 0;
+        for frame in self.frames.iter().rev() {
+            match frame {
+                Frame::Restore(saved) if saved.parent_shell.is_some() => break,
+                Frame::While(_) | Frame::WhileCondition { .. } | Frame::For { .. } => depth += 1,
+                _ => {}
+            }
+        }
+        depth
+    }
+
     /// Leaves a number of loops for `break` or `continue`. Returns the frame that would start the
     /// next iteration of the outermost of them.
-    fn unwind_loops(&mut self, mut loops: u64) -> Option<Frame> {
+    fn unwind_loops(&mut self, loops: u64) -> Option<Frame> {
+        let depth = self.loop_depth();
+        if depth == 0 {
+            return None;
+        }
+
+        let mut loops = loops.min(depth);
         while let Some(frame) = self.frames.pop() {
             match frame {
-                Frame::Restore(saved) if saved.parent_shell.is_some() => {
-                    // No loop is left in this subshell.
-                    self.frames.push(Frame::Restore(saved));
-                    return None;
-                }
                 Frame::Restore(saved) => self.restore(*saved),
                 Frame::While(_) | Frame::WhileCondition { .. } | Frame::For { .. } if loops > 1 => {
                     loops -= 1;
