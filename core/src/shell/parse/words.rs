@@ -231,12 +231,24 @@ impl<'t> Parser<'t> {
         &rest[..length]
     }
 
+    /// Parses a name after `${`, where the number of an argument can have several digits.
+    fn name_in_braces(&mut self) -> &'t str {
+        let rest = self.rest();
+        let digit_count = rest.bytes().take_while(u8::is_ascii_digit).count();
+        if digit_count == 0 {
+            return self.name();
+        }
+
+        self.at += digit_count;
+        &rest[..digit_count]
+    }
+
     /// Parses what follows `${`, including the closing brace.
     fn braces(&mut self, is_quoted: bool) -> ParseResult<PartKind> {
         let start = self.at;
         // `${#NAME}` is a length, but `${#}` is the parameter `#`.
         let is_length = !self.rest().starts_with("#}") && self.eat("#");
-        let name = self.name().to_owned();
+        let name = self.name_in_braces().to_owned();
         if is_length && self.eat("}") {
             let operation = Some((Expansion::Length, Word::default()));
             return Ok(PartKind::Variable(name, operation));
