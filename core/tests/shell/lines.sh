@@ -311,3 +311,4 @@ A=0; A=1 A=2 true; echo $A
 for i in 1 2; do break 2; done; echo after $i
 for i in 1 2; do continue 2; done; break; echo after $i
 set -- a b c d e f g h i j; echo ${10} ${11:-none}
+echo 'aa  b' | tr -cs a-z _

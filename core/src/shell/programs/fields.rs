@@ -110,7 +110,13 @@ fn translate(text: &str, from: &[char], to: &[char], options: &ParsedOptions) ->
     let is_complement = options.has("-c");
     let deletes = options.has("-d");
     let squeezes = options.has("-s");
-    let squeezed_set = if to.is_empty() { from } else { to };
+    let is_in_last_set = |letter: char| {
+        if to.is_empty() {
+            from.contains(&letter) != is_complement
+        } else {
+            to.contains(&letter)
+        }
+    };
 
     let mut out = String::new();
     for letter in text.chars() {
@@ -128,9 +134,7 @@ fn translate(text: &str, from: &[char], to: &[char], options: &ParsedOptions) ->
             letter
         };
 
-        let is_squeezed = squeezes
-            && out.ends_with(translated)
-            && squeezed_set.contains(&translated) != is_complement;
+        let is_squeezed = squeezes && out.ends_with(translated) && is_in_last_set(translated);
         if !is_squeezed {
             out.push(translated);
         }
