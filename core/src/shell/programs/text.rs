@@ -373,6 +373,11 @@ pub(super) fn tee(io: &mut Io<'_>) -> u8 {
             break;
         }
         let path = io.path(name);
+        if path == "/dev/stderr" {
+            io.error.push_str(&io.out);
+            continue;
+        }
+
         let before = if options.has("-a") {
             io.files.read(&path)
         } else {
