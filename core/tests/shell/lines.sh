@@ -313,3 +313,4 @@ for i in 1 2; do continue 2; done; break; echo after $i
 set -- a b c d e f g h i j; echo ${10} ${11:-none}
 echo 'aa  b' | tr -cs a-z _
 echo hi | tee /dev/stderr 2>&1
+echo 'a , b,, c' | { IFS=' ,' read w x y z; echo "$w|$x|$y|$z"; }

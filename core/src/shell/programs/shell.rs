@@ -420,18 +420,17 @@ fn is_blank_separator(letter: char, separators: &str) -> bool {
     separators.contains(letter) && letter.is_whitespace()
 }
 
-/// Splits a text at its first separator. A run of blank separators counts as one.
+/// Splits a text at its first separator. Blank separators next to that one count as part of it.
 fn split_first_field<'t>(text: &'t str, separators: &str) -> (&'t str, &'t str) {
-    let Some((field, after)) = text.split_once(|letter| separators.contains(letter)) else {
-        return (text, "");
-    };
-
+    let is_separator = |letter: char| separators.contains(letter);
     let is_blank = |letter: char| is_blank_separator(letter, separators);
-    if text[field.len()..].starts_with(is_blank) {
-        (field, after.trim_start_matches(is_blank))
-    } else {
-        (field, after)
-    }
+
+    let (field, after_field) = text.split_at(text.find(is_separator).unwrap_or(text.len()));
+    let after_blanks = after_field.trim_start_matches(is_blank);
+    let after_separator = after_blanks
+        .strip_prefix(is_separator)
+        .unwrap_or(after_blanks);
+    (field, after_separator.trim_start_matches(is_blank))
 }
 
 pub(super) fn watch(io: &mut Io<'_>) -> u8 {
