@@ -314,3 +314,4 @@ set -- a b c d e f g h i j; echo ${10} ${11:-none}
 echo 'aa  b' | tr -cs a-z _
 echo hi | tee /dev/stderr 2>&1
 echo 'a , b,, c' | { IFS=' ,' read w x y z; echo "$w|$x|$y|$z"; }
+x=$(echo hi > /dev/stdout); echo "[$x]"; { echo oh > /dev/stderr; } 2>&1

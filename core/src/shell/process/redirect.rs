@@ -74,8 +74,10 @@ impl Process {
     ) -> Result<Sink, String> {
         match path {
             "/dev/null" => return Ok(Sink::Null),
-            "/dev/stdout" | "/proc/1/fd/1" => return Ok(Sink::Out),
-            "/dev/stderr" | "/proc/1/fd/2" => return Ok(Sink::Error),
+            "/dev/stdout" => return Ok(self.streams.out.clone()),
+            "/dev/stderr" => return Ok(self.streams.error.clone()),
+            "/proc/1/fd/1" => return Ok(Sink::Out),
+            "/proc/1/fd/2" => return Ok(Sink::Error),
             _ => {}
         }
 
