@@ -315,3 +315,4 @@ echo 'aa  b' | tr -cs a-z _
 echo hi | tee /dev/stderr 2>&1
 echo 'a , b,, c' | { IFS=' ,' read w x y z; echo "$w|$x|$y|$z"; }
 x=$(echo hi > /dev/stdout); echo "[$x]"; { echo oh > /dev/stderr; } 2>&1
+seq 3 | sed '1,2c x'; seq 3 | sed '2,$c x'

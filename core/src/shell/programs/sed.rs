@@ -149,7 +149,7 @@ fn edit(
                 return String::new();
             }
             if command.addresses(&cycle, allowance) != command.is_negated {
-                cycle.apply(&command.action, &mut out, allowance);
+                cycle.apply(command, &mut out, allowance);
             }
             if cycle.is_deleted || cycle.quits {
                 break;
@@ -178,8 +178,8 @@ fn push_line(out: &mut String, line: &str) {
 }
 
 impl SedCycle {
-    fn apply(&mut self, action: &SedAction, out: &mut String, allowance: &Allowance) {
-        match action {
+    fn apply(&mut self, command: &SedCommand, out: &mut String, allowance: &Allowance) {
+        match &command.action {
             SedAction::Substitute(substitution) => {
                 if let Some(edited) = substitution.replace_in(&self.line, allowance) {
                     self.line = edited;
@@ -202,7 +202,10 @@ impl SedCycle {
             SedAction::Insert(text) => push_line(out, text),
             SedAction::Append(text) => push_line(&mut self.appended, text),
             SedAction::Change(text) => {
-                push_line(&mut self.appended, text);
+                // The text replaces a range as a whole, at its last line.
+                if !command.is_inside {
+                    push_line(&mut self.appended, text);
+                }
                 self.is_deleted = true;
             }
         }
@@ -328,7 +331,11 @@ impl SedCommand {
 
         // A range whose last line has already come selects only its first line.
         let begins = is_at(from);
-        let is_over = matches!(to, SedAddress::Line(last) if *last <= cycle.line_number);
+        let is_over = match to {
+            SedAddress::Line(last) => *last <= cycle.line_number,
+            SedAddress::Last => cycle.is_last,
+            SedAddress::Match(_) => false,
+        };
         self.is_inside = begins && !is_over;
         begins
     }
