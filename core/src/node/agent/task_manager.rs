@@ -194,7 +194,11 @@ impl TaskManager {
                 return self.pause(context);
             }
             Some(TaskOperation::Start) if self.has_health_check() => {
-                return self.watch(context, TaskOperation::AwaitHealth, reports);
+                self.watch(context, TaskOperation::AwaitHealth, reports);
+                // A container that has already exited with 0 is RUNNING now, and has yet to complete.
+                if self.status.state != TaskState::Running {
+                    return;
+                }
             }
             Some(TaskOperation::Start) => self.on_started(context, reports),
             Some(TaskOperation::StartAgain) => {

@@ -274,3 +274,16 @@ fn impossible_steps_are_noted() {
         "#]],
     );
 }
+
+#[test]
+fn a_task_that_exits_before_its_health_check_is_replaced() {
+    let played = crate::Played::of(
+        "cluster: {managers: 1}
+steps:
+- run: docker service create -d --name a --health-cmd true alpine true
+until: 30s",
+    );
+
+    let states = played.prints("docker service ps a --format '{{.CurrentState}}'");
+    assert!(states.matches("Complete").count() > 1, "{states}");
+}
