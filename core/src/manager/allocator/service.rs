@@ -1,4 +1,7 @@
 //! Allocation of services: published ports, then a virtual IP in each network.
+//!
+//! Not modelled: after a failed allocation, upstream frees addresses that the stored service still
+//! has. Here an address always has one owner.
 
 use std::sync::Arc;
 
@@ -93,7 +96,7 @@ impl Allocator {
         }
         let Some(spec) = &service.spec.endpoint else {
             if let Some(before) = before {
-                self.free_virtual_ips(before);
+                self.free_virtual_ips(&before.virtual_ips);
             }
             return Ok(None);
         };
@@ -110,35 +113,26 @@ impl Allocator {
             EndpointMode::Vip => &networks,
             EndpointMode::Dnsrr => &[],
         };
-        let kept = self.retain_virtual_ips(before, vip_networks);
+        let (kept, obsolete): (Vec<VirtualIp>, Vec<VirtualIp>) = before
+            .into_iter()
+            .flat_map(|endpoint| &endpoint.virtual_ips)
+            .copied()
+            .partition(|vip| vip_networks.contains(&vip.network));
         let Ok(virtual_ips) = self.add_virtual_ips(kept, vip_networks) else {
+            // The store keeps the previous endpoint, so its ports and addresses stay taken.
             self.ports.free(&ports);
+            if let Some(before) = before {
+                self.ports.restore(&before.ports);
+            }
             return Err(Missing);
         };
+        self.free_virtual_ips(&obsolete);
 
         Ok(Some(Arc::new(Endpoint {
             spec: Arc::clone(spec),
             ports,
             virtual_ips,
         })))
-    }
-
-    /// Returns the virtual IPs that an endpoint has in `networks`, and frees its others.
-    fn retain_virtual_ips(
-        &mut self,
-        endpoint: Option<&Endpoint>,
-        networks: &[NetworkId],
-    ) -> Vec<VirtualIp> {
-        let mut kept = Vec::new();
-        for vip in endpoint.into_iter().flat_map(|it| &it.virtual_ips) {
-            if networks.contains(&vip.network) {
-                kept.push(*vip);
-            } else if let Some(address) = vip.address {
-                self.addresses.free(vip.network, address);
-                self.is_freed = true;
-            }
-        }
-        kept
     }
 
     /// Adds a virtual IP in each of `networks` that has none yet. If one is not available, frees
@@ -175,8 +169,8 @@ impl Allocator {
         }
     }
 
-    fn free_virtual_ips(&mut self, endpoint: &Endpoint) {
-        for vip in &endpoint.virtual_ips {
+    fn free_virtual_ips(&mut self, virtual_ips: &[VirtualIp]) {
+        for vip in virtual_ips {
             if let Some(address) = vip.address {
                 self.addresses.free(vip.network, address);
                 self.is_freed = true;
@@ -189,7 +183,7 @@ impl Allocator {
         self.unallocated_services.remove(&service.id);
         if let Some(endpoint) = service.endpoint.as_deref() {
             self.is_freed |= self.ports.free(&endpoint.ports);
-            self.free_virtual_ips(endpoint);
+            self.free_virtual_ips(&endpoint.virtual_ips);
         }
     }
 

@@ -59,3 +59,21 @@ fn networks_are_made_listed_and_removed() {
     }
     expect_test::expect_file!["../../data/networks.txt"].assert_eq(&all);
 }
+
+#[test]
+fn a_service_keeps_its_virtual_ip_while_its_new_network_is_full() {
+    let played = crate::Played::of(
+"cluster: {managers: 1}
+steps:
+- run: docker network create -d overlay --subnet 10.8.0.0/29 a
+- run: docker network create -d overlay --subnet 10.9.0.0/30 full
+- run: docker service create -d --name hog --replicas 0 --network full nginx
+- run: docker service create -d --name web --replicas 0 --network a nginx
+- run: docker service update -d --network-rm a --network-add full web
+- run: for i in 1 2 3 4 5; do docker service create -d --name s$i --replicas 0 --network a nginx; done
+until: 10s");
+
+    let addresses =
+        played.prints("docker service inspect -f '{{json .Endpoint}}' web s1 s2 s3 s4 s5");
+    assert_eq!(addresses.matches("10.8.0.2/29").count(), 1, "{addresses}");
+}
