@@ -40,8 +40,16 @@ impl TemplateUse {
             return Err(self.parse_error("missing value for command"));
         }
 
+        let mut is_quoted = false;
+        let ends_stage = |letter: char| {
+            if letter == '"' {
+                is_quoted = !is_quoted;
+            }
+            letter == '|' && !is_quoted
+        };
+
         let mut stages = Vec::new();
-        for stage in text.split('|') {
+        for stage in text.split(ends_stage) {
             stages.push(self.parse_stage(stage, at)?);
             at += stage.len() + 1;
         }

@@ -14,4 +14,5 @@ pub(crate) mod stack_files;
 pub(crate) mod stacks;
 mod standalone;
 mod swarm;
+mod templates;
 mod volumes;

@@ -1,0 +1,21 @@
+//! The functions of `--format` templates.
+
+use crate::Played;
+
+const ENV: &str = ".Spec.TaskTemplate.ContainerSpec.Env";
+
+/// Returns the output or the error of one action for a service with two variables.
+fn evaluated(action: &str) -> String {
+    let played = Played::of(
+        "cluster: {managers: 1}
+steps: [{run: docker service create -d --name web -e A=1 -e B=2 nginx}]",
+    );
+    played.prints(&format!(
+        "docker service inspect web --format '{{{{{action}}}}}' 2>&1 || true"
+    ))
+}
+
+#[test]
+fn a_bar_in_a_string_is_no_pipe() {
+    assert_eq!(evaluated(&format!("join {ENV} \"|\" | lower")), "a=1|b=2");
+}
