@@ -1,6 +1,7 @@
 //! Executes a parsed template (`text/template/exec.go`).
 
 use std::cell::Cell;
+use std::ops::Range;
 
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -207,7 +208,7 @@ impl<'v> Dot<'v> {
             Function::Ne => Value::from(!others.contains(&first)),
             Function::Len => Value::from(length(&first)),
             Function::Index => others.iter().fold(first, |value, key| index(&value, key)),
-            Function::Slice => slice(&printed(&first), others)
+            Function::Slice => slice(&first, others)
                 .map_err(|error| self.error_at(stage, &format!("error calling slice: {error}")))?,
             Function::Join if self.usage.is_for_swarmkit() => self.swarmkit_join(&first, others)?,
             Function::Join => self.client_join(&first, others.first())?,
@@ -312,21 +313,36 @@ fn index(collection: &Value, key: &Value) -> Value {
     element.cloned().unwrap_or(Value::from(""))
 }
 
-/// The part of a text between two byte offsets, which default to its start and its end.
-fn slice(text: &str, offsets: &[Value]) -> Result<Value, String> {
+/// The part of a list or a text between two offsets. Those of a text count bytes.
+fn slice(value: &Value, offsets: &[Value]) -> Result<Value, String> {
+    let invalid =
+        |range: Range<usize>| format!("invalid slice index: {} > {}", range.start, range.end);
+
+    if let Value::Array(items) = value {
+        let range = slice_range(offsets, items.len())?;
+        let part = items.get(range.clone()).ok_or_else(|| invalid(range))?;
+        return Ok(Value::Array(part.to_vec()));
+    }
+
+    let text = printed(value);
+    let range = slice_range(offsets, text.len())?;
+    let part = text.get(range.clone()).ok_or_else(|| invalid(range))?;
+    Ok(Value::from(part))
+}
+
+/// The range between two offsets, which default to 0 and `length`.
+fn slice_range(offsets: &[Value], length: usize) -> Result<Range<usize>, String> {
     let checked_offset = |offset: &Value| {
         let wanted = offset.as_i64().unwrap_or(-1);
         match usize::try_from(wanted) {
-            Ok(offset) if offset <= text.len() => Ok(offset),
+            Ok(offset) if offset <= length => Ok(offset),
             _ => Err(format!("index out of range: {wanted}")),
         }
     };
 
     let from = offsets.first().map_or(Ok(0), checked_offset)?;
-    let to = offsets.get(1).map_or(Ok(text.len()), checked_offset)?;
-    text.get(from..to)
-        .map(Value::from)
-        .ok_or_else(|| format!("invalid slice index: {from} > {to}"))
+    let to = offsets.get(1).map_or(Ok(length), checked_offset)?;
+    Ok(from..to)
 }
 
 /// Writes a value as Go prints it, given that its type is known.

@@ -19,3 +19,8 @@ steps: [{run: docker service create -d --name web -e A=1 -e B=2 nginx}]",
 fn a_bar_in_a_string_is_no_pipe() {
     assert_eq!(evaluated(&format!("join {ENV} \"|\" | lower")), "a=1|b=2");
 }
+
+#[test]
+fn slice_takes_the_items_of_a_list() {
+    assert_eq!(evaluated(&format!("slice {ENV} 1")), "[B=2]");
+}
