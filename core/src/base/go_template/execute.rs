@@ -207,7 +207,10 @@ impl<'v> Dot<'v> {
             Function::Eq => Value::from(others.contains(&first)),
             Function::Ne => Value::from(!others.contains(&first)),
             Function::Len => Value::from(length(&first)),
-            Function::Index => others.iter().fold(first, |value, key| index(&value, key)),
+            Function::Index => others
+                .iter()
+                .try_fold(first, |value, key| index(&value, key))
+                .map_err(|error| self.error_at(stage, &format!("error calling index: {error}")))?,
             Function::Slice => slice(&first, others)
                 .map_err(|error| self.error_at(stage, &format!("error calling slice: {error}")))?,
             Function::Join if self.usage.is_for_swarmkit() => self.swarmkit_join(&first, others)?,
@@ -300,8 +303,8 @@ fn length(value: &Value) -> usize {
     }
 }
 
-/// The element of a list or a map. A missing one is an empty text.
-fn index(collection: &Value, key: &Value) -> Value {
+/// The element of a list or a map. One that a map lacks is an empty text.
+fn index(collection: &Value, key: &Value) -> Result<Value, String> {
     let element = match key {
         Value::Number(number) => number
             .as_u64()
@@ -310,7 +313,13 @@ fn index(collection: &Value, key: &Value) -> Value {
         Value::String(key) => collection.get(key),
         _ => None,
     };
-    element.cloned().unwrap_or(Value::from(""))
+    match element {
+        Some(element) => Ok(element.clone()),
+        None if collection.is_array() && key.is_number() => {
+            Err(format!("index out of range: {key}"))
+        }
+        None => Ok(Value::from("")),
+    }
 }
 
 /// The part of a list or a text between two offsets. Those of a text count bytes.

@@ -24,3 +24,14 @@ fn a_bar_in_a_string_is_no_pipe() {
 fn slice_takes_the_items_of_a_list() {
     assert_eq!(evaluated(&format!("slice {ENV} 1")), "[B=2]");
 }
+
+#[test]
+fn an_index_beyond_a_list_is_an_error() {
+    assert_eq!(evaluated(&format!("index {ENV} 1")), "B=2");
+
+    let error = evaluated(&format!("index {ENV} 7"));
+    assert!(
+        error.contains("error calling index: index out of range: 7"),
+        "{error}"
+    );
+}
