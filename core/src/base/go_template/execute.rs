@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 use super::fields::{MissingKeyPolicy, RAW, field, nil_text};
 use super::{
     Block, BlockKind, Function, PayloadSources, PipeStage, TemplateOperand, TemplatePart,
-    TemplateUse, capitalised, check_size,
+    TemplateUse, check_size,
 };
 use crate::base::classified::Classified;
 use crate::base::collections::FlatMap;
@@ -198,7 +198,7 @@ impl<'v> Dot<'v> {
             Function::Json => Value::from(first.to_string()),
             Function::Lower => Value::from(printed(&first).to_lowercase()),
             Function::Upper => Value::from(printed(&first).to_uppercase()),
-            Function::Title => Value::from(capitalised(&printed(&first))),
+            Function::Title => Value::from(title(&printed(&first))),
             Function::Println => {
                 let words: Vec<String> =
                     std::iter::once(&first).chain(others).map(printed).collect();
@@ -292,6 +292,21 @@ fn is_true(value: &Value) -> bool {
         Value::Array(items) => !items.is_empty(),
         Value::Object(fields) => !fields.is_empty(),
     }
+}
+
+/// Capitalises the first letter of each word, and leaves the others (`strings.Title`).
+fn title(text: &str) -> String {
+    let mut titled = String::new();
+    let mut is_in_word = false;
+    for letter in text.chars() {
+        if is_in_word {
+            titled.push(letter);
+        } else {
+            titled.extend(letter.to_uppercase());
+        }
+        is_in_word = letter.is_alphanumeric() || letter == '_';
+    }
+    titled
 }
 
 fn length(value: &Value) -> usize {

@@ -35,3 +35,8 @@ fn an_index_beyond_a_list_is_an_error() {
         "{error}"
     );
 }
+
+#[test]
+fn title_capitalises_each_word() {
+    assert_eq!(evaluated(r#"title "foo BAR a-b c_d""#), "Foo BAR A-B C_d");
+}
