@@ -657,3 +657,16 @@ until: 300s
     "#]]
     .assert_eq(&text);
 }
+
+#[test]
+fn a_decimal_number_has_no_underscores() {
+    let played = crate::Played::of(
+        "cluster: {managers: 1}
+steps:
+- run: docker service create -d --name web nginx
+until: 5s",
+    );
+
+    let scaled = played.prints("docker service scale -d web=1_0 2>&1 || true");
+    assert!(scaled.contains("invalid replicas value 1_0"), "{scaled}");
+}

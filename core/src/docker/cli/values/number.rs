@@ -52,6 +52,7 @@ pub(super) fn parse_duration(text: &str) -> Result<i64, String> {
 
 /// Parses an unsigned number of at most `limit`. The error is only the reason.
 pub(super) fn unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'static str> {
+    let allows_underscores = base == 0;
     let (base, digits) = match (base, text.as_bytes()) {
         (0, [b'0', b'x' | b'X', ..]) => (16, &text[2..]),
         (0, [b'0', b'o' | b'O', ..]) => (8, &text[2..]),
@@ -62,7 +63,6 @@ pub(super) fn unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'stati
     };
 
     let has_prefix = text.starts_with('0');
-    let allows_underscores = has_prefix || base == 10;
     if digits.is_empty() || (digits.starts_with('_') && !has_prefix) {
         return Err(SYNTAX);
     }
