@@ -121,6 +121,11 @@ pub(crate) fn is_missing_program(error: &str) -> bool {
 fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
     let mut healthcheck = None;
     health(matches, &mut healthcheck)?;
+    if matches.int("health-retries").is_some_and(i64::is_negative) {
+        return Err(CommandOutput::refused(
+            "--health-retries cannot be negative",
+        ));
+    }
 
     // Without `--attach`, both output streams are attached.
     let streams = matches.texts("attach");
