@@ -126,6 +126,13 @@ fn confirm(swarm: &Swarm, command: &Prune) -> Result<String, CommandOutput> {
 
 /// `docker system prune`, and `prune` for containers, networks and volumes. Returns the output.
 fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, CommandOutput> {
+    let is_system_with_volumes = command.kind == PruneKind::System { volumes: true };
+    if is_system_with_volumes && filter::has_key(&command.filters, "until") {
+        return Err(CommandOutput::refused(
+            r#"ERROR: The "until" filter is not supported with "--volumes""#,
+        ));
+    }
+
     let mut text = if command.force {
         String::new()
     } else {

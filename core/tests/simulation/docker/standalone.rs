@@ -83,3 +83,18 @@ fn negative_health_retries_are_refused() {
         "{printed}"
     );
 }
+
+#[test]
+fn a_refused_system_prune_removes_nothing() {
+    let played = crate::Played::of(
+        "cluster: {managers: 1}
+steps:
+- run: docker create --name kept nginx
+until: 30s",
+    );
+
+    let printed =
+        played.prints("docker system prune -f --volumes --filter until=0s 2>&1; docker ps -a");
+    assert!(printed.contains("filter is not supported"), "{printed}");
+    assert!(printed.contains("kept"), "{printed}");
+}
