@@ -315,11 +315,12 @@ pub(super) fn service_logs(
 
     if let Some(reasons) = missing_log_reasons(swarm, target) {
         // Both the error that the daemon sends and the message of the client end with a line feed.
-        printed.stderr = format!(
+        let warning = format!(
             "error from daemon in stream: Error grabbing logs: rpc error: code = Unknown desc = \
              warning: incomplete log stream. some logs could not be retrieved for the following \
              reasons: {reasons}\n\n"
         );
+        printed.push(true, &warning);
         printed.exit_code = 1;
     }
     Ok(printed.into())

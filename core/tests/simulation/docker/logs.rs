@@ -311,3 +311,18 @@ fn the_logs_of_a_container_end_with_it() {
     "#]]
     .assert_eq(&elsewhere);
 }
+
+#[test]
+fn incomplete_logs_keep_the_standard_error_of_the_tasks() {
+    let played = crate::Played::of(
+        "cluster: {managers: 1}
+steps:
+- run: docker service create -d --name e --replicas 2 --replicas-max-per-node 1
+    alpine sh -c 'echo oops >&2; sleep 1000'
+until: 20s",
+    );
+
+    let logs = played.prints("docker service logs e 2>&1 || true");
+    assert!(logs.contains("oops"), "{logs}");
+    assert!(logs.contains("incomplete log stream"), "{logs}");
+}
