@@ -98,6 +98,11 @@ impl<'f> TaskFilters<'f> {
             && filter::allows_labels(filters, "label", labels)
     }
 
+    /// Whether a task matches all filters.
+    pub(in crate::docker) fn matches(&self, context: &Context, task: &Task) -> bool {
+        self.matches_except_service(context, task) && self.matches_except_node(context, task)
+    }
+
     /// Whether a task matches all filters but `service`, for a caller that lists tasks by service.
     pub(in crate::docker) fn matches_except_service(&self, context: &Context, task: &Task) -> bool {
         let node_matches =

@@ -129,9 +129,10 @@ fn services(context: &Context, request: &ParsedRequest<'_>) -> Result<Response, 
 fn tasks(context: &Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
     let list_filters = request.filters()?;
     let filters = TaskFilters::read(context, request.at, &list_filters)?;
-    let tasks = context.store.tasks().filter(|task| {
-        filters.matches_except_service(context, task) && filters.matches_except_node(context, task)
-    });
+    let tasks = context
+        .store
+        .tasks()
+        .filter(|task| filters.matches(context, task));
     Ok(ok_list(tasks.map(|task| inspect::api_task(context, task))))
 }
 

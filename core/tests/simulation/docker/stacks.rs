@@ -699,3 +699,17 @@ fn volumes_of_a_node() {
         "#]],
     );
 }
+
+#[test]
+fn the_tasks_of_a_stack_can_be_filtered_by_service() {
+    let played = crate::Played::of(
+        "cluster: {managers: 1}
+files: {s.yml: 'services: {a: {image: nginx}, b: {image: nginx}}'}
+steps:
+- run: docker stack deploy -d -c s.yml s
+until: 10s",
+    );
+
+    let names = played.prints("docker stack ps s --filter service=s_a --format '{{.Name}}'");
+    assert_eq!(names, "s_a.1");
+}

@@ -137,7 +137,7 @@ fn ps(context: &Context, at: NodeId, command: &StackPs) -> CommandOutput {
         .store
         .tasks()
         .filter(|task| belongs(&task.spec.container.labels, &command.stack))
-        .filter(|task| filters.matches_except_service(context, task))
+        .filter(|task| filters.matches(context, task))
         .map(|task| task_row(context, task, &command.options))
         .collect();
     if rows.is_empty() {
