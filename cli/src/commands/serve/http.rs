@@ -60,7 +60,7 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
         ("POST", ["containers", name, "attach"]) => {
             or_refusal(attach::attach(&engine, name, request))
         }
-        ("GET", ["events"]) => stream::events(engine, uri),
+        ("GET", ["events"]) => or_refusal(stream::events(engine, uri)),
         ("GET", ["services" | "tasks", name, "logs"]) => {
             or_refusal(stream::logs(engine, (*name).to_owned(), &uri))
         }

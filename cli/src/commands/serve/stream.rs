@@ -34,9 +34,15 @@ fn between(target: &str, since: SimTime, until: SimTime) -> String {
 }
 
 /// `GET /events`
-pub(super) fn events(engine: Engine, uri: String) -> Response<Body> {
+pub(super) fn events(engine: Engine, uri: String) -> Result<Response<Body>, CoreResponse> {
     let mut state = engine.served.lock_at_present();
     let started_at = state.console.simulation().moment().time;
+    // The engine is only asked to see whether it refuses the request.
+    get_body(
+        &mut state,
+        &engine.node,
+        &between(&uri, started_at, started_at),
+    )?;
     let times = state.times();
     drop(state);
 
@@ -47,7 +53,7 @@ pub(super) fn events(engine: Engine, uri: String) -> Response<Body> {
         .unwrap_or(started_at);
 
     // Each poll asks for the events since the one before.
-    transport::stream("application/json", STREAM_POLL_INTERVAL, move || {
+    let poll = move || {
         let mut state = engine.served.lock_at_present();
         if until.is_some_and(|until| from >= until) {
             return PolledOutput::END;
@@ -67,7 +73,12 @@ pub(super) fn events(engine: Engine, uri: String) -> Response<Body> {
             bytes: lines.collect::<String>().into(),
             is_last: false,
         }
-    })
+    };
+    Ok(transport::stream(
+        "application/json",
+        STREAM_POLL_INTERVAL,
+        poll,
+    ))
 }
 
 /// `GET /services/X/logs` and `GET /tasks/X/logs`

@@ -521,3 +521,10 @@ fn published_ports_over_the_limit_are_named() {
     let refused = lines.find(|line| line.contains("not bound"));
     expect!["web  *:21128  not bound: the limit is 128 ports"].assert_eq(&refused.expect("a port"));
 }
+
+#[test]
+fn events_with_an_invalid_filter_are_refused() {
+    let (head, body) = Served::new().ask(0, "GET /events?filters=bad&until=1", "");
+    assert!(head.starts_with("HTTP/1.1 400"), "{head}");
+    assert!(String::from_utf8_lossy(&body).contains("invalid filter"));
+}
