@@ -88,7 +88,7 @@ pub(crate) struct Mark {
 pub(crate) enum MarkFormat {
     /// A table of learner by lesson.
     Text,
-    /// One CSV record per file.
+    /// One CSV record per goal of each file.
     Csv,
     /// One JSON array.
     Json,
