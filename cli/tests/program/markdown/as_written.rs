@@ -565,3 +565,12 @@ fn bash_that_is_not_simulated_is_no_syntax_error() {
         assert!(code == Some(1) && !out.contains("not simulated"), "{out}");
     }
 }
+
+#[test]
+fn a_short_flag_with_an_attached_value_does_not_hide_the_next_flag() {
+    let blocks = [
+        "docker service create -d --name web nginx",
+        "docker service create -d -p80:80 --name web nginx",
+    ];
+    passed(&blocks, &["--repair"]);
+}

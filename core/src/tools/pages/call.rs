@@ -151,12 +151,32 @@ fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
     words
 }
 
-/// Returns whether `key` is the long form of a flag, or a group of short flags that has it.
-fn names_flag(key: &str, flag: &Flag) -> bool {
-    match key.strip_prefix("--") {
-        Some(long) => flag.name == long,
-        None => flag.short.is_some_and(|short| key.contains(short)),
+/// Returns the flags that a word such as `--name=web` or `-dp80:80` names. Each comes with the value
+/// that the word has for it, which may be empty.
+fn flags_in_word<'f, 'w>(word: &'w str, flags: &[&'f Flag]) -> Vec<(&'f Flag, &'w str)> {
+    if let Some(long) = word.strip_prefix("--") {
+        let (name, value) = long.split_once('=').unwrap_or((long, ""));
+        return flags
+            .iter()
+            .filter(|flag| flag.name == name)
+            .map(|&flag| (flag, value))
+            .collect();
     }
+
+    let mut named = Vec::new();
+    for (at, letter) in word.char_indices().take_while(|&(_, letter)| letter != '=') {
+        let Some(&flag) = flags.iter().find(|flag| flag.short == Some(letter)) else {
+            continue;
+        };
+
+        let after = &word[at + letter.len_utf8()..];
+        if !flag.stands_alone() || after.starts_with('=') {
+            named.push((flag, after.strip_prefix('=').unwrap_or(after)));
+            break;
+        }
+        named.push((flag, ""));
+    }
+    named
 }
 
 impl WrittenCall {
@@ -219,6 +239,7 @@ impl WrittenCall {
             words.next();
         }
 
+        let flags: Vec<&Flag> = spec.flags().collect();
         while let Some(word) = words.next() {
             let flags_have_ended = !spec.interspersed && !self.operands.is_empty();
             if flags_have_ended || !word.text.starts_with('-') {
@@ -226,8 +247,7 @@ impl WrittenCall {
                 continue;
             }
 
-            let (key, value) = word.text.split_once('=').unwrap_or((&word.text, ""));
-            for flag in spec.flags().filter(|flag| names_flag(key, flag)) {
+            for (flag, value) in flags_in_word(&word.text, &flags) {
                 let value = match value {
                     "" if flag.stands_alone() => Some(word.clone()),
                     "" => words.next().cloned(),
