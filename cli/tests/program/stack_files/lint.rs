@@ -686,3 +686,13 @@ fn advice_names_only_options_that_lint_has() {
         assert!(help.contains(option), "{report}");
     }
 }
+
+#[test]
+fn an_unset_variable_in_another_file_does_not_excuse_a_refusal() {
+    let base = "services:\n  web:\n    image: nginx\n    bogus: 1\n";
+    let production = "services:\n  web:\n    user: x\n    hostname: ${SHOP_HOST}\n";
+    let project = Project::of(&[("shop.yml", base), ("shop.prod.yml", production)]);
+
+    let kinds = mistakes(&project, "lint shop.yml shop.prod.yml");
+    assert!(kinds.contains("refused"), "{kinds}");
+}

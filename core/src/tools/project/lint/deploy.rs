@@ -169,7 +169,7 @@ impl LoneStack {
         let error = self.file_error();
         let (file, line_number) = self.file_and_line_of(error.as_ref());
         let place = self.place(file, line_number);
-        let unset = self.blamed_variables(line_number, &text);
+        let unset = self.blamed_variables(file, line_number, &text);
 
         let mut finding = if !unset.is_empty() {
             let message = message::for_lack_of(message::not_checked(&text), &unset);
@@ -206,12 +206,24 @@ impl LoneStack {
     }
 
     /// Returns the unset variables that are on the line of an error or in its text, sorted.
-    fn blamed_variables(&self, line_number: u32, error: &str) -> Vec<String> {
+    fn blamed_variables(&self, file: &str, line_number: u32, error: &str) -> Vec<String> {
+        // Once the files are merged, an error names the last file of its service, although its line
+        // can be in any of them.
+        let files = &self.deployment().files;
+        let is_merged = compose::load_files(&self.project.client, files, Purpose::Deploy).is_ok();
+        let texts_of_file = compose::stack_texts(&self.project.client, &[file.to_owned()]).texts;
+        let is_in_file = |text: &StackText| {
+            texts_of_file
+                .iter()
+                .any(|it| it.line == text.line && it.written == text.written)
+        };
+
         // No value mends a `$` that docker cannot read.
         let on_line = self
             .incomplete
             .iter()
             .filter(|text| text.line == line_number && !text.is_refused)
+            .filter(|text| is_merged || is_in_file(text))
             .flat_map(StackText::unset);
         let names: FlatSet<String> = on_line
             .chain(self.placeholder_variables_in(error))
