@@ -285,3 +285,13 @@ expect: [{{at: 1s, output_of: docker node ls -q | wc -l, equals: '{total}'}}]"
         assert_eq!(code, Some(0), "{counts} with {setting}: {out}{err}");
     }
 }
+
+#[test]
+fn failed_expectations_on_one_line_have_their_own_texts() {
+    let scenario = "cluster: {managers: 1}
+steps: [{run: docker service create --name web nginx}]
+expect: [{at: 20s, service: web, running: 2}, {at: 20s, service: web, running: 3}]";
+
+    let (out, ..) = run(&["run", "-", "--format", "github"], scenario);
+    assert!(out.contains("web: running 3: seen running 1"), "{out}");
+}

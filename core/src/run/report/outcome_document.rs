@@ -230,7 +230,7 @@ fn failure_text(outcome: &Outcome, expected: &Expected) -> String {
     }
 
     let problem = outcome.problems.iter().find(|problem| match problem {
-        Problem::Expectation(failed) => failed.line == expected.line,
+        Problem::Expectation(failed) => failed == expected,
         _ => false,
     });
     let mut lines = Vec::from_iter(problem.map(ToString::to_string));
