@@ -198,3 +198,15 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
     "#]].assert_eq(&out);
     assert_eq!(code, Some(0));
 }
+
+#[test]
+fn a_variant_can_change_a_machine_of_two_groups_with_one_name() {
+    let scenario = "cluster:
+  managers: 1
+  workers: [{name: w, count: 2}, {name: w, count: 2, cpus: 8}]
+steps: [{run: docker service create -d --name web nginx}]
+variants: [{name: a, set: [cluster.nodes.w1.cpus=2]}, {name: b, set: [cluster.nodes.w3.cpus=2]}]";
+
+    let (out, error, code) = run(&["run", "-"], scenario);
+    assert_eq!(code, Some(0), "{out}{error}");
+}

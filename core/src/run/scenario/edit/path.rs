@@ -87,12 +87,8 @@ fn node_path(saved: &mut Value, path: &str) -> Option<String> {
     }
 
     let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    let is_its_group = |entry: &Value| entry["name"] == stem && entry["count"].is_u64();
-    if stem != name
-        && let Some(index) = nodes.iter().position(is_its_group)
-    {
-        let machines = machines_of_group(&nodes[index], stem)?;
-        nodes.splice(index..=index, machines);
+    if stem != name && nodes.iter().any(|entry| is_group(entry, stem)) {
+        *nodes = split_groups(nodes, stem)?;
     } else if nodes.iter().all(|it| it["name"] != name)
         && let Some(only) = nodes.iter_mut().find(|it| it["name"] == format!("{name}1"))
     {
@@ -112,15 +108,28 @@ fn belongs_to_list(entry: &Value, list: &str) -> bool {
     }
 }
 
-/// Returns an entry for each machine of a group.
-fn machines_of_group(group: &Value, stem: &str) -> Option<Vec<Value>> {
-    let mut machine = group.clone();
-    let count = machine.as_mapping_mut()?.remove("count")?.as_u64()?;
+fn is_group(entry: &Value, stem: &str) -> bool {
+    entry["name"] == stem && entry["count"].is_u64()
+}
 
-    let mut machines = Vec::new();
-    for number in 1..=count {
-        machine["name"] = format!("{stem}{number}").into();
-        machines.push(machine.clone());
+/// Replaces the groups called `stem` by an entry for each machine. The numbers go on from one group
+/// to the next.
+fn split_groups(nodes: &[Value], stem: &str) -> Option<Vec<Value>> {
+    let mut entries = Vec::new();
+    let mut number = 0;
+    for entry in nodes {
+        if !is_group(entry, stem) {
+            entries.push(entry.clone());
+            continue;
+        }
+
+        let mut machine = entry.clone();
+        let count = machine.as_mapping_mut()?.remove("count")?.as_u64()?;
+        for _ in 0..count {
+            number += 1;
+            machine["name"] = format!("{stem}{number}").into();
+            entries.push(machine.clone());
+        }
     }
-    Some(machines)
+    Some(entries)
 }
