@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::node::{CPU_STEP_NANO, MEMORY_STEP_BYTES};
+use crate::base::units::decimal_text;
 use crate::state::model::{
     GenericResource, Labels, MountType, Node, Placement, Platform, PublishMode, ResourceAmounts,
     Resources, ServiceMode, ServiceSpec,
@@ -15,14 +15,21 @@ fn add_labels(line: &mut String, prefix: &str, labels: &Labels) {
 }
 
 fn add_cores(line: &mut String, cpu_nano: i64) {
-    let halves = cpu_nano / CPU_STEP_NANO;
-    let half = if halves % 2 == 0 { "" } else { ".5" };
-    let _ = write!(line, " {}{half} cpu", halves / 2);
+    const NANO_DIGITS: u32 = 9;
+
+    let sign = if cpu_nano < 0 { "-" } else { "" };
+    let cores = decimal_text(cpu_nano.unsigned_abs(), NANO_DIGITS);
+    let _ = write!(line, " {sign}{cores} cpu");
 }
 
 fn add_memory(line: &mut String, bytes: i64) {
-    let step_mib = MEMORY_STEP_BYTES / (1024 * 1024);
-    let _ = write!(line, " {} MiB", bytes / MEMORY_STEP_BYTES * step_mib);
+    const MIB: i64 = 1024 * 1024;
+
+    let _ = if bytes % MIB == 0 {
+        write!(line, " {} MiB", bytes / MIB)
+    } else {
+        write!(line, " {bytes} bytes")
+    };
 }
 
 fn add_platform(line: &mut String, platform: &Platform) {
