@@ -2,6 +2,7 @@
 
 use expect_test::{Expect, expect};
 
+use crate::stack_files::projects::Project;
 use crate::{cluster::plan, run};
 
 /// The report without the functions of its script, which the tests with real clients run.
@@ -374,4 +375,15 @@ fn one_manager_is_enough() {
         text.contains("1 manager without workers is enough."),
         "{text}{error}"
     );
+}
+
+#[test]
+fn size_adds_workers_to_a_cluster_that_has_none() {
+    let stack = "services:
+  web: {image: nginx, deploy: {replicas: 5, placement: {max_replicas_per_node: 1}}}";
+    let files = [("s.yml", stack), ("c.yaml", "cluster: {managers: 3}")];
+
+    let (out, code) = Project::of(&files).run("size s.yml --against c.yaml");
+    assert!(out.contains("too small: it needs 3 workers"), "{out}");
+    assert_eq!(code, Some(1));
 }

@@ -4,7 +4,7 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario, default_address};
 use crate::run::simulation::RunOptions;
 use crate::shell::HostShells;
-use crate::state::model::{Labels, NodeRole, SpecEdit};
+use crate::state::model::{Availability, Labels, NodeRole, SpecEdit};
 use crate::tools::plan::{Deployment, RequiredNodeAttributes, assume_external, specs_of};
 use crate::tools::remedy::RemedyChange;
 
@@ -134,10 +134,16 @@ impl ResizableCluster {
         resized
     }
 
-    /// Adds copies of the workers, one after the other, until `resized` has `count` workers.
+    /// Adds copies of the workers, one after the other, until `resized` has `count` workers. A
+    /// cluster without workers gets machines like its managers.
     fn add_workers(&self, resized: &mut ResizedCluster, count: usize) {
-        let workers: Vec<&NodeSetup> = self.workers().collect();
-        let identifying = identifying_labels(&workers);
+        let mut originals: Vec<&NodeSetup> = self.workers().collect();
+        let present_count = originals.len();
+        if originals.is_empty() {
+            originals.extend(&self.scenario.nodes);
+        }
+
+        let identifying = identifying_labels(&originals);
         let scenario = &mut resized.scenario;
         let mut names: FlatSet<String> = scenario
             .nodes
@@ -145,8 +151,13 @@ impl ResizableCluster {
             .map(|node| node.name.clone())
             .collect();
 
-        for (index, &original) in (workers.len()..count).zip(workers.iter().cycle()) {
+        for (index, &original) in (present_count..count).zip(originals.iter().cycle()) {
             let mut node = original.clone();
+            if node.role == NodeRole::Manager {
+                node.role = NodeRole::Worker;
+                node.availability = Availability::Active;
+            }
+
             // The range has more names than there are nodes, so one is free.
             let mut free = (index + 1..=index + 1 + names.len())
                 .map(|number| format!("worker{number}"))
@@ -155,7 +166,7 @@ impl ResizableCluster {
             names.insert(node.name.clone());
             resized.added.insert(node.name.clone());
 
-            node.address = default_address(scenario.nodes.len() + workers.len());
+            node.address = default_address(scenario.nodes.len() + originals.len());
             node.labels
                 .retain(|key, value| !identifying.contains(&(key, value)));
             scenario.add_node(node, self.scenario.engine_version(&original.name));
