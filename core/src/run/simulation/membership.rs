@@ -5,7 +5,8 @@
 //! is READY at once. Of the time between its certificate and its first session, only what the
 //! constraint enforcer does then is modelled.
 //!
-//! Not modelled: addresses other than the machine's own.
+//! Not modelled: addresses other than the machine's own. Upstream, a `leave` waits for a `join`
+//! command that is still running; here it returns at once, and an accepted join goes on.
 
 use std::sync::Arc;
 
