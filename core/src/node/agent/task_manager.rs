@@ -195,7 +195,7 @@ impl TaskManager {
             }
             Some(TaskOperation::Start) if self.has_health_check() => {
                 self.watch(context, TaskOperation::AwaitHealth, reports);
-                // A container that has already exited with 0 is RUNNING now, and has yet to complete.
+                // After an early exit with 0, the task is RUNNING now, and has yet to complete.
                 if self.status.state != TaskState::Running {
                     return;
                 }

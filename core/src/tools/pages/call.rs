@@ -151,7 +151,7 @@ fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
     words
 }
 
-/// Returns the flags that a word such as `--name=web` or `-dp80:80` names. Each comes with the value
+/// Returns the flags that a word such as `--name=web` or `-dp80:80` names, each with the value
 /// that the word has for it, which may be empty.
 fn flags_in_word<'f, 'w>(word: &'w str, flags: &[&'f Flag]) -> Vec<(&'f Flag, &'w str)> {
     if let Some(long) = word.strip_prefix("--") {

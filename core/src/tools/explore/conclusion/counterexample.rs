@@ -534,7 +534,7 @@ impl FindingDetails {
         }
     }
 
-    /// Makes the heading of attached `lines` say that they are about another run than their finding,
+    /// Makes the heading of attached `lines` say that they show another run than their finding,
     /// unless it does so already.
     pub(crate) fn note_other_run(lines: &mut [String]) {
         if let Some(heading) = lines.first_mut()

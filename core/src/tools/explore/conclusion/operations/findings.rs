@@ -122,7 +122,7 @@ impl SequenceFindings {
             let requirement = &finding.requirement;
             FindingDetails::of(counterexample, requirement).attach(&mut self.verdict, requirement);
 
-            // A finding names the operations of its worst run, which need not be the counterexample.
+            // A finding names the operations of its worst run, which can be other ones.
             let operations = quote_operations(counterexample.operations());
             let is_of_other_run = |rated: &RatedFinding| match rated.message.arg("operations") {
                 Some(Argument::Text(named)) => {
