@@ -165,7 +165,7 @@ impl Model {
                     stream.push_str(&text);
                 }
                 RecordKind::Exit { process, code } if process == client => {
-                    printed.exit = Some(code)
+                    printed.exit = Some(code);
                 }
                 _ => {}
             }

@@ -50,12 +50,12 @@ struct TaskChoiceReader<'r> {
 /// state, its time is estimated from the others.
 struct AgentStartTimes {
     /// When the agent received the task.
-    assigned_at: Option<f64>,
+    assigned: Option<f64>,
     /// When the container was created.
-    ready_at: Option<f64>,
+    ready: Option<f64>,
     /// When the agent began to start the container.
-    starting_at: Option<f64>,
-    running_at: Option<f64>,
+    starting: Option<f64>,
+    running: Option<f64>,
 }
 
 /// The choices of a recording.
@@ -222,7 +222,7 @@ impl TaskChoiceReader<'_> {
         let writes_ns = writes_ns(self.recording, task).unwrap_or(0);
         let is_checked = self.has_health_check(task);
         // With a health check, RUNNING shows when the container was healthy, not when it started.
-        let started_at = if is_checked { None } else { times.running_at };
+        let started_at = if is_checked { None } else { times.running };
 
         let mut choice = TaskChoice {
             failure: start_failure(task, &times),
@@ -230,8 +230,8 @@ impl TaskChoiceReader<'_> {
             image: task.image.clone(),
             node: (!node.is_empty()).then(|| node.to_owned()),
             created_at: moment(created_at(task)),
-            create_ns: ns_between(times.assigned_at, times.ready_at).map(|ns| ns + writes_ns),
-            start_ns: ns_between(times.starting_at, started_at),
+            create_ns: ns_between(times.assigned, times.ready).map(|ns| ns + writes_ns),
+            start_ns: ns_between(times.starting, started_at),
             end: None,
             stop: self.stop(task),
         };
@@ -272,10 +272,10 @@ impl TaskChoiceReader<'_> {
             observed_at(TaskState::Starting).or_else(|| Some(ready_at?.max(wanted_at?)));
 
         AgentStartTimes {
-            assigned_at,
-            ready_at,
-            starting_at,
-            running_at,
+            assigned: assigned_at,
+            ready: ready_at,
+            starting: starting_at,
+            running: running_at,
         }
     }
 
@@ -299,9 +299,9 @@ impl TaskChoiceReader<'_> {
 
         let exited_at = ended.t - GATHERING_S;
         let is_checked = self.has_health_check(task);
-        let started_at = if !is_checked && let Some(running_at) = times.running_at {
+        let started_at = if !is_checked && let Some(running_at) = times.running {
             running_at
-        } else if let Some(starting_at) = times.starting_at {
+        } else if let Some(starting_at) = times.starting {
             let start_s = if is_checked {
                 UNHEALTHY_START_S
             } else {
@@ -359,15 +359,15 @@ impl TaskChoiceReader<'_> {
 /// How the engine failed to create or start the container, if the task never ran for that reason.
 fn start_failure(task: &RecordedTask, times: &AgentStartTimes) -> Option<StartFailure> {
     let ended = task.first_change(|change| change.state > TaskState::Running)?;
-    if times.running_at.is_some() || !is_engine_failure(ended) {
+    if times.running.is_some() || !is_engine_failure(ended) {
         return None;
     }
 
     let is_start = ended.state == TaskState::Failed;
     let began_at = if is_start {
-        times.starting_at.or(times.assigned_at)?
+        times.starting.or(times.assigned)?
     } else {
-        times.assigned_at?
+        times.assigned?
     };
     Some(StartFailure {
         is_start,
