@@ -15,7 +15,7 @@ const SEARCH_NS: u64 = 3 * SECOND;
 /// The times of a request that a process has accepted.
 #[derive(Clone, Copy)]
 pub(super) struct AcceptedTimes {
-    pub(super) accepted_ns: u64,
+    pub(super) accepted_at: SimTime,
     /// When the process will be done.
     pub(super) done_ns: u64,
     /// Network latency that the client sees in addition.
@@ -141,7 +141,7 @@ impl Traffic {
                 let is_udp = self.clients[attempt.client as usize].setup.is_udp();
                 let one_way_count = if is_udp { 2 } else { 4 };
                 return Some(AcceptedTimes {
-                    accepted_ns: now_ns,
+                    accepted_at: SimTime(now_ns),
                     done_ns,
                     network_ns: latency_ns.saturating_mul(one_way_count),
                 });
@@ -243,7 +243,7 @@ impl Traffic {
             done_ns: times.done_ns,
             first_ns: attempt.first_ns,
             began_ns: attempt.began_ns,
-            accepted_ns: times.accepted_ns,
+            accepted_ns: times.accepted_at.0,
             network_ns: times.network_ns,
             client: attempt.client,
             entry_point: attempt.entry_point.unwrap_or(0),

@@ -440,7 +440,7 @@ impl Traffic {
             ScheduledAction::GiveUp(id) => self.give_up(id, now_ns),
             _ if self.is_orphan(&attempt) => {}
             ScheduledAction::Retry | ScheduledAction::ResendSyn => {
-                self.send(attempt, now_ns, swarm)
+                self.send(attempt, now_ns, swarm);
             }
             ScheduledAction::Resend(connection) => {
                 self.send_on(attempt, connection, now_ns, swarm);

@@ -13,7 +13,7 @@ use super::client::Connection;
 use super::connection::AcceptedTimes;
 use super::entry_point::{BackendPath, ReturnPaths};
 use super::{SwarmAccess, Traffic, count_answers};
-use crate::base::time::SECOND;
+use crate::base::time::{SECOND, SimTime};
 use crate::state::network::HostNetwork;
 use crate::state::request_stats::{Cause, RequestResult};
 
@@ -191,7 +191,7 @@ impl Traffic {
         {
             let round_trip_ns = latency_ns.saturating_mul(2);
             let times = AcceptedTimes {
-                accepted_ns: now_ns,
+                accepted_at: SimTime(now_ns),
                 done_ns,
                 network_ns: round_trip_ns,
             };

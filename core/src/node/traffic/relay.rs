@@ -83,7 +83,7 @@ impl Traffic {
         let id = self.scheduled_count;
         self.schedule(times.done_ns, ScheduledAction::Work(id), *attempt);
         let timeout = ScheduleKey {
-            at_ns: self.deadline_ns(attempt).max(times.accepted_ns),
+            at_ns: self.deadline_ns(attempt).max(times.accepted_at.0),
             sequence: self.scheduled_count,
         };
         self.schedule(timeout.at_ns, ScheduledAction::GiveUp(id), *attempt);
@@ -95,7 +95,7 @@ impl Traffic {
             },
             path,
             handling,
-            accepted_ns: times.accepted_ns,
+            accepted_ns: times.accepted_at.0,
             network_ns: times.network_ns,
             next_call: 0,
             call_count: 0,

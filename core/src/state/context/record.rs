@@ -143,7 +143,7 @@ impl Record {
             | RecordKind::Expectation { seen: message, .. } => *message = message.masked(mask),
             RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. } => match change {
                 Change::Task(Delta::Created(task) | Delta::Deleted(task)) => {
-                    mask_task_error(mask, task)
+                    mask_task_error(mask, task);
                 }
                 Change::Task(Delta::Updated { old, new }) => {
                     mask_task_error(mask, old);
