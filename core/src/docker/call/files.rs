@@ -54,8 +54,8 @@ impl DryRun {
         self.watched_line(line, client, &mut |_, _| {})
     }
 
-    /// Like [`Self::line`]. `observe` gets each call of a program, and the client as that program
-    /// finds it.
+    /// Runs a line and returns the files that it reads, like [`Self::line`]. `observe` gets each
+    /// call of a program, and the client as that program finds it.
     pub(crate) fn watched_line(
         &mut self,
         line: &Line,
@@ -79,13 +79,15 @@ impl DryRun {
                     caller.stand_in(client.hostname(), &call.shell);
                     caller.set_files(files.clone());
                     observe(&call, &caller);
+                    // `-` stands for standard input.
                     for name in read_by_call(call, &caller).iter().filter(|it| *it != "-") {
-                        names.extend(self.on_disk(caller.directory(), name));
+                        names.extend(self.map_to_disk(caller.directory(), name));
                     }
                     // The program is taken to succeed without output.
                     process.resume(&mut files, "", "", 0);
                 }
                 ProcessStep::Sleep(_) => {}
+                // `watch` only repeats itself from here on.
                 ProcessStep::Watch(_) => break,
                 ProcessStep::Ended => {
                     client.keep_shell(process.shell().clone());
@@ -105,15 +107,15 @@ impl DryRun {
             let is_present_folder =
                 name.ends_with('/') && files.is_directory(&absolute(&directory, &name));
             if !is_present_folder {
-                names.extend(self.on_disk(&directory, &name));
+                names.extend(self.map_to_disk(&directory, &name));
             }
         }
         names
     }
 
-    /// The names on the disk for a name in a directory of a machine. None in the machine's own
-    /// directories.
-    fn on_disk(&mut self, directory: &str, name: &str) -> Vec<String> {
+    /// Maps a name in a directory of a machine to the names that it may have on the user's disk,
+    /// and records those that are folders. Empty if the directory has no counterpart there.
+    fn map_to_disk(&mut self, directory: &str, name: &str) -> Vec<String> {
         // The state of a real engine must not get into a session.
         if below(&absolute(directory, name), "/var/lib/docker/swarm").is_some() {
             return Vec::new();

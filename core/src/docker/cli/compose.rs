@@ -37,6 +37,7 @@ pub(crate) enum ComposeVerb {
 }
 
 impl ComposeCommand {
+    /// Parses the words after `compose`. `global_flags` are docker's own, which come before it.
     pub(super) fn read(global_flags: &[String], arguments: &[String]) -> Result<Self, String> {
         // With `+`, the options end at the name of the command.
         let common = read_options("+ -f|--file= -p|--project-name=", arguments)?;

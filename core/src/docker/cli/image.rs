@@ -58,6 +58,7 @@ pub enum ImageCommand {
 }
 
 impl ImageCommand {
+    /// Parses the flags and arguments of the command `name`.
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         if let Some(flag) = NOT_SIMULATED.iter().find(|flag| matches.changed(flag)) {
             return Err(CommandOutput::not_simulated(format!(
@@ -105,6 +106,7 @@ impl ImageCommand {
                 password_stdin: matches.flag("password-stdin"),
             },
             "logout" => Self::Logout { server: arg(0) },
+            // Only `image ls` and `images` remain.
             _ => Self::read_ls(matches)?,
         })
     }

@@ -145,12 +145,13 @@ pub fn parse(words: &[String]) -> Result<DockerCommand, CommandOutput> {
     };
     // An error of the client does not depend on the cluster.
     invocation(words)
-        .and_then(typed)
+        .and_then(parse_invocation)
         .map_err(CommandOutput::as_mistake)
 }
 
-/// Gives a command its type.
-fn typed(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
+/// Passes the flags and arguments to the parser of their command. A command without a parser
+/// becomes [`DockerCommand::Other`].
+fn parse_invocation(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
     let matches = &invocation.matches;
     Ok(match invocation.path.as_slice() {
         ["service", name] => DockerCommand::Service(service::ServiceCommand::read(name, matches)?),
@@ -178,6 +179,7 @@ fn typed(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
         ["stack", name] => DockerCommand::Stack(stack::StackCommand::read(name, matches)?),
         ["secret", name] => DockerCommand::Secret(data_object::DataCommand::read(name, matches)?),
         ["events"] | ["system", "events"] => DockerCommand::Events(events::Events::read(matches)?),
+        // The first argument is the name of the `--format` template in error messages.
         ["info"] | ["system", "info"] => DockerCommand::Info(EngineFormat::read("", matches)?),
         ["version"] => DockerCommand::Version(EngineFormat::read("version", matches)?),
         ["container", name] | [name] => {
@@ -223,11 +225,11 @@ pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> 
         return Err(help_command(&matches.args));
     }
     if !spec.children.is_empty() {
-        return Err(group_alone(spec, &name, &matches));
+        return Err(missing_subcommand_output(spec, &name, &matches));
     }
-    if let Some((complaint, verb)) = spec.args.complaint(matches.args.len()) {
+    if let Some((complaint, help_verb)) = spec.args.complaint(matches.args.len()) {
         let message = format!("docker: '{name}' {complaint}");
-        return Err(CommandOutput::misused(&message, &name, spec, verb));
+        return Err(CommandOutput::misused(&message, &name, spec, help_verb));
     }
 
     Ok(Invocation {
@@ -298,7 +300,7 @@ fn read_flags(
 }
 
 /// The output of a group of commands without a valid subcommand.
-fn group_alone(spec: &CommandSpec, path: &str, matches: &Matches) -> CommandOutput {
+fn missing_subcommand_output(spec: &CommandSpec, path: &str, matches: &Matches) -> CommandOutput {
     let Some(word) = matches.args.first() else {
         if spec.name == ROOT.name && matches.flag("version") {
             return CommandOutput::printed(format!(

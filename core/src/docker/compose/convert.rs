@@ -372,9 +372,9 @@ fn references(
             return Err(undefined(kind, &key, Some(reference.span), objects.keys()));
         };
 
-        let text_or = |key: &str, default: &str| {
-            let text = reference.at(key).text();
-            text.unwrap_or(default).to_owned()
+        let text_or = |field: &str, fallback: &str| {
+            let text = reference.at(field).text();
+            text.unwrap_or(fallback).to_owned()
         };
         let mode = reference.count_of("mode");
         converted.push(FileReference {
@@ -410,6 +410,7 @@ fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {
     }
 }
 
+/// Converts an item of a service's `volumes`, which is in the long form by now.
 fn mount(stack: &str, volume: &ComposeNode, config: &StackConfig) -> Result<Mount, ConvertError> {
     let kind = mount_type(volume)?;
     let key = volume.text_of("source");

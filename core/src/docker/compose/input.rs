@@ -24,6 +24,7 @@ pub(super) struct ComposeInput {
 }
 
 impl ComposeInput {
+    /// Decodes a file, refuses control characters, and inserts the guards for the parser.
     pub(super) fn new(file: &str) -> Result<Self, ComposeError> {
         if file.len() > BYTES_MAX {
             return Err(ComposeError::new(format!(

@@ -82,6 +82,8 @@ pub(super) fn interpolate<'v>(
     result
 }
 
+/// Replaces the variables in every string at or below `node`. `path` has the keys that lead to the
+/// node, with `[]` for an item of a list.
 fn walk<'v>(
     node: &mut ComposeNode,
     path: &mut Vec<String>,

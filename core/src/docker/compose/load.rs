@@ -410,7 +410,7 @@ fn environment(
         let name = absolute(context.directory, &file);
         let at_files = |why: String| ComposeError::at(files.span, why);
         let content = context.client.read(&name).map_err(at_files)?;
-        env_file(content, context.client, &mut from_files).map_err(at_files)?;
+        read_env_file_into(content, context.client, &mut from_files).map_err(at_files)?;
     }
 
     let declared = from_files.into_iter().chain(pairs(node.at("environment")));
@@ -426,8 +426,9 @@ fn environment(
     Ok(resolved.collect_tree())
 }
 
-/// Adds the `KEY=VALUE` lines of an env file to `variables` (docker/cli `opts/file.go`).
-pub(crate) fn env_file(
+/// Adds the `KEY=VALUE` lines of an env file to `variables` (docker/cli `opts/file.go`). The map
+/// allows variables without a value, but an env file never adds one.
+pub(crate) fn read_env_file_into(
     content: &str,
     client: &HostShells,
     variables: &mut BTreeMap<String, Option<String>>,
@@ -578,9 +579,10 @@ fn load_object(
     } else if matches!(kind, "network" | "volume") {
         // Docker keeps extensions only for external objects.
         if let ComposeValue::Map(entries) = &mut object.data {
-            entries.retain(|entry| map.keys.iter().any(|key| key.name == entry.key));
+            entries.retain(|field| map.keys.iter().any(|known| known.name == field.key));
         }
     } else if object.get("driver").is_some() {
+        // A secret or config takes its content either from a driver or from a file.
         if object.get("file").is_some() {
             return Err(refuse(format!(
                 "{kind} {key}: {kind}.driver and {kind}.file conflict; only use {kind}.driver"

@@ -99,6 +99,7 @@ fn is_same_port(a: &WrittenPort, b: &WrittenPort) -> bool {
         && (a.published > 0 || a.target == b.target)
 }
 
+/// Merges the mapping `over` of a later file into `base`, key by key.
 fn merge_map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
     let (ComposeValue::Map(entries), ComposeValue::Map(later)) = (&mut base.data, over.data) else {
         return;

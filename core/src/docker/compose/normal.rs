@@ -209,6 +209,7 @@ impl Normalizer<'_> {
         })
     }
 
+    /// Converts a value to the canonical shape of its `form`.
     fn form(&mut self, form: Form, node: &ComposeNode, schema: &Schema) -> ComposeValue {
         match form {
             Form::Unread => ComposeValue::Null,
@@ -228,6 +229,7 @@ impl Normalizer<'_> {
                 resolve(&ratio.unwrap_or_default().to_string())
             }
             Form::Bytes => self.bytes(node),
+            // A string is short for a mapping with only the first key.
             Form::Short(map) => match (node.text(), map.keys.first()) {
                 (Some(text), Some(key)) if !text.is_empty() => {
                     ComposeValue::Map(vec![ComposeEntry::new(key.name, node.clone())])

@@ -180,6 +180,8 @@ impl StackOutline {
             .try_fold(self.root.as_ref()?, |node, key| node.get(key))?
             .entry(last)?;
 
+        // A value is a list or a mapping, so at most one of the two loops runs. List items that are
+        // no strings are written as the short form of a mount.
         let mut items = Vec::new();
         let mut item_lines = Vec::new();
         for item in entry.value.items() {

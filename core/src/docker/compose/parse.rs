@@ -204,7 +204,7 @@ impl ComposeParser<'_> {
         }
 
         let event = self.next()?;
-        let root = self.node(event)?;
+        let root = self.read_node(event)?;
 
         let end = self.next()?.start_mark;
         let end = self.span(end, end);
@@ -217,9 +217,9 @@ impl ComposeParser<'_> {
     }
 
     /// Reads the value that starts with this event.
-    fn node(&mut self, event: Event) -> Result<ComposeNode, ComposeError> {
+    fn read_node(&mut self, event: Event) -> Result<ComposeNode, ComposeError> {
         let mut span = self.span(event.start_mark, event.end_mark);
-        self.count(span, self.open.len(), 0)?;
+        self.count_against_limits(span, self.open.len(), 0)?;
 
         let is_mapping = matches!(event.data, EventData::MappingStart { .. });
         let (anchor, closing_bracket) = match event.data {
@@ -230,9 +230,10 @@ impl ComposeParser<'_> {
                 (anchor, (style == SequenceStyle::Flow).then_some(']'))
             }
             EventData::Alias { anchor } => return self.alias(&anchor, span),
-            _ => return self.scalar(event, span),
+            _ => return self.read_scalar(event, span),
         };
         if let Some(anchor) = &anchor {
+            // The anchor has no value until its collection ends.
             self.anchors.insert(anchor.clone(), None);
         }
 
@@ -247,20 +248,20 @@ impl ComposeParser<'_> {
             if matches!(event.data, EventData::MappingEnd | EventData::SequenceEnd) {
                 break self.span(event.end_mark, event.end_mark).end;
             }
-            children.push(self.node(event)?);
+            children.push(self.read_node(event)?);
         };
         self.open.pop();
 
         let data = if is_mapping {
-            self.mapping(children, duplicates_before)
+            self.build_mapping(children, duplicates_before)
         } else {
             ComposeValue::List(children)
         };
-        Ok(self.anchored(anchor, ComposeNode { data, span }))
+        Ok(self.register_anchor(anchor, ComposeNode { data, span }))
     }
 
     /// Stores a value under its anchor, if it has one, and returns the value.
-    fn anchored(&mut self, anchor: Option<String>, node: ComposeNode) -> ComposeNode {
+    fn register_anchor(&mut self, anchor: Option<String>, node: ComposeNode) -> ComposeNode {
         if let Some(anchor) = anchor {
             self.anchors.insert(anchor, Some(node.clone()));
         }
@@ -285,7 +286,12 @@ impl ComposeParser<'_> {
     }
 
     /// Counts one value against the limits on the tree.
-    fn count(&mut self, span: Span, depth: usize, text_bytes: usize) -> Result<(), ComposeError> {
+    fn count_against_limits(
+        &mut self,
+        span: Span,
+        depth: usize,
+        text_bytes: usize,
+    ) -> Result<(), ComposeError> {
         self.nodes += 1;
         self.text_bytes += text_bytes;
 
@@ -316,9 +322,9 @@ impl ComposeParser<'_> {
         span: Span,
         depth: usize,
     ) -> Result<(), ComposeError> {
-        self.count(span, depth, node.text().map_or(0, str::len))?;
+        self.count_against_limits(span, depth, node.text().map_or(0, str::len))?;
         for entry in node.entries() {
-            self.count(span, depth, entry.key.len())?;
+            self.count_against_limits(span, depth, entry.key.len())?;
             self.count_all(&entry.value, span, depth + 1)?;
         }
         for item in node.items() {
@@ -327,7 +333,8 @@ impl ComposeParser<'_> {
         Ok(())
     }
 
-    fn scalar(&mut self, event: Event, span: Span) -> Result<ComposeNode, ComposeError> {
+    /// Reads a scalar. Its type comes from its tag, or from its spelling if it has no quotes.
+    fn read_scalar(&mut self, event: Event, span: Span) -> Result<ComposeNode, ComposeError> {
         let EventData::Scalar {
             anchor,
             tag,
@@ -367,12 +374,16 @@ impl ComposeParser<'_> {
             let value = node.printed().unwrap_or_default();
             self.note_not_json(span, &format!("value: {value}"));
         }
-        Ok(self.anchored(anchor, node))
+        Ok(self.register_anchor(anchor, node))
     }
 
     /// Makes a mapping of alternating keys and values. `duplicates_before` is the number of
     /// duplicate keys that the file has before the mapping.
-    fn mapping(&mut self, children: Vec<ComposeNode>, duplicates_before: usize) -> ComposeValue {
+    fn build_mapping(
+        &mut self,
+        children: Vec<ComposeNode>,
+        duplicates_before: usize,
+    ) -> ComposeValue {
         let mut entries = Vec::new();
         let mut merge_value = None;
         let mut repeated_keys = Vec::new();
@@ -420,7 +431,8 @@ impl ComposeParser<'_> {
             return self.reject(span, why);
         }
 
-        // At the top level, docker takes only a mapping with string keys for a mapping.
+        // Docker refuses a top level with other keys than strings. `parse` reports null with the
+        // same error.
         if has_non_string_key && self.open.is_empty() {
             return ComposeValue::Null;
         }

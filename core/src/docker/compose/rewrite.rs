@@ -49,7 +49,7 @@ pub(crate) fn rewrite(text: &str, edits: &[TreeEdit<'_>]) -> Option<String> {
             comments: comments(&text, &root),
             style: &style,
         };
-        let splice = editor.mend(&root, &wanted)?;
+        let splice = editor.next_map_edit(&root, &wanted)?;
         // Give up on a range for which `replace_range` would panic.
         text.get(splice.range.clone())?;
         text.replace_range(splice.range, &splice.text);
@@ -150,8 +150,9 @@ struct TextEditor<'t> {
 }
 
 impl TextEditor<'_> {
-    /// Mends the first difference in a mapping that is written at its own place.
-    fn mend(&self, node: &ComposeNode, wanted: &ComposeNode) -> Option<Splice> {
+    /// Returns the text edit that removes the first difference between a mapping and `wanted`.
+    /// `node` must not be an alias. `None` if they are equal, or if no edit is found.
+    fn next_map_edit(&self, node: &ComposeNode, wanted: &ComposeNode) -> Option<Splice> {
         let changed = node
             .entries()
             .iter()
@@ -174,17 +175,19 @@ impl TextEditor<'_> {
             return self.add_entry(node, &entry.key, new);
         }
 
+        // An edit inside the value keeps more of the text than replacing it does.
         let inside = match (&old.data, &new.data) {
             _ if is_alias(entry) => None,
-            (ComposeValue::Map(_), ComposeValue::Map(_)) => self.mend(old, new),
-            (ComposeValue::List(_), ComposeValue::List(items)) => self.mend_list(old, items),
+            (ComposeValue::Map(_), ComposeValue::Map(_)) => self.next_map_edit(old, new),
+            (ComposeValue::List(_), ComposeValue::List(items)) => self.next_list_edit(old, items),
             _ => None,
         };
         inside.or_else(|| self.replace_value(node, entry, new))
     }
 
-    /// Adds, replaces or removes the first item in which a list differs from the wanted one.
-    fn mend_list(&self, list: &ComposeNode, wanted: &[ComposeNode]) -> Option<Splice> {
+    /// Returns the text edit that adds, replaces or removes the first item in which a list differs
+    /// from `wanted`. `None` if that item cannot be edited in place.
+    fn next_list_edit(&self, list: &ComposeNode, wanted: &[ComposeNode]) -> Option<Splice> {
         let items = list.items();
         let index = items
             .iter()

@@ -204,7 +204,7 @@ pub(super) fn validate(root: &ComposeNode, minor: u8, schema: Schema) -> Result<
         mistakes: Vec::new(),
         score: 0,
     };
-    check.value(root, root.span, schema);
+    check.check_value(root, root.span, schema);
 
     let mut reported: Option<SchemaError> = None;
     for mistake in check.mistakes {
@@ -227,7 +227,7 @@ struct SchemaCheck {
 }
 
 impl SchemaCheck {
-    fn mistake(&mut self, span: Span, message: impl Into<String>, help: Option<String>) {
+    fn report(&mut self, span: Span, message: impl Into<String>, help: Option<String>) {
         self.score -= ERROR_PENALTY;
         self.mistakes.push(SchemaError {
             path: self.path.clone(),
@@ -238,7 +238,7 @@ impl SchemaCheck {
         });
     }
 
-    fn wrong_type(&mut self, node: &ComposeNode, span: Span, expected: &[Type]) {
+    fn report_wrong_type(&mut self, node: &ComposeNode, span: Span, expected: &[Type]) {
         let words: Vec<&str> = expected.iter().map(|kind| kind.word()).collect();
         let words = match words.as_slice() {
             [others @ .., last] if !others.is_empty() => format!("{} or {last}", others.join(", ")),
@@ -256,7 +256,8 @@ impl SchemaCheck {
     }
 
     /// Validates a value. Its errors are reported at `span`.
-    fn value(&mut self, node: &ComposeNode, span: Span, schema: Schema) {
+    fn check_value(&mut self, node: &ComposeNode, span: Span, schema: Schema) {
+        // A value of a fitting type earns points, which decide between alternatives.
         let is_checked = match schema {
             Schema::Any | Schema::Unchecked(_) | Schema::As(..) => false,
             Schema::Either(_) => true,
@@ -271,25 +272,25 @@ impl SchemaCheck {
 
         match schema {
             Schema::Any | Schema::Unchecked(_) => {}
-            Schema::As(_, schema) => self.value(node, span, *schema),
+            Schema::As(_, schema) => self.check_value(node, span, *schema),
             Schema::Is(types) => {
                 if !types.iter().any(|kind| kind.fits(&node.data)) {
-                    self.wrong_type(node, span, types);
+                    self.report_wrong_type(node, span, types);
                 }
             }
-            Schema::Duration => self.duration(node, span),
-            Schema::OneOf(words) => self.one_of(node, span, words),
-            Schema::Size => self.size(node, span),
-            Schema::Port(kind) => self.port(node, span, kind),
-            Schema::List(item, repeats) => self.list(node, span, item, repeats),
-            Schema::Map(map) => self.map(node, span, map),
-            Schema::Either(schemas) => self.either(node, span, schemas),
+            Schema::Duration => self.check_duration(node, span),
+            Schema::OneOf(words) => self.check_one_of(node, span, words),
+            Schema::Size => self.check_size(node, span),
+            Schema::Port(kind) => self.check_port(node, span, kind),
+            Schema::List(item, repeats) => self.check_list(node, span, item, repeats),
+            Schema::Map(map) => self.check_map(node, span, map),
+            Schema::Either(schemas) => self.check_either(node, span, schemas),
         }
     }
 
-    fn duration(&mut self, node: &ComposeNode, span: Span) {
+    fn check_duration(&mut self, node: &ComposeNode, span: Span) {
         let Some(text) = node.text() else {
-            self.wrong_type(node, span, &[Type::Text]);
+            self.report_wrong_type(node, span, &[Type::Text]);
             if let Some(mistake) = self.mistakes.last_mut() {
                 mistake.help = Some(advice::DURATION.to_owned());
             }
@@ -298,13 +299,13 @@ impl SchemaCheck {
 
         if parse_duration(text.strip_prefix('-').unwrap_or(text)).is_err() {
             let help = Some(advice::DURATION.to_owned());
-            self.mistake(span, "Does not match format 'duration'", help);
+            self.report(span, "Does not match format 'duration'", help);
         }
     }
 
-    fn one_of(&mut self, node: &ComposeNode, span: Span, words: &[&str]) {
+    fn check_one_of(&mut self, node: &ComposeNode, span: Span, words: &[&str]) {
         let Some(text) = node.text() else {
-            return self.wrong_type(node, span, &[Type::Text]);
+            return self.report_wrong_type(node, span, &[Type::Text]);
         };
 
         if !words.contains(&text) {
@@ -312,21 +313,21 @@ impl SchemaCheck {
             let quoted: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect();
             let choices = quoted.join(", ");
             let message = format!("{{path}} must be one of the following: {choices}");
-            self.mistake(span, message, help);
+            self.report(span, message, help);
         }
     }
 
-    fn size(&mut self, node: &ComposeNode, span: Span) {
+    fn check_size(&mut self, node: &ComposeNode, span: Span) {
         if !Type::Integer.fits(&node.data) {
-            self.wrong_type(node, span, &[Type::Integer]);
+            self.report_wrong_type(node, span, &[Type::Integer]);
         } else if matches!(node.data, ComposeValue::Int(size) if size < 0) {
-            self.mistake(span, "Must be greater than or equal to 0", None);
+            self.report(span, "Must be greater than or equal to 0", None);
         }
     }
 
-    fn port(&mut self, node: &ComposeNode, span: Span, kind: Type) {
+    fn check_port(&mut self, node: &ComposeNode, span: Span, kind: Type) {
         if !kind.fits(&node.data) {
-            return self.wrong_type(node, span, &[kind]);
+            return self.report_wrong_type(node, span, &[kind]);
         }
 
         // A float is refused later, when the file is normalised.
@@ -334,12 +335,12 @@ impl SchemaCheck {
             || node.printed().is_some_and(|text| is_port_spec(&text));
         if !is_valid {
             let help = Some(advice::PORT.to_owned());
-            self.mistake(span, "Does not match format 'ports'", help);
+            self.report(span, "Does not match format 'ports'", help);
         }
     }
 
     /// If no alternative is valid, reports the errors of the first one with the best score.
-    fn either(&mut self, node: &ComposeNode, span: Span, schemas: &[Schema]) {
+    fn check_either(&mut self, node: &ComposeNode, span: Span, schemas: &[Schema]) {
         let mut best: Option<Self> = None;
         for &schema in schemas {
             let mut check = Self {
@@ -348,7 +349,7 @@ impl SchemaCheck {
                 mistakes: Vec::new(),
                 score: 0,
             };
-            check.value(node, span, schema);
+            check.check_value(node, span, schema);
             if check.mistakes.is_empty() {
                 return;
             }
@@ -363,40 +364,47 @@ impl SchemaCheck {
         }
     }
 
-    fn list(&mut self, node: &ComposeNode, span: Span, item_schema: &Schema, repeats: Repeats) {
+    fn check_list(
+        &mut self,
+        node: &ComposeNode,
+        span: Span,
+        item_schema: &Schema,
+        repeats: Repeats,
+    ) {
         let ComposeValue::List(items) = &node.data else {
-            return self.wrong_type(node, span, &[Type::List]);
+            return self.report_wrong_type(node, span, &[Type::List]);
         };
         if repeats == Repeats::Refused {
-            self.unique(items);
+            self.check_unique(items);
         }
 
         for (index, item) in items.iter().enumerate() {
             self.path.push(index.to_string());
-            self.value(item, item.span, *item_schema);
+            self.check_value(item, item.span, *item_schema);
             self.path.pop();
         }
     }
 
     /// Reports the first item that repeats an earlier one.
-    fn unique(&mut self, items: &[ComposeNode]) {
+    fn check_unique(&mut self, items: &[ComposeNode]) {
         for (later, item) in items.iter().enumerate() {
             if let Some(earlier) = items[..later].iter().position(|other| same(item, other)) {
                 let message = format!("array items[{earlier},{later}] must be unique");
-                self.mistake(item.span, message, None);
+                self.report(item.span, message, None);
                 return;
             }
         }
     }
 
-    fn map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
+    /// Validates a mapping: first its required keys, then unknown keys, then the values.
+    fn check_map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
         let ComposeValue::Map(entries) = &node.data else {
-            return self.instead_of_map(node, span, map);
+            return self.report_non_map(node, span, map);
         };
 
         for key in map.required {
             if node.get(key).is_none() {
-                self.mistake(span, format!("{key} is required"), None);
+                self.report(span, format!("{key} is required"), None);
             } else {
                 self.score += KEY_POINTS;
             }
@@ -410,21 +418,22 @@ impl SchemaCheck {
                 None => {
                     let message = format!("Additional property {} is not allowed", entry.key);
                     let help = advice::unknown_key(map, &entry.key, self.minor);
-                    self.mistake(entry.key_span, message, help);
+                    self.report(entry.key_span, message, help);
                 }
             }
         }
 
         for (entry, schema) in allowed {
+            // Without fixed keys, every allowed key counts as the match of a pattern.
             if map.keys.is_empty() {
                 self.score += KEY_POINTS;
             }
-            self.entry(entry, schema);
+            self.check_entry(entry, schema);
         }
     }
 
     /// Validates a value of another type where a mapping is expected.
-    fn instead_of_map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
+    fn report_non_map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
         if map.or.iter().any(|kind| kind.fits(&node.data)) {
             return;
         }
@@ -435,16 +444,16 @@ impl SchemaCheck {
         if map.or == [Type::Bool] {
             types.reverse();
         }
-        self.wrong_type(node, span, &types);
+        self.report_wrong_type(node, span, &types);
     }
 
-    fn entry(&mut self, entry: &ComposeEntry, schema: Schema) {
+    fn check_entry(&mut self, entry: &ComposeEntry, schema: Schema) {
         let span = match entry.value.data {
             ComposeValue::Map(_) | ComposeValue::List(_) => entry.key_span,
             _ => entry.value.span,
         };
         self.path.push(entry.key.clone());
-        self.value(&entry.value, span, schema);
+        self.check_value(&entry.value, span, schema);
         self.path.pop();
     }
 

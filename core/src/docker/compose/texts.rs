@@ -313,6 +313,7 @@ impl TextReader<'_> {
         }
     }
 
+    /// Records a scalar as it is written and as it expands, with the variables that it uses.
     fn add_scalar(&mut self, node: &ComposeNode, path: &[String]) {
         let written = node.printed().unwrap_or_default();
         let mut variables = Vec::new();
@@ -326,6 +327,7 @@ impl TextReader<'_> {
                 });
             },
         );
+        // For a syntax error, unlike a missing variable, the invalid part is the whole text.
         let is_refused = invalid_part.as_ref() == Some(&written);
 
         let mut unset = Vec::new();

@@ -19,7 +19,7 @@ use crate::docker::cli::service::{
     ServiceCreate, ServiceLs, ServicePs, ServiceRm, ServiceScale, scaled,
 };
 use crate::docker::cli::values::ListFilter;
-use crate::docker::compose::env_file;
+use crate::docker::compose::read_env_file_into;
 use crate::manager::control::{self, Refusal};
 use crate::shell::HostShells;
 use crate::state::context::Context;
@@ -97,7 +97,7 @@ fn read_env_files(
         // Line by line, because the order of the file is kept.
         for line in client.read(name).map_err(refused)?.lines() {
             let mut variable = BTreeMap::new();
-            env_file(line, client, &mut variable).map_err(|why| {
+            read_env_file_into(line, client, &mut variable).map_err(|why| {
                 let why = why.trim_start_matches("poorly formatted environment: ");
                 refused(format!("invalid env file ({name}): {why}"))
             })?;
@@ -252,6 +252,7 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> CommandO
         Ok(filters) => filters,
         Err(refusal) => return refusal.into(),
     };
+    // The arguments are sent as `service` filters, so `--filter service=` adds to them.
     services.extend(filters.services());
     services.order();
     services.dedup();
@@ -284,7 +285,8 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
         match scale_one(context, name, count) {
             Ok(id) => {
                 let _ = writeln!(printed.stdout, "{name} scaled to {count}");
-                waits.push(Wait::new(id, name.clone(), false));
+                let quiet = false;
+                waits.push(Wait::new(id, name.clone(), quiet));
             }
             Err(why) => errors.push(why.after(name)),
         }

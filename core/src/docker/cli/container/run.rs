@@ -2,7 +2,7 @@
 
 use crate::base::collections::CollectTree as _;
 use crate::docker::cli::flags::Matches;
-use crate::docker::cli::service::{health, key_values};
+use crate::docker::cli::service::{apply_health_flags, key_values};
 use crate::docker::cli::values::{FlagValue, port_spec};
 use crate::docker::cli::{CommandOutput, EXIT_CLIENT_ERROR};
 use crate::state::api::{
@@ -118,9 +118,10 @@ pub(crate) fn is_missing_program(error: &str) -> bool {
     error.contains("error during container init: exec: ")
 }
 
+/// Returns the `Config` of the Engine API: the settings that do not depend on the host.
 fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
     let mut healthcheck = None;
-    health(matches, &mut healthcheck)?;
+    apply_health_flags(matches, &mut healthcheck)?;
     if matches.int("health-retries").is_some_and(i64::is_negative) {
         return Err(CommandOutput::refused(
             "--health-retries cannot be negative",
@@ -308,6 +309,7 @@ fn host_port(range: &[PortConfig]) -> String {
     }
 }
 
+/// Adds an endpoint for each `--network`. The first network also becomes the network mode.
 fn add_networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
     // `--ip` and similar flags apply to the first network.
     let mut first_endpoint = Some(endpoint(matches, "network-alias"));

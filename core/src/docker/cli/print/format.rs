@@ -162,6 +162,7 @@ impl RowRenderer<'_> {
     }
 }
 
+/// Renders the rows of a list. `quiet` reduces the default table to the ids.
 fn print_rows(
     kind: &RowKind,
     rows: &mut dyn Iterator<Item = RowFields>,

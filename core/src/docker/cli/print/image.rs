@@ -103,6 +103,7 @@ fn repositories_and_tags(image: &ImageSummary) -> Vec<(&str, &str)> {
     names
 }
 
+/// Returns the row for one name of an image.
 fn image_row(
     image: &ImageSummary,
     repository: &str,

@@ -41,7 +41,7 @@ fn print(
     let mut text = String::new();
     match format {
         InspectFormat::Json | InspectFormat::Pretty => {
-            text = indented(&format!("[{}]", objects.join(",")));
+            text = indent_json(&format!("[{}]", objects.join(",")));
             text.push('\n');
         }
         InspectFormat::JsonLine => {
@@ -62,7 +62,7 @@ fn print(
 }
 
 /// JSON with a value on each line, as Go indents it.
-fn indented(json: &str) -> String {
+fn indent_json(json: &str) -> String {
     let mut text = String::with_capacity(json.len() * 2);
     let mut depth = 0_usize;
 
@@ -127,6 +127,6 @@ mod tests {
         let mut bytes = Vec::new();
         let mut serializer = serde_json::Serializer::with_formatter(&mut bytes, indent);
         value.serialize(&mut serializer).expect("memory");
-        assert_eq!(indented(json), String::from_utf8_lossy(&bytes));
+        assert_eq!(indent_json(json), String::from_utf8_lossy(&bytes));
     }
 }

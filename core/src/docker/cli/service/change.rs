@@ -93,7 +93,7 @@ impl ServiceFlags {
 
         // Unlike `create`, `update` ignores `--health-start-interval`, sorts the mounts, and
         // repeats items of lists.
-        spec::health(matches, &mut task.container.healthcheck)?;
+        spec::apply_health_flags(matches, &mut task.container.healthcheck)?;
         if !matches.changed_family("mount") {
             task.container.mounts.clone_from(&old.task.container.mounts);
         }
@@ -103,6 +103,8 @@ impl ServiceFlags {
         Ok(new)
     }
 
+    /// Returns the mode after the change. `--mode` keeps the old counts if it names the old mode.
+    /// Without it, `--replicas` and `--max-concurrent` change the counts.
     fn mode(&self, old: ServiceMode) -> Result<ServiceMode, CommandOutput> {
         let matches = &self.matches;
         if matches.changed("mode") {
@@ -142,7 +144,7 @@ fn check_values(matches: &Matches) -> Result<(), CommandOutput> {
     let mut empty = ServiceSpec::default();
     check_swap("update", matches)?;
     spec::apply(matches, &mut empty)?;
-    spec::endpoint_mode(matches.text("endpoint-mode"), &mut empty)?;
+    spec::set_endpoint_mode(matches.text("endpoint-mode"), &mut empty)?;
     create::mode(&matches.clone().without("max-concurrent"))?;
     Ok(())
 }

@@ -60,7 +60,9 @@ impl ServiceCreate {
 
         // The engine reports the errors from here on, not the client.
         let endpoint_mode = matches.text("endpoint-mode").map(|it| it.to_lowercase());
-        spec::endpoint_mode(endpoint_mode, &mut spec)?;
+        spec::set_endpoint_mode(endpoint_mode, &mut spec)?;
+
+        // The form records which optional parts of the spec the client sends.
         let always_sent =
             SpecForm::of(&|it| !matches!(it, SpecPart::Privileges | SpecPart::RestartWindow));
         let form = spec::form_after(matches, &spec, always_sent);
@@ -90,6 +92,7 @@ const MAX_PER_NODE_ERROR: &str =
 pub(super) const CONCURRENT_ERROR: &str =
     "max-concurrent can only be used with replicated-job mode";
 
+/// Reads `--mode` with its counts, and refuses the flags that do not apply to that mode.
 pub(super) fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
     let word = matches
         .text("mode")

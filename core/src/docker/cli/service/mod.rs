@@ -24,7 +24,7 @@ pub use ps::ServicePs;
 pub use rm::ServiceRm;
 pub use rollback::ServiceRollback;
 pub use scale::{ServiceScale, scaled};
-pub(super) use spec::health;
+pub(super) use spec::apply_health_flags;
 pub(super) use spec::key_values;
 pub use update::ServiceUpdate;
 

@@ -88,7 +88,7 @@ fn sets_part(matches: &Matches, spec: &ServiceSpec, part: SpecPart) -> bool {
 }
 
 /// Sets the endpoint mode. Only `create` converts the word to lower case before.
-pub(super) fn endpoint_mode(
+pub(super) fn set_endpoint_mode(
     word: Option<String>,
     spec: &mut ServiceSpec,
 ) -> Result<(), CommandOutput> {
@@ -101,6 +101,7 @@ pub(super) fn endpoint_mode(
     Ok(())
 }
 
+/// Copies the flags that were given into the container spec.
 fn set_container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), CommandOutput> {
     let set = |name: &str, field: &mut String| {
         if let Some(text) = matches.text(name) {
@@ -137,7 +138,7 @@ fn set_container(matches: &Matches, container: &mut ContainerSpec) -> Result<(),
     }
 
     set_capabilities(matches, runtime);
-    health(matches, &mut container.healthcheck)
+    apply_health_flags(matches, &mut container.healthcheck)
 }
 
 /// The words of the last use of a flag that takes a command line.
@@ -169,7 +170,7 @@ pub(super) fn check_health(matches: &Matches) -> Result<(), CommandOutput> {
 }
 
 /// Applies `--no-healthcheck` or the `--health-*` flags to a health check.
-pub(in crate::docker::cli) fn health(
+pub(in crate::docker::cli) fn apply_health_flags(
     matches: &Matches,
     health: &mut Option<HealthConfig>,
 ) -> Result<(), CommandOutput> {
@@ -307,7 +308,8 @@ fn set_restart_policy(matches: &Matches, task: &mut TaskSpec) -> Result<(), Comm
     Ok(())
 }
 
-/// One flag of the family sets the whole config, with defaults for the rest.
+/// Applies the `--update-*` or `--rollback-*` flags; `family` is their prefix. Any of them creates
+/// a missing config, with defaults for the other settings.
 fn set_update_config(
     matches: &Matches,
     family: &str,

@@ -104,7 +104,7 @@ impl ServiceUpdate {
 
         let flags = &self.flags;
         let mut spec = current.clone();
-        spec::endpoint_mode(flags.text("endpoint-mode"), &mut spec)?;
+        spec::set_endpoint_mode(flags.text("endpoint-mode"), &mut spec)?;
         // The client accepts this flag and does not read it (`updateHealthcheck`).
         spec::apply(&flags.clone().without("health-start-interval"), &mut spec)?;
         change_labels(flags, "label", &mut spec.annotations.labels);

@@ -1,7 +1,7 @@
 //! Requests for generic resources: `gpu=2` (`cli/command/service/generic_resource_opts.go`,
 //! swarmkit `api/genericresource/parse.go`).
 
-use super::number::unsigned;
+use super::number::parse_unsigned;
 use crate::base::collections::StableSort as _;
 use crate::state::model::GenericRequest;
 
@@ -48,7 +48,7 @@ pub fn generic_resources(requests: &[String]) -> Result<Vec<GenericRequest>, Str
 
 fn parse_amount(kind: &str, value: &str) -> Result<i64, String> {
     let digits = value.strip_prefix('-').unwrap_or(value);
-    match unsigned(digits, 10, i64::MAX.unsigned_abs()) {
+    match parse_unsigned(digits, 10, i64::MAX.unsigned_abs()) {
         Ok(_) if value.starts_with('-') => Err(format!(
             "{PARSE_ERROR}: cannot ask for negative resource {kind}"
         )),

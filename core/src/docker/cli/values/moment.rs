@@ -2,7 +2,7 @@
 //!
 //! Upstream: moby `api/types/time/timestamp.go`. Clients and engines use UTC.
 
-use super::number::unsigned;
+use super::number::parse_unsigned;
 use crate::base::time::{DAY, EPOCH_UNIX_SECONDS, HOUR, MINUTE, SECOND, SimTime, parse_duration};
 
 /// Parses a time. Durations count back from `now`. Times before the start of the simulation become
@@ -38,7 +38,7 @@ fn from_unix(unix_ns: i128) -> SimTime {
 /// Parses Unix seconds: `1767225600` or `1767225600.5`.
 fn parse_unix(text: &str) -> Option<SimTime> {
     let (seconds, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let seconds = unsigned(seconds, 10, i64::MAX.unsigned_abs()).ok()?;
+    let seconds = parse_unsigned(seconds, 10, i64::MAX.unsigned_abs()).ok()?;
     let ns = if fraction.is_empty() {
         0
     } else {

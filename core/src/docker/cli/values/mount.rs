@@ -4,7 +4,7 @@
 //! has no effect.
 
 use super::csv;
-use super::number::{parse_bool, unsigned};
+use super::number::{parse_bool, parse_unsigned};
 use crate::state::model::{Labels, Mount, MountType};
 
 /// A mount, or the engine's error for an unknown mount type. The client does not validate the type,
@@ -86,7 +86,7 @@ fn set_option(mount: &mut Mount, key: &str, value: &str, field: &str) -> Result<
             options.tmpfs_size_bytes = super::bytes::parse(value).map_err(|_| invalid())?;
         }
         "tmpfs-mode" => {
-            unsigned(value, 8, u64::from(u32::MAX)).map_err(|_| invalid())?;
+            parse_unsigned(value, 8, u64::from(u32::MAX)).map_err(|_| invalid())?;
         }
         "consistency" | "image-subpath" => {}
         _ => return Err(format!("unexpected key '{key}' in '{field}'")),

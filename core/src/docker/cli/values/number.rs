@@ -19,7 +19,7 @@ pub(super) fn parse_bool(text: &str) -> Result<bool, String> {
 /// `strconv.ParseUint(text, base, 64)`. In base 0 a prefix (`0x`, `0o`, `0b`, `0`) chooses the
 /// base, and `_` may separate digits.
 pub fn parse_uint(text: &str, base: u32) -> Result<u64, String> {
-    unsigned(text, base, u64::MAX).map_err(|reason| failure("ParseUint", text, reason))
+    parse_unsigned(text, base, u64::MAX).map_err(|reason| failure("ParseUint", text, reason))
 }
 
 /// `strconv.ParseInt(text, base, 64)`.
@@ -29,7 +29,8 @@ pub(super) fn parse_int(text: &str, base: u32) -> Result<i64, String> {
         None => (false, text.strip_prefix('+').unwrap_or(text)),
     };
     let limit = if negative { i64::MIN } else { i64::MAX }.unsigned_abs();
-    let size = unsigned(digits, base, limit).map_err(|reason| failure("ParseInt", text, reason))?;
+    let size =
+        parse_unsigned(digits, base, limit).map_err(|reason| failure("ParseInt", text, reason))?;
     let size = i128::from(size);
     Ok(i64::try_from(if negative { -size } else { size }).expect("within the limit"))
 }
@@ -50,8 +51,9 @@ pub(super) fn parse_duration(text: &str) -> Result<i64, String> {
     Ok(sign * nanos)
 }
 
-/// Parses an unsigned number of at most `limit`. The error is only the reason.
-pub(super) fn unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'static str> {
+/// Parses an unsigned number of at most `limit`. As in Go, base 0 takes the base from the prefix
+/// and allows underscores. The error is only the reason.
+pub(super) fn parse_unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'static str> {
     let allows_underscores = base == 0;
     let (base, digits) = match (base, text.as_bytes()) {
         (0, [b'0', b'x' | b'X', ..]) => (16, &text[2..]),

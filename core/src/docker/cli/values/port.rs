@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use super::csv;
 use super::network::is_long;
-use super::number::unsigned;
+use super::number::parse_unsigned;
 use crate::state::model::{PortConfig, PortProtocol, PublishMode};
 
 /// Parses a port or a range of ports.
@@ -18,6 +18,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<PortConfig>, String> {
     }
 }
 
+/// Parses the long form, such as `published=8080,target=80,mode=host`.
 fn parse_long(text: &str) -> Result<PortConfig, String> {
     let mut port = PortConfig::default();
     for field in csv::fields(text)? {
@@ -58,7 +59,7 @@ fn long_number(key: &str, value: &str) -> Result<u32, String> {
 }
 
 fn port_number(text: &str) -> Result<u32, &'static str> {
-    let number = unsigned(text, 10, u64::from(u16::MAX))?;
+    let number = parse_unsigned(text, 10, u64::from(u16::MAX))?;
     Ok(u32::try_from(number).expect("within the limit"))
 }
 

@@ -2,7 +2,7 @@
 //! (`cli/opts/swarmopts/{secret,config}.go`).
 
 use super::csv;
-use super::number::{failure, unsigned};
+use super::number::{failure, parse_unsigned};
 use crate::docker::cli::flags::ReferenceKind;
 use crate::state::model::FileReference;
 
@@ -49,7 +49,7 @@ pub(super) fn parse(kind: ReferenceKind, text: &str) -> Result<FileReference, St
 }
 
 fn parse_mode(text: &str) -> Result<u32, String> {
-    let mode = unsigned(text, 0, u64::from(u32::MAX)).map_err(|reason| {
+    let mode = parse_unsigned(text, 0, u64::from(u32::MAX)).map_err(|reason| {
         let error = failure("ParseUint", text, reason);
         format!("invalid mode specified: {error}")
     })?;
