@@ -44,7 +44,8 @@ struct PathOnHost {
 /// The machine that stands for all storage outside of the cluster.
 const FILE_SERVER: &str = "(file server)";
 
-/// The mounts of a container, inner ones last.
+/// The mounts of a container, including its secrets and configs, inner ones last. `None` if the
+/// container or its node is unknown.
 fn mounts(swarm: &Swarm, id: TaskId) -> Option<Vec<Mounted>> {
     let task = swarm.task_of(id)?;
     let host = match swarm.standalones().get(id) {
@@ -283,6 +284,7 @@ pub(crate) fn set_container_files(
             continue;
         }
 
+        // A file below a mount is stored on the host, any other in the container's own layer.
         let (layer, path) = match &on_host {
             Some(PathOnHost { host, path }) => {
                 container_layer.remove(name);

@@ -125,6 +125,7 @@ fn unpack(
     mut root: String,
     files: &mut Files,
 ) -> Result<(), CommandOutput> {
+    // Paths are relative to the source, so a single file has the empty path.
     let is_file = tree.iter().all(|(path, _)| path.is_empty());
     let must_be_directory = target.ends_with('/');
     let root_is_file = files.read(&root).is_some();

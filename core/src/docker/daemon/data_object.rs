@@ -194,6 +194,8 @@ pub(crate) fn look_up_references(context: &Context, spec: &mut ServiceSpec) -> R
     resolve_references::<Config>(context, spec)
 }
 
+/// Fills in the ids of the secrets or configs that a spec has only by name. Like the client, it
+/// refuses two of them with the same target.
 fn resolve_references<T: DataObject>(
     context: &Context,
     spec: &mut ServiceSpec,

@@ -183,7 +183,7 @@ fn write_deleted(text: &mut String, heading: &str, names: Option<Vec<String>>) {
 
 /// Turns filters into a test of an object's labels and creation time. `extra_key` is allowed beside
 /// the keys for labels.
-fn selection<'f>(
+fn prune_predicate<'f>(
     filters: &'f [ListFilter],
     extra_key: &str,
     now: SimTime,
@@ -211,7 +211,7 @@ pub(in crate::docker) fn prune_containers(
     at: NodeId,
     filters: &[ListFilter],
 ) -> Result<Pruned, Refusal> {
-    let is_selected = selection(filters, "until", swarm.kernel.now)?;
+    let is_selected = prune_predicate(filters, "until", swarm.kernel.now)?;
     let selected: Vec<_> = swarm
         .containers(at)
         .filter(|view| {
@@ -248,7 +248,7 @@ pub(in crate::docker) fn prune_networks(
     at: NodeId,
     filters: &[ListFilter],
 ) -> Result<Pruned, Refusal> {
-    let is_selected = selection(filters, "until", swarm.kernel.now)?;
+    let is_selected = prune_predicate(filters, "until", swarm.kernel.now)?;
     let can_write = swarm.writes_at_once() && swarm.reaches_leader(at);
 
     let mut deleted = Vec::new();
@@ -268,14 +268,15 @@ pub(in crate::docker) fn prune_networks(
     })
 }
 
-/// Removes the unused local volumes that are anonymous, or with `includes_named` all of them.
+/// Removes the unused local volumes that are anonymous, or with `includes_named` also the named
+/// ones. Volumes with driver options are kept.
 pub(in crate::docker) fn prune_volumes(
     swarm: &mut Swarm,
     at: NodeId,
     filters: &[ListFilter],
     includes_named: bool,
 ) -> Result<Pruned, Refusal> {
-    let is_selected = selection(filters, "all", swarm.kernel.now)?;
+    let is_selected = prune_predicate(filters, "all", swarm.kernel.now)?;
     let includes_named = includes_named || filter::values(filters, "all").any(filter::is_true);
 
     let host = &swarm.kernel.machine(at).hostname;
@@ -291,9 +292,10 @@ pub(in crate::docker) fn prune_volumes(
 
     let mut deleted = Vec::new();
     let mut reclaimed_bytes = 0;
+    let force = false;
     for (name, size_bytes) in selected {
         // The engine refuses to remove a volume that is in use.
-        if volume::remove(swarm, at, &name, false).is_ok() {
+        if volume::remove(swarm, at, &name, force).is_ok() {
             deleted.push(name);
             reclaimed_bytes += size_bytes;
         }

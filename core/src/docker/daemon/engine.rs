@@ -220,6 +220,7 @@ fn server_version(description: Option<&NodeDescription>) -> ServerVersion {
     server
 }
 
+/// Converts the versions of an engine to the response of `GET /version`.
 fn version_of_server(server: ServerVersion) -> api::Version {
     let details = [
         ("ApiVersion", server.api_version.as_str()),

@@ -26,7 +26,7 @@ use crate::state::store::{Change, Delta};
 use crate::swarm::Swarm;
 
 /// The number of past events that an engine keeps.
-const REMEMBERED_COUNT: usize = 256;
+const PAST_EVENTS_MAX: usize = 256;
 
 /// A terminal that follows events.
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ pub(super) struct EventWatch {
     printed_before: SimTime,
     until: Option<SimTime>,
     /// The output since the last call of `take_fresh`.
-    fresh: String,
+    pending_output: String,
 }
 
 /// `docker events`
@@ -65,7 +65,7 @@ pub(super) fn events(
         // `--until` includes its own moment, and `end` does not.
         let end = until.map_or(now, |until| now.min(until + 1));
         past = events_between(swarm, at, since.unwrap_or_default(), end);
-        past.drain(..past.len().saturating_sub(REMEMBERED_COUNT));
+        past.drain(..past.len().saturating_sub(PAST_EVENTS_MAX));
     }
     let printed = CommandOutput::printed(render(&past, command));
     if until.is_some_and(|until| until < now) {
@@ -77,7 +77,7 @@ pub(super) fn events(
         command: command.clone(),
         printed_before: now,
         until,
-        fresh: String::new(),
+        pending_output: String::new(),
     };
     Ok(Execution::Waits(printed, vec![Wait::events(watch)]))
 }
@@ -110,14 +110,15 @@ pub(in crate::docker) fn api_events(
 impl EventWatch {
     /// Returns the output since the last call.
     pub(super) fn take_fresh(&mut self) -> String {
-        std::mem::take(&mut self.fresh)
+        std::mem::take(&mut self.pending_output)
     }
 
     pub(super) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let now = swarm.kernel.now;
         let end = self.until.map_or(now, |until| now.min(until));
         let events = events_between(swarm, self.node, self.printed_before, end);
-        self.fresh.push_str(&render(&events, &self.command));
+        self.pending_output
+            .push_str(&render(&events, &self.command));
         self.printed_before = end;
 
         match self.until {
@@ -193,6 +194,7 @@ fn events_between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec
     events
 }
 
+/// Converts an event of a container to docker's form, adding its details to `attributes`.
 fn container_event(
     at: SimTime,
     event: ContainerEvent,

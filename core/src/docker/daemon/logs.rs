@@ -54,7 +54,7 @@ pub(super) struct Follow {
     since: SimTime,
     cursors: FlatMap<TaskId, LogCursor>,
     /// The output since the last call of `take_fresh`.
-    fresh: String,
+    pending_output: String,
 }
 
 /// A line that is yet to be printed. Lines are printed in the order of these fields.
@@ -75,19 +75,19 @@ impl Follow {
             layout,
             since: swarm.kernel.now,
             cursors: FlatMap::new(),
-            fresh: String::new(),
+            pending_output: String::new(),
         };
         follow.poll(swarm);
-        follow.fresh.clear();
+        follow.pending_output.clear();
         follow
     }
 
     /// Returns the output since the last call.
     pub(super) fn take_fresh(&mut self) -> String {
-        std::mem::take(&mut self.fresh)
+        std::mem::take(&mut self.pending_output)
     }
 
-    /// Prints new lines. It goes on until it is interrupted.
+    /// Prints the lines since the last poll, in order of time. Only an interrupt ends the wait.
     pub(super) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let now = swarm.kernel.now;
         self.cursors
@@ -124,7 +124,7 @@ impl Follow {
             let line = self
                 .layout
                 .line(&swarm.kernel, &mut sources, task, at, &text);
-            self.fresh.push_str(&line);
+            self.pending_output.push_str(&line);
         }
         WaitStep::Background(next_line_at)
     }
@@ -155,13 +155,17 @@ impl Layout {
                 timestamps,
                 details,
             } => {
-                let [node, service, task] = source(context, task, true).ids;
-                let source = format!(
-                    "com.docker.swarm.node.id={node},com.docker.swarm.service.id={service},\
-                     com.docker.swarm.task.id={task} "
-                );
-                let source = if *details { source } else { String::new() };
-                print::container_log_line(at, &format!("{source}{line}"), *timestamps, false)
+                let no_resolve = true;
+                let [node, service, task] = source(context, task, no_resolve).ids;
+                let prefix = if *details {
+                    format!(
+                        "com.docker.swarm.node.id={node},com.docker.swarm.service.id={service},\
+                         com.docker.swarm.task.id={task} "
+                    )
+                } else {
+                    String::new()
+                };
+                print::container_log_line(at, &format!("{prefix}{line}"), *timestamps, false)
             }
         }
     }

@@ -23,7 +23,7 @@ pub enum Needs {
     Write,
 }
 
-/// What a command needs from the managers.
+/// Classifies a command by what it needs from the managers before the engine can answer it.
 pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
     match command {
         DockerCommand::Events(_)
@@ -57,7 +57,16 @@ pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
         DockerCommand::Volume(VolumeCommand::Create(create)) if create.cluster.is_none() => {
             Needs::Nothing
         }
-        _ => Needs::Write,
+        // The rest of these groups counts as a write. That includes a few commands that only read,
+        // such as `volume ls` and `swarm join-token`.
+        DockerCommand::Service(_)
+        | DockerCommand::Stack(_)
+        | DockerCommand::Config(_)
+        | DockerCommand::Secret(_)
+        | DockerCommand::Node(_)
+        | DockerCommand::Swarm(_)
+        | DockerCommand::Network(_)
+        | DockerCommand::Volume(_) => Needs::Write,
     }
 }
 

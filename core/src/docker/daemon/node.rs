@@ -192,6 +192,7 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> CommandOutp
             Ok(filters) => filters,
             Err(refusal) => return refusal.into(),
         };
+        // The arguments are sent as `node` filters, so `--filter node=` adds to them.
         nodes.extend(filters.nodes());
         nodes.order();
         nodes.dedup();

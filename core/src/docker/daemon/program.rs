@@ -37,6 +37,7 @@ pub fn ask_network(
         Some(Outside::Wget) => begin(wget::start(swarm, asker, options).map(Wait::fetch), swarm),
         Some(Outside::Nc) => begin(nc::start(swarm, asker, options).map(Wait::fetch), swarm),
         Some(Outside::Ping) => begin(ping::start(swarm, asker, options).map(Wait::ping), swarm),
+        // On a machine, only the names in `/etc/hosts` can be looked up.
         Some(Outside::Getent)
             if let (None, ["hosts", name]) = (container, &arguments[..])
                 && let Some(address) = swarm.listed_address(at, name) =>

@@ -75,7 +75,7 @@ impl Page {
 
 /// The response of a container: the one in the scenario, or else the page that its image is known
 /// for.
-pub(super) fn served(swarm: &Swarm, task: TaskId, request: &PageRequest<'_>) -> Page {
+pub(super) fn page_for(swarm: &Swarm, task: TaskId, request: &PageRequest<'_>) -> Page {
     if let Some(answer) = declared_answer(swarm, task) {
         let client = request.client.map(|address| address.to_string());
         let body = fill_in_answer(swarm, task, answer);

@@ -36,7 +36,7 @@ pub(in crate::docker) struct Ping {
     round_trip_sum_ns: u64,
     round_trip_max_ns: u64,
     /// The output since the last call of `take_fresh`.
-    fresh: String,
+    pending_output: String,
     is_interrupted: bool,
 }
 
@@ -86,7 +86,7 @@ pub(in crate::docker) fn start(
         round_trip_min_ns: u64::MAX,
         round_trip_sum_ns: 0,
         round_trip_max_ns: 0,
-        fresh: format!("PING {host} ({address}): 56 data bytes\n"),
+        pending_output: format!("PING {host} ({address}): 56 data bytes\n"),
         is_interrupted: false,
     })
 }
@@ -94,7 +94,7 @@ pub(in crate::docker) fn start(
 impl Ping {
     /// Returns the output since the last call.
     pub(in crate::docker) fn take_fresh(&mut self) -> String {
-        std::mem::take(&mut self.fresh)
+        std::mem::take(&mut self.pending_output)
     }
 
     /// Sends the requests that are due.
@@ -131,7 +131,7 @@ impl Ping {
     fn record_reply(&mut self, round_trip_ns: u64) {
         if !self.is_quiet {
             let _ = writeln!(
-                self.fresh,
+                self.pending_output,
                 "64 bytes from {}: seq={} ttl=64 time={} ms",
                 self.address,
                 self.sent,

@@ -94,7 +94,7 @@ pub(super) fn write(
             let id = container_id(swarm.kernel.settings.seed, id);
             Response::json(201, &api::ContainerCreated { id, warnings })
         }
-        ("POST", ["containers", name, action]) => return act(swarm, request, name, action),
+        ("POST", ["containers", name, action]) => return run_action(swarm, request, name, action),
         ("DELETE", ["containers", ..]) if target.flag("link") => {
             return Err(Refusal::not_simulated("removing a link is not simulated"));
         }
@@ -113,7 +113,13 @@ pub(super) fn write(
             ok_json(&disk::prune_networks(swarm, at, &request.filters()?)?)
         }
         ("POST", ["volumes", "prune"]) => {
-            ok_json(&disk::prune_volumes(swarm, at, &request.filters()?, false)?)
+            let includes_named = false;
+            ok_json(&disk::prune_volumes(
+                swarm,
+                at,
+                &request.filters()?,
+                includes_named,
+            )?)
         }
         ("POST", ["networks", network, "connect"]) => {
             let body: api::Connect = request.decode()?;
@@ -139,8 +145,9 @@ pub(super) fn write(
     Ok(Some(response.into()))
 }
 
-/// `POST /containers/{name}/{action}`
-fn act(
+/// Answers `POST /containers/{name}/{action}`, at the time when the action is complete. `None` if
+/// this module does not have the action.
+fn run_action(
     swarm: &mut Swarm,
     request: &ParsedRequest<'_>,
     name: &str,

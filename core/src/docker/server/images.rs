@@ -38,27 +38,34 @@ pub(super) fn write(
     let context = &mut swarm.kernel;
     let target = &request.target;
     let host = &image::host(context, request.at);
-    let login = request.login == Some(true);
+    let has_credentials = request.login == Some(true);
     let tagged = |name: &str| with_tag(name, target.value("tag"));
 
     let response = match (method, target.path().as_slice()) {
         ("POST", ["auth"]) => authenticate(request)?,
         ("POST", ["images", "create"]) if target.value("fromSrc").is_empty() => {
-            let (progress, ready_at) =
-                image::pull_progress(context, host, &tagged(target.value("fromImage")), login)?;
+            let (progress, ready_at) = image::pull_with_progress(
+                context,
+                host,
+                &tagged(target.value("fromImage")),
+                has_credentials,
+            )?;
             return Ok(TimedResponse {
                 sent_at: (ready_at > context.now).then_some(ready_at),
                 ..stream(&progress).into()
             });
         }
-        ("POST", ["images", "prune"]) => ok_json(&image::prune(
-            swarm,
-            request.at,
-            false,
-            &request.filters()?,
-        )?),
+        ("POST", ["images", "prune"]) => {
+            let includes_tagged = false;
+            ok_json(&image::prune(
+                swarm,
+                request.at,
+                includes_tagged,
+                &request.filters()?,
+            )?)
+        }
         ("POST", ["images", name @ .., "push"]) => {
-            match image::push(context, host, &tagged(&name.join("/")), login) {
+            match image::push(context, host, &tagged(&name.join("/")), has_credentials) {
                 Ok(progress) => stream(&progress),
                 // The engine has begun its response before it looks for the image.
                 Err(Refusal { message, .. }) => ok_json(&api::ProgressError {
@@ -131,7 +138,7 @@ struct ManifestPlatform<'p> {
     os: &'p str,
 }
 
-/// The response of a registry about an image.
+/// Answers `GET /distribution/{name}/json` with the digest and the platforms in the registry.
 fn distribution(
     context: &Context,
     request: &ParsedRequest<'_>,

@@ -307,7 +307,7 @@ impl Attached {
                 AttachPurpose::Logs(options) => {
                     self.printed.push(line.is_error, &log_text(&line, options));
                 }
-                _ => {}
+                AttachPurpose::Attach { .. } | AttachPurpose::Wait => {}
             }
         }
         if let Some(code) = code {
@@ -329,6 +329,8 @@ impl Attached {
         if view.standalone.is_some() {
             return WaitStep::Background(None);
         }
+
+        // The container of a task is polled again at its next output, or else at its exit.
         let output = view
             .container
             .known_output(&swarm.kernel.settings, view.spec);

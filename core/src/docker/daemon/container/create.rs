@@ -31,7 +31,8 @@ const LOG_DRIVERS: [&str; 10] = [
     "syslog",
 ];
 
-/// Creates a standalone container from an image that the engine has by `pulled_at`.
+/// Creates a standalone container on the engine of node `at`, from an image that the engine has by
+/// `pulled_at`. If `name` is empty, one is generated.
 pub(in crate::docker) fn create(
     swarm: &mut Swarm,
     at: NodeId,
@@ -161,7 +162,7 @@ pub(super) fn find_standalone<'s>(
     })
 }
 
-/// Gives a container another name.
+/// Renames a standalone container on the engine of node `at`, together with its endpoints.
 pub(in crate::docker) fn rename(
     swarm: &mut Swarm,
     at: NodeId,

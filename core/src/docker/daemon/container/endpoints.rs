@@ -30,8 +30,8 @@ fn name_of(context: &Context, at: NodeId, text: &str) -> String {
         .unwrap_or_else(|_| text.to_owned())
 }
 
-/// Lists every network of a new container under its name. A missing one is noticed only at the
-/// start.
+/// Keys the endpoints of a new container by network name, adds one for its network mode, and
+/// validates them. A network that does not exist is reported only when the container starts.
 pub(super) fn normalize(
     swarm: &Swarm,
     at: NodeId,
@@ -302,7 +302,8 @@ fn allocated_addresses(context: &Context, network: &Network) -> Vec<Cidr> {
     attached.chain(virtual_ips).collect()
 }
 
-/// The wanted address, or a free one if `wanted` is empty, with its gateway.
+/// Returns the wanted address, or a free one if `wanted` is empty, with its gateway. `None` if no
+/// range has a free address.
 fn choose_address<'n>(
     network: &'n JoinableNetwork,
     wanted: &str,

@@ -35,7 +35,7 @@ pub(super) fn pull(
             "Unable to find image '{}' locally\n",
             familiar(name)
         )),
-        _ => return Ok(context.now),
+        (Pull::Missing, Ok(_)) | (Pull::Never, _) => return Ok(context.now),
     }
 
     let (text, ready_at) = image::pull(context, &host, name, None)?;

@@ -78,7 +78,12 @@ fn find_object(swarm: &Swarm, at: NodeId, kind: ObjectType, name: &str) -> Optio
         }
         ObjectType::Service => {
             let service = store::service(context, name).ok()?;
-            AnyObject::Service(Box::new(api::Service::of(&service, &context.ids, true)))
+            let insert_defaults = true;
+            AnyObject::Service(Box::new(api::Service::of(
+                &service,
+                &context.ids,
+                insert_defaults,
+            )))
         }
         ObjectType::Task => {
             let task = store::task(context, name).ok()?;
@@ -209,7 +214,7 @@ fn network_settings(
 /// The bindings of each port of a container. A port that is only exposed has none.
 fn port_map(swarm: &Swarm, view: &ContainerOf<'_>) -> api::PortMap {
     let mut ports = api::PortMap::new();
-    for port in ports::shown(swarm, view) {
+    for port in ports::summaries(swarm, view) {
         let key = api::port_key(port.private_port, port.protocol);
         let bindings = ports.entry(key).or_default();
         if let Some(host_ip) = port.ip {

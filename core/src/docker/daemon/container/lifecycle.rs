@@ -101,7 +101,8 @@ pub(in crate::docker) fn start(
     launch(swarm, id, None).map(Completion::At)
 }
 
-/// A container of either kind as a standalone one.
+/// Returns a copy of a standalone container, or converts the container of a task to one, with its
+/// settings and its log. The engine can then start it without the agent.
 fn as_standalone(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>) -> Result<Standalone, Refusal> {
     if let Some(standalone) = view.standalone {
         return Ok(standalone.clone());
@@ -230,8 +231,8 @@ pub(super) fn release(context: &mut Context, standalone: &mut Standalone) {
         .hold(&standalone.host, standalone.task.id, Vec::new());
 }
 
-/// Sends a signal, and SIGKILL after the grace period if there is one. Returns when the process
-/// exits.
+/// Sends a signal, and SIGKILL after the grace period if there is one. Returns the time at which
+/// the process exits.
 pub(super) fn signal(
     swarm: &mut Swarm,
     at: NodeId,

@@ -37,6 +37,7 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &ContainerCommand) -> 
     try_run(swarm, at, command).unwrap_or_else(Execution::from)
 }
 
+/// Dispatches a container command to its handler, on the engine of node `at`.
 fn try_run(
     swarm: &mut Swarm,
     at: NodeId,
@@ -224,7 +225,7 @@ fn for_each(
     let until = match latest {
         Completion::At(at) if at > now => Some(at),
         Completion::Never => None,
-        _ => return outcome.into(),
+        Completion::Already | Completion::At(_) => return outcome.into(),
     };
     Execution::Waits(CommandOutput::default(), vec![Wait::pause(until, outcome)])
 }

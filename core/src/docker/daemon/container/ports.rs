@@ -92,7 +92,8 @@ fn exposed(context: &Context, view: &ContainerOf<'_>) -> FlatSet<(u32, PortProto
     ports
 }
 
-/// Chooses the host ports of a container that starts.
+/// Chooses the host ports of a container that starts, without reserving them. `endpoint` is only
+/// for the error message.
 pub(super) fn plan(
     swarm: &Swarm,
     standalone: &Standalone,
@@ -164,7 +165,7 @@ fn ports_of_other_tasks(swarm: &Swarm, standalone: &Standalone) -> Vec<BoundPort
 }
 
 /// The ports of a running container, in the order of `docker ps`.
-pub(super) fn shown(swarm: &Swarm, view: &ContainerOf<'_>) -> Vec<PortSummary> {
+pub(super) fn summaries(swarm: &Swarm, view: &ContainerOf<'_>) -> Vec<PortSummary> {
     let context = &swarm.kernel;
     if !view.container.runs_at(context.now) {
         return Vec::new();

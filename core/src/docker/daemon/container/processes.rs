@@ -57,7 +57,8 @@ impl ContainerProcesses {
         self.detached.push(ContainerScript::detached(process));
     }
 
-    /// Runs what is due.
+    /// Runs the main command, the detached commands and the health check up to the current time.
+    /// Returns when they have to run again. A paused container waits for nothing.
     pub(super) fn run(
         &mut self,
         swarm: &mut Swarm,

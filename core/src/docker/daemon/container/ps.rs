@@ -166,7 +166,7 @@ fn row(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>, no_trunc: bool) -> Con
         age_ns: now.since(view.container.created_at),
         state,
         status: status_text(view, state, now),
-        ports: ports::shown(swarm, view),
+        ports: ports::summaries(swarm, view),
         networks: inspect::networks(swarm, view).into_keys().collect(),
         labels: labels_of(swarm, at, view),
         no_trunc,
@@ -275,10 +275,10 @@ fn matches_filter(
         "network" => inspect::networks(swarm, view)
             .iter()
             .any(|(name, endpoint)| name == value || endpoint.network_id.starts_with(value)),
-        "publish" => ports::shown(swarm, view)
+        "publish" => ports::summaries(swarm, view)
             .iter()
             .any(|port| api::parse_port_key(value) == Some((port.public_port, port.protocol))),
-        "expose" => ports::shown(swarm, view)
+        "expose" => ports::summaries(swarm, view)
             .iter()
             .any(|port| api::parse_port_key(value) == Some((port.private_port, port.protocol))),
         "exited" => view

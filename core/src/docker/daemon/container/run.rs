@@ -165,7 +165,9 @@ fn start(
     }
 }
 
-/// Connects the terminal to a container.
+/// Attaches the terminal to a container and sends it any piped input. Returns an interactive
+/// process if the container's command is a shell that reads the terminal, and otherwise a wait for
+/// its exit.
 fn connect(
     swarm: &mut Swarm,
     at: NodeId,

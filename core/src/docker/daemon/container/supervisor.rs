@@ -2,6 +2,9 @@
 //! standalone ones they also clean up, apply restart policies, and follow the power of their
 //! machines.
 //!
+//! A step is *awaited* if the simulation does not count as settled before it has happened. Steps
+//! that repeat forever, such as those of a crash loop, are not.
+//!
 //! Upstream: moby `daemon/monitor.go`, `daemon/daemon.go` (restore, Shutdown). Not modelled:
 //! `live-restore`.
 
@@ -67,8 +70,8 @@ struct SupervisedContainer {
     /// The state of its engine at the last step.
     engine: EngineState,
     alarm: Option<ContainerAlarm>,
-    /// Whether a run waits for the next step of its first process.
-    is_ending: bool,
+    /// Whether the next step of its main process is awaited.
+    is_main_awaited: bool,
 }
 
 impl Supervisor {
@@ -123,7 +126,8 @@ impl Supervisor {
         self.stopped.contains(host)
     }
 
-    /// Does everything that is due. `node_of` gives the current node of a machine.
+    /// Steps every container that is due, then those that these steps wake, until none is left.
+    /// `node_of` gives the current node of a machine.
     pub fn advance(&mut self, swarm: &mut Swarm, node_of: &dyn Fn(&str) -> Option<NodeId>) {
         // An edit since the last look may have changed any file or connection.
         if self.edit_count != swarm.kernel.edit_count {
@@ -133,7 +137,7 @@ impl Supervisor {
             news.has_network_changed = true;
         }
 
-        // Each container with whether a run waits for what has woken it.
+        // The containers to visit. The value says whether an awaited change has woken the container.
         let mut due: FlatMap<TaskId, bool> = self
             .take_due(swarm, node_of)
             .into_iter()
@@ -147,7 +151,8 @@ impl Supervisor {
                 self.take_news(swarm, was_awaited, &mut due);
             }
         }
-        // What containers do by themselves is no step for `undo`.
+
+        // Only edits by the user count for `undo`, so those of the containers are taken off again.
         swarm.kernel.edit_count = self.edit_count;
 
         if let Some(host) = self.engine_to_start(swarm).cloned() {
@@ -187,7 +192,8 @@ impl Supervisor {
         }
     }
 
-    /// Brings a container up to date. Returns whether a run waits for the effects of that.
+    /// Brings a container up to date and schedules its next visit. Returns whether this step was
+    /// awaited, in which case the steps that it causes are too.
     fn visit(
         &mut self,
         swarm: &mut Swarm,
@@ -196,7 +202,7 @@ impl Supervisor {
     ) -> bool {
         let watched = Arc::make_mut(self.watched.entry(id).or_default());
         let is_new = watched.processes.is_none() && watched.alarm.is_none();
-        let was_awaited = is_new || watched.is_ending;
+        let was_awaited = is_new || watched.is_main_awaited;
 
         // A step enters the swarm of the container's node, so the current one is restored after it.
         let plane = swarm.plane();
@@ -344,25 +350,26 @@ impl SupervisedContainer {
             self.processes = Some(ContainerProcesses::new(swarm, site, ambience));
         }
         let ProcessWakes { main, others } = self.processes.as_mut()?.run(swarm, site, ambience);
-        self.is_ending = main.is_awaited;
+        self.is_main_awaited = main.is_awaited;
 
         let ends_at = site.get(swarm)?.container.end.map(|(at, _)| at);
         site.runs(swarm)
             .then(|| main.or(others).or(Wake::background(ends_at)))
     }
 
-    /// Brings a standalone container up to date. None if it is stopped or removed.
+    /// Brings a standalone container up to date, and returns what wakes it next. `None` if it is
+    /// stopped or removed.
     fn step_standalone(
         &mut self,
         swarm: &mut Swarm,
         site: ContainerSite,
-        is_restarting: bool,
+        is_engine_restarting: bool,
         ambience: &mut Ambience,
     ) -> Option<Wake> {
         let now = swarm.kernel.now;
         let ContainerSite { id, node } = site;
         swarm.enter_home(node);
-        let engine = engine_state(swarm, node, is_restarting);
+        let engine = engine_state(swarm, node, is_engine_restarting);
         follow_node(swarm, site);
         self.follow_engine(swarm, id, engine);
 
@@ -370,9 +377,9 @@ impl SupervisedContainer {
         loop {
             let standalone = swarm.standalones().get(id)?;
             let policy = &standalone.settings.host.restart_policy;
-            // A crash loop without a limit must not keep a run going.
+            // A crash loop without a limit must not keep the simulation from settling.
             let is_finite = standalone.restart_count == 0 || policy.maximum_retry_count > 0;
-            self.is_ending = is_finite;
+            self.is_main_awaited = is_finite;
             match standalone.phase {
                 Phase::Idle => return None,
                 Phase::Backoff(at) if at > now => return Some(Wake::at(Some(at), is_finite)),
@@ -412,7 +419,7 @@ impl SupervisedContainer {
         if standalone.is_endless != is_endless {
             swarm.with_standalone(id, |_, it| it.is_endless = is_endless);
         }
-        self.is_ending &= main.is_awaited;
+        self.is_main_awaited &= main.is_awaited;
         Some(main.or(wakes.others))
     }
 

@@ -143,21 +143,18 @@ pub(super) fn port(
     port: Option<&str>,
 ) -> Result<CommandOutput, Refusal> {
     let mut text = String::new();
-    for binding in ports::shown(swarm, &find(swarm, at, name)?) {
+    for binding in ports::summaries(swarm, &find(swarm, at, name)?) {
         let Some(address) = binding.host_address() else {
             continue;
         };
-        let _ = match port.map(api::parse_port_key) {
-            None => writeln!(
-                text,
-                "{} -> {address}",
-                api::port_key(binding.private_port, binding.protocol)
-            ),
-            Some(wanted) if wanted == Some((binding.private_port, binding.protocol)) => {
-                writeln!(text, "{address}")
-            }
-            Some(_) => Ok(()),
+        let Some(wanted) = port else {
+            let key = api::port_key(binding.private_port, binding.protocol);
+            let _ = writeln!(text, "{key} -> {address}");
+            continue;
         };
+        if api::parse_port_key(wanted) == Some((binding.private_port, binding.protocol)) {
+            let _ = writeln!(text, "{address}");
+        }
     }
 
     Ok(match port {

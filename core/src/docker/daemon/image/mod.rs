@@ -9,7 +9,7 @@ mod registry;
 mod remove;
 
 pub(crate) use pin::{Lookup, pin};
-pub(crate) use registry::{pull, pull_progress, push};
+pub(crate) use registry::{pull, pull_with_progress, push};
 pub(crate) use remove::{prune, prune_text, remove};
 
 use super::{Execution, Wait, filter, join};
@@ -271,6 +271,7 @@ fn filtered(
             }
             // Simulated images have no labels.
             "label" => images.clear(),
+            // The callers apply the other valid filters.
             _ => {}
         }
     }

@@ -54,7 +54,8 @@ pub(in crate::docker) fn known_platforms<'c>(
     platforms.map(Vec::as_slice)
 }
 
-/// Completes the image of a spec. Returns the client's warning, which is empty if all is well.
+/// Pins the image of a spec to its digest if `lookup` asks for that, and stores its platforms and
+/// the login. Returns the client's warning, which is empty unless the lookup has failed.
 pub(crate) fn pin(context: &Context, spec: &mut ServiceSpec, lookup: Lookup) -> String {
     let task = Arc::make_mut(&mut spec.task);
     let container = &mut task.container;
@@ -81,6 +82,7 @@ pub(crate) fn pin(context: &Context, spec: &mut ServiceSpec, lookup: Lookup) -> 
         }
     }
 
+    // A pushed image behaves like its origin, the image from which it was built or tagged.
     let name = local_name(&container.reference());
     let is_pinned = name.contains('@');
     container.pull.origin = match context.images.pushed(&name) {

@@ -99,31 +99,33 @@ pub(crate) fn pull(
     login: Option<bool>,
 ) -> Result<(String, SimTime), Refusal> {
     let login = login.unwrap_or_else(|| has_login(context, host, reference));
-    let (progress, ready_at) = pull_progress(context, host, reference, login)?;
+    let (progress, ready_at) = pull_with_progress(context, host, reference, login)?;
     Ok((progress_text(&progress), ready_at))
 }
 
-/// Pulls an image. Returns what the engine reports, and the time at which the image is complete.
-pub(crate) fn pull_progress(
+/// Pulls an image. Returns the engine's progress messages, and the time at which the image is
+/// complete.
+pub(crate) fn pull_with_progress(
     context: &mut Context,
     host: &str,
     reference: &str,
-    login: bool,
+    has_credentials: bool,
 ) -> Result<(Vec<Progress>, SimTime), Refusal> {
     let name = parse_name(reference)?;
     let (repository, tag) = split_name(&name);
     let store_before = context.images.of(host, context.now);
-    let (content, ready_at) = agent::pull(context, host, reference, login).map_err(|error| {
-        Refusal::not_found(match error {
-            PullError::Denied => format!(
-                "pull access denied for {repository}, repository does not exist or may require \
-                 'docker login': {DENIED}"
-            ),
-            PullError::UnknownManifest => {
-                format!("manifest for {name} not found: manifest unknown: manifest unknown")
-            }
-        })
-    })?;
+    let (content, ready_at) =
+        agent::pull(context, host, reference, has_credentials).map_err(|error| {
+            Refusal::not_found(match error {
+                PullError::Denied => format!(
+                    "pull access denied for {repository}, repository does not exist or may require \
+                     'docker login': {DENIED}"
+                ),
+                PullError::UnknownManifest => {
+                    format!("manifest for {name} not found: manifest unknown: manifest unknown")
+                }
+            })
+        })?;
 
     let path = locate(reference).path;
     let mut progress = vec![line(tag, format!("Pulling from {path}"))];
@@ -146,7 +148,7 @@ pub(crate) fn push(
     context: &mut Context,
     host: &str,
     reference: &str,
-    login: bool,
+    has_credentials: bool,
 ) -> Result<Vec<Progress>, Refusal> {
     let name = parse_name(reference)?;
     let (repository, tag) = split_name(&name);
@@ -158,7 +160,8 @@ pub(crate) fn push(
     let Some(mut image) = store.named(&name).cloned() else {
         return Err(missing_image_error(&store, &name));
     };
-    if !login && registry::declared_image(&context.settings, reference).is_some_and(|it| it.private)
+    if !has_credentials
+        && registry::declared_image(&context.settings, reference).is_some_and(|it| it.private)
     {
         return Err(Refusal::by_client(DENIED));
     }

@@ -60,8 +60,8 @@ pub(crate) fn remove(
     Ok(steps)
 }
 
-/// What the engine is unable to do if `text`, a name or the id of the image, cannot be removed.
-/// `user` is a container of the image, a running one if there is any.
+/// Returns why the image cannot be removed by `text`, its name or id, as the words that follow
+/// "unable to". `user` is a container of the image, a running one if there is any.
 fn conflict(
     context: &Context,
     image: &LocalImage,
@@ -73,11 +73,11 @@ fn conflict(
     let short_id = short(&image_id);
     let is_running = user.is_some_and(|view| view.container.runs_at(context.now));
     let user_id = user.map(|view| container_id(context.settings.seed, view.task));
-    let user = user_id.as_deref().map(short);
+    let short_user_id = user_id.as_deref().map(short);
 
     // A name can be removed, unless it is the last one of an image in use.
     if image.names.contains(&local_name(text)) {
-        return match user {
+        return match short_user_id {
             Some(user) if !force && has_single_reference(image) => Some(format!(
                 "remove repository reference {text:?} (must force) - container {user} is using its \
                  referenced image {short_id}"
@@ -86,7 +86,8 @@ fn conflict(
         };
     }
 
-    match user {
+    // An id stands for the image with all of its names.
+    match short_user_id {
         Some(user) if is_running => Some(format!(
             "delete {short_id} (cannot be forced) - image is being used by running container {user}"
         )),

@@ -45,7 +45,7 @@ struct Runner {
     /// The network program that it waits for, with what that has reached so far.
     wait: Option<(Wait, Contacts)>,
     /// The result of the last program, if the process has not seen it yet.
-    returned: Option<CommandOutput>,
+    call_output: Option<CommandOutput>,
     /// Output that has not been taken.
     printed: Printed,
     usage: Usage,
@@ -64,19 +64,19 @@ enum RunnerStep {
     Waits(Wake),
     NeedsInput,
     /// The process needs something unknown. At the next call it goes on as if that did not exist.
-    Meets(Unknown),
+    NeedsUnknown(Unknown),
 }
 
-/// Runs the shell of a process in a container up to its next pause, call or snag. `returned` is the
-/// result of its last call.
+/// Runs the shell of a process in a container up to its next pause, call or snag. `call_output` is
+/// the result of its last call.
 pub(crate) fn advance_in(
     swarm: &mut Swarm,
     site: ContainerSite,
     process: &mut Process,
-    returned: Option<&CommandOutput>,
+    call_output: Option<&CommandOutput>,
 ) -> Result<ProcessStep, Snag> {
     let files = container_files(swarm, site.id);
-    advance_with(swarm, site, process, returned, &files)
+    advance_with(swarm, site, process, call_output, &files)
 }
 
 /// Like [`advance_in`], for a caller that already has the current files of the container.
@@ -84,12 +84,12 @@ fn advance_with(
     swarm: &mut Swarm,
     site: ContainerSite,
     process: &mut Process,
-    returned: Option<&CommandOutput>,
+    call_output: Option<&CommandOutput>,
     before: &Files,
 ) -> Result<ProcessStep, Snag> {
     let mut files = before.clone();
     process.protect(read_only_paths(swarm, site.id));
-    if let Some(output) = returned {
+    if let Some(output) = call_output {
         process.resume(&mut files, &output.stdout, &output.stderr, output.exit_code);
     }
 
@@ -113,7 +113,7 @@ impl Runner {
         Self {
             process,
             wait: None,
-            returned: None,
+            call_output: None,
             printed: Printed::new(),
             usage: Usage::default(),
             is_probe: false,
@@ -124,7 +124,8 @@ impl Runner {
     /// Runs the process until it ends, has to wait, or needs something unknown.
     fn run(&mut self, swarm: &mut Swarm, site: ContainerSite) -> RunnerStep {
         let now = swarm.kernel.now;
-        // Putting the files together is most of a probe, so they are kept until the next edit.
+        // Assembling the files from their layers is the main cost of a health probe, so they are
+        // cached until the next edit.
         let mut cached_files: Option<Files> = None;
         let mut cached_edit_count = swarm.kernel.edit_count;
         loop {
@@ -137,25 +138,26 @@ impl Runner {
                 cached_files = None;
             }
             let files = cached_files.get_or_insert_with(|| container_files(swarm, site.id));
-            let returned = self.returned.take();
-            let step = advance_with(swarm, site, &mut self.process, returned.as_ref(), files);
+            let call_output = self.call_output.take();
+            let step = advance_with(swarm, site, &mut self.process, call_output.as_ref(), files);
 
             let reads = self.process.take_reads();
             self.usage.files |= reads.files;
             self.usage.clock |= reads.clock;
             self.printed.extend(self.process.take_printed());
 
-            let step = match step {
+            // `None` lets the process continue at once.
+            let pause = match step {
                 Ok(ProcessStep::Ended) => Some(RunnerStep::Ended(self.process.shell().status)),
                 Ok(ProcessStep::Sleep(ns)) => Some(RunnerStep::Sleeps(ns.map(|ns| now + ns))),
                 Ok(ProcessStep::Watch(ns)) => Some(RunnerStep::Sleeps(Some(now + ns))),
                 Ok(ProcessStep::Run(call)) => self.call(swarm, site, &call),
                 Err(Snag::Spin) => Some(RunnerStep::Sleeps(Some(now + SPIN_NS))),
                 Err(Snag::Input) => Some(RunnerStep::NeedsInput),
-                Err(snag) => Unknown::of_snag(swarm, site, snag).map(RunnerStep::Meets),
+                Err(snag) => Unknown::of_snag(swarm, site, snag).map(RunnerStep::NeedsUnknown),
             };
-            if let Some(step) = step {
-                return step;
+            if let Some(pause) = pause {
+                return pause;
             }
         }
     }
@@ -193,11 +195,11 @@ impl Runner {
             Some(program) => Some(program),
         };
         let Some(program) = network_program else {
-            self.returned = Some(not_found());
-            return Unknown::of_program(swarm, site, name).map(RunnerStep::Meets);
+            self.call_output = Some(not_found());
+            return Unknown::of_program(swarm, site, name).map(RunnerStep::NeedsUnknown);
         };
         if unknown::lacks_program(swarm, site, program, name, self.is_probe) {
-            self.returned = Some(not_found());
+            self.call_output = Some(not_found());
             return None;
         }
 
@@ -212,7 +214,7 @@ impl Runner {
         site: ContainerSite,
         call: &Call,
     ) -> Option<RunnerStep> {
-        // The contacts of earlier programs are dropped.
+        // The mesh records the hosts and ports that a program contacts. Clear earlier records.
         swarm.mesh.take_contacts();
         swarm.mesh.contacts.is_unattended = true;
         swarm.mesh.contacts.is_probe = self.is_probe;
@@ -222,16 +224,20 @@ impl Runner {
         let (output, wait) = match execution {
             Execution::Waits(output, mut waits) => (output, waits.pop()),
             Execution::Ended(output) => (output, None),
-            _ => return None,
+            // Only docker commands and requests to an engine have these results.
+            Execution::Answered(..) | Execution::Process(_) | Execution::Then(..) => return None,
         };
         if let Some(host) = contacts.internet.clone() {
-            self.returned = Some(CommandOutput::default().with_exit_code(1));
+            self.call_output = Some(CommandOutput::default().with_exit_code(1));
             let is_endless = call.program == Some(Outside::Ping)
                 && call.options().is_ok_and(|options| !options.has("-c"));
-            return Some(RunnerStep::Meets(Unknown::Internet { host, is_endless }));
+            return Some(RunnerStep::NeedsUnknown(Unknown::Internet {
+                host,
+                is_endless,
+            }));
         }
 
-        self.returned = Some(output);
+        self.call_output = Some(output);
         let Some(wait) = wait else {
             return self.end_call(swarm, site, &contacts);
         };
@@ -248,18 +254,18 @@ impl Runner {
         let contacts = swarm.mesh.take_contacts();
         self.usage.network |= contacts.is_remote;
 
-        let returned = self.returned.get_or_insert_default();
+        let call_output = self.call_output.get_or_insert_default();
         if self.process.shows_output() {
             self.printed.push((false, text));
         } else {
-            returned.push(false, &text);
+            call_output.push(false, &text);
         }
 
         let wake = match step {
             WaitStep::Again(at) | WaitStep::At(at) => Wake::awaited(at),
             WaitStep::Background(at) => Wake::background(at),
             WaitStep::Answered(output) => {
-                returned.append(&output);
+                call_output.append(&output);
                 return self.end_call(swarm, site, &contacts);
             }
             WaitStep::Failed(_) | WaitStep::Done => return None,
@@ -279,14 +285,17 @@ impl Runner {
         // A server in the same container may answer with its files.
         self.usage.files |= contacts.own_port.is_some();
 
-        let returned = self.returned.as_mut()?;
-        if returned.failure == Failure::NotSimulated {
+        let call_output = self.call_output.as_mut()?;
+        if call_output.failure == Failure::NotSimulated {
             self.printed
-                .push(on_stderr(std::mem::take(&mut returned.stderr)));
-            return Some(RunnerStep::Meets(Unknown::Feature(returned.error.clone())));
+                .push(on_stderr(std::mem::take(&mut call_output.stderr)));
+            return Some(RunnerStep::NeedsUnknown(Unknown::Feature(
+                call_output.error.clone(),
+            )));
         }
 
         let reads_page = self.process.captures_output();
-        Unknown::of_answer(swarm, site, contacts, returned, reads_page).map(RunnerStep::Meets)
+        Unknown::assess_answer(swarm, site, contacts, call_output, reads_page)
+            .map(RunnerStep::NeedsUnknown)
     }
 }

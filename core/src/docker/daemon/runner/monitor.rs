@@ -79,7 +79,8 @@ impl HealthMonitor {
         })
     }
 
-    /// Runs what is due.
+    /// Starts or continues the probes that are due, and records their results. Returns when the
+    /// monitor has to run again.
     pub(in crate::docker::daemon) fn run(
         &mut self,
         swarm: &mut Swarm,
@@ -114,7 +115,8 @@ impl HealthMonitor {
             // A probe that is still paused has timed out.
             let passes = status == HealthProbeStatus::Passed;
             if !passes && self.is_adopted {
-                // The real check passes, so from the next round on it is assumed to.
+                // The imported container is healthy in reality, so the failure is due to the
+                // simulation. The probe is repeated, and assumed to pass from now on.
                 ambience.evidence.passing.insert(self.check.clone());
             } else {
                 self.record(swarm, site, &probe, passes);
@@ -171,6 +173,7 @@ impl HealthMonitor {
         if old_health != Some(new_health) {
             site.change(swarm, |container| container.set_health(passes, now));
         }
+        // Further probes can be skipped until something that this one has read changes.
         self.steady = Some(self.steady_after(swarm, site, probe));
     }
 
@@ -228,7 +231,7 @@ impl Probe {
                     return HealthProbeStatus::PausedUntil(wake.at.unwrap_or(SimTime::MAX));
                 }
                 RunnerStep::NeedsInput => self.sleeps_until = SimTime::MAX,
-                RunnerStep::Meets(unknown) => {
+                RunnerStep::NeedsUnknown(unknown) => {
                     if let Some(status) = self.handle_unknown(swarm, site, unknown) {
                         return status;
                     }
@@ -272,9 +275,9 @@ impl Probe {
                 }
                 let exit_code = match status {
                     HealthProbeStatus::Passed => 0,
-                    _ => 1,
+                    HealthProbeStatus::Failed | HealthProbeStatus::PausedUntil(_) => 1,
                 };
-                self.runner.returned = Some(CommandOutput::default().with_exit_code(exit_code));
+                self.runner.call_output = Some(CommandOutput::default().with_exit_code(exit_code));
             }
         }
         None

@@ -122,7 +122,7 @@ impl ContainerScript {
         self.state == ScriptPhase::Done
     }
 
-    /// Runs until it has to wait.
+    /// Runs the script until it ends or has to wait. Returns what wakes it next.
     pub(in crate::docker::daemon) fn run(
         &mut self,
         swarm: &mut Swarm,
@@ -139,13 +139,14 @@ impl ContainerScript {
             }
 
             let step = self.runner.run(swarm, site);
-            if let RunnerStep::Meets(unknown) = step {
+            if let RunnerStep::NeedsUnknown(unknown) = step {
                 self.handle_unknown(swarm, site, unknown);
                 continue;
             }
             self.publish(swarm, site);
 
-            // The failure of a task is a finding, which must not rest on a guess.
+            // A task must not fail for lack of a file or variable that the real image may have.
+            // Its script is taken to have started a server instead.
             let fails_task = matches!(step, RunnerStep::Ended(1..))
                 && self.role != ScriptRole::Detached
                 && swarm.kernel.store.task(site.id).is_some();
@@ -164,7 +165,7 @@ impl ContainerScript {
                     }
                 }
                 RunnerStep::Waits(wake) => return self.unless_endless(wake),
-                RunnerStep::NeedsInput | RunnerStep::Meets(_) => return Wake::default(),
+                RunnerStep::NeedsInput | RunnerStep::NeedsUnknown(_) => return Wake::default(),
             }
         }
     }
@@ -253,7 +254,7 @@ impl ContainerScript {
     fn cancel_command(&mut self) {
         self.runner.process.cancel_command();
         self.runner.wait = None;
-        self.runner.returned = None;
+        self.runner.call_output = None;
         self.state = ScriptPhase::Runs;
         self.rounds = Rounds::default();
     }
@@ -328,8 +329,8 @@ impl ContainerScript {
             Unknown::Internet { host, .. } => no_internet(&host) + "\n",
             _ => return,
         };
-        if let Some(returned) = &mut self.runner.returned {
-            returned.stderr = text;
+        if let Some(call_output) = &mut self.runner.call_output {
+            call_output.stderr = text;
         }
     }
 
@@ -397,7 +398,7 @@ impl ContainerScript {
             site.note(swarm, kind, why);
         }
 
-        let code = match &self.runner.returned {
+        let code = match &self.runner.call_output {
             Some(output) => output.exit_code,
             None => self.runner.process.shell().status,
         };
@@ -424,7 +425,8 @@ impl ContainerScript {
         }
     }
 
-    /// Passes its output and its handling of signals to the container.
+    /// Moves the script's new output to the log of the container, and tells the container whether
+    /// the script handles SIGTERM and may still start a server. Detached output is dropped.
     fn publish(&mut self, swarm: &mut Swarm, site: ContainerSite) {
         let mut printed = std::mem::take(&mut self.runner.printed);
         printed.retain(|(_, text)| !text.is_empty());
@@ -512,7 +514,9 @@ fn no_internet(host: &str) -> String {
 }
 
 impl Rounds {
-    /// Compares a pause that ends at `until` with the marked one, and updates `cycle`.
+    /// Detects a loop by comparing the state at a pause, which ends at `until`, with that at an
+    /// earlier one, the mark. As in Brent's algorithm, the mark moves on after `window` pauses
+    /// without a match, and the window doubles. The result is stored in `cycle`.
     fn note_pause(
         &mut self,
         swarm: &Swarm,

@@ -100,8 +100,10 @@ impl Unknown {
         })
     }
 
-    /// Whether the result of a request is a guess. `reads_page` if the script reads the page.
-    pub(super) fn of_answer(
+    /// Returns [`Self::Answer`] if the real server may answer a finished request differently: the
+    /// script reads a page (`reads_page`) whose content is unknown, or the request has failed at a
+    /// server with its own configuration. Also notes a gap for any assumption about the port.
+    pub(super) fn assess_answer(
         swarm: &mut Swarm,
         site: ContainerSite,
         contacts: &Contacts,
@@ -238,8 +240,9 @@ pub(super) fn likely_exists(swarm: &Swarm, site: ContainerSite, path: &str) -> b
         || directories.any(|top| below(path, top).is_some())
 }
 
-/// Whether a health check fails for lack of a program. Otherwise every container has every
-/// simulated program, and it is noted where that may not be so.
+/// Returns whether a container is known to lack a program. The table of well-known images decides
+/// that only for health probes. In other doubtful cases the program is assumed to exist, and a gap
+/// is noted.
 pub(super) fn lacks_program(
     swarm: &mut Swarm,
     site: ContainerSite,

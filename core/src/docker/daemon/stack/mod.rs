@@ -152,8 +152,8 @@ pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: b
     let mut printed = CommandOutput::default();
     let mut networks_by_stack = Vec::new();
     let mut awaited = Vec::new();
-    let mut stacks = stacks.iter();
-    for stack in stacks.by_ref() {
+    let mut remaining_stacks = stacks.iter();
+    for stack in remaining_stacks.by_ref() {
         let services = services_of(context, stack);
         let secrets = data_of::<Secret>(context, stack);
         let configs = data_of::<Config>(context, stack);
@@ -184,7 +184,7 @@ pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: b
     let next = Continuation::RemoveNetworks {
         stacks: networks_by_stack,
         awaited,
-        later: stacks.cloned().collect(),
+        later: remaining_stacks.cloned().collect(),
     };
     Execution::Then(printed, next)
 }

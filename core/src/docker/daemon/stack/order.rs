@@ -13,7 +13,8 @@ use crate::state::context::Context;
 /// and to deploy them.
 const MAP_COUNT: usize = 4;
 
-/// Orders the services of a stack, which are given in the order of `config`.
+/// Reorders the services of a stack as the client's iteration over Go maps may. `services` must be
+/// in the order of `config`, which is by name.
 pub(super) fn arrange(
     context: &mut Context,
     config: &StackConfig,
@@ -23,8 +24,9 @@ pub(super) fn arrange(
     let is_realistic = context.chance.realistic.is_some();
     let (mut chooser, streams) = context.chooser();
 
+    // The random permutation of the indices, for a chooser that does not prescribe one.
     let mut draw = |order: &mut [usize]| {
-        // Stored files with `ties: seeded` depend on the order of names.
+        // Without realistic ties the order stays by name, which saved scenarios rely on.
         if !is_realistic {
             return;
         }

@@ -36,6 +36,7 @@ pub(super) fn create(
         );
     }
 
+    // The store assigns the id and the metadata.
     let volume = Volume {
         id: VolumeId(0),
         meta: Meta::default(),

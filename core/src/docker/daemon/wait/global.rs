@@ -42,6 +42,7 @@ impl GlobalProgress {
             screen.show(ProgressMessage::overall(0, wanted, rolling_back));
         }
 
+        // The progress is shown again if a task has stopped running since all of them ran.
         self.is_done &= by_node
             .values()
             .all(|task| task.status.state == TaskState::Running);

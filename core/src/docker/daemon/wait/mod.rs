@@ -462,7 +462,8 @@ impl Convergence {
         WaitStep::Again(Some(over_at))
     }
 
-    /// Handles the state of an update: it may end the wait or add a message.
+    /// Follows the state of an update or rollback. Returns the last step if that state ends the
+    /// wait, and `None` if the client keeps polling.
     fn follow_update(&mut self, status: &UpdateStatus) -> Option<WaitStep> {
         let message = &status.message;
         let has_converged = self.converged_at.is_some();

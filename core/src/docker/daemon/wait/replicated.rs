@@ -43,6 +43,8 @@ impl ReplicatedProgress {
         let tasks = up_to_date_tasks(context, service)
             .filter(|task| has_known_states(task) && is_node_up(context, task));
         let by_slot = one_task_per(tasks, |task| task.slot, service_key);
+
+        // The progress is shown again if a task has stopped running since all of them ran.
         self.is_done &= by_slot
             .values()
             .all(|task| task.status.state == TaskState::Running);

@@ -14,7 +14,7 @@ pub(super) struct RootRotation {
     is_done: bool,
     /// The root certificate at the last poll, which is printed at the end.
     root: String,
-    is_printed: bool,
+    shows_root: bool,
 }
 
 impl RootRotation {
@@ -24,7 +24,7 @@ impl RootRotation {
             screen: Screen::default(),
             is_done: false,
             root: String::new(),
-            is_printed: false,
+            shows_root: false,
         }
     }
 
@@ -32,7 +32,7 @@ impl RootRotation {
         let mut text = String::new();
         if !self.quiet {
             text += &self.screen.terminal(columns);
-            if self.is_printed {
+            if self.shows_root {
                 text += &self.root;
             }
         }
@@ -41,13 +41,14 @@ impl RootRotation {
 
     /// Handles Ctrl-C: the client stops waiting, but still prints the current root certificate.
     pub(super) fn interrupt(&mut self) {
-        self.is_printed = true;
+        self.shows_root = true;
         if !self.is_done {
             self.screen.show(ProgressMessage::in_background());
             self.screen.show(ProgressMessage::where_to_look_for_roots());
         }
     }
 
+    /// Shows how many nodes have a new certificate and trust the new root. Ends once all do.
     pub(super) fn poll(&mut self, context: &Context) -> WaitStep {
         let seed = context.settings.seed;
         let roots = context.store.cluster().root_ca;
@@ -78,7 +79,7 @@ impl RootRotation {
 
         if is_over && trusting == total {
             self.is_done = true;
-            self.is_printed = true;
+            self.shows_root = true;
             return WaitStep::Done;
         }
         WaitStep::Again(None)

@@ -17,7 +17,7 @@ pub(in crate::docker) mod wget;
 
 use std::net::Ipv4Addr;
 
-use super::pages::{Page, PageRequest, served};
+use super::pages::{Page, PageRequest, page_for};
 use crate::base::classified::Classified;
 use crate::base::collections::VecDeque;
 use crate::base::ids::TaskId;
@@ -197,7 +197,7 @@ impl Fetch {
         let mut result = self.advance(swarm);
         swarm.enter(plane);
 
-        self.leave_trail(swarm, result.as_ref().ok());
+        self.record_trail(swarm, result.as_ref().ok());
         swarm.mesh.contacts.is_page_unknown |=
             matches!(&result, Ok(Fetched::Page(page)) if !page.note.is_empty());
 
@@ -302,12 +302,13 @@ impl Fetch {
 
         let failure = match (answer, owner) {
             (ConnectResult::Served(task), _) => {
-                if self.ask_handling(swarm, task) {
+                if self.try_accept(swarm, task) {
                     return self.send(swarm, address, owner, task);
                 }
                 ConnectResult::Refused
             }
-            // No container listens, but `nc -z` also finds the ports of the engine itself.
+            // No container listens, but `nc -z`, the only client without a path, also finds the
+            // ports of the engine itself.
             (ConnectResult::Refused, Owner::Node(node))
                 if self.url.path.is_empty() && nc::is_swarm_port(swarm, node, port) =>
             {
@@ -373,7 +374,8 @@ impl Fetch {
         None
     }
 
-    /// Polls a request that a task is processing. The task's own work ends at `done_at`.
+    /// Polls a request that a task is processing. The task's own work ends at `done_at`. `Err` is
+    /// no failure: the request is pending, and is to be polled again at that time.
     fn poll_response(
         &mut self,
         swarm: &mut Swarm,
@@ -382,7 +384,7 @@ impl Fetch {
     ) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
 
-        // After its own work, the task makes its calls, and is done when they are.
+        // After its own work, the task calls its upstreams, and is done when they have answered.
         let mut relayed = None;
         if now >= done_at {
             match self.make_calls(swarm, task) {
@@ -399,6 +401,7 @@ impl Fetch {
             }
         }
 
+        // The response arrives unless the container has closed its connections before.
         let cuts_at = cuts_connections_at(swarm, task);
         if now >= done_at && cuts_at >= done_at {
             let page = self.response(swarm, task, relayed);
@@ -436,7 +439,7 @@ impl Fetch {
             has_unknown_configuration: self.calls.is_unknown(),
             client: self.source,
         };
-        let mut page = served(swarm, task, &request);
+        let mut page = page_for(swarm, task, &request);
         if !self.calls.note.is_empty() {
             page.note.clone_from(&self.calls.note);
         }

@@ -18,6 +18,7 @@ pub(in crate::docker) struct Nc {
     is_verbose: bool,
 }
 
+/// Starts an `nc -z` command, as a fetch with an empty path, which only connects.
 pub(in crate::docker) fn start(
     swarm: &Swarm,
     asker: Asker,

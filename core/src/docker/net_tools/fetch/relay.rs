@@ -69,7 +69,7 @@ impl Fetch {
 
     /// Finds out how the task that the connection has reached handles the request. False if it does
     /// not listen.
-    pub(super) fn ask_handling(&mut self, swarm: &Swarm, task: TaskId) -> bool {
+    pub(super) fn try_accept(&mut self, swarm: &Swarm, task: TaskId) -> bool {
         let port = swarm.mesh.contacts.server_port;
         let handle = |task| {
             swarm
@@ -99,8 +99,9 @@ impl Fetch {
         ))
     }
 
-    /// Goes on with the calls. Returns the response, or none if the task sends its own page. The
-    /// error is the time of the next poll.
+    /// Continues a task's calls to its upstreams, one after the other. Returns the response that
+    /// they lead to, or `None` if the task sends its own page. `Err` is no failure: a call is
+    /// pending, and is to be polled again at that time.
     pub(super) fn make_calls(
         &mut self,
         swarm: &mut Swarm,
@@ -163,6 +164,7 @@ impl Fetch {
         let networks = networks_of(stored);
         let addresses = upstream_addresses(swarm, task, call, &networks);
 
+        // Only a name has to be resolved. The other upstreams are in `addresses`.
         let host = match &call.upstream {
             Upstream::Name(name) => name.clone(),
             Upstream::VirtualIp(..) | Upstream::Tasks { .. } => String::new(),
@@ -224,6 +226,7 @@ fn upstream_addresses(
         // Packets for a foreign network leave through the gateway.
         let is_attached = caller_networks.contains(&network);
         let owner = if is_attached { owner } else { Owner::Elsewhere };
+        // The connection is routed by its owner, so the address is a placeholder.
         (Ipv4Addr::UNSPECIFIED, owner)
     };
 

@@ -7,8 +7,9 @@ use crate::node::mesh::{ConnectResult, Owner, RequestTrail, TrailEnd};
 use crate::swarm::Swarm;
 
 impl Fetch {
-    /// Makes this the last request. `fetched` is None while it has not ended.
-    pub(super) fn leave_trail(&self, swarm: &mut Swarm, fetched: Option<&Fetched>) {
+    /// Stores the route and the result of this request as the mesh's `last_request`. `fetched` is
+    /// `None` while the request is pending.
+    pub(super) fn record_trail(&self, swarm: &mut Swarm, fetched: Option<&Fetched>) {
         let destination = self.addresses.front().copied();
         // Health checks ask their own container all the time, and `nc` sends no request.
         let is_to_itself = match (destination, self.asker.container) {

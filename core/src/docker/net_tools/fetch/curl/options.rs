@@ -73,6 +73,7 @@ impl CurlOptions {
         self.method.as_deref().unwrap_or(implied)
     }
 
+    /// Applies one option, given by its short name if it has one.
     fn set(&mut self, option: &str, value: &str) -> Result<(), CommandOutput> {
         let timeout_ns = || {
             parse_timeout_ns(value)
@@ -120,6 +121,7 @@ impl CurlOptions {
             }
             "-m" => self.max_ns = Some(timeout_ns()?),
             "--connect-timeout" => self.connect_ns = Some(timeout_ns()?),
+            // The other accepted options have no effect in the simulation.
             _ => {}
         }
         Ok(())

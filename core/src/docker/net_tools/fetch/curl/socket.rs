@@ -37,6 +37,7 @@ impl SocketCurl {
         }
     }
 
+    /// Builds the Engine API request that the options describe. Fails for any other socket.
     fn new(mut options: CurlOptions) -> Result<Self, CommandOutput> {
         let url = options.urls.pop_front().unwrap_or_default();
         if !options.urls.is_empty() {
