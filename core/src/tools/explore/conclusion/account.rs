@@ -179,7 +179,8 @@ fn find_chains(run: &Simulation, breach: &Breach<'_>) -> Vec<CauseChain> {
     chains
 }
 
-/// Says what does not end by itself, with the reason unless one of `chains` gives it.
+/// Returns a sentence for each subject of the breach that is stuck until an operator acts. The
+/// sentence has the reason, unless one of `chains` gives it.
 fn describe_stalls(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for stall in stalls::of(run) {
@@ -245,6 +246,7 @@ fn describe_settings(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_
     lines
 }
 
+/// Returns a sentence for each update setting of `service` that has a part in the breach.
 fn describe_update_settings(
     service: &Service,
     chains: &[CauseChain],
@@ -301,12 +303,14 @@ fn describe_placements(
         Some(Claim::Task(claim)) => claim.node.is_some(),
         Some(Claim::Quorum(_)) => return Vec::new(),
         Some(_) => false,
-        // Nothing tells what the invariant of a test looks at.
+        // The invariant of a Rust test has no claim, effects or services, and may be about
+        // anything.
         None => breach.effects.is_empty() && breach.services.is_empty(),
     };
     let moment = if is_about_placement {
         breach.broken_at
     } else {
+        // Look at the last instant before the first harm.
         let first_harm = chains.iter().map(|it| it.from_ns).min();
         SimTime(first_harm.unwrap_or(breach.from).0.saturating_sub(1))
     };

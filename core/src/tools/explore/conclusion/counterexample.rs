@@ -297,10 +297,11 @@ impl Counterexample {
         scenario: ParsedScenario,
         budget: Budget,
     ) -> Self {
-        let Some((run, pending)) = replay(&scenario, monitored, budget) else {
+        let Some((run, unplaced_task)) = replay(&scenario, monitored, budget) else {
             return Self::new(steps, &[], NOT_REPRODUCED.to_owned(), scenario);
         };
-        let named = with_tied_services(monitored.main_services(run.swarm()), choices, run.swarm());
+        let shown_services =
+            with_tied_services(monitored.main_services(run.swarm()), choices, run.swarm());
 
         // Without an operation or a failure, the only placement would be the one at the end, after
         // the tasks were replaced.
@@ -315,14 +316,15 @@ impl Counterexample {
         }
 
         // The other services are only shown to explain why a task found no node.
-        if pending.is_none() && !named.is_empty() {
+        if unplaced_task.is_none() && !shown_services.is_empty() {
             for step in &mut steps {
                 step.placement
-                    .retain(|name, _| named.contains(&name.as_str()));
+                    .retain(|name, _| shown_services.contains(&name.as_str()));
             }
         }
 
-        let mut counterexample = Self::new(steps, &named, NOT_REPRODUCED.to_owned(), scenario);
+        let mut counterexample =
+            Self::new(steps, &shown_services, NOT_REPRODUCED.to_owned(), scenario);
         counterexample.choices = choices.iter().map(ToString::to_string).collect();
         let Some(cost) = monitored.cost(0, &run) else {
             return counterexample;
@@ -330,7 +332,7 @@ impl Counterexample {
 
         let breach = find_breach(monitored, &run);
         let account = RunAccount::of(&run, &counterexample.kept, other_steps, &breach);
-        counterexample.explain(&run, account, &named, pending);
+        counterexample.explain(&run, account, &shown_services, unplaced_task);
         counterexample.effect = counterexample.describe_effect(monitored, &cost);
         counterexample.cost = Some(cost.message);
         counterexample
@@ -398,6 +400,7 @@ impl Counterexample {
             let is_placed_later = other_steps
                 .peek()
                 .is_some_and(|(at, _)| *at < step.placed_at);
+            // Step 0 is the state after the set-up. Only the later steps are numbered in the text.
             lines.push(match number {
                 0 if !what.is_empty() => format!("before any operation {what}, then {placement}"),
                 0 if placement.is_empty() => continue,

@@ -167,7 +167,8 @@ impl ReportRequest for FullRequest<'_> {
     }
 
     fn goes_on(&self, done: usize, known: usize) -> bool {
-        self.0.is_some_and(|go_on| go_on(done, known))
+        self.0
+            .is_some_and(|should_continue| should_continue(done, known))
     }
 }
 
@@ -190,7 +191,7 @@ impl PlayedSearch for Check {
     type Findings = Findings;
 
     fn subject(&self) -> (&ParsedScenario, Budget) {
-        (&self.given, self.options.budget)
+        (&self.user_scenario, self.options.budget)
     }
 
     fn evaluate(&self, results: &[Self::Run], _: Extent) -> Findings {

@@ -51,7 +51,7 @@ pub(crate) trait RemedySearch: Sync {
         scenario: &ParsedScenario,
         change: &RemedyChange,
         requirement: Option<&Requirement>,
-        go_on: GoOn<'_>,
+        should_continue: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure>;
 
     /// Returns the broken requirement for which `finding` is the main finding, the one that carries
@@ -98,9 +98,9 @@ pub(crate) fn try_remedies(
         add_broken_requirements(search, &mut wanted);
     }
 
-    let trials = request.each_remedy(wanted.len(), &|index, go_on| {
+    let trials = request.each_remedy(wanted.len(), &|index, should_continue| {
         let (finding, input) = &wanted[index];
-        try_changes(search, *input, RemedyNeed::of(finding), go_on)
+        try_changes(search, *input, RemedyNeed::of(finding), should_continue)
     });
     trials.into_iter().flatten().collect()
 }
@@ -137,13 +137,13 @@ pub(crate) fn try_changes<'n>(
     search: &'n impl RemedySearch,
     input: &dyn RemedyInput,
     mut need: RemedyNeed<'n>,
-    go_on: GoOn<'_>,
+    should_continue: GoOn<'_>,
 ) -> Option<FindingTrials> {
     let finding = need.finding;
-    let (index, monitored) = search.reported_as(finding).unzip();
+    let (requirement_index, monitored) = search.reported_as(finding).unzip();
     // An expectation that always fails is a mistake in the scenario, which `swarmlab run` explains.
     if finding.kind == FindingKind::Expected
-        && index.is_some_and(|it| search.is_always_violated(it))
+        && requirement_index.is_some_and(|it| search.is_always_violated(it))
     {
         return None;
     }
@@ -152,11 +152,11 @@ pub(crate) fn try_changes<'n>(
     let cluster = SearchedCluster::new(scenario, budget)?;
     let settled = &cluster.settled;
     need.claim = monitored.and_then(MonitoredRequirement::claim);
-    search.add_cause(&mut need, index, settled.swarm());
+    search.add_cause(&mut need, requirement_index, settled.swarm());
 
     // Reducing a counterexample can take longer than the search, and there may be no change to
     // test.
-    let kept = LazyCell::new(|| search.reproduction(finding, index));
+    let counterexample = LazyCell::new(|| search.reproduction(finding, requirement_index));
     let mut coverage = None;
     let unchanged = TrialCluster {
         input,
@@ -166,9 +166,11 @@ pub(crate) fn try_changes<'n>(
         verdict: search.verdict(),
     };
 
+    // Each change has to pass three tests: the counterexample, the probe of the settled cluster,
+    // and a whole new search.
     let trials = unchanged.try_changes(&need, &mut |change, probe| {
-        if let Some(kept) = &*kept {
-            cluster.replay(kept, change, input, finding)?;
+        if let Some(counterexample) = &*counterexample {
+            cluster.replay(counterexample, change, input, finding)?;
         }
 
         let changed = input
@@ -181,7 +183,7 @@ pub(crate) fn try_changes<'n>(
 
         let requirement = monitored.map(|it| &it.requirement);
         let (mut verdict, new_coverage) =
-            search.search_again(&changed, change, requirement, go_on)?;
+            search.search_again(&changed, change, requirement, should_continue)?;
         coverage = new_coverage;
         input.complete(&mut verdict, &changed, &changed_cluster);
         Ok(verdict)
@@ -189,23 +191,26 @@ pub(crate) fn try_changes<'n>(
 
     Some(FindingTrials {
         finding: finding.clone(),
-        requirement: index,
+        requirement: requirement_index,
         trials,
         coverage,
         idle_at: next_second(settled),
     })
 }
 
-/// Plays a search that has a change, and returns its findings. It stops as soon as the requirement
-/// with the index `requirement` breaks, and `rejection` then describes the turn or the run with
-/// that number.
+/// Plays a search whose scenario has the change under test, and returns its findings.
+///
+/// Fails as soon as the requirement with the index `requirement` breaks. `rejection` makes that
+/// error from the number of the turn or the run that broke it.
 pub(crate) fn play_trial<S: ListedSearch>(
     mut search: S,
     requirement: Option<usize>,
-    go_on: GoOn<'_>,
+    should_continue: GoOn<'_>,
     rejection: fn(&S, usize) -> TrialFailure,
 ) -> Result<S::Findings, TrialFailure> {
     let mut player = S::Player::default();
+
+    // Play the turns from which the search learns which runs it needs.
     while let Some(level) = search.level() {
         let mut turns = Vec::new();
         for number in level.clone() {
@@ -213,7 +218,7 @@ pub(crate) fn play_trial<S: ListedSearch>(
             if requirement.is_some_and(|index| S::turn_breaks(&turn, index)) {
                 return Err(rejection(&search, number));
             }
-            if !go_on(number, level.end) {
+            if !should_continue(number, level.end) {
                 return Err(TrialFailure::Untried);
             }
             turns.push(turn);
@@ -221,6 +226,7 @@ pub(crate) fn play_trial<S: ListedSearch>(
         search.add_level(turns);
     }
 
+    // Play the runs that the search has listed.
     let mut results = Vec::new();
     for number in 0..search.run_count() {
         let result = search
@@ -229,7 +235,7 @@ pub(crate) fn play_trial<S: ListedSearch>(
         if S::broken(&result).any(|index| Some(index) == requirement) {
             return Err(rejection(&search, number));
         }
-        if !go_on(number, search.run_count()) {
+        if !should_continue(number, search.run_count()) {
             return Err(TrialFailure::Untried);
         }
         results.push(result);
@@ -261,10 +267,10 @@ impl<'s> SearchedCluster<'s> {
         })
     }
 
-    /// Rejects a change with which the counterexample `kept` still has the finding.
+    /// Rejects a change with which `counterexample` still has the finding.
     fn replay(
         &self,
-        kept: &ParsedScenario,
+        counterexample: &ParsedScenario,
         change: &RemedyChange,
         input: &dyn RemedyInput,
         finding: &RatedFinding,
@@ -272,7 +278,7 @@ impl<'s> SearchedCluster<'s> {
         // The search repeats a forced update after its operations, which a counterexample cannot
         // express.
         if !matches!(change, RemedyChange::ForcedUpdate(_))
-            && let Some(changed) = change.applied_to(kept)
+            && let Some(changed) = change.applied_to(counterexample)
             && self.has_finding(&changed, finding, SimTime::ZERO)
         {
             return Err(TrialFailure::Rejected);
@@ -282,8 +288,8 @@ impl<'s> SearchedCluster<'s> {
         // change from the start, but here tasks are already placed, and may hold the room that the
         // change needs.
         if input.takes_settings()
-            && let Some((typed, since)) = self.with_command(kept, change)
-            && self.has_finding(&typed, finding, since)
+            && let Some((with_command, since)) = self.with_command(counterexample, change)
+            && self.has_finding(&with_command, finding, since)
         {
             let why = "it helps a new cluster, but not the running one";
             return Err(TrialFailure::RejectedFor(why.to_owned()));
@@ -291,40 +297,45 @@ impl<'s> SearchedCluster<'s> {
         Ok(())
     }
 
-    /// Returns a copy of the counterexample `kept` that runs the docker command of a change once
+    /// Returns a copy of `counterexample` that runs the docker command of a change once
     /// the cluster has settled, and the time until which its failures and operations are postponed.
     /// None if the change has no such command, or if a failure strikes during the scenario's own
     /// steps.
     fn with_command(
         &self,
-        kept: &ParsedScenario,
+        counterexample: &ParsedScenario,
         change: &RemedyChange,
     ) -> Option<(ParsedScenario, SimTime)> {
         let is_user_step = |step: &Step| self.scenario.steps.contains(step);
-        let first_added = kept.steps.iter().position(|it| !is_user_step(it))?;
-        if change.service().is_none() || kept.steps[first_added..].iter().any(is_user_step) {
+        let first_added = counterexample
+            .steps
+            .iter()
+            .position(|it| !is_user_step(it))?;
+        if change.service().is_none()
+            || counterexample.steps[first_added..].iter().any(is_user_step)
+        {
             return None;
         }
 
         // Postpone the failures and operations until the command has had time to finish.
-        let at = next_second(&self.settled);
-        let since = (at + PATIENCE_NS).max(kept.steps[first_added].at);
-        let delay_ns = since.since(kept.steps[first_added].at) + SECOND;
-        let mut typed = kept.edited(|scenario| {
+        let command_at = next_second(&self.settled);
+        let resumes_at = (command_at + PATIENCE_NS).max(counterexample.steps[first_added].at);
+        let delay_ns = resumes_at.since(counterexample.steps[first_added].at) + SECOND;
+        let mut postponed = counterexample.edited(|scenario| {
             for step in &mut scenario.steps[first_added..] {
                 step.at = step.at + delay_ns;
             }
             for expectation in &mut scenario.expectations {
                 if let When::Always { from, to } = &mut expectation.when {
-                    *from = since.max(*from);
+                    *from = resumes_at.max(*from);
                     *to = to.map(|to| to + delay_ns);
                 }
             }
             scenario.until = scenario.until.map(|until| until + delay_ns);
         });
 
-        change.make(&mut typed, at)?;
-        Some((typed, since))
+        change.make(&mut postponed, command_at)?;
+        Some((postponed, resumes_at))
     }
 
     /// Whether running the counterexample `kept` still produces the finding from `since` on. Also

@@ -188,6 +188,7 @@ impl SearchSummary<'_> {
         })
     }
 
+    /// Returns the first line of the report: how many requirements break, and how certain that is.
     fn headline(&self) -> String {
         let verdict = self.verdict;
         let RequirementCounts {

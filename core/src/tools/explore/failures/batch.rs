@@ -195,9 +195,9 @@ impl CaseBatch {
         self.number_runs();
     }
 
-    /// Plays every [`level`](Self::level) in this thread, until `go_on` returns false.
-    pub fn list(&mut self, go_on: GoOn<'_>) {
-        self.check.list(go_on);
+    /// Plays every [`level`](Self::level) in this thread, until `should_continue` returns false.
+    pub fn list(&mut self, should_continue: GoOn<'_>) {
+        self.check.list(should_continue);
         self.number_runs();
     }
 

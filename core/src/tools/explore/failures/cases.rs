@@ -102,6 +102,8 @@ impl FaultCandidate<'_> {
 }
 
 impl SingleFaults {
+    /// Lists each fault that can strike at each moment of the baseline `run`. A fault is left out,
+    /// or *spared*, if the scenario runs a command on one of its nodes before the repair.
     pub(super) fn new(
         scenario: &Scenario,
         run: &BaselineRun,
@@ -114,6 +116,7 @@ impl SingleFaults {
         let mut spared_subjects = FlatSet::<&str>::new();
 
         for moment in &run.moments {
+            // Earlier versions take the zones only from the initial node labels.
             let domains = if list == CaseList::Current {
                 &moment.domains
             } else {
@@ -245,7 +248,7 @@ pub(crate) fn cases(
     list: CaseList,
     unrelated: &Unrelated,
 ) -> Vec<Case> {
-    let mut lots = Stream::new(seeds.first().copied().unwrap_or_default(), "explore");
+    let mut rng = Stream::new(seeds.first().copied().unwrap_or_default(), "explore");
     let mut cases: Vec<Case> = seeds.iter().copied().map(Case::without_faults).collect();
     let left_count = search.run_count_max - cases.len();
     if search.fault_count_max == 0 || left_count == 0 {
@@ -258,7 +261,7 @@ pub(crate) fn cases(
         .collect();
     let is_sampled = singles.len() > left_count;
     if is_sampled {
-        lots.shuffle(&mut singles);
+        rng.shuffle(&mut singles);
         singles = order_by_diversity(singles);
         singles.order_by_key(|(_, fault)| unrelated.has_failure(&fault.mishap));
         singles.truncate(left_count);
@@ -288,14 +291,15 @@ pub(crate) fn cases(
             search,
             list,
             left_count,
-            &mut lots,
+            &mut rng,
         ));
     }
     cases
 }
 
-/// Returns up to `count_max` cases with several faults. Each number of faults at once and pairs in
-/// a row take turns, so that a longer list contains a shorter one.
+/// Returns up to `count_max` cases with several faults. They come in turn from several sources: one
+/// for each number of overlapping faults, and one for two faults in a row. A higher `count_max`
+/// therefore only adds cases.
 pub(crate) fn combinations(
     single_faults: &[TimedFault],
     seeds: &[u64],
@@ -340,14 +344,14 @@ fn overlapping_cases(
     seeds: &[u64],
     fault_count: usize,
 ) -> impl Iterator<Item = Case> {
-    let mut lots = combination_lots(seeds[0], fault_count);
+    let mut rng = combination_rng(seeds[0], fault_count);
     let mut seen = BTreeSet::new();
     std::iter::from_fn(move || {
         let attempt_count =
             MISS_COUNT_MAX.min((seen.len() + single_faults.len()) * MISS_COUNT_PER_CASE);
         (0..attempt_count).find_map(|_| {
-            let seed = seeds[pick(&mut lots, seeds.len())];
-            let faults = pick_overlapping(single_faults, by_subject, fault_count, &mut lots)?;
+            let seed = seeds[pick(&mut rng, seeds.len())];
+            let faults = pick_overlapping(single_faults, by_subject, fault_count, &mut rng)?;
             let case = Case { seed, faults };
             seen.insert(case.clone()).then_some(case)
         })
@@ -357,14 +361,14 @@ fn overlapping_cases(
 /// Yields every case with two of the faults in `last` in a row, in a scattered order.
 fn consecutive_cases(last: &[TimedFault], seeds: &[u64]) -> impl Iterator<Item = Case> {
     let pair_count = pair_count(last, seeds);
-    let offset = combination_lots(seeds[0], 1).below(pair_count);
+    let offset = combination_rng(seeds[0], 1).below(pair_count);
     (0..pair_count).map(move |index| {
         consecutive_fault_case(last, seeds, permuted_index(pair_count, offset, index))
     })
 }
 
 /// Returns the stream that picks the combinations with `fault_count` faults at once.
-fn combination_lots(seed: u64, fault_count: usize) -> Stream {
+fn combination_rng(seed: u64, fault_count: usize) -> Stream {
     Stream::new(seed, &format!("{fault_count} faults"))
 }
 
@@ -375,13 +379,13 @@ fn stored_combinations(
     search: &Search,
     list: CaseList,
     count_max: usize,
-    lots: &mut Stream,
+    rng: &mut Stream,
 ) -> Vec<Case> {
     let mut cases = Vec::new();
     if list != CaseList::FirstVersion {
         let last = latest(single_faults);
         let wanted_count = count_max / search.fault_count_max;
-        for number in pick_distinct(wanted_count as u64, pair_count(last, seeds), lots) {
+        for number in pick_distinct(wanted_count as u64, pair_count(last, seeds), rng) {
             cases.push(consecutive_fault_case(last, seeds, number));
         }
     }
@@ -397,8 +401,8 @@ fn stored_combinations(
             if picked.len() >= wanted_count || miss_count >= MISS_COUNT_MAX {
                 break;
             }
-            let seed = seeds[pick(lots, seeds.len())];
-            let faults = pick_overlapping(single_faults, &by_subject, fault_count, lots);
+            let seed = seeds[pick(rng, seeds.len())];
+            let faults = pick_overlapping(single_faults, &by_subject, fault_count, rng);
             let is_new = faults.is_some_and(|faults| picked.insert(Case { seed, faults }));
             miss_count = if is_new { 0 } else { miss_count + 1 };
         }
@@ -408,10 +412,10 @@ fn stored_combinations(
 }
 
 /// Picks up to `count` distinct numbers below `end` at random, with Floyd's algorithm.
-fn pick_distinct(count: u64, end: u64, lots: &mut Stream) -> BTreeSet<u64> {
+fn pick_distinct(count: u64, end: u64, rng: &mut Stream) -> BTreeSet<u64> {
     let mut numbers = BTreeSet::new();
     for bound in end.saturating_sub(count)..end {
-        if !numbers.insert(lots.below(bound + 1)) {
+        if !numbers.insert(rng.below(bound + 1)) {
             numbers.insert(bound);
         }
     }
@@ -489,9 +493,9 @@ fn pick_overlapping(
     single_faults: &[TimedFault],
     by_subject: &FlatMap<&str, Vec<usize>>,
     count: usize,
-    lots: &mut Stream,
+    rng: &mut Stream,
 ) -> Option<Vec<TimedFault>> {
-    let first = single_faults.get(pick(lots, single_faults.len()))?;
+    let first = single_faults.get(pick(rng, single_faults.len()))?;
     let start = single_faults.partition_point(|other| other.at_ns < first.at_ns);
     let overlapping = start..single_faults.partition_point(|other| other.at_ns <= first.until_ns);
 
@@ -507,7 +511,7 @@ fn pick_overlapping(
         excluded.order();
 
         // Pick among the faults that are not excluded, and then step over the excluded ones.
-        let mut index = start + pick(lots, overlapping.len() - excluded.len());
+        let mut index = start + pick(rng, overlapping.len() - excluded.len());
         for &skipped in &excluded {
             if skipped <= index {
                 index += 1;

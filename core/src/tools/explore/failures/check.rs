@@ -79,7 +79,7 @@ pub struct Check {
     pub(crate) options: RunOptions,
     /// The user's scenario with the run options applied, before the check added clients and
     /// requirements.
-    pub(crate) given: ParsedScenario,
+    pub(crate) user_scenario: ParsedScenario,
     /// The faults to try, and the limits of the search.
     pub(crate) search: Search,
     /// The state for enumerating ties and timings. None if the seeds decide them instead.
@@ -205,6 +205,7 @@ fn play_baseline(
     list: CaseList,
     client_period: Option<Expectation>,
 ) -> Result<BaselineRun, Diagnostics> {
+    // The periods of these expectations influence the choice of the moments for failures.
     let mut periods = Vec::from_iter(client_period);
     if list > CaseList::FirstVersion {
         periods.extend(scenario.expectations.iter().cloned());
@@ -219,7 +220,7 @@ fn play_baseline(
         count_max: search.moment_count_max,
         from,
         lasting_ns: search.lasting_ns,
-        is_current: list == CaseList::Current,
+        uses_current_rules: list == CaseList::Current,
     };
 
     let mut run = BaselineRun::play(scenario, options, limits, &periods)?;
@@ -250,9 +251,13 @@ fn evaluate_baseline(
 }
 
 /// Returns the options for the runs of the cases. Several seeds also have to decide the ties.
-fn case_options(options: &RunOptions, given: &ParsedScenario, search: &Search) -> RunOptions {
+fn case_options(
+    options: &RunOptions,
+    user_scenario: &ParsedScenario,
+    search: &Search,
+) -> RunOptions {
     let mut options = options.clone();
-    if search.seed_count > 1 && given.tie_rule() != TieRule::Realistic {
+    if search.seed_count > 1 && user_scenario.tie_rule() != TieRule::Realistic {
         options.ties = Some(Ties::Seeded);
     }
     options
@@ -304,47 +309,55 @@ impl Check {
     /// Runs a scenario without faults. The cases are listed once the check has no
     /// [turns](Self::turns) left.
     pub(crate) fn begin(
-        written: &ParsedScenario,
+        original: &ParsedScenario,
         options: &RunOptions,
         search: &Search,
         list: CaseList,
         random_run_count: Option<usize>,
     ) -> Result<Self, Diagnostics> {
-        let mut scenario = list.scenario(written);
+        let mut scenario = list.scenario(original);
         let clients = clients::add(&mut scenario, options, search, list)?;
-        let run = play_baseline(&scenario, options, search, list, clients.period)?;
+        let baseline = play_baseline(&scenario, options, search, list, clients.period)?;
 
-        let longest = run.settled_at.map(|last| last + failure_period_ns(search));
-        let requirements = requirements(&scenario, &run, longest, options, search.only_expected)?;
+        let latest_end = baseline
+            .settled_at
+            .map(|last| last + failure_period_ns(search));
+        let requirements = requirements(
+            &scenario,
+            &baseline,
+            latest_end,
+            options,
+            search.only_expected,
+        )?;
         scenario.expectations = expectations(&requirements);
 
-        let singles = SingleFaults::new(&scenario, &run, search, list);
+        let singles = SingleFaults::new(&scenario, &baseline, search, list);
         let (run_count, listed_count) = counts(&singles.faults, search);
         let run_count = run_count.saturating_add(random_run_count.unwrap_or(0) as u64);
         listing::admit(run_count, listed_count, options.budget)?;
 
         let notes = clients.notes.into_iter().chain(singles.note);
         let (baseline_verdict, problems) =
-            evaluate_baseline(written, options, search, &run, notes)?;
-        let given = written.with_options(options);
+            evaluate_baseline(original, options, search, &baseline, notes)?;
+        let user_scenario = original.with_options(options);
         let unrelated = if is_narrow(search, list) {
-            Unrelated::of(run.ended.swarm(), &requirements)
+            Unrelated::of(baseline.ended.swarm(), &requirements)
         } else {
             Unrelated::default()
         };
 
         let mut check = Self {
-            dead_routes: clients::dead_routes(written, search.only_expected, &run.ended),
-            options: case_options(options, &given, search),
-            given,
+            dead_routes: clients::dead_routes(original, search.only_expected, &baseline.ended),
+            options: case_options(options, &user_scenario, search),
+            user_scenario,
             search: search.clone(),
             draws: None,
             cases: Vec::new(),
             unrelated,
             list,
-            repeat_count: draws::repeat_count(&run.ended),
-            moments: run.moments.iter().map(|it| it.at).collect(),
-            dropped_moments: run.dropped_moments,
+            repeat_count: draws::repeat_count(&baseline.ended),
+            moments: baseline.moments.iter().map(|it| it.at).collect(),
+            dropped_moments: baseline.dropped_moments,
             fault_moments: moments_of(&singles.faults),
             spared_moments: singles.spared_moments,
             has_faults: search.fault_count_max > 0,
@@ -355,12 +368,14 @@ impl Check {
             lasting_ns: search.lasting_ns,
             baseline_verdict,
             clients: clients.groups,
-            restart_loops: run.restart_loops,
-            baseline_findings: (!search.only_expected).then_some(run.findings),
+            restart_loops: baseline.restart_loops,
+            baseline_findings: (!search.only_expected).then_some(baseline.findings),
         };
 
+        // Either the scheduler enumerates the ties and timings of each case, or the seeds decide
+        // them.
         if list == CaseList::Current
-            && symmetry::enumerates_choices(written, options, search.seed_count)
+            && symmetry::enumerates_choices(original, options, search.seed_count)
         {
             check.schedule(&singles.faults, random_run_count);
         } else {
@@ -473,7 +488,7 @@ impl Check {
     pub fn verdict(&self) -> verdict::Verdict {
         let mut verdict = self.baseline_verdict.clone();
         let baseline = self.baseline_findings.as_deref().unwrap_or_default();
-        self.judge(&mut verdict, rating::rated(baseline, &[], &[]));
+        self.judge(&mut verdict, rating::rate_findings(baseline, &[], &[]));
         for monitored in self.without_case() {
             self.note_untested(&mut verdict, monitored, false);
         }
@@ -573,7 +588,7 @@ impl Check {
 
     /// Returns the run without faults at its end.
     pub(crate) fn ended_baseline(&self) -> Simulation {
-        let baseline = Case::without_faults(self.given.seed);
+        let baseline = Case::without_faults(self.user_scenario.seed);
         let mut run = self.start_baseline(baseline.seed, None, |_, _| {});
         self.finish(&mut run, &baseline);
         run

@@ -16,7 +16,9 @@ use crate::tools::rehearse::matches_name_or_label;
 
 /// The clients that a check has generated, grouped so that no two groups share a service or a port.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct ClientGroups(Vec<ClientGroup>);
+pub(crate) struct ClientGroups {
+    groups: Vec<ClientGroup>,
+}
 
 #[derive(Clone, Debug)]
 struct ClientGroup {
@@ -49,23 +51,23 @@ impl ClientGroups {
             uses_mesh: entrance.port.publish_mode == PublishMode::Ingress,
         };
 
-        for old in std::mem::take(&mut self.0) {
+        for old in std::mem::take(&mut self.groups) {
             if !new.services.is_disjoint(&old.services) || old.ports.contains(&port) {
                 new.ports.extend(old.ports);
                 new.clients.extend(old.clients);
                 new.services.extend(old.services);
                 new.uses_mesh |= old.uses_mesh;
             } else {
-                self.0.push(old);
+                self.groups.push(old);
             }
         }
-        self.0.push(new);
+        self.groups.push(new);
     }
 
     /// Stops the clients that the failures of a case do not affect. `run` must be just before the
     /// first failure.
     pub(crate) fn stop_unaffected(&self, run: &mut Simulation, case: &Case) -> StoppedClients {
-        if self.0.is_empty() || case.faults.is_empty() || !run.is_settled() {
+        if self.groups.is_empty() || case.faults.is_empty() || !run.is_settled() {
             return StoppedClients::default();
         }
         let store = &run.swarm().kernel.store;
@@ -79,7 +81,7 @@ impl ClientGroups {
 
         let mut clients = FlatSet::new();
         let mut stamps = Vec::new();
-        for group in &self.0 {
+        for group in &self.groups {
             if group.uses_mesh && has_node_failure {
                 continue;
             }

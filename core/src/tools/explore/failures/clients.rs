@@ -65,6 +65,7 @@ pub(super) fn add(
         return Ok(GeneratedClients::default());
     }
 
+    // Play the set-up to its end, to find the ports and routes that need a client.
     let options = RunOptions {
         forget_past: true,
         untraced: true,

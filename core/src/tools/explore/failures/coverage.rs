@@ -142,7 +142,7 @@ impl Check {
         let depends_on_seed = monitored
             .claim()
             .is_some_and(symmetry::depends_on_unenumerable_randomness);
-        let is_whole = self.has_all_cases()
+        let is_exhaustive = self.has_all_cases()
             && !depends_on_seed
             && draws
                 .clone()
@@ -155,7 +155,7 @@ impl Check {
         };
 
         SearchEvidence::holds(&[
-            (CoverageGap::Choices, !is_whole),
+            (CoverageGap::Choices, !is_exhaustive),
             (CoverageGap::Moments, self.lacks_moments(requirement)),
             (CoverageGap::SplitVotes, has_doubt(ToleranceDoubt::Election)),
             (CoverageGap::Margin, has_doubt(ToleranceDoubt::Margin)),

@@ -58,7 +58,7 @@ impl InitialStates {
             symmetry,
             list: Vec::new(),
             due_counts: Arc::default(),
-            queue: DrawQueue::new(check.given.seed, "worlds"),
+            queue: DrawQueue::new(check.user_scenario.seed, "worlds"),
             seen: BTreeSet::new(),
         }
     }
@@ -66,11 +66,11 @@ impl InitialStates {
     /// Runs the scenario without faults until it has had `count_max` draws, and keeps its distinct
     /// outcomes. Returns the number of draws so far, and how many there are in all.
     pub(crate) fn find(&mut self, check: &Check, count_max: usize) -> (usize, LaneNeed) {
-        let baseline = Case::without_faults(check.given.seed);
+        let baseline = Case::without_faults(check.user_scenario.seed);
         let mut due_counts = self.due_counts.to_vec();
         let mut draw_count = self.queue.count();
 
-        self.queue.each(count_max, &mut |_, tape| {
+        self.queue.play_draws(count_max, &mut |_, tape| {
             let explorer = explorer(&self.symmetry, check, tape);
             let mut run = check.start_baseline(baseline.seed, Some(explorer), |_, _| {});
             check.finish(&mut run, &baseline);

@@ -140,7 +140,7 @@ fn kind_rank(kind: Kind) -> u32 {
 impl Check {
     /// Returns the cases in the order of their first draws, as far as `--runs` can reach.
     fn ranked(&self, single_faults: &[TimedFault]) -> Vec<(Case, Lane)> {
-        let seed = self.given.seed;
+        let seed = self.user_scenario.seed;
         let search = &self.search;
         let mut ranked = vec![(Case::without_faults(seed), Lane::SETUP)];
 
@@ -173,7 +173,7 @@ impl Check {
     /// are in random order.
     fn ranked_faults<'f>(&self, single_faults: &'f [TimedFault]) -> Vec<RankedFault<'f>> {
         let mut faults: Vec<&TimedFault> = single_faults.iter().collect();
-        Stream::new(self.given.seed, "explore").shuffle(&mut faults);
+        Stream::new(self.user_scenario.seed, "explore").shuffle(&mut faults);
         faults.order_by_key(|fault| {
             let rank = kind_rank(fault.mishap.kind);
             let is_loss_when_idle = rank <= RANK_STEP && Some(fault.at_ns) == self.idle_at();
@@ -202,8 +202,8 @@ impl Check {
         ranked
     }
 
-    /// Begins to share the runs among the cases. [`Self::turns`] then has what must be played
-    /// before they are listed.
+    /// Ranks the cases, and starts the scheduler that shares the runs among them. The caller then
+    /// has to play the [turns](Self::turns), after which the list of cases is final.
     pub(crate) fn schedule(&mut self, single_faults: &[TimedFault], random_count: Option<usize>) {
         let single_faults = if self.search.fault_count_max > 0 {
             single_faults
@@ -237,6 +237,7 @@ impl Check {
     }
 
     /// Grants draws until some case has to be played. If none has, lists the cases that have draws.
+    /// `lanes` has the lanes that the scheduler does not know yet.
     fn advance(&mut self, lanes: Vec<Lane>) {
         let is_sample = self.lacks_choices();
         let Some(mut draws) = self.draws.take() else {
@@ -339,11 +340,13 @@ impl Check {
         }
     }
 
-    /// Plays all turns in this thread, until `go_on` returns false.
-    pub(crate) fn list(&mut self, go_on: GoOn<'_>) {
+    /// Plays all turns in this thread, until `should_continue` returns false.
+    pub(crate) fn list(&mut self, should_continue: GoOn<'_>) {
         let mut player = CheckPlayer::default();
         while let Some(turns) = self.turns() {
-            let numbers = turns.clone().take_while(|&it| go_on(it, turns.end));
+            let numbers = turns
+                .clone()
+                .take_while(|&it| should_continue(it, turns.end));
             let played = numbers.map(|it| self.play_turn(&mut player, it)).collect();
             self.add_turns(played);
         }

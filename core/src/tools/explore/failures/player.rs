@@ -263,6 +263,7 @@ impl CaseResult {
         draws.by_chance.order();
         draws.by_chance.dedup();
 
+        // Keep the higher cost of each violation, with the run that has it.
         for (requirement, cost) in &block.broken {
             let earlier = self
                 .broken
@@ -460,7 +461,7 @@ impl CheckPlayer {
         // state to the end.
         let uses_tape = !case.faults.is_empty();
 
-        queue.each(count, &mut |state, tape| {
+        queue.play_draws(count, &mut |state, tape| {
             let draw = CaseDraw::Directed(state);
             let before = self.before(check, check.start_of(draw), case.seed, case.first_at());
             let (run, end) = check.finish_fork(case, &|| {
@@ -486,6 +487,7 @@ impl CheckPlayer {
                 return None;
             }
 
+            // The queue derives further draws from the decisions that the tape has recorded.
             match played.run.explorer() {
                 Some(explorer) if uses_tape => Some(std::mem::take(&mut explorer.tape)),
                 _ => Some(tape),
@@ -511,8 +513,9 @@ impl CheckPlayer {
         }
     }
 
-    /// Plays a case with the odds of a real swarm, and returns what `visit` does. Later cases are
-    /// fast if their first fault is not before `from`.
+    /// Plays the random run `number` of a case, with ties and timing as likely as in a real swarm,
+    /// and returns the result of `visit`. The run without faults is cached at `from`, which speeds
+    /// up later cases whose first fault is not before that time.
     pub(crate) fn play_random(
         &mut self,
         check: &Check,
@@ -522,6 +525,8 @@ impl CheckPlayer {
         visit: RunVisitor<'_>,
     ) -> bool {
         let point = self.branch_point(check, RecipeDraw::Random, case.seed, from);
+
+        // Find out once which requirements do not count with this seed, from a run without faults.
         let excused = point.excused.get_or_insert_with(|| {
             if check.search.only_expected {
                 return Vec::new();

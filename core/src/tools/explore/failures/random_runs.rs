@@ -191,8 +191,8 @@ impl RandomCases {
         self.counts.values().sum()
     }
 
-    /// Returns the random run of a case that has this number, and the earliest time at which any of
-    /// them has its failure.
+    /// Returns the case that the random run `number` of `owner` plays, with its own seed and time
+    /// of failure. Also returns a time before which no random run of `owner` has its failure.
     pub(crate) fn case(&self, check: &Check, owner: &Case, number: usize) -> (Case, SimTime) {
         let mut case = Case {
             seed: random_seed(owner.seed, number),
@@ -209,11 +209,11 @@ impl RandomCases {
 
         // Pick one of the moments, and a millisecond between it and the next.
         let Mishap { kind, subject } = &fault.mishap;
-        let mut lots = Stream::new(case.seed, &format!("{} of {subject}", kind.as_str()));
-        let from = moments[pick(&mut lots, moments.len())];
+        let mut rng = Stream::new(case.seed, &format!("{} of {subject}", kind.as_str()));
+        let from = moments[pick(&mut rng, moments.len())];
         let next = check.moments.iter().find(|&&moment| moment > from);
         let gap_ns = next.map_or(IDLE_PERIOD_NS, |next| next.since(from));
-        let at = from + lots.below((gap_ns / MILLISECOND).max(1)) * MILLISECOND;
+        let at = from + rng.below((gap_ns / MILLISECOND).max(1)) * MILLISECOND;
 
         // As at the listed moments, a failure spares a node on which a command runs before the
         // repair.

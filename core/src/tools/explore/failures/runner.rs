@@ -107,7 +107,7 @@ fn has_violation(
 
 impl RecipeRunner for CaseRunner<'_> {
     fn seed(&self) -> u64 {
-        self.check.given.seed
+        self.check.user_scenario.seed
     }
 
     fn repeat_count(&self) -> usize {

@@ -59,9 +59,9 @@ impl SequenceBatch {
         scenario: &ParsedScenario,
         search: &SequenceSearch,
         first_record: &str,
-        go_on: GoOn<'_>,
+        should_continue: GoOn<'_>,
     ) -> Result<Self, Diagnostics> {
-        Ok(Self::begin(input, scenario, search, first_record)?.listed(go_on))
+        Ok(Self::begin(input, scenario, search, first_record)?.listed(should_continue))
     }
 
     /// Like [`Self::prepare`], but runs no sequence, so that a caller with threads can run each
@@ -199,7 +199,7 @@ impl SequenceBatch {
 
     /// Returns the scenario as it was given, and the budget of each run.
     pub(crate) const fn given(&self) -> (&ParsedScenario, Budget) {
-        (&self.space.given, self.space.search.budget)
+        (&self.space.user_scenario, self.space.search.budget)
     }
 
     /// Runs a whole search in one thread.
@@ -233,14 +233,14 @@ impl SequenceBatch {
         batch
     }
 
-    /// Lists all runs, which takes simulating all but the longest sequences. Stops early if `go_on`
-    /// returns false.
-    fn listed(mut self, go_on: GoOn<'_>) -> Self {
+    /// Lists all runs, which takes simulating all but the longest sequences. Stops early if
+    /// `should_continue` returns false.
+    fn listed(mut self, should_continue: GoOn<'_>) -> Self {
         let mut player = SequencePlayer::default();
         while let Some(level) = self.level() {
             let mut played = Vec::new();
             for number in level.clone() {
-                if !go_on(number, level.end) {
+                if !should_continue(number, level.end) {
                     break;
                 }
                 played.push(self.play_level(&mut player, number));

@@ -102,21 +102,21 @@ impl SearchSpace {
         // requirements.
         let count_max = FINISH_FACTOR * self.repeat_count;
         let mut queue = DrawQueue::new(seed, "best start");
-        queue.each(self.repeat_count, &mut play);
+        queue.play_draws(self.repeat_count, &mut play);
         if queue.estimate() <= count_max {
-            queue.each(count_max, &mut play);
+            queue.play_draws(count_max, &mut play);
         }
         self.may_start_better = !queue.is_whole();
 
         for scored in services {
             if scored.best_score > scored.first_score {
-                self.require(scored.service, scored.best_score);
+                self.raise_requirements(scored.service, scored.best_score);
             }
         }
     }
 
     /// Requires a service to recover to `score`, and adds the built-in requirements that it lacks.
-    fn require(&mut self, service: &Service, score: InitialStateScore) {
+    fn raise_requirements(&mut self, service: &Service, score: InitialStateScore) {
         let is_single = replicas(service) == Some(1);
         let from = self.begins_at;
         let raised = serving_requirements(

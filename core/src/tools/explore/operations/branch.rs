@@ -122,7 +122,7 @@ impl SearchSpace {
         operation: Option<&Operation>,
         source: FaultSource<'_>,
     ) {
-        let failed_count = branch.run.failed_lines().len();
+        let failed_before_count = branch.run.failed_lines().len();
         for claim in self.superseded_by(operation) {
             branch.run.withdraw(claim);
         }
@@ -148,7 +148,7 @@ impl SearchSpace {
         has_settled &= busy.end();
 
         branch.has_settled = has_settled;
-        branch.is_refused = branch.run.failed_lines().len() > failed_count;
+        branch.is_refused = branch.run.failed_lines().len() > failed_before_count;
     }
 
     /// Tells the explorer of a branch about the operation that begins.
@@ -355,7 +355,9 @@ impl BusyBranch<'_> {
         Some(failures.swap_remove(option.checked_sub(1)?))
     }
 
-    /// Schedules a failure and its repair. During an operation, it may be delayed from `earliest`.
+    /// Schedules a failure and its repair. `moment` counts the chances to fail within the current
+    /// operation, and is `None` if the cluster is idle. During an operation, the failure may be
+    /// delayed from `earliest`.
     fn inject(&mut self, failure: Mishap, earliest: SimTime, moment: Option<usize>) {
         let delayed = if moment.is_some() {
             self.delayed(earliest)
@@ -369,6 +371,7 @@ impl BusyBranch<'_> {
             until_ns: at_ns,
             mishap: failure,
         };
+        // A failed task needs no repair, but a node or a zone stays down for a while.
         if fault.mishap.kind.target() != Target::Task {
             fault.until_ns = at_ns + self.space.search.lasting_ns;
             let nodes = nodes_named(self.branch.run.swarm(), &fault.mishap.subject);
@@ -423,10 +426,12 @@ impl BusyBranch<'_> {
 
 impl SearchSpace {
     /// Returns the failures that can strike a swarm. In a directed run, only the first of
-    /// interchangeable nodes or tasks is a target.
-    pub(crate) fn failures(&self, swarm: &Swarm, is_free: &dyn Fn(&Node) -> bool) -> Vec<Mishap> {
+    /// interchangeable nodes or tasks is a target. A node fails, alone or with its zone, only if
+    /// `may_fail` accepts it.
+    pub(crate) fn failures(&self, swarm: &Swarm, may_fail: &dyn Fn(&Node) -> bool) -> Vec<Mishap> {
         let store = &swarm.kernel.store;
         let explorer = swarm.kernel.chance.explored_by();
+        // Interchangeable targets have the same kind. Without an explorer, each has its own.
         let node_kind = |node: NodeId| match explorer {
             Some(explorer) => explorer.node_kind(store, node, swarm.kernel.now),
             None => digest(node),
@@ -435,7 +440,7 @@ impl SearchSpace {
         let mut failures = Vec::new();
 
         for node in live_nodes(swarm) {
-            if is_free(node) && seen_kinds.insert(node_kind(node.id)) {
+            if may_fail(node) && seen_kinds.insert(node_kind(node.id)) {
                 failures.extend(self.failures_of(Target::Node, node.hostname()));
             }
         }
@@ -443,7 +448,7 @@ impl SearchSpace {
         for zone in &self.zones {
             if store
                 .nodes()
-                .all(|node| is_free(node) || !matches_name_or_label(node, zone))
+                .all(|node| may_fail(node) || !matches_name_or_label(node, zone))
             {
                 failures.extend(self.failures_of(Target::Zone, zone));
             }

@@ -120,6 +120,7 @@ pub(crate) fn check(
 ) -> Result<(), String> {
     let subject = operation.subject.as_str();
     let services = swarm.kernel.store.services();
+    // Find out what the subject has to be, and which names qualify.
     let (noun, names): (_, Vec<&str>) = match operation.kind {
         OperationKind::Run => return Ok(()),
         OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain

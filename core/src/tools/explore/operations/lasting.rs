@@ -28,8 +28,12 @@ const NODE_COUNT_MIN: u64 = 2;
 const REPEATS_PER_TRIAL_DRAW: usize = 8;
 
 /// Returns `grow` and `drain`, the permanent forms of `scale` and `maintain`, wherever they
-/// contradict no spec or expectation.
-pub(crate) fn derive(swarm: &Swarm, scenario: &Scenario, usual: &[Operation]) -> Vec<Operation> {
+/// contradict no spec or expectation. `temporary` has the operations to take these forms of.
+pub(crate) fn derive(
+    swarm: &Swarm,
+    scenario: &Scenario,
+    temporary: &[Operation],
+) -> Vec<Operation> {
     let lasting = scenario.expectations.iter().filter(|it| is_lasting(it));
     let claims: Vec<&Claim> = lasting.map(|it| it.claim.strict()).collect();
 
@@ -56,7 +60,7 @@ pub(crate) fn derive(swarm: &Swarm, scenario: &Scenario, usual: &[Operation]) ->
     }
     drainable_nodes.retain(|hostname| !needed_nodes.contains(hostname));
 
-    let permanent = usual.iter().filter_map(|operation| {
+    let permanent = temporary.iter().filter_map(|operation| {
         let name = operation.subject.as_str();
         match operation.kind {
             OperationKind::Scale if growable_services.contains(&name) => {
@@ -206,8 +210,11 @@ impl SearchSpace {
         {
             return;
         }
+
+        // Each operation comes with the positions in `claims` of those that it makes false.
         let superseding = self.superseding_operations(&claims);
 
+        // The verdict names each expectation that is no longer checked, as an assumption.
         let mut subjects = Vec::new();
         for (position, requirement) in requirements.iter().enumerate() {
             let operations: Vec<String> = superseding
@@ -294,7 +301,7 @@ impl SearchSpace {
         let mut ended = EndedClaims::default();
         let draw_count = self.repeat_count / REPEATS_PER_TRIAL_DRAW;
         let mut queue = DrawQueue::new(self.scenario.seed, "intended result");
-        queue.each(draw_count, &mut |_, tape| {
+        queue.play_draws(draw_count, &mut |_, tape| {
             let mut branch = start.clone();
             branch.begin(tape);
             self.perform(&mut branch, Some(operation), FaultSource::Replayed(&[]));

@@ -14,7 +14,7 @@ use crate::tools::rehearse::{ConvergenceRule, NodeTurn, SwarmOperator, nodes_nam
 const AT_ONCE: SimTime = SimTime::ZERO;
 
 /// Does an operation and waits for its end. Returns false if the cluster has not settled, or a node
-/// has not come back.
+/// has not come back. `lasting_ns` is how long a node is away for maintenance or an outage.
 pub(crate) fn perform(
     operator: &mut dyn SwarmOperator,
     operation: &Operation,
@@ -24,7 +24,7 @@ pub(crate) fn perform(
     let swarm = operator.simulation().swarm();
     let subject = operation.subject.clone();
     let name = quoted(&operation.subject);
-    let update = format!("docker service update --detach --force {name}");
+    let force_update = format!("docker service update --detach --force {name}");
     let at = operator.next_moment();
 
     let mut lost_nodes = Vec::<NodeId>::new();
@@ -44,9 +44,9 @@ pub(crate) fn perform(
             let back_at = operator.next_moment().max(at + lasting_ns);
             operator.act_at(back_at, Action::Recover { node: subject });
         }
-        OperationKind::Update => operator.type_at(at, update),
+        OperationKind::Update => operator.type_at(at, force_update),
         OperationKind::Rollback => {
-            operator.type_at(at, update);
+            operator.type_at(at, force_update);
             has_settled = wait_halfway(operator, patience);
             operator.type_at(AT_ONCE, format!("docker service rollback --detach {name}"));
         }

@@ -302,7 +302,7 @@ impl SearchSpace {
         let source = FaultSource::Tape {
             has_marks: run.granted_count > 1,
         };
-        queue.each(run.granted_count, &mut |_, tape| {
+        queue.play_draws(run.granted_count, &mut |_, tape| {
             let mut branch = self.fork_or_start(run.seed, from, tape);
             self.advance(&mut branch, run.operation, source);
             visit(&mut branch).then(|| std::mem::take(branch.tape()))
@@ -338,6 +338,7 @@ impl SearchSpace {
         let repeats_first_draw = queue.is_none() && progress.result.draws > 0;
         let mut draw_count = queue.as_ref().map_or(0, |it| it.count());
 
+        // The closure returns whether to play another draw. A random run has only one.
         self.each_further_draw(player, run, &mut queue, &mut |branch| {
             self.note_violations(&mut progress.result, branch);
             if run.random.is_some() {
@@ -345,6 +346,8 @@ impl SearchSpace {
             }
             progress.note_directed_draw(branch);
 
+            // Collect the distinct end states, from which the next operation starts. A state that
+            // cannot be hashed is identified by the effect of the choices that led to it.
             if run.level() < self.search.depth {
                 let digest = self.digest(branch);
                 let key = match &digest {

@@ -54,8 +54,8 @@ impl RandomSequences {
 
         let (subject, _) = space.random_subjects()[subject_index];
         let seed = random_seed(space.scenario.seed, round);
-        let mut lots = Stream::new(seed, &format!("subject {subject_index}"));
-        space.random_run(subject, seed, &mut lots)
+        let mut rng = Stream::new(seed, &format!("subject {subject_index}"));
+        space.random_run(subject, seed, &mut rng)
     }
 
     fn count_before(&self, round: usize) -> usize {
@@ -89,12 +89,12 @@ fn can_coincide(operation: &Operation, failure: &Mishap) -> bool {
 
 /// Places a failure at a random moment of one of `operation_count` operations. If that operation
 /// has fewer moments, the failure strikes after it.
-fn random_fault(failure: &Mishap, operation_count: usize, lots: &mut Stream) -> BranchFault {
-    let moment_count = MOMENT_COUNTS[pick(lots, MOMENT_COUNTS.len())];
+fn random_fault(failure: &Mishap, operation_count: usize, rng: &mut Stream) -> BranchFault {
+    let moment_count = MOMENT_COUNTS[pick(rng, MOMENT_COUNTS.len())];
     BranchFault {
-        step: operation_count.min(1 + pick(lots, operation_count)),
-        moment: Some(pick(lots, moment_count)),
-        delay_permille: lots.below(FULL_DELAY_PERMILLE),
+        step: operation_count.min(1 + pick(rng, operation_count)),
+        moment: Some(pick(rng, moment_count)),
+        delay_permille: rng.below(FULL_DELAY_PERMILLE),
         // The run sets the times when it reaches that moment.
         fault: TimedFault {
             at_ns: SimTime::ZERO,
@@ -173,7 +173,7 @@ impl SearchSpace {
         }
     }
 
-    fn random_run(&self, subject: RandomSubject<'_>, seed: u64, lots: &mut Stream) -> RunRecipe {
+    fn random_run(&self, subject: RandomSubject<'_>, seed: u64, rng: &mut Stream) -> RunRecipe {
         let mut recipe = RunRecipe {
             seed,
             draw: RecipeDraw::Random,
@@ -185,11 +185,11 @@ impl SearchSpace {
             RandomSubject::SetUp => {}
             RandomSubject::Sequence { first, length } => {
                 operations.push(first);
-                self.extend_randomly(operations, length, None, lots);
+                self.extend_randomly(operations, length, None, rng);
             }
             RandomSubject::Failure(failure) => {
-                self.extend_randomly(operations, self.search.depth, Some(failure), lots);
-                let fault = random_fault(failure, operations.len(), lots);
+                self.extend_randomly(operations, self.search.depth, Some(failure), rng);
+                let fault = random_fault(failure, operations.len(), rng);
                 recipe.faults.push(fault);
             }
         }
@@ -203,7 +203,7 @@ impl SearchSpace {
         operations: &mut Vec<usize>,
         length: usize,
         failure: Option<&Mishap>,
-        lots: &mut Stream,
+        rng: &mut Stream,
     ) {
         while operations.len() < length {
             let possible = (0..self.operations.len()).filter(|&index| {
@@ -221,7 +221,7 @@ impl SearchSpace {
             if candidates.is_empty() {
                 return;
             }
-            operations.push(candidates[pick(lots, candidates.len())]);
+            operations.push(candidates[pick(rng, candidates.len())]);
         }
     }
 }

@@ -107,8 +107,8 @@ impl<'s> SequenceRunner<'s> {
     fn redraw(&self, recipe: &RunRecipe, draw: usize) -> Option<SequenceBranch> {
         let tape_of = |step| {
             let purpose = format!("draw {draw} of step {step}");
-            let lots = (draw > 0).then(|| Stream::new(recipe.seed, &purpose));
-            Tape::new(DrawScript::default(), lots)
+            let rng = (draw > 0).then(|| Stream::new(recipe.seed, &purpose));
+            Tape::new(DrawScript::default(), rng)
         };
         self.directed_branches(recipe, &tape_of, FaultSource::Replayed(&recipe.faults))
             .pop()
@@ -174,11 +174,15 @@ impl RecipeRunner for SequenceRunner<'_> {
         ended.map(|it| choices_of(&it.run)).unwrap_or_default()
     }
 
+    /// Plays the operations and failures of `recipe` with the random ties and timing of `seed`.
+    /// The result is empty if the search does not vary ties and timing.
     fn repeat(&mut self, recipe: &RunRecipe, seed: u64, scope: RepetitionScope) -> Repetition {
         let space = self.space;
         let Some(symmetry) = &space.symmetry else {
             return Repetition::default();
         };
+
+        // A recipe is repeated with many seeds in a row, so the states of its own run are cached.
         let key = recipe.key();
         let originals = match self.last_repeated.take() {
             Some((last_key, branches)) if last_key == key => branches,

@@ -67,13 +67,13 @@ pub(crate) struct SearchSpace {
     /// The name of the generated machine that can join, if one had to be added.
     pub(crate) spare: Option<String>,
     pub(crate) search: SequenceSearch,
-    /// The scenario as it was given, with its options.
-    pub(crate) given: ParsedScenario,
+    /// The scenario as the user has written it, with the options of the run applied.
+    pub(crate) user_scenario: ParsedScenario,
     /// The interchangeable nodes and slots. None if the seeds decide ties and timing.
     pub(crate) symmetry: Option<Arc<Symmetry>>,
-    /// The scenario that is simulated. It has the requirements as its expectations, and no fixed
-    /// end.
-    played: ParsedScenario,
+    /// The copy of `scenario` that each run simulates. It has the requirements as its expectations,
+    /// and no fixed end.
+    run_scenario: ParsedScenario,
     prepared: Arc<Prepared>,
     /// The result of [`draws::repeat_count`] for the cluster.
     pub(crate) repeat_count: usize,
@@ -108,6 +108,50 @@ pub(crate) struct SearchSpace {
     pub(crate) patience: ConvergenceRule,
 }
 
+/// What a search learns from running the set-up, which is the scenario without any operation.
+struct SetUpAnalysis {
+    /// The user's scenario without its read-only steps, and with `requirements` as its
+    /// expectations.
+    scenario: ParsedScenario,
+    /// The outcome of `scenario`.
+    outcome: Outcome,
+    /// The run from which the built-in requirements are derived.
+    baseline: BaselineRun,
+    requirements: Vec<MonitoredRequirement>,
+    verdict: Verdict,
+    /// The user's expectations that already fail in the set-up.
+    unmet: Vec<RatedFinding>,
+}
+
+impl SetUpAnalysis {
+    fn run(user_scenario: &ParsedScenario, search: &SequenceSearch) -> Result<Self, Diagnostics> {
+        let mut scenario = without_reads(user_scenario);
+        if search.seed_count > 1 {
+            scenario.ties = Ties::Seeded;
+        }
+
+        let options: RunOptions = search.budget.into();
+        let baseline = BaselineRun::play(&scenario, &options, MomentLimits::default(), &[])?;
+        let mut requirements =
+            requirements(&scenario, &baseline, None, &options, search.only_expected)?;
+        // Drop the requirements on the set-up's updates. Operations start updates of their own, so
+        // `require_updates` adds new ones.
+        requirements.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
+        let (verdict, unmet) = evaluate_baseline(user_scenario, &options, &baseline, search)?;
+
+        scenario.expectations = expectations(&requirements);
+        let outcome = Outcome::run_prepared(&scenario, &Prepared::new(&scenario), &options)?;
+        Ok(Self {
+            scenario,
+            outcome,
+            baseline,
+            requirements,
+            verdict,
+            unmet,
+        })
+    }
+}
+
 impl SearchSpace {
     /// Runs the scenario without operations, and derives the requirements and the operations from
     /// that run.
@@ -116,69 +160,63 @@ impl SearchSpace {
         options: &RunOptions,
         search: &SequenceSearch,
     ) -> Result<Self, Diagnostics> {
-        let seed_count = search.seed_count.min(search.run_count_max as u64);
-        let count = seed_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
-        listing::admit(count, count, search.budget)?;
-
+        check_run_count(search)?;
         let enumerates_choices = symmetry::enumerates_choices(scenario, options, search.seed_count);
-        let given = scenario.with_options(options);
-        let mut scenario = without_reads(&given);
-        if search.seed_count > 1 {
-            scenario.ties = Ties::Seeded;
-        }
+        let user_scenario = scenario.with_options(options);
+        let set_up = SetUpAnalysis::run(&user_scenario, search)?;
 
-        let options = &search.budget.into();
-        let run = BaselineRun::play(&scenario, options, MomentLimits::default(), &[])?;
-        let mut requirements = requirements(&scenario, &run, None, options, search.only_expected)?;
-        // Drop the requirements on the set-up's updates. Operations start updates of their own, so
-        // `require_updates` adds new ones.
-        requirements.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
-        let (baseline_verdict, unmet) = evaluate_baseline(&given, options, &run, search)?;
+        // The operations follow the set-up, so adapt the scenario to runs that outlast it.
+        let mut extended = set_up.scenario;
+        let has_clients = !extended.traffic.is_empty();
+        extended
+            .steps
+            .retain(|step| step.at <= set_up.outcome.ended_at_ns);
+        let begins_at = first_operation_at(&extended, &set_up.requirements, &set_up.outcome);
+        prolong_traffic(&mut extended, begins_at);
+        let spare = add_spare_machine(&mut extended);
+        let requirements = set_up
+            .requirements
+            .iter()
+            .map(|it| prolonged(it, &set_up.outcome))
+            .collect();
 
-        // Adapt the scenario to runs that go on after its end.
-        let has_clients = !scenario.traffic.is_empty();
-        scenario.expectations = expectations(&requirements);
-        let written = Outcome::run_prepared(&scenario, &Prepared::new(&scenario), options)?;
-        scenario.steps.retain(|step| step.at <= written.ended_at_ns);
-        let begins_at = first_operation_at(&scenario, &requirements, &written);
-        prolong_traffic(&mut scenario, begins_at);
-        let spare = add_spare(&mut scenario);
-
+        let baseline = set_up.baseline;
         let mut space = Self {
-            given,
-            symmetry: None,
-            played: ParsedScenario::default(),
-            prepared: Arc::new(Prepared::new(&scenario)),
-            repeat_count: draws::REPEAT_COUNT,
-            first_failures: Vec::new(),
-            may_start_better: false,
-            is_traced: false,
-            zones: Vec::new(),
-            unrelated: Unrelated::default(),
-            scenario,
+            user_scenario,
+            prepared: Arc::new(Prepared::new(&extended)),
+            scenario: extended,
             spare,
-            operations: Vec::new(),
             search: SequenceSearch {
                 depth: search.depth.min(SequenceSearch::DEPTH_MAX),
                 ..search.clone()
             },
-            requirements: requirements
-                .iter()
-                .map(|it| prolonged(it, &written))
-                .collect(),
-            untested: Vec::new(),
-            superseded: FlatMap::new(),
+            requirements,
             begins_at,
-            restart_loops: None,
+            baseline_verdict: set_up.verdict,
+            baseline_findings: (!search.only_expected).then_some(baseline.findings),
+            unmet: set_up.unmet,
+            is_traced: false,
             afterwards: None,
-            baseline_verdict,
-            baseline_findings: (!search.only_expected).then_some(run.findings),
-            unmet,
+
+            // The other fields depend on runs of the space itself. `prepare_start` sets these.
+            run_scenario: ParsedScenario::default(),
             patience: ConvergenceRule::default(),
+            untested: Vec::new(),
+            restart_loops: None,
+
+            // `derive_search_from` sets these, from the cluster that `prepare_start` returns.
+            operations: Vec::new(),
+            repeat_count: draws::REPEAT_COUNT,
+            zones: Vec::new(),
+            first_failures: Vec::new(),
+            unrelated: Unrelated::default(),
+            symmetry: None,
+            may_start_better: false,
+            superseded: FlatMap::new(),
         };
 
-        let loops = RestartLoops::of(&space.scenario, &run.ended, run.outcome.end);
-        let start = space.prepare_start(requirements, &written, loops);
+        let loops = RestartLoops::of(&space.scenario, &baseline.ended, baseline.outcome.end);
+        let start = space.prepare_start(set_up.requirements, &set_up.outcome, loops);
         space.derive_search_from(&start, enumerates_choices)?;
         space.complete_verdict(&start, has_clients);
         Ok(space)
@@ -189,7 +227,7 @@ impl SearchSpace {
     fn prepare_start(
         &mut self,
         requirements: Vec<MonitoredRequirement>,
-        written: &Outcome,
+        set_up_outcome: &Outcome,
         loops: Option<RestartLoops>,
     ) -> SequenceBranch {
         self.set_expectations();
@@ -198,12 +236,12 @@ impl SearchSpace {
             self.patience = ConvergenceRule::of(&start.run);
         }
 
-        self.set_aside_untested(requirements, written, &start);
+        self.set_aside_untested(requirements, set_up_outcome, &start);
         self.set_expectations();
 
         if let Some(loops) = loops
             && !start.has_settled
-            && self.given.expectations.is_empty()
+            && self.user_scenario.expectations.is_empty()
         {
             self.begin_during(loops);
             return self.start(self.scenario.seed);
@@ -221,7 +259,7 @@ impl SearchSpace {
         // say which make sense.
         let with_user_expectations = self
             .scenario
-            .edited(|it| it.expectations.clone_from(&self.given.expectations));
+            .edited(|it| it.expectations.clone_from(&self.user_scenario.expectations));
         self.operations =
             derive::operations_with(start.run.swarm(), &with_user_expectations, true)?;
 
@@ -241,7 +279,7 @@ impl SearchSpace {
         }
 
         let baseline = self.baseline_findings.as_deref().unwrap_or_default();
-        let findings = rating::rated(baseline, &[], &[]).into_iter();
+        let findings = rating::rate_findings(baseline, &[], &[]).into_iter();
         self.baseline_verdict
             .set_findings("sequences", findings.chain(self.unmet.clone()));
     }
@@ -287,7 +325,7 @@ impl SearchSpace {
     fn note_never_placed(&mut self, start: &SequenceBranch) {
         use OperationKind::{Grow, Join, Run};
 
-        let mut unplaced = never_placed::services(&start.run, &self.given.expectations);
+        let mut unplaced = never_placed::services(&start.run, &self.user_scenario.expectations);
         for operation in &self.operations {
             if !unplaced.is_empty() && matches!(operation.kind, Grow | Join | Run) {
                 let mut branch = start.clone();
@@ -338,7 +376,7 @@ impl SearchSpace {
     fn set_aside_untested(
         &mut self,
         requirements: Vec<MonitoredRequirement>,
-        written: &Outcome,
+        set_up_outcome: &Outcome,
         start: &SequenceBranch,
     ) {
         let last_step_at = self
@@ -351,7 +389,7 @@ impl SearchSpace {
 
         // Go backwards, so that a removal does not shift the remaining indexes.
         for (index, monitored) in requirements.into_iter().enumerate().rev() {
-            let holds = written
+            let holds = set_up_outcome
                 .expectations
                 .get(index)
                 .is_some_and(|it| it.judgement.outcome == ExpectationOutcome::Holds);
@@ -365,9 +403,9 @@ impl SearchSpace {
     }
 
     fn set_expectations(&mut self) {
-        self.played = self.scenario.edited(|played| {
-            played.until = None;
-            played.expectations = expectations(&self.requirements);
+        self.run_scenario = self.scenario.edited(|scenario| {
+            scenario.until = None;
+            scenario.expectations = expectations(&self.requirements);
         });
     }
 
@@ -392,7 +430,7 @@ impl SearchSpace {
         }
 
         self.symmetry = Some(symmetry::find(
-            &self.played,
+            &self.run_scenario,
             self.numbered_services(swarm),
             self.search.lasting_ns,
             &self.unrelated,
@@ -498,7 +536,7 @@ impl SearchSpace {
 
     /// The cluster before the first operation, as `swarmlab run` has it with a seed.
     pub(crate) fn start(&self, seed: u64) -> SequenceBranch {
-        self.start_as(&self.played, &self.options(seed), None)
+        self.run_set_up(&self.run_scenario, &self.options(seed), None)
     }
 
     /// Like [`Self::start`], but the [`Tape`] decides ties and timing.
@@ -518,8 +556,8 @@ impl SearchSpace {
             notes_choices: recording == ChoiceRecording::On,
             ..self.options(seed)
         };
-        self.start_as(
-            &self.played,
+        self.run_set_up(
+            &self.run_scenario,
             &options,
             Some(Explorer::new(Arc::clone(symmetry), tape)),
         )
@@ -537,17 +575,17 @@ impl SearchSpace {
             notes_choices: recording == ChoiceRecording::On,
             ..self.options(seed)
         };
-        self.start_as(&self.played.edited(edit), &options, None)
+        self.run_set_up(&self.run_scenario.edited(edit), &options, None)
     }
 
     /// Like [`Self::start`], but on nodes so large that every task has room.
     pub(crate) fn start_on_large_nodes(&self) -> SequenceBranch {
         let mut roomy = self.clone();
-        for node in &mut roomy.played.nodes {
+        for node in &mut roomy.run_scenario.nodes {
             node.cpu_nano = node.cpu_nano.saturating_mul(LARGE_NODE_FACTOR);
             node.memory_bytes = node.memory_bytes.saturating_mul(LARGE_NODE_FACTOR);
         }
-        roomy.prepared = Arc::new(Prepared::new(&roomy.played));
+        roomy.prepared = Arc::new(Prepared::new(&roomy.run_scenario));
         roomy.start(self.scenario.seed)
     }
 
@@ -561,7 +599,7 @@ impl SearchSpace {
     }
 
     /// Runs the set-up of `scenario`, and waits until the cluster is ready for the first operation.
-    fn start_as(
+    fn run_set_up(
         &self,
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -573,6 +611,7 @@ impl SearchSpace {
 
         let limit = RunLimit::until(self.begins_at + PATIENCE_NS);
         if self.restart_loops.is_some() {
+            // A restart loop keeps the cluster from settling, so wait only for the tasks.
             branch
                 .run
                 .run_while(limit, |run| !self.patience.has_its_tasks(run.swarm()));
@@ -584,6 +623,8 @@ impl SearchSpace {
             branch.has_settled = !halt.is_cut_short();
         }
 
+        // The limits of the requirements come from one run of the set-up. Ignore those that this
+        // run misses only because its ties or timing differ.
         if self.symmetry.is_some() {
             branch.excused = (0..self.requirements.len())
                 .filter(|&index| self.requirements[index].is_baseline_variation(index, &branch.run))
@@ -664,18 +705,27 @@ impl SearchSpace {
     }
 }
 
+/// Rejects a search whose seeds and random runs alone are too many for its budget.
+fn check_run_count(search: &SequenceSearch) -> Result<(), Diagnostics> {
+    let seed_count = search.seed_count.min(search.run_count_max as u64);
+    let run_count = seed_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
+    // Each of these runs counts as a case of its own.
+    listing::admit(run_count, run_count, search.budget)?;
+    Ok(())
+}
+
 /// Returns the verdict on the user's scenario without operations, and the expectations that fail in
 /// it.
 fn evaluate_baseline(
-    given: &ParsedScenario,
+    user_scenario: &ParsedScenario,
     options: &RunOptions,
     run: &BaselineRun,
     search: &SequenceSearch,
 ) -> Result<(Verdict, Vec<RatedFinding>), Diagnostics> {
     let mut verdict = run.outcome.verdict.without_failures();
     let mut problems = baseline::problems(run, search.only_expected);
-    as_written::judge(given, options, &mut problems, &mut verdict)?;
-    verdict.note_engine_bugs(given);
+    as_written::judge(user_scenario, options, &mut problems, &mut verdict)?;
+    verdict.note_engine_bugs(user_scenario);
 
     let failed_steps = problems
         .iter()
@@ -685,16 +735,16 @@ fn evaluate_baseline(
     Ok((verdict, unmet))
 }
 
-/// Returns when the scenario as `written` has ended, and every requirement applies.
+/// Returns the time at which the set-up has ended, and every requirement applies.
 fn first_operation_at(
     scenario: &ParsedScenario,
     requirements: &[MonitoredRequirement],
-    written: &Outcome,
+    set_up_outcome: &Outcome,
 ) -> SimTime {
     let at = requirements
         .iter()
         .map(|it| it.from)
-        .fold(written.ended_at_ns, SimTime::max);
+        .fold(set_up_outcome.ended_at_ns, SimTime::max);
     let is_imported = scenario.existing.tasks.is_some();
     if is_imported {
         at.max(FIRST_PROBES_AT)
@@ -716,7 +766,7 @@ fn prolong_traffic(scenario: &mut ParsedScenario, begins_at: SimTime) {
 }
 
 /// Adds a machine that can join, unless the scenario has one. Returns its name.
-fn add_spare(scenario: &mut ParsedScenario) -> Option<String> {
+fn add_spare_machine(scenario: &mut ParsedScenario) -> Option<String> {
     if scenario.nodes.iter().any(|it| !it.joined) {
         return None;
     }

@@ -177,6 +177,7 @@ fn add_slot_facts(swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) 
     let context = &swarm.kernel;
     let is_dirty = |task| is_task_dirty(&context.store, &context.ids, service, task);
 
+    // The tasks of a slot come oldest first, so the newest stays in the map.
     let mut newest_tasks = FlatMap::new();
     let mut live_slots = FlatSet::new();
     for task in context.store.tasks_of_service(service.id) {
@@ -198,6 +199,8 @@ fn add_slot_facts(swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) 
             facts.of_slot(service.id, slot, "ended", ended);
         }
 
+        // Tie a number to its slot only if that can change the result of scaling down. Otherwise
+        // hash just which numbers are in use, so that states with exchanged slots are equal.
         match slot {
             SlotKey::Slot(number) if numbers_matter => {
                 facts.of_slot(service.id, slot, "number", number);

@@ -52,7 +52,7 @@ pub(crate) struct SequenceTree {
     named_placements: PlacementCounts,
     /// For each broken requirement, the length of the shortest sequence that breaks it.
     broken: FlatMap<usize, usize>,
-    lots: Stream,
+    rng: Stream,
 }
 
 /// How many [first](TreeState::is_first) states and how many others have their runs listed.
@@ -209,7 +209,7 @@ impl SequenceTree {
             related_placements: PlacementCounts::default(),
             named_placements: PlacementCounts::default(),
             broken: FlatMap::new(),
-            lots: Stream::new(space.scenario.seed, "sequences"),
+            rng: Stream::new(space.scenario.seed, "sequences"),
         }
     }
 
@@ -259,7 +259,7 @@ impl SequenceTree {
     }
 
     /// Returns the index of the state in which a draw has ended. That is a new one unless the
-    /// search has it already.
+    /// search has it already. `is_first` says whether default ties and timing alone lead to it.
     fn add_state(&mut self, run: usize, end: RunEnd, is_first: bool) -> usize {
         let level = self.runs[run].level() + 1;
         let equal_first = end.key.and_then(|key| self.first_states.get(&key).copied());
@@ -312,7 +312,7 @@ impl SequenceTree {
             is_unrelated: self.runs[run].is_unrelated,
             has_known_placement: self.related_placements.count(level, placements.related) > 0,
             same_count: self.named_placements.count(level, placements.named),
-            lot: self.lots.next_u64(),
+            lot: self.rng.next_u64(),
         }
     }
 
@@ -339,6 +339,8 @@ impl SequenceTree {
                 state.runs.push(None);
                 continue;
             }
+            // The representative is the first operation with the same effect. Share its run, if it
+            // has one already.
             if let Some(&Some(equivalent_run)) = state.runs.get(representative as usize) {
                 state.runs.push(Some(equivalent_run));
                 continue;

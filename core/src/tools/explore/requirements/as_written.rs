@@ -26,7 +26,8 @@ pub(crate) fn judge(
 
     for problem in outcome.problems {
         let text = problem.to_string();
-        // A step without a line comes from `--set`, and is what the user has asked about.
+        // Line 0 marks a step that is not in the file. It comes from `--set`, so it is what the
+        // user wants to test.
         let is_added_step = problem.line() == Some(0);
         if is_added_step && problem.severity() == ProblemSeverity::Warning && !verdict.is_aborted()
         {

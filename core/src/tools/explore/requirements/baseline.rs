@@ -73,8 +73,8 @@ pub(crate) struct BaselineRun {
 
 impl BaselineRun {
     /// Runs a scenario and chooses the moments for failures: around the steps and the changes of
-    /// tasks, and when the swarm has settled. With `limits.is_current`, the initial tasks of an
-    /// import and the restarts of a restart loop do not count as changes.
+    /// tasks, and when the swarm has settled. With `limits.uses_current_rules`, the initial tasks
+    /// of an import and the restarts of a restart loop do not count as changes.
     pub(crate) fn play(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -86,6 +86,7 @@ impl BaselineRun {
         let scenario = &scenario.edited(|it| it.expectations.clear());
         let (mut outcome, task_changes) = watch_task_changes(scenario, options)?;
 
+        // Play one copy to its end. The other stays at the start, to visit the chosen moments.
         let untraced = RunOptions {
             forget_past: true,
             untraced: true,
@@ -94,7 +95,7 @@ impl BaselineRun {
         let mut simulation = Simulation::start(scenario, &untraced)?;
         let mut ended = simulation.fork();
         let end = ended.run_to_end();
-        let restart_loops = if limits.is_current {
+        let restart_loops = if limits.uses_current_rules {
             RestartLoops::of(scenario, &ended, end)
         } else {
             None
@@ -102,6 +103,7 @@ impl BaselineRun {
         let warm = warmed_up(&ended);
         let available_since = available_since(&warm);
 
+        // Collect the candidate moments, and choose as many as the limits allow.
         let changes = moments_after_changes(
             task_changes,
             scenario,
@@ -110,16 +112,17 @@ impl BaselineRun {
             &available_since,
             limits,
         );
-        let mut between = limits.between(scenario, &warm, expectations);
+        let mut between_changes = limits.between_changes(scenario, &warm, expectations);
         if let Some(loops) = &restart_loops {
-            between.retain(|&at| at <= loops.rests_at);
+            between_changes.retain(|&at| at <= loops.rests_at);
         }
-        let (mut chosen, dropped_moments) = limits.choose(&changes, between, expectations);
+        let (mut chosen, dropped_moments) = limits.choose(&changes, between_changes, expectations);
         limits.fill(&mut chosen, scenario);
         let moments = chosen
             .into_iter()
             .map(|at| FaultMoment::reach(&mut simulation, at));
 
+        // Note in the verdict what the search cannot test.
         let cut_short = &mut outcome.verdict.cut_short;
         if let Some(loops) = &restart_loops {
             cut_short.push(loops.gap());
@@ -181,7 +184,7 @@ fn moments_after_changes(
 
     // A step that changes no task, such as the pause of a node, can still change the effect of a
     // failure.
-    if limits.is_current && !moments.is_empty() {
+    if limits.uses_current_rules && !moments.is_empty() {
         let period = served_at..=just_after(outcome.ended_at_ns);
         let steps = scenario.steps.iter().map(|step| just_after(step.at));
         moments.extend(steps.filter(|at| period.contains(at)));
@@ -206,7 +209,7 @@ fn moments_after_changes(
     }
 
     // Without a step at time zero, the changes at that time are the initial tasks of an import.
-    if limits.is_current && scenario.steps.iter().all(|step| step.at > SimTime::ZERO) {
+    if limits.uses_current_rules && scenario.steps.iter().all(|step| step.at > SimTime::ZERO) {
         moments.retain(|&at| at > SimTime::ZERO);
     }
     moments

@@ -127,8 +127,9 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
     let mut sentences = Vec::new();
     let mut outcomes_by_subject = FlatMap::<&str, Vec<&str>>::new();
     for requirement in unbroken {
-        // An outage that needs a slow worker, or a route that always fails, breaks no built-in
-        // requirement. But what has a warning is no success either.
+        // Do not report success for a requirement that a finding contradicts. Some findings only
+        // warn and leave it unbroken: an outage that needs a slow worker, or a route that always
+        // fails.
         if verdict
             .findings
             .iter()

@@ -23,7 +23,7 @@ pub(crate) struct MomentLimits {
     pub(crate) lasting_ns: u64,
     /// Whether the current version's rules apply. Earlier versions inject a failure after every
     /// change, and never before one.
-    pub(crate) is_current: bool,
+    pub(crate) uses_current_rules: bool,
 }
 
 /// Rounds the time of a change up to a multiple of [`GRID_NS`].
@@ -59,13 +59,13 @@ impl MomentLimits {
     /// Returns the moments for failures that do not follow a task change: before steps, before
     /// changes of availability, and at the start of bounded `always` periods. `ended` is the run
     /// without failures, after its last warm-up.
-    pub(crate) fn between(
+    pub(crate) fn between_changes(
         self,
         scenario: &Scenario,
         ended: &Simulation,
         expectations: &[Expectation],
     ) -> FlatSet<SimTime> {
-        if !self.is_current {
+        if !self.uses_current_rules {
             return FlatSet::new();
         }
 
@@ -129,7 +129,7 @@ impl MomentLimits {
     /// Adds [each second before the steps](seconds_before) to the chosen moments, if all of them
     /// fit. Only some would cost runs without covering every choice.
     pub(crate) fn fill(self, chosen: &mut FlatSet<SimTime>, scenario: &Scenario) {
-        if !self.is_current {
+        if !self.uses_current_rules {
             return;
         }
 

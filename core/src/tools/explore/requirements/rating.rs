@@ -41,7 +41,7 @@ pub(crate) fn worst_of<'f>(seen: impl Iterator<Item = &'f SwarmFinding>) -> Vec<
 /// Rates the findings of a search. `baseline` has the findings of the run without failures, and
 /// `worst` those of the other runs. A finding fails the search if it violates a requirement,
 /// reports lost data, or reports missing tasks in the baseline.
-pub(crate) fn rated(
+pub(crate) fn rate_findings(
     baseline: &[SwarmFinding],
     worst: &[&SwarmFinding],
     violated: &[(&MonitoredRequirement, Cost)],
@@ -51,6 +51,8 @@ pub(crate) fn rated(
 
     for (monitored, cost) in violated {
         let mut findings = rate_violation(&monitored.requirement, cost, &observed);
+        // If an expectation only repeats a violated built-in requirement, link its main finding,
+        // which is the first, to the main finding of that requirement.
         if let Some((built_in, built_in_cost)) =
             violated.iter().find(|(other, _)| monitored.repeats(other))
         {

@@ -167,7 +167,7 @@ fn holding_built_in_requirements(
     Ok(built_in
         .into_iter()
         .enumerate()
-        .filter(|(number, monitored)| monitored.cost(*number, &run).is_none())
+        .filter(|(index, monitored)| monitored.cost(*index, &run).is_none())
         .map(|(_, monitored)| monitored)
         .collect())
 }
@@ -508,8 +508,11 @@ impl MonitoredRequirement {
         is_broken.then(|| Cost::new(0, message::update_state(&state.to_string()), None))
     }
 
-    fn cost_of_failed_expectation(&self, number: usize, run: &Simulation) -> Option<Cost> {
-        let judgement = &run.judgements()[number];
+    /// Returns the harm done, if the expectation at `index` has failed in `run`. The size of the
+    /// cost is the failing time in nanoseconds, the number of failed requests, or 0 if the harm has
+    /// no measure.
+    fn cost_of_failed_expectation(&self, index: usize, run: &Simulation) -> Option<Cost> {
+        let judgement = &run.judgements()[index];
         if judgement.outcome != ExpectationOutcome::Fails {
             return None;
         }

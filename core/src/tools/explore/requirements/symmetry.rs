@@ -57,6 +57,8 @@ struct CommandReferences {
 }
 
 impl CommandReferences {
+    /// Analyzes the commands of a scenario without running them, to learn which texts they can
+    /// contain and whether they may scale a service.
     fn of(scenario: &ParsedScenario) -> Self {
         let lines = scenario.steps.iter().filter_map(|step| match &step.action {
             Action::Run { line, .. } => Some(line.as_str()),

@@ -69,7 +69,8 @@ impl Unrelated {
             return Self::default();
         };
 
-        // Begin with all services, and take out the related ones until none is left.
+        // Begin with all services, and take out the related ones until none is left. A service is
+        // related if a requirement names it, or if it can run on a related node.
         let store = &swarm.kernel.store;
         let mut unrelated: Vec<_> = store
             .services()

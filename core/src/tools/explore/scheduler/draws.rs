@@ -112,7 +112,7 @@ type ForkHeap = BinaryHeap<Reverse<QueuedFork>>;
 /// with a higher one.
 #[derive(Clone, Debug)]
 pub(crate) struct DrawQueue {
-    lots: Stream,
+    rng: Stream,
     /// Whether some options are never taken at random, so that all draws have to go by their rank.
     pub(crate) is_scripted: bool,
     /// The value for [`Tape::spare_count`].
@@ -143,7 +143,7 @@ impl DrawQueue {
     /// its draws.
     pub(crate) fn new(seed: u64, purpose: &str) -> Self {
         Self {
-            lots: Stream::new(seed, purpose),
+            rng: Stream::new(seed, purpose),
             is_scripted: false,
             spare_count: usize::MAX,
             due_counts: Arc::new([0]),
@@ -163,7 +163,7 @@ impl DrawQueue {
     /// draws. The first call takes the first option of every decision. `play` gets the index of the
     /// state to start from. It returns the tape with the decisions that it met, or `None` to end
     /// the queue.
-    pub(crate) fn each(
+    pub(crate) fn play_draws(
         &mut self,
         count_max: usize,
         play: &mut dyn FnMut(usize, Tape) -> Option<Tape>,
@@ -176,12 +176,13 @@ impl DrawQueue {
             }) = self.next()
         {
             let first_new = script.len();
-            let lots = (self.count > 0).then(|| Stream::new(self.lots.next_u64(), "draw"));
-            let mut tape = Tape::new(script, lots);
+            let rng = (self.count > 0).then(|| Stream::new(self.rng.next_u64(), "draw"));
+            let mut tape = Tape::new(script, rng);
             tape.spare_count = self.spare_count;
             self.count += 1;
 
             let Some(played) = play(start, tape) else {
+                // Drop all pending draws, including those from states that have had none.
                 self.open_count = 0;
                 self.has_gaps = true;
                 self.started_count = self.due_counts.len();
@@ -309,7 +310,7 @@ impl DrawQueue {
                 position,
                 rank,
                 other_count,
-                offset: u32::try_from(self.lots.below(other_count.into())).unwrap_or(0),
+                offset: u32::try_from(self.rng.below(other_count.into())).unwrap_or(0),
                 tried_count: 0,
             });
         }
@@ -331,7 +332,7 @@ impl DrawQueue {
         let mut entry = |class| {
             Reverse(QueuedFork {
                 class,
-                lot: self.lots.below(lot_step(other_count)),
+                lot: self.rng.below(lot_step(other_count)),
                 index: self.forks.len(),
             })
         };
@@ -431,7 +432,7 @@ mod tests {
     fn throws(limits: &[usize]) -> (Vec<(usize, usize)>, bool) {
         let (mut queue, mut seen) = (DrawQueue::new(1, "test"), Vec::new());
         for &limit in limits {
-            queue.each(limit, &mut |_, mut tape| {
+            queue.play_draws(limit, &mut |_, mut tape| {
                 let sum = tape.decide_in_part(6) + tape.decide_in_part(6);
                 tape.note_effect(|| sum as u64);
                 seen.push((sum, tape.decide(2)));

@@ -100,6 +100,6 @@ pub(crate) fn random_seed(seed: u64, number: usize) -> u64 {
 }
 
 /// Returns an index below `count`.
-pub(crate) fn pick(lots: &mut Stream, count: usize) -> usize {
-    usize::try_from(lots.below(count as u64)).expect("an index below the length")
+pub(crate) fn pick(rng: &mut Stream, count: usize) -> usize {
+    usize::try_from(rng.below(count as u64)).expect("an index below the length")
 }

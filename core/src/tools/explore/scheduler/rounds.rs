@@ -315,9 +315,11 @@ impl RunScheduler {
         self.lanes.extend(source.admit(self.round, level));
         let wanted_count = self.queue_grants(source, level);
 
+        // Go beyond a sample to cover every sequence, or if every choice fits into the limit.
         let expects_to_finish = !outlook.is_decided && estimate <= self.budget.count_max;
         self.exceeds_sample = !outlook.is_covered || expects_to_finish;
 
+        // A search that is too large to finish leaves the draws of its last level to the batch.
         let is_too_large = estimate > FINISH_COUNT_MAX && wanted_count > self.budget.played_count;
         self.is_deferring |= level == self.last_level && level > 0 && is_too_large;
         true

@@ -123,11 +123,13 @@ impl<'f> EffectGroup<'f> {
 /// Groups the violated requirements by the part of the cluster that fails, the worst group first.
 pub(crate) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
     let mut by_part: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
+    // Each of `promises` is the result for one requirement, and each of its `ways` is a set of
+    // failures (`mishaps`) that has violated it.
     for (requirement, finding) in findings.promises.iter().enumerate() {
         // If the requirement is violated even without a failure, no failure is blamed for it.
-        let is_baseline = finding.ways.iter().any(|way| way.mishaps.is_empty());
+        let breaks_without_failure = finding.ways.iter().any(|way| way.mishaps.is_empty());
         for (index, way) in finding.ways.iter().enumerate() {
-            if is_baseline && !way.mishaps.is_empty() {
+            if breaks_without_failure && !way.mishaps.is_empty() {
                 continue;
             }
 

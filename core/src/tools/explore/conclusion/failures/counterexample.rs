@@ -163,6 +163,8 @@ impl Findings {
         }
     }
 
+    /// Replays the reported run that breaks the requirement with this index, and attaches its
+    /// description to the finding in the verdict.
     fn note_counterexample(&mut self, requirement: usize) {
         let way = self.reported_failure_set(requirement);
         let index = FailureSetIndex { requirement, way };
@@ -181,13 +183,13 @@ impl Findings {
         );
         counterexample.odds = self.odds_of(index);
 
-        let expectation = &self.promises[requirement].promise;
-        let mut details = FindingDetails::of(&counterexample, expectation);
+        let violated = &self.promises[requirement].promise;
+        let mut details = FindingDetails::of(&counterexample, violated);
         // If the requirement is violated even without a failure, no other failures are listed.
         if !recipe.faults.is_empty() {
             details.lines.extend(self.describe_other_failures(index));
         }
-        details.attach(&mut self.verdict, expectation);
+        details.attach(&mut self.verdict, violated);
 
         // After reduction, the effect can differ from the one in the search.
         if let Some(effect) = &counterexample.cost {

@@ -199,7 +199,7 @@ fn tally_violations<'c>(
     let mut tallies = Vec::new();
     tallies.resize_with(check.requirements.len(), FlatMap::new);
 
-    for (number, (case, result)) in check.cases.iter().zip(results).enumerate() {
+    for (case_index, (case, result)) in check.cases.iter().zip(results).enumerate() {
         for (requirement, cost) in &result.broken {
             let rarity = CaseRarity::of(check, case, result, &|index| index == *requirement);
             let tally = tallies[*requirement]
@@ -207,7 +207,7 @@ fn tally_violations<'c>(
                 .or_insert_with(|| ViolationTally {
                     count: 0,
                     cost: cost.clone(),
-                    worst_case: number,
+                    worst_case: case_index,
                     rarity,
                 });
             tally.count += 1;
@@ -215,7 +215,7 @@ fn tally_violations<'c>(
             // Of equally bad cases, keep the likeliest.
             if (cost.size, Reverse(rarity)) > (tally.cost.size, Reverse(tally.rarity)) {
                 tally.cost.clone_from(cost);
-                tally.worst_case = number;
+                tally.worst_case = case_index;
                 tally.rarity = rarity;
             }
         }
@@ -360,6 +360,8 @@ impl CaseBatch {
 }
 
 impl Findings {
+    /// Evaluates the `results` of the cases of a check. `missing` is the number of runs that an
+    /// interruption has left unplayed.
     pub(crate) fn new(check: Check, results: &[CaseResult], missing: usize) -> Self {
         let (promises, failure_set_origins) = by_requirement(&check, results);
         let problems = check
@@ -402,7 +404,7 @@ impl Findings {
 
         let baseline = self.check.baseline_findings.as_deref().unwrap_or_default();
         let reported: Vec<_> = self.origins.iter().map(|it| &it.reported).collect();
-        let rated = rating::rated(baseline, &reported, &violated);
+        let rated = rating::rate_findings(baseline, &reported, &violated);
         self.check.judge(&mut self.verdict, rated);
     }
 

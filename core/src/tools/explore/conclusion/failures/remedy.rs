@@ -73,8 +73,8 @@ impl CheckRemedy {
 impl Findings {
     /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is
     /// tested by the whole check, with the same options.
-    pub fn try_remedies(&mut self, go_on: GoOn<'_>) {
-        self.add_remedies(&FullRequest(Some(go_on)));
+    pub fn try_remedies(&mut self, should_continue: GoOn<'_>) {
+        self.add_remedies(&FullRequest(Some(should_continue)));
     }
 
     pub(crate) fn add_remedies(&mut self, request: &impl ReportRequest) {
@@ -117,7 +117,7 @@ impl Findings {
         else {
             return None;
         };
-        let changed = change.set_in(&self.check.given)?;
+        let changed = change.set_in(&self.check.user_scenario)?;
 
         // If node checks alone save most of the failed requests, the client was calling a lost
         // node.
@@ -159,7 +159,11 @@ impl Findings {
         requirement: &Requirement,
     ) -> Option<u64> {
         let mut scenario = changed.clone();
-        for (client, original) in scenario.traffic.iter_mut().zip(&self.check.given.traffic) {
+        for (client, original) in scenario
+            .traffic
+            .iter_mut()
+            .zip(&self.check.user_scenario.traffic)
+        {
             client.retries = original.retries;
         }
 
@@ -201,7 +205,7 @@ impl Findings {
 
 impl RemedySearch for Findings {
     fn subject(&self) -> Option<(&ParsedScenario, Budget)> {
-        (self.missing == 0).then_some((&self.check.given, self.check.options.budget))
+        (self.missing == 0).then_some((&self.check.user_scenario, self.check.options.budget))
     }
 
     fn verdict(&self) -> &Verdict {
@@ -258,7 +262,7 @@ impl RemedySearch for Findings {
         scenario: &ParsedScenario,
         _: &RemedyChange,
         requirement: Option<&Requirement>,
-        go_on: GoOn<'_>,
+        should_continue: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
         let check = self
             .check
@@ -270,7 +274,7 @@ impl RemedySearch for Findings {
             .position(|it| Some(&it.requirement) == requirement);
 
         let batch = CaseBatch::of(BatchIds::default(), ValueMask::default(), check);
-        let findings = play_trial(batch, index, go_on, |_, _| TrialFailure::Rejected)?;
+        let findings = play_trial(batch, index, should_continue, |_, _| TrialFailure::Rejected)?;
         Ok((findings.verdict, None))
     }
 }

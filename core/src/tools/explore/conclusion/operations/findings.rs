@@ -229,9 +229,9 @@ impl SequenceBatch {
     pub fn findings_with_remedies(
         &self,
         results: &[SequenceResult],
-        go_on: GoOn<'_>,
+        should_continue: GoOn<'_>,
     ) -> SequenceFindings {
-        conclude_in_full(self, results, Some(go_on))
+        conclude_in_full(self, results, Some(should_continue))
     }
 
     /// Returns `results`, or the search tree's own results if it has more, since it runs short
@@ -310,8 +310,9 @@ impl SequenceBatch {
     /// Sets the certainty of each requirement, and the overall certainty of the verdict.
     fn assign_certainty(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let coverage = findings.coverage;
+        // Without a symmetry, the seeds decide ties and timing, so the runs are only a sample.
         let is_seeded = self.space.symmetry.is_none();
-        let is_whole =
+        let is_exhaustive =
             self.tree.has_every_choice(results) && coverage.covered == coverage.sequences;
 
         let mut evidence_list = Vec::new();
@@ -322,7 +323,7 @@ impl SequenceBatch {
                 Some(_) => SearchEvidence::Broken,
                 None if findings.is_interrupted || !finding.is_tested => SearchEvidence::Undecided,
                 None => SearchEvidence::holds(&[
-                    (CoverageGap::Choices, !is_whole || is_seeded),
+                    (CoverageGap::Choices, !is_exhaustive || is_seeded),
                     (CoverageGap::SplitVotes, has_doubt(ToleranceDoubt::Election)),
                     (CoverageGap::Margin, has_doubt(ToleranceDoubt::Margin)),
                 ]),
@@ -336,7 +337,7 @@ impl SequenceBatch {
         let requirements = findings.requirements.iter().map(|it| &it.requirement);
         coverage::assign_certainty(
             &mut findings.verdict,
-            Certainty::new(is_whole, coverage.runs, random_count, seed_count),
+            Certainty::new(is_exhaustive, coverage.runs, random_count, seed_count),
             requirements.zip(&evidence_list),
         );
     }
@@ -543,7 +544,7 @@ impl SequenceBatch {
 
         let baseline = space.baseline_findings.as_deref().unwrap_or_default();
         let reported: Vec<_> = findings.origins.iter().map(|it| &it.reported).collect();
-        let rated = rating::rated(baseline, &reported, &violated);
+        let rated = rating::rate_findings(baseline, &reported, &violated);
         findings
             .verdict
             .set_findings("sequences", rated.into_iter().chain(space.unmet.clone()));

@@ -157,9 +157,8 @@ impl<'s> CounterexampleFinder<'s> {
                 }
 
                 draws_left -= 1;
-                draws_left > 0
-                    && alternatives.len() < count_max
-                    && !seen.contains(&without_failures)
+                let wants_more_draws = draws_left > 0 && alternatives.len() < count_max;
+                wants_more_draws && !seen.contains(&without_failures)
             });
         }
         alternatives

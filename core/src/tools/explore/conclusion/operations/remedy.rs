@@ -153,12 +153,12 @@ impl SequenceBatch {
         &self,
         findings: &SequenceFindings,
         index: usize,
-        go_on: GoOn<'_>,
+        should_continue: GoOn<'_>,
     ) -> Option<RemedyTrial> {
         let need = RemedyNeed::of(findings.finding_of(index)?);
         let space = &self.space;
         let search = SearchedSequences { space, findings };
-        try_changes(&search, &ScenarioInput, need, go_on).map(RemedyTrial::of)
+        try_changes(&search, &ScenarioInput, need, should_continue).map(RemedyTrial::of)
     }
 
     pub(crate) fn add_remedies(
@@ -192,8 +192,13 @@ impl SearchedSequences<'_> {
 
 impl RemedySearch for SearchedSequences<'_> {
     fn subject(&self) -> Option<(&ParsedScenario, Budget)> {
-        let SearchSpace { given, search, .. } = self.space;
-        (search.tries_remedies && !self.findings.is_interrupted).then_some((given, search.budget))
+        let SearchSpace {
+            user_scenario,
+            search,
+            ..
+        } = self.space;
+        (search.tries_remedies && !self.findings.is_interrupted)
+            .then_some((user_scenario, search.budget))
     }
 
     fn verdict(&self) -> &Verdict {
@@ -256,7 +261,7 @@ impl RemedySearch for SearchedSequences<'_> {
         scenario: &ParsedScenario,
         change: &RemedyChange,
         requirement: Option<&Requirement>,
-        go_on: GoOn<'_>,
+        should_continue: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
         let mut space = SearchSpace::new(scenario, &RunOptions::default(), &self.space.search)
             .or(Err(TrialFailure::Rejected))?;
@@ -269,7 +274,7 @@ impl RemedySearch for SearchedSequences<'_> {
             .position(|it| Some(&it.requirement) == requirement);
 
         let batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
-        let findings = play_trial(batch, index, go_on, rejection_by_run)?;
+        let findings = play_trial(batch, index, should_continue, rejection_by_run)?;
         Ok((findings.verdict, Some(findings.coverage)))
     }
 }
