@@ -45,7 +45,9 @@ struct TaskWave {
 }
 
 impl TaskWave {
+    /// Says in one phrase how many tasks have reached the state, and on which nodes.
     fn describe(mut self, language: &str) -> String {
+        // `nodes` has one entry for each task until the duplicates are removed.
         let count = self.nodes.len() as u64;
         let s = plural(count);
         let verb_s = if count == 1 { "s" } else { "" };
@@ -373,6 +375,8 @@ impl<'r> EventSummaryWriter<'r> {
         ))
     }
 
+    /// Describes a pause, a rollback or a forced update, followed by the changes to the spec.
+    /// Returns `None` if there is nothing of these to tell.
     fn describe_service_update(&self, old: &Service, new: &Service) -> Option<String> {
         let language = self.language;
         let name = new.name();
@@ -408,6 +412,7 @@ impl<'r> EventSummaryWriter<'r> {
         }
     }
 
+    /// Describes how a node has joined, left, gone down, come back or changed its properties.
     fn describe_node(&self, delta: &Delta<Node>) -> Option<String> {
         let language = self.language;
         let new = delta.object();

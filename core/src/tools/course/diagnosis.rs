@@ -165,6 +165,7 @@ fn explain_health_check(
     spec: &TaskSpec,
     language: &str,
 ) -> Option<String> {
+    // There is nothing to explain without a health check.
     health_command(spec)?;
 
     // Look only at the first command, which follows `CMD` or `CMD-SHELL`.
@@ -195,12 +196,12 @@ fn explain_health_check(
     }
 
     let stop = early_stop(&context.settings, spec)?;
-    let stopped = Duration(stop.stopped_after_ns);
-    let ready = Duration(stop.ready_after_ns?);
+    let timeout = Duration(stop.stopped_after_ns);
+    let warm_up = Duration(stop.ready_after_ns?);
     Some(say!(
         language,
-        "The health check gives up after {stopped}, and `{name}` needs {ready} to become ready.",
-        "헬스 체크는 {stopped} 만에 포기하는데, `{name}` 서비스가 준비되려면 {ready} 걸립니다."
+        "The health check gives up after {timeout}, and `{name}` needs {warm_up} to become ready.",
+        "헬스 체크는 {timeout} 만에 포기하는데, `{name}` 서비스가 준비되려면 {warm_up} 걸립니다."
     ))
 }
 
@@ -243,6 +244,7 @@ fn explain_ports(context: &Context, service: &Service, language: &str) -> Option
 /// Explains why the last update of a service loses requests, if its update config or health check
 /// shows a reason.
 pub(super) fn explain_update(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
+    // A service that was never updated has no status.
     service.update_status.as_ref()?;
     let context = &swarm.kernel;
     let name = service.name();
@@ -261,27 +263,28 @@ pub(super) fn explain_update(swarm: &Swarm, service: &Service, language: &str) -
     }
 
     // A new task loses requests if it gets them before its warm-up is over.
-    let ready = image_of(&context.settings, &spec.task)?.serving.warm_up?;
+    let warm_up = image_of(&context.settings, &spec.task)?.serving.warm_up?;
     let newest = context
         .store
         .tasks_of_service(service.id)
         .max_by_key(|task| task.id)?;
     let container = swarm.container(newest.id)?;
-    let passes = Duration(container.serves_from()?.since(container.started_at?));
-    if passes >= ready {
+    let delay = Duration(container.serves_from()?.since(container.started_at?));
+    if delay >= warm_up {
         return None;
     }
 
     Some(match health_command(&spec.task) {
         Some(_) => say!(
             language,
-            "The health check passes after {passes}, and `{name}` needs {ready} to become ready.",
-            "헬스 체크는 {passes} 만에 통과하는데, `{name}` 서비스가 준비되려면 {ready} 걸립니다."
+            "The health check passes after {delay}, and `{name}` needs {warm_up} to become ready.",
+            "헬스 체크는 {delay} 만에 통과하는데, `{name}` 서비스가 준비되려면 {warm_up} 걸립니다."
         ),
         None => say!(
             language,
-            "`{name}` has no health check, so a new task gets requests {ready} before it is ready.",
-            "`{name}`에 헬스 체크가 없어서 새 태스크가 준비되기 {ready} 전부터 요청을 받습니다."
+            "`{name}` has no health check, so a new task gets requests {warm_up} before it is \
+             ready.",
+            "`{name}`에 헬스 체크가 없어서 새 태스크가 준비되기 {warm_up} 전부터 요청을 받습니다."
         ),
     })
 }
@@ -307,8 +310,9 @@ pub(super) fn describe_guess(swarm: &Swarm, service: &Service, language: &str) -
     ))
 }
 
-/// Returns a detail of a gap in the model that concerns the current spec of a service. A gap from
-/// before `spec_since`, when that spec got its first task, counts only if the spec mentions it.
+/// Returns something in the current spec of a service that the simulator has noted as a gap: it
+/// could not simulate it, or had to guess. `spec_since` is when that spec got its first task. An
+/// older gap may stem from an earlier spec, so it counts only if the current one mentions it.
 fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Option<String> {
     let command = custom_command(context, &service.spec.task);
     let check = health_command(&service.spec.task).map(|words| words.join(" "));
@@ -329,6 +333,7 @@ fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Optio
             GapKind::Server | GapKind::Internet | GapKind::NotSimulated | GapKind::Limit => {
                 command.as_deref()?
             }
+            // There is no text to search for a template, so only the time of the gap decides.
             GapKind::Template => "",
             // The simulator also guesses about programs that `docker exec` runs. Count only the
             // guesses about something that the service's command or health check mentions.

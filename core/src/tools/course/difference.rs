@@ -97,6 +97,7 @@ pub(super) fn describe(
     sentences
 }
 
+/// Returns sentences that contrast a failed claim with the values that `judgement` has observed.
 fn describe_claim(
     claim: &Claim,
     judgement: &Judgement,
@@ -168,6 +169,7 @@ fn describe_output(line: &str, seen: &SeenValues<'_>, language: &str) -> String 
     }
 }
 
+/// Says that there is no service `name`, and what the learner may have created instead.
 fn describe_missing_service(name: &str, run: &Simulation, language: &str) -> Vec<String> {
     let swarm = run.swarm();
     let others: Vec<String> = swarm
@@ -251,6 +253,7 @@ fn is_wanted_image(image: &str, wanted: &str) -> bool {
     }
 }
 
+/// Returns a sentence for each part of a claim about a service that the `seen` values contradict.
 fn describe_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str) -> Vec<String> {
     let name = &claim.service;
     let mut sentences = Vec::new();
@@ -303,9 +306,11 @@ fn describe_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str)
     sentences
 }
 
+/// Returns a sentence for each part of a claim about a node that the `seen` values contradict. The
+/// role `none` means that the machine is not in the swarm.
 fn describe_node(claim: &NodeClaim, seen: &SeenValues<'_>, language: &str) -> Vec<String> {
     let name = &claim.node;
-    let roles = claim
+    let wanted_roles = claim
         .role
         .iter()
         .flat_map(|roles| &roles.0)
@@ -319,7 +324,7 @@ fn describe_node(claim: &NodeClaim, seen: &SeenValues<'_>, language: &str) -> Ve
             "`{name}` 노드가 스웜에 없습니다."
         )];
     }
-    if roles == ["none"] {
+    if wanted_roles == ["none"] {
         return vec![say!(
             language,
             "`{name}` is in the list of nodes.",
@@ -328,7 +333,7 @@ fn describe_node(claim: &NodeClaim, seen: &SeenValues<'_>, language: &str) -> Ve
     }
 
     let wanted = [
-        ("role", roles),
+        ("role", wanted_roles),
         ("state", texts(claim.state)),
         ("availability", texts(claim.availability)),
     ];

@@ -111,6 +111,7 @@ enum ForbiddenChangeKind {
 }
 
 impl LessonInventory {
+    /// Records the objects that `run` has now, each with the properties that are compared later.
     pub(super) fn of(run: &Simulation, scenario: &Scenario) -> Self {
         use LessonObjectKind::{Config, File, Network, Secret, Service};
 
@@ -293,6 +294,7 @@ impl LessonInventory {
         for new in &later.objects {
             let changed = match self.find(new) {
                 Some(old) => changes(&old.properties, &new.properties),
+                // An allowed new object has no earlier state, so compare it with its image.
                 None if new.may_come_or_go(free) => new.departures_from_image(),
                 None => {
                     if self.is_affected_by(new, later) {
@@ -405,6 +407,7 @@ impl ForbiddenChange {
         )
     }
 
+    /// Describes the change to the learner.
     pub(super) fn text(&self, language: &str) -> String {
         let name = &self.name;
         let object = object_name(self.kind, name, language);

@@ -442,7 +442,7 @@ impl<'e> LessonGrader<'e> {
 
         // Note what is certain at the learner's current time.
         run.run_until(work.now.max(run.moment().time));
-        let goes_on = !run.is_settled() || scenario.last_step_at() > work.now;
+        let is_still_changing = !run.is_settled() || scenario.last_step_at() > work.now;
         let exceeded_limits: Vec<bool> = scenario
             .expectations
             .iter()
@@ -469,7 +469,7 @@ impl<'e> LessonGrader<'e> {
             .collect();
         Ok(PlayedLesson {
             states,
-            present: (goes_on && work.is_live).then_some(work.now),
+            present: (is_still_changing && work.is_live).then_some(work.now),
             before,
             after: LessonInventory::of(&run, lesson),
             run,

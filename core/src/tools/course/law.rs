@@ -83,6 +83,7 @@ pub(super) fn wrong_verdicts(
     report
 }
 
+/// Generates the right and the wrong answers on which the grading of a lesson is tested.
 fn generate_answers(
     exercise: &Exercise,
     lesson: &Lesson,
@@ -112,16 +113,16 @@ fn generate_answers(
     generator.add_leaving();
 
     // The other answers are variants of the solution.
-    let (solved, changing) = play_solution(start, &solution);
+    let (solved, change_indexes) = play_solution(start, &solution);
     for lines in with_other_images(lesson, &solution, &solved) {
         generator.add(AnswerKind::OtherImage, lines);
     }
     generator.add_job_with_other_command();
-    generator.add_incomplete_solutions(&changing);
-    for lines in in_other_order(exercise, start, &solution, &changing) {
+    generator.add_incomplete_solutions(&change_indexes);
+    for lines in in_other_order(exercise, start, &solution, &change_indexes) {
         generator.add(AnswerKind::OtherOrder, lines);
     }
-    generator.add_right_answers(&changing);
+    generator.add_right_answers(&change_indexes);
     generator.add_spoiled_solutions(solved);
 
     generator.answers
@@ -301,17 +302,17 @@ fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) 
     (console, changing)
 }
 
-/// Returns copies of the solution in which two steps are exchanged whose order the lesson is about:
-/// a change and the wait for one of the lesson's own steps, or any two changes if a goal has to be
-/// reached on the way.
+/// Returns copies of the solution with two lines swapped, where the lesson is about their order.
+/// That is so for a change and a wait for one of the lesson's own steps, and for any two changes if
+/// a goal has to be reached on the way. `change_indexes` has the lines that change something.
 fn in_other_order(
     exercise: &Exercise,
     start: &Console,
     solution: &[String],
-    changing: &[usize],
+    change_indexes: &[usize],
 ) -> Vec<Vec<String>> {
     let scenario = &exercise.scenario;
-    let is_change = |index: usize| changing.contains(&index);
+    let is_change = |index: usize| change_indexes.contains(&index);
 
     // Find the lines that change something, or during which a step of the lesson happens.
     let mut console = start.clone();
@@ -337,7 +338,7 @@ fn in_other_order(
         if order_matters && solution[first] != solution[second] {
             let mut lines = solution.to_vec();
             lines.swap(first, second);
-            // A learner takes a moment, in which the step before the two takes effect.
+            // Let the preceding line take effect, as it would while a learner types.
             lines.insert(first, "tick 5s".to_owned());
             answers.push(lines);
         }

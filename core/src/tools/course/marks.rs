@@ -187,6 +187,8 @@ pub fn mark_by_revision(
     mark_with_observer(name, session, lessons, language, budget, &mut |_| {}).mark
 }
 
+/// Grades the YAML of a saved session against the one of `lessons` that it was made for. A session
+/// that cannot be graded gets a mark with the reason. `observe` sees the finished runs.
 fn mark_with_observer(
     name: &str,
     session: &str,
@@ -212,12 +214,12 @@ fn mark_with_observer(
     let work = LearnerWork::from_session(&session.scenario, &lesson.scenario, now);
     let grader = LessonGrader::new(lesson, rules_for(&session, lesson), budget);
 
-    let is_line = |step: &&Step| matches!(step.action, Action::Run { .. });
+    let is_command = |step: &&Step| matches!(step.action, Action::Run { .. });
     let mark = match grader.goals_with_observer(&work, language, observe) {
         Ok(goals) => Mark {
             name: name.to_owned(),
             lesson: Some(super::title(&lesson.scenario, language)),
-            lines: work.typed.iter().filter(is_line).count(),
+            lines: work.typed.iter().filter(is_command).count(),
             goals,
             error: None,
             id: lesson.id().map(str::to_owned),

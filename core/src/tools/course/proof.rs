@@ -123,49 +123,49 @@ impl Exercise {
     }
 
     /// Returns the defects that show without a run.
-    fn faults_of_file(&self, lesson: &Lesson) -> Vec<String> {
-        let mut faults = Vec::new();
+    fn defects_of_file(&self, lesson: &Lesson) -> Vec<String> {
+        let mut defects = Vec::new();
         if lesson.solution.is_empty() {
-            faults.push("`solution` is missing".to_owned());
+            defects.push("`solution` is missing".to_owned());
         }
 
         let teaching = &self.scenario.teaching;
         let caption_count = teaching.captions.len();
         if caption_count > 0 && caption_count != commands(&teaching.demo).len() {
-            faults.push("`captions` needs one text for each command of `demo`".to_owned());
+            defects.push("`captions` needs one text for each command of `demo`".to_owned());
         }
 
         if !teaching.is_closed {
-            return faults;
+            return defects;
         }
         for (name, image) in &self.scenario.images {
             let may_serve = !image.missing && !matches!(image.behaviour, Behaviour::Exits { .. });
             if may_serve && image.serving.port.is_none() && WellKnownImage::of(name).is_none() {
-                faults.push(format!(
+                defects.push(format!(
                     "the image `{name}` needs a `port` in a closed lesson, or it answers on all"
                 ));
             }
         }
-        faults
+        defects
     }
 
     /// Returns the defects of the lesson with `seed_count` seeds, the first of which is its own.
     fn authoring_errors(&self, seed_count: u64, budget: Budget) -> Result<Vec<String>, Error> {
         let lesson = self.lesson()?;
-        let mut faults = self.faults_of_file(lesson);
+        let mut defects = self.defects_of_file(lesson);
 
         // The empty answer and the typical mistake have to fail only with the lesson's own seed,
         // because another placement can make them succeed by luck.
         let start = self.begin(budget)?;
         if self.verdict_after(&start, "").is_solved() {
-            faults.push("the goal is reached without any command".to_owned());
+            defects.push("the goal is reached without any command".to_owned());
         }
-        faults.extend(self.faults_of_solutions(lesson, &start));
+        defects.extend(self.defects_of_solutions(lesson, &start));
         if !lesson.wrong.is_empty() && self.verdict_after(&start, &lesson.wrong).is_solved() {
-            faults.push("`wrong` reaches the goal".to_owned());
+            defects.push("`wrong` reaches the goal".to_owned());
         }
-        faults.extend(self.fault_of_demo(start));
-        faults.extend(self.fault_of_question(lesson)?);
+        defects.extend(self.defect_of_demo(start));
+        defects.extend(self.defect_of_question(lesson)?);
 
         for seed in 2..=seed_count {
             let mut exercise = self.clone();
@@ -173,13 +173,13 @@ impl Exercise {
             scenario.seed = seed;
             scenario.ties = Ties::Seeded;
 
-            let mut seed_faults = exercise.faults_of_solutions(lesson, &exercise.begin(budget)?);
-            seed_faults.extend(exercise.fault_of_question(lesson)?);
-            for fault in seed_faults {
-                faults.push(format!("{fault} (with seed {seed})"));
+            let mut seed_defects = exercise.defects_of_solutions(lesson, &exercise.begin(budget)?);
+            seed_defects.extend(exercise.defect_of_question(lesson)?);
+            for defect in seed_defects {
+                defects.push(format!("{defect} (with seed {seed})"));
             }
         }
-        Ok(faults)
+        Ok(defects)
     }
 
     fn verdict_after(&self, start: &Console, lines: &str) -> LessonVerdict {
@@ -188,25 +188,25 @@ impl Exercise {
         LessonVerdict::of(&self.goals(&console, "en"))
     }
 
-    fn faults_of_solutions(&self, lesson: &Lesson, start: &Console) -> Vec<String> {
+    fn defects_of_solutions(&self, lesson: &Lesson, start: &Console) -> Vec<String> {
         let mut solutions = vec![("`solution`".to_owned(), &lesson.solution)];
         for (number, lines) in (1..).zip(&lesson.also) {
             solutions.push((format!("`also` {number}"), lines));
         }
 
-        let mut faults = Vec::new();
+        let mut defects = Vec::new();
         for (name, lines) in solutions {
             let verdict = self.verdict_after(start, lines);
             if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = verdict {
                 let number = goal.index + 1;
                 let why = [goal.differences, vec![goal.why]].concat().join(" ");
-                faults.push(format!("{name} does not reach goal {number}: {why}"));
+                defects.push(format!("{name} does not reach goal {number}: {why}"));
             }
         }
-        faults
+        defects
     }
 
-    fn fault_of_question(&self, lesson: &Lesson) -> Result<Option<String>, Error> {
+    fn defect_of_question(&self, lesson: &Lesson) -> Result<Option<String>, Error> {
         let Some(ask) = &lesson.ask else {
             return Ok(None);
         };
@@ -215,7 +215,7 @@ impl Exercise {
         Ok((count != 1).then(|| format!("{count} answers to the question come true")))
     }
 
-    fn fault_of_demo(&self, mut console: Console) -> Option<String> {
+    fn defect_of_demo(&self, mut console: Console) -> Option<String> {
         for line in commands(&self.scenario.teaching.demo) {
             let answer = console.type_line(&line);
             if answer.exit_code != 0 {

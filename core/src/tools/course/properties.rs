@@ -140,7 +140,8 @@ fn of_container(context: &Context, task: &TaskSpec) -> Properties {
     let container = &task.container;
     let runtime = &container.runtime;
 
-    // The build is the image behind the tag, if that is another one.
+    // A tag can stand for another image, as after `docker tag` and `docker push`. The property
+    // `build` names that image, and is empty otherwise.
     let image = familiar(&container.image);
     let origin = match context.images.pushed(&image) {
         Some(pushed) => familiar(&pushed.origin),

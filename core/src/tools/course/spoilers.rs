@@ -77,6 +77,8 @@ pub(super) fn harmful_commands(
     commands
 }
 
+/// Returns `docker service update` commands that each break `service`, or change something that the
+/// lesson requires to stay.
 fn harmful_updates(
     lesson: &ParsedScenario,
     context: &Context,

@@ -248,6 +248,7 @@ impl WrittenCall {
             }
 
             for (flag, value) in flags_in_word(&word.text, &flags) {
+                // `value` is empty unless it is attached, as in `--name=web` or `-p80:80`.
                 let value = match value {
                     "" if flag.stands_alone() => Some(word.clone()),
                     "" => words.next().cloned(),

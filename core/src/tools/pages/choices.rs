@@ -214,6 +214,8 @@ impl<'c> ChoiceFinder<'c> {
         may_move: bool,
     ) -> Vec<PlaceholderChoice> {
         let kind = piece.placeholder.unwrap_or(PlaceholderKind::Other);
+
+        // These placeholders need no look at the cluster.
         match (kind, &piece.target) {
             (PlaceholderKind::Port, Some(PlaceholderTarget::Leader)) => {
                 return vec![PlaceholderChoice::new(MANAGER_PORT, "")];
@@ -248,8 +250,8 @@ impl<'c> ChoiceFinder<'c> {
             choices.truncate(1);
         }
 
-        // If the text is as long as a node ID, replace it with an ID, because a `node.id`
-        // constraint takes no hostname.
+        // The `about` of a node is its ID. If the text is as long as that, offer the ID as the
+        // value, because a `node.id` constraint takes no hostname.
         for choice in &mut choices {
             if kind == PlaceholderKind::Node && piece.text.len() == choice.about.len() {
                 std::mem::swap(&mut choice.value, &mut choice.about);

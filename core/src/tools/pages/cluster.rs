@@ -96,14 +96,14 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) 
         founding,
         machines: Vec::new(),
     };
-    let is_listed = reader.add_listed();
+    let has_node_list = reader.add_listed();
     if founding.is_none() && reader.is_written_for_default() {
         return None;
     }
 
-    reader.add_named(is_listed, rules);
+    reader.add_named(has_node_list, rules);
     reader.choose_first(rules);
-    if !is_listed {
+    if !has_node_list {
         reader.add_unnamed();
     }
     reader.read_joins();
@@ -258,16 +258,16 @@ impl<'p> ClusterReader<'p> {
         self.machines.len() > 1
     }
 
-    /// Adds the machines that prompts and commands name. If the page prints a node list
-    /// (`is_listed`), adds only machines that it logs in to or joins, because any other name is the
-    /// author's laptop or a mistake.
-    fn add_named(&mut self, is_listed: bool, rules: ClusterRules) {
+    /// Adds the machines that prompts and commands name. If the page prints a node list, adds only
+    /// machines that it logs in to or joins, because any other name is the author's laptop or a
+    /// mistake.
+    fn add_named(&mut self, has_node_list: bool, rules: ClusterRules) {
         let node_ids: Vec<&str> = self
             .rows(PlaceholderKind::Node)
             .map(|row| row[0])
             .take(MACHINE_COUNT_MAX)
             .collect();
-        let reads_constraints = !is_listed && rules != ClusterRules::WithoutConstraints;
+        let reads_constraints = !has_node_list && rules != ClusterRules::WithoutConstraints;
 
         let mut hostnames: Vec<String> = Vec::new();
         for block in self.blocks {
@@ -278,11 +278,11 @@ impl<'p> ClusterReader<'p> {
             }
             for entry in block.succeeding_commands() {
                 if let Some(name) = host(entry)
-                    && self.is_typed_in_cluster(entry, is_listed)
+                    && self.is_typed_in_cluster(entry, has_node_list)
                 {
                     hostnames.push(name.to_owned());
                 }
-                if !is_listed {
+                if !has_node_list {
                     hostnames.extend(self.machines_concerned(entry, &block.prose, &node_ids));
                 }
             }
@@ -290,7 +290,7 @@ impl<'p> ClusterReader<'p> {
                 hostnames.extend(constrained_hostnames(block.text()).map(str::to_owned));
             }
         }
-        if !is_listed {
+        if !has_node_list {
             hostnames.extend(self.nodes_of_listed_tasks().map(str::to_owned));
         }
 
@@ -350,7 +350,8 @@ impl<'p> ClusterReader<'p> {
             })
     }
 
-    /// Moves the machine that creates or leads the swarm to the front.
+    /// Moves the machine that creates or leads the swarm to the front, or adds a default one there.
+    /// Also marks as managers the machines on which the page runs a manager's commands.
     fn choose_first(&mut self, rules: ClusterRules) {
         let managing: Vec<usize> = self
             .commands
@@ -481,6 +482,7 @@ impl<'p> ClusterReader<'p> {
                     .and_then(|operand| addresses(&operand.text).next());
                 self.assign_address(FIRST_MACHINE, manager_address);
 
+                // If the page names no machine, take the last one that is not yet known to join.
                 let joiner = host(entry)
                     .and_then(|name| self.find(name))
                     .or_else(|| self.machines.iter().rposition(|it| !it.is_outside));

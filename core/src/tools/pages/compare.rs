@@ -46,6 +46,7 @@ impl PageBlock {
         let call = WrittenCall::parse(&written);
         let command = first_line(&written);
 
+        // Of the failed commands, only a login gets a warning: later ones run on the wrong machine.
         if console.has_failed() {
             if call.logs_in() && !self.expects_failure(context, output) {
                 return vec![page::not_logged_in(command, console.machine())];
@@ -166,9 +167,9 @@ fn missing_answer(
     // A loop or a pipeline hides the exit code of a command that the cluster has refused.
     let refusal = || run.lines().find(|line| line.starts_with("Error response"));
     let error = match kind {
-        OutputKind::Answer => printed::error(run),
+        OutputKind::Answer => printed::first_error(run),
         OutputKind::Text => refusal(),
-        _ => printed::error(first_line(run)).or_else(refusal),
+        _ => printed::first_error(first_line(run)).or_else(refusal),
     };
     if let Some(error) = error {
         return Some(OutputMismatch::quoting(page, error));

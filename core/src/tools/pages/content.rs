@@ -203,6 +203,7 @@ impl PageReader {
         })
     }
 
+    /// Adds an event of the Markdown parser to the tree, within the limits on its size and depth.
     fn read_event(&mut self, event: Event<'_>) -> Result<(), String> {
         if !matches!(event, Event::End(_)) {
             self.element_count += 1;
@@ -220,7 +221,7 @@ impl PageReader {
                 ));
             }
             Event::Start(tag) => {
-                let node = self.begin(&tag);
+                let node = self.open_element(&tag);
                 self.open.push(node);
             }
             Event::End(tag) => return self.end(tag),
@@ -237,8 +238,9 @@ impl PageReader {
         Ok(())
     }
 
-    /// Returns the element that a tag opens, still without children.
-    fn begin(&mut self, tag: &Tag<'_>) -> PageNode {
+    /// Returns the element that a tag opens, still without children. Also notes where a paragraph,
+    /// a section or the head of a table begins, and counts the images, which are left out.
+    fn open_element(&mut self, tag: &Tag<'_>) -> PageNode {
         if matches!(tag, Tag::Paragraph | Tag::Item | Tag::Heading { .. }) {
             self.passage.push_str(&std::mem::take(&mut self.prose));
             self.passage.push('\n');

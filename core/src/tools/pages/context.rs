@@ -148,7 +148,7 @@ struct CommandMachines {
 /// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred
 /// for them. `expected_to_join` has the machines that the page has to let join before it creates a
 /// service.
-pub(super) fn blocks<'p>(
+pub(super) fn read_blocks<'p>(
     drafts: &'p [DraftBlock],
     machines: &[PageMachine],
     expected_to_join: &[String],
@@ -168,6 +168,7 @@ pub(super) fn blocks<'p>(
         files: PrintedFiles::new(drafts),
         has_several_hosts: hosts.len() > 1,
         later: &entries,
+        // Machine 0 creates or leads the swarm, so it never has to join.
         outside: (1..machines.len())
             .filter(|&index| machines[index].is_outside)
             .collect(),
@@ -236,12 +237,13 @@ impl<'p> ContextReader<'p> {
         for (index, entry) in draft.entries.iter().enumerate() {
             self.later = &self.later[1..];
             let mut machines = self.place_command(draft, index, &mut placement);
-            let mut context = self.context(draft, index);
+            let mut context = self.command_context(draft, index);
             context.is_logged_in = placement.is_logged_in;
             if block.node.is_none() {
                 self.note_stated_place(entry, &placement, &machines, &mut context);
             }
 
+            // Track the files, members and names that the command leaves behind.
             let succeeds = !block.fails && context.error.is_none();
             if succeeds && context.shell != Some(PageShell::Container) {
                 self.files.follow(entry, &mut context);
@@ -251,6 +253,7 @@ impl<'p> ContextReader<'p> {
             }
             self.note_names(entry);
 
+            // Find the placeholders, and add the command. One that is meant to fail stays literal.
             let has_wrong_token = context
                 .error
                 .as_ref()
@@ -268,11 +271,13 @@ impl<'p> ContextReader<'p> {
             if block.is_exact {
                 exact::add(&mut block, &draft.marks, &finder, context, &self.files)?;
             } else {
-                self.add(&mut block, finder, &context, &machines);
+                self.add_command(&mut block, finder, &context, &machines);
             }
 
             self.learn_from(entry);
             if entry.call.creates_swarm() && !block.fails {
+                // All other machines have yet to join the new swarm. By default the first founds
+                // it.
                 let founder = placement.marked.or(machines.inferred).unwrap_or(0);
                 self.outside = (0..self.machines.len())
                     .filter(|&machine| machine != founder)
@@ -339,6 +344,7 @@ impl<'p> ContextReader<'p> {
         let typed_on = if placement.is_repeatable && placement.stated.len() > 1 {
             placement.stated.iter().copied().map(Some).collect()
         } else if draft.marks.block.node.is_some() {
+            // The mark `on=` places the whole block, so the command needs no machine of its own.
             vec![None]
         } else {
             vec![inferred]
@@ -424,7 +430,7 @@ impl<'p> ContextReader<'p> {
     }
 
     /// Adds a command to `block` once for each machine on which it is typed.
-    fn add(
+    fn add_command(
         &self,
         block: &mut PageBlock,
         mut finder: PlaceholderFinder<'_>,
@@ -519,7 +525,7 @@ impl<'p> ContextReader<'p> {
 
     /// Returns what the page says about the command at `index`, apart from its machine and its
     /// files.
-    fn context(&self, draft: &DraftBlock, index: usize) -> CommandContext {
+    fn command_context(&self, draft: &DraftBlock, index: usize) -> CommandContext {
         let entry = &draft.entries[index];
         let call = &entry.call;
 
@@ -541,7 +547,7 @@ impl<'p> ContextReader<'p> {
         let error = if prints_file {
             None
         } else {
-            printed::error(&entry.output)
+            printed::first_error(&entry.output)
         };
 
         let is_moved_by_mark = index == 0 && draft.marks.block.node.is_some();

@@ -115,9 +115,9 @@ impl DraftBlock {
     /// Returns the commands that are meant to succeed. Only they are evidence of the author's
     /// cluster.
     pub(super) fn succeeding_commands(&self) -> impl Iterator<Item = &TranscriptEntry> {
-        self.entries
-            .iter()
-            .filter(|entry| !self.marks.block.fails && printed::error(&entry.output).is_none())
+        self.entries.iter().filter(|entry| {
+            !self.marks.block.fails && printed::first_error(&entry.output).is_none()
+        })
     }
 }
 
@@ -180,7 +180,7 @@ fn relate_to_neighbours(blocks: &mut [DraftBlock], shown: &mut Vec<ShownLine>) {
         let mut may_be_any_text = false;
         if let Some(before) = earlier.last_mut() {
             may_be_any_text = before.entries.last().is_some_and(prints_text);
-            shown.extend(attach(before, block));
+            shown.extend(attach_to_previous(before, block));
         }
 
         let is_printed_text = may_be_any_text && (block.is_output || block.is_file());
@@ -213,6 +213,7 @@ fn read_commands(
         return Ok(shown.collect());
     }
 
+    // Nothing is inferred for this block. Its mark `commands=`, if any, lists the lines to run.
     let ranges = block.marks.commands.as_deref();
     let count = block.text().lines().count();
     if let Some([.., last]) = ranges
@@ -469,7 +470,7 @@ fn edited_file(entry: &TranscriptEntry) -> Option<&str> {
 
 /// Treats a block without commands as the output of the previous command. If that command opens an
 /// editor, the block becomes the edited file instead, and the command is removed and returned.
-fn attach(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> {
+fn attach_to_previous(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> {
     let last = before.entries.last_mut()?;
     if !block.entries.is_empty()
         || block.marks.is_skipped
@@ -489,6 +490,7 @@ fn attach(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> 
         ));
     }
 
+    // A stack file that the command prints, as `cat` does, is its output and may be a file too.
     if let Some(name) = files::printed_by(&last.call)
         && files::is_stack_file(block.text())
     {

@@ -8,7 +8,7 @@ use super::{BlockFailure, BlockRun, MarkdownPage, content, draft, waits};
 use crate::run::console::{Console, course_beginning};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
-use crate::state::message::page;
+use crate::state::message::{Message, page};
 
 /// The budget of each run for which a reader waits before the page opens.
 const READER_BUDGET: Budget = Budget::new(1_000_000, 128 << 20);
@@ -60,49 +60,46 @@ impl PlayedPage {
         !self.fails() && (other.fails() || self.warning_count() < other.warning_count())
     }
 
-    /// Returns the page as earlier releases have read it, the latest first.
+    /// Returns the variants of the page to try after this run has failed or warned, the latest
+    /// release first. Without the page's `text`, all of them keep today's machines.
     fn earlier_readings(&self, text: Option<&str>) -> Vec<MarkdownPage> {
-        let today = &self.page;
         let machines = text
-            .and_then(|text| EarlierMachines::read(today, text))
+            .and_then(|text| EarlierMachines::read(&self.page, text))
             .unwrap_or_default();
-        let mut readings = Vec::new();
 
-        // The page may mean to show a constraint that no node meets. Version 0.5 tried that for a
-        // mere warning too, and the pages that it passed keep their transcript.
-        if machines.has_constrained_machine
-            && let Some(mut reading) = machines.of_0_3.clone()
-        {
-            reading.fallback = Some(page::without_constrained_machine());
-            readings.push(reading);
-        }
-
-        // Exact blocks are newer than these releases. A run that has used up its budget shows
-        // nothing about the page, and is too costly to repeat.
-        let has_exact_block = today.blocks.iter().any(|block| block.is_exact);
-        if !self.fails() || self.is_over_budget() || has_exact_block {
-            return readings;
-        }
-
-        let of_0_4 = machines.of_0_4.unwrap_or_else(|| today.clone());
-        for (reading, note) in [
-            (Some(of_0_4), page::as_in_0_4()),
-            (machines.of_0_3, page::as_in_0_3()),
-        ] {
-            if let Some(mut reading) = reading {
-                reading.blocks.iter_mut().for_each(waits::remove_inferred);
-                reading.fallback = Some(note);
-                readings.push(reading);
+        let mut readings = Vec::from_iter(machines.without_constrained_machine());
+        if self.may_need_earlier_timing() {
+            let of_0_4 = machines.of_0_4.unwrap_or_else(|| self.page.clone());
+            readings.push(without_inferred_waits(of_0_4, page::as_in_0_4()));
+            if let Some(of_0_3) = machines.of_0_3 {
+                readings.push(without_inferred_waits(of_0_3, page::as_in_0_3()));
             }
         }
         readings
     }
+
+    /// Whether the page may have failed because it was written for version 0.3 or 0.4.
+    fn may_need_earlier_timing(&self) -> bool {
+        // Exact blocks are newer than these releases. A run that has used up its budget shows
+        // nothing about the page, and is too costly to repeat.
+        let has_exact_block = self.page.blocks.iter().any(|block| block.is_exact);
+        self.fails() && !self.is_over_budget() && !has_exact_block
+    }
+}
+
+/// Gives a page the timing of versions 0.3 and 0.4, with a `note` that tells the reader so.
+fn without_inferred_waits(mut reading: MarkdownPage, note: Message) -> MarkdownPage {
+    reading.blocks.iter_mut().for_each(waits::remove_inferred);
+    reading.fallback = Some(note);
+    reading
 }
 
 /// A page on the machines of earlier releases, where those differ from today's.
 #[derive(Default)]
 struct EarlierMachines {
+    /// The page on the machines that are inferred without regard to its promotions.
     of_0_4: Option<MarkdownPage>,
+    /// The page on the default cluster.
     of_0_3: Option<MarkdownPage>,
     /// Whether only a constraint such as `node.hostname==gpu1` names one of today's machines.
     has_constrained_machine: bool,
@@ -131,6 +128,21 @@ impl EarlierMachines {
             of_0_3: read_on(course_beginning()),
             has_constrained_machine: infer(ClusterRules::WithoutConstraints) != today.scenario,
         })
+    }
+
+    /// Returns the page on the default cluster, if one of today's machines was inferred only from a
+    /// constraint. The author may want to show a constraint that no node meets.
+    ///
+    /// Version 0.5 tried this even after a mere warning. So does this one, so that the pages which
+    /// passed then keep their output.
+    fn without_constrained_machine(&self) -> Option<MarkdownPage> {
+        if !self.has_constrained_machine {
+            return None;
+        }
+
+        let mut reading = self.of_0_3.clone()?;
+        reading.fallback = Some(page::without_constrained_machine());
+        Some(reading)
     }
 }
 

@@ -199,6 +199,8 @@ impl LineMarks {
         }
 
         for (key, value) in &self.values {
+            // A key is `<TEXT>`. Use `replace=TEXT with=VALUE` where `<TEXT>=VALUE` cannot be
+            // parsed.
             let needs_long_form = key[1..].contains(['=', '\n', '<']) || value.contains('\n');
             if needs_long_form {
                 words.push(word("replace", &escaped(&key[1..key.len() - 1])));
@@ -348,6 +350,8 @@ impl BlockMarks {
         Ok(())
     }
 
+    /// Applies one `key=value` setting to the block. `value` is empty for a bare key such as
+    /// `skip`.
     fn set(&mut self, key: &str, value: &str) -> Result<(), String> {
         let block = &mut self.block;
         let has_value = !value.is_empty();

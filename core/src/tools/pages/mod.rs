@@ -394,6 +394,8 @@ impl MarkdownPage {
         }
     }
 
+    /// Parses the Markdown, classifies its code blocks, chooses the cluster, and validates the
+    /// marks.
     fn read(text: &str, origin: PageOrigin<'_>) -> Result<PageDraft, PageError> {
         if text.len() > BYTES_MAX {
             let limit_kib = BYTES_MAX >> 10;
@@ -496,7 +498,7 @@ fn finish_blocks(
         .collect();
 
     let tokens = PrintedTokens::new(blocks, cluster_line.is_some());
-    page.blocks = context::blocks(blocks, machines, &expected_to_join, tokens)?;
+    page.blocks = context::read_blocks(blocks, machines, &expected_to_join, tokens)?;
     page.text_block_count = u32::try_from(blocks.len() - page.blocks.len()).unwrap_or(u32::MAX);
     Ok(())
 }

@@ -272,6 +272,7 @@ fn destination<'s>(sentence: &'s str, machines: &[PageMachine]) -> Option<&'s st
         .filter_map(|verb| sentence.rsplit_once(verb))
         .map(|(_, after)| after)
         .min_by_key(|after| after.len());
+    // A heading such as "worker2" or "node 2" is one word, followed at most by numbers.
     let is_one_name = sentence
         .split(' ')
         .skip(1)
@@ -439,7 +440,7 @@ pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
 fn is_about_others(entry: &TranscriptEntry) -> bool {
     let call = &entry.call;
     (call.needs_manager() || call.is_swarm("init") || call.path == ["network", "create"])
-        && printed::error(&entry.output).is_none()
+        && printed::first_error(&entry.output).is_none()
 }
 
 /// Returns whether it matters on which machine a command is typed. It does not for `ssh` or for the

@@ -120,7 +120,7 @@ pub(super) struct PagePlayer<'p> {
     paid: Expense,
     reported: ReportedProblems,
     /// The values that the placeholders of the page have had so far.
-    remembered: BTreeMap<String, String>,
+    earlier_values: BTreeMap<String, String>,
     block_index: usize,
     /// The result of the current block.
     run: BlockRun,
@@ -147,7 +147,7 @@ impl<'p> PagePlayer<'p> {
             policy,
             paid: Expense::default(),
             reported: ReportedProblems::default(),
-            remembered: BTreeMap::new(),
+            earlier_values: BTreeMap::new(),
             block_index: 0,
             run: BlockRun::default(),
             marks: LineMarks::default(),
@@ -157,6 +157,7 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
+    /// Runs the blocks in order, and returns one result for each block of the page.
     pub(super) fn play(mut self, page: &MarkdownPage) -> Vec<BlockRun> {
         self.console.state_mut().simulation.treat_lines_as_steps();
         self.console.state_mut().skip_to(SimTime(page.begins_ns));
@@ -184,6 +185,7 @@ impl<'p> PagePlayer<'p> {
             }
         }
 
+        // If the budget has ended the loop early, the remaining blocks count as not reached.
         self.run.failure = Some(BlockFailure::NotReached);
         runs.resize(page.blocks.len(), self.run);
         runs
@@ -311,12 +313,13 @@ impl<'p> PagePlayer<'p> {
         let may_repair = !block.fails && !block.is_exact && context.error.is_none();
         self.wait(context.delay_ns)?;
         if context.needs_nodes && may_repair {
+            // No line is planned yet, so there is none that these repairs could replace.
             self.offer(PageRepair::joins(self.console), &mut String::new())?;
         }
 
         let written = block.written(index);
         let call = WrittenCall::parse(&written);
-        let mut step = match self.prepare(block, index) {
+        let mut step = match self.wait_and_fill(block, index) {
             Err(BlockFailure::Unfilled(_)) if call.is_about_machines() => {
                 self.excuse_unfilled(&call, written);
                 return Ok(());
@@ -419,9 +422,14 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
-    /// Determines the machine and the placeholder values of a command. A chosen value applies to
-    /// the rest of the block.
-    fn prepare(&mut self, block: &mut PageBlock, index: usize) -> Result<PageStep, BlockFailure> {
+    /// Plans a command, waits as long as the plan says, and records the values of its placeholders.
+    /// Fails if the reader has to choose a value, unless repairs are taken: then the likeliest one
+    /// is chosen, and applies to the rest of the block.
+    fn wait_and_fill(
+        &mut self,
+        block: &mut PageBlock,
+        index: usize,
+    ) -> Result<PageStep, BlockFailure> {
         loop {
             let mut step = self.plan_step(block, index)?;
             self.wait(u64::from(step.wait_seconds) * SECOND)?;
@@ -431,7 +439,8 @@ impl<'p> PagePlayer<'p> {
             let Some(open) = step.open.take() else {
                 self.run.filled.extend(step.filled.iter().cloned());
                 block.values.extend(std::mem::take(&mut step.kept));
-                self.remembered.extend(std::mem::take(&mut step.remembered));
+                self.earlier_values
+                    .extend(std::mem::take(&mut step.remembered));
                 return Ok(step);
             };
 
@@ -459,11 +468,11 @@ impl<'p> PagePlayer<'p> {
 
     /// Returns how to type the command at `index` now, and pays for finding that out.
     fn plan_step(&mut self, block: &mut PageBlock, index: usize) -> Result<PageStep, BlockFailure> {
-        // Lend the remembered values to the block instead of copying them.
+        // Lend the earlier values to the block instead of copying them.
         let mut expense = Expense::default();
-        block.earlier_values = std::mem::take(&mut self.remembered);
+        block.earlier_values = std::mem::take(&mut self.earlier_values);
         let step = block.metered_step(index, self.console, &mut expense);
-        self.remembered = std::mem::take(&mut block.earlier_values);
+        self.earlier_values = std::mem::take(&mut block.earlier_values);
 
         self.pay(expense)?;
         Ok(step)

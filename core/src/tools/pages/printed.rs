@@ -51,6 +51,7 @@ pub(super) fn is_ellipsis(line: &str) -> bool {
 pub(super) fn rows(output: &str) -> impl Iterator<Item = (PlaceholderKind, Vec<&str>)> {
     let mut list_kind = None;
     lines(output).filter_map(move |line| {
+        // Drop the `*` of the current node, and the `\_` before an earlier task of a slot.
         let words: Vec<&str> = line
             .split_whitespace()
             .map(|word| word.trim_end_matches('*'))
@@ -92,7 +93,7 @@ fn kind_of_heading(words: &[&str]) -> Option<PlaceholderKind> {
 }
 
 /// The first line of an output that reports an error.
-pub(super) fn error(output: &str) -> Option<&str> {
+pub(super) fn first_error(output: &str) -> Option<&str> {
     const BEGINNINGS: [&str; 8] = [
         "error",
         "docker: ",
@@ -205,6 +206,8 @@ impl PrintedObjects {
         self.learn_created(call, output);
     }
 
+    /// Records which object the ID in a row of a list stands for. `words` has at least two entries,
+    /// of which the first is the ID.
     fn learn_row(
         &mut self,
         kind: PlaceholderKind,

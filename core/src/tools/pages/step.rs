@@ -93,9 +93,12 @@ impl PageBlock {
         expense: &mut Expense,
     ) -> PageStep {
         let simulation = console.simulation();
-        let step = self.immediate_step(index, console, expense);
-        if simulation.is_settled() || !step.choices.is_empty() || !self.may_wait(index, &step) {
-            return step;
+        let immediate = self.immediate_step(index, console, expense);
+        if simulation.is_settled()
+            || !immediate.choices.is_empty()
+            || !self.may_wait(index, &immediate)
+        {
+            return immediate;
         }
 
         // Take the shortest wait that gives the printed output, or else the shortest that works.
@@ -128,7 +131,7 @@ impl PageBlock {
                 break;
             }
         }
-        first_working.unwrap_or(step)
+        first_working.unwrap_or(immediate)
     }
 
     /// Tries a step in `copy`. If the reader has yet to fill a placeholder, it is enough that there
@@ -228,6 +231,8 @@ impl PageBlock {
             ..PageStep::default()
         };
 
+        // Move to a machine on which the command can work, unless the page has fixed the machine or
+        // expects a failure.
         let may_move = !is_placed
             && !self.is_exact
             && !self.fails
@@ -249,6 +254,7 @@ impl PageBlock {
         }
         step.warn_of_joins(console, &context);
 
+        // Compare the shell that the page shows with whether the console is inside a container.
         match (context.shell, console.is_inside()) {
             (Some(PageShell::Container), false) => step.lacks_container = true,
             (Some(PageShell::Machine), true) => step.leaves_container = !self.fails || is_placed,
@@ -417,6 +423,7 @@ impl PageStep {
         };
 
         for (position, piece) in pieces.iter().enumerate() {
+            // `None` keeps the text of the piece as it is written.
             let value = match block.value(index, &piece.text) {
                 _ if piece.placeholder.is_none() => None,
                 Some(value) => {

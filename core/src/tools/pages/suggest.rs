@@ -71,6 +71,7 @@ impl MarkdownPage {
             return;
         }
 
+        // `joins_from` is the index of the first block at which missing joins are made up for.
         let mut play = |joins_from| {
             let policy = RepairPolicy::Taken { joins_from };
             PagePlayer::new(&mut start.clone(), load_files, policy).play(self)
@@ -85,6 +86,7 @@ impl MarkdownPage {
             suggested_machines: BTreeSet::new(),
         };
 
+        // Suggest for each block the repairs of the better run, which has the lower rank.
         for index in 0..runs.len() {
             let unjoined = &without_joins[index];
             let joined = &search.with_joins[index];

@@ -161,6 +161,7 @@ fn entries(context: &Context) -> Vec<ListEntry> {
     entries
 }
 
+/// Returns the lists of a service, each with the command that prints it and its current entries.
 fn service_lists(context: &Context, service: &Service) -> [InspectedList; 5] {
     let name = service.name();
     let task = &service.spec.task;

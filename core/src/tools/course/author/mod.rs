@@ -62,14 +62,16 @@ pub struct PossibleGoal {
 
 /// Returns the possible goals: the changes that the commands typed since `begins` have made.
 pub fn differences(console: &Console, begins: SimTime) -> Vec<PossibleGoal> {
-    let differences = facts(console, begins).into_iter().map(|fact| {
-        let message = fact.title.unwrap_or_else(|| fact.claim.message());
-        PossibleGoal {
-            text: message.to_string(),
-            message,
-        }
-    });
-    differences.collect()
+    find_reachable_goals(console, begins)
+        .into_iter()
+        .map(|fact| {
+            let message = fact.title.unwrap_or_else(|| fact.claim.message());
+            PossibleGoal {
+                text: message.to_string(),
+                message,
+            }
+        })
+        .collect()
 }
 
 /// Returns the session as a scenario without expectations that ends when the goals are evaluated.
@@ -122,9 +124,9 @@ pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedSce
     let begins = SimTime(draft.begins_ns);
     let (mut scenario, solution) = unsolved(console, begins);
 
-    let facts = facts(console, begins);
+    let reachable = find_reachable_goals(console, begins);
     let goals = draft.goals.iter().filter_map(|(index, why)| {
-        let GoalFact { claim, title } = facts.get(*index)?;
+        let GoalFact { claim, title } = reachable.get(*index)?;
         let title = match (title, texts.titles.get(*index)) {
             (None, _) => String::new(),
             (Some(_), Some(translation)) => translation.clone(),
@@ -164,8 +166,9 @@ fn translated(text: &str) -> Translated {
 
 /// Returns the candidate goals that hold at the end with the teacher's solution and fail without
 /// it. Any selection of them can therefore be reached, but not by merely waiting.
-fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
-    let (without_solution, _) = unsolved(console, begins);
+/// There are none if the session cannot be replayed as a scenario.
+fn find_reachable_goals(console: &Console, begins: SimTime) -> Vec<GoalFact> {
+    let (without_solution, _solution) = unsolved(console, begins);
     let mut scenarios = [solved(console), without_solution];
 
     // The candidates come from the end states with and without the solution.
@@ -200,6 +203,7 @@ fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
         .collect()
 }
 
+/// Runs a scenario to its end. Returns `None` if it cannot start.
 fn play(scenario: &ParsedScenario) -> Option<Simulation> {
     let options = RunOptions {
         forget_past: true,
