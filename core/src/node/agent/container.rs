@@ -60,7 +60,7 @@ pub struct Container {
     /// Whether it was removed by a command; its task is not told.
     pub(super) is_removed: bool,
     /// When its process handles the stop signal, unless it ignores it.
-    pub(super) heeds_at: Option<SimTime>,
+    pub(super) handles_stop_at: Option<SimTime>,
     /// The first signal that was sent to end its process.
     pub(super) signalled: Option<Signalled>,
     /// When its node started to route new connections elsewhere.
@@ -73,7 +73,7 @@ pub struct Container {
     /// Whether its health is found by running probes. Otherwise it is known from the start.
     pub(crate) is_probed: bool,
     /// Whether a fault makes its health check fail, whatever its probes find.
-    pub(super) is_sick: bool,
+    pub(super) is_forced_unhealthy: bool,
     /// When its process is done with the requests that it is known to work on.
     pub(super) busy_until: SimTime,
     /// What the server in the container of a task has logged about requests.
@@ -165,7 +165,8 @@ impl Container {
             .then_some(serves_at)
     }
 
-    /// Starts the process, which will be running at `at`.
+    /// Starts the process, which will be running at `at`. A script that depends on nothing is run
+    /// ahead of time, as a [`Preview`].
     pub(super) fn start(
         &mut self,
         context: &mut Context,
@@ -358,7 +359,7 @@ impl Container {
 
         let handles_signal = self.handles_sigterm(settings, spec);
         if handles_signal {
-            self.heeds_at.get_or_insert(at);
+            self.handles_stop_at.get_or_insert(at);
         }
 
         let stop_ns = timing::stop_ns(settings, spec);
@@ -443,7 +444,7 @@ impl Container {
         };
 
         let ends_at = self.end.map_or(SimTime::MAX, |(at, _)| at);
-        let closes_at = self.heeds_at.map_or(ends_at, |at| at.min(ends_at));
+        let closes_at = self.handles_stop_at.map_or(ends_at, |at| at.min(ends_at));
         let drops = serving.is_some_and(|serving| serving.on_sigterm == OnSigterm::Drop);
         Some(Reception {
             starts_at,

@@ -99,6 +99,8 @@ fn is_host_mode(port: &PortConfig) -> bool {
 }
 
 impl Controller {
+    /// Creates the controller of a task on a node. If the engine refuses the spec or its templates,
+    /// `refusal` keeps the error until the task manager rejects the task.
     pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
         let is_published = task
             .endpoint
@@ -187,7 +189,7 @@ impl Controller {
 
     /// When the container can be created, or its image turns out to be missing.
     pub(super) fn prepare(&mut self, context: &mut Context) -> SimTime {
-        let pulled = pull::demand(
+        let pulled = pull::ensure_image(
             context,
             &self.machine.hostname,
             &self.spec.container,
@@ -578,6 +580,8 @@ impl Controller {
 
         // A process that is still starting is stopped once it is running.
         let stop_at = container.started_at.map_or(stop_at, |at| at.max(stop_at));
+
+        // In a run that follows a recording, the container ends as the real one did.
         let recorded = context.choice(self.task);
         let has_recorded_exit = recorded.is_some_and(|it| it.end.is_some());
         if let Some((after_ns, code)) = recorded.and_then(|it| it.stop) {

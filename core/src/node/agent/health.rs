@@ -86,7 +86,7 @@ impl Container {
 
     /// Records a change of its health that probes have found.
     pub(crate) fn set_health(&mut self, is_healthy: bool, now: SimTime) {
-        if self.is_sick {
+        if self.is_forced_unhealthy {
             return;
         }
 
@@ -100,7 +100,8 @@ impl Container {
         }
     }
 
-    /// Makes every probe fail from now on. False unless it is healthy.
+    /// Makes every probe fail from now on. Returns false, and does nothing, unless the container is
+    /// running and healthy.
     pub(super) fn make_unhealthy(
         &mut self,
         settings: &Settings,
@@ -118,17 +119,20 @@ impl Container {
         let default = HealthConfig::default();
         let config = health_config(spec.container.healthcheck.as_ref().unwrap_or(&default));
         let probe = registry::image_of(settings, spec).and_then(|image| image.probe);
-        let takes_ns = probe.map_or(0, |takes| takes.0);
-        let step_ns = config.interval_ns.saturating_add(takes_ns);
+        let probe_ns = probe.map_or(0, |duration| duration.0);
+        let step_ns = config.interval_ns.saturating_add(probe_ns);
 
         // Probes follow the first one that passed at regular intervals.
         let healthy_ns = plan.healthy_ns.unwrap_or(0);
         let passed_count = (now.since(started_at) - healthy_ns) / step_ns;
         let probe_count = passed_count.saturating_add(config.retries);
-        let age_ns = healthy_ns.saturating_add(probe_count.saturating_mul(step_ns));
+        let unhealthy_age_ns = healthy_ns.saturating_add(probe_count.saturating_mul(step_ns));
 
-        plan.unhealthy_ns = Some(plan.unhealthy_ns.map_or(age_ns, |it| it.min(age_ns)));
-        self.is_sick = true;
+        plan.unhealthy_ns = Some(
+            plan.unhealthy_ns
+                .map_or(unhealthy_age_ns, |it| it.min(unhealthy_age_ns)),
+        );
+        self.is_forced_unhealthy = true;
         true
     }
 

@@ -684,12 +684,12 @@ impl Agent {
 
         let controller = &mut manager.controller;
         let container = controller.container.as_mut();
-        let is_sick = container
+        let is_forced_unhealthy = container
             .is_some_and(|it| it.make_unhealthy(&context.settings, &controller.spec, context.now));
-        if is_sick {
+        if is_forced_unhealthy {
             manager.watch_anew(context);
         }
-        is_sick
+        is_forced_unhealthy
     }
 
     /// Lets the agent look at the container of a task.

@@ -143,8 +143,9 @@ pub(super) fn find<'s>(store: &'s ImageStore, container: &ContainerSpec) -> Opti
     }
 }
 
-/// When the image of a task is available; as an error, when it is known that it is not.
-pub(super) fn demand(
+/// Pulls the image of a task, unless it is pinned to a digest that the machine has. Returns when
+/// the image is available. The error is the time at which the registry refuses the pull.
+pub(super) fn ensure_image(
     context: &mut Context,
     host: &str,
     container: &ContainerSpec,

@@ -115,15 +115,10 @@ impl TaskManager {
                 self.proceed(context, reports);
             }
             Some(_) if !has_changed => {}
+            // A new desired state cancels any other operation.
             Some(operation) => {
                 if operation == TaskOperation::Wait {
-                    // As upstream, the cancelled wait is reported with the exit code -1.
-                    self.status.timestamp = context.now;
-                    self.status.container = Some(ContainerStatus {
-                        exit_code: -1,
-                        ..ContainerStatus::default()
-                    });
-                    self.report(reports);
+                    self.report_cancelled_wait(context, reports);
                 }
                 self.pause(context);
             }
@@ -157,6 +152,16 @@ impl TaskManager {
         self.controller.remove(context.now);
         self.controller.notify_runner(context);
         self.controller
+    }
+
+    /// Reports a cancelled wait for the container. As upstream, it has the exit code -1.
+    fn report_cancelled_wait(&mut self, context: &Context, reports: &mut Vec<StatusReport>) {
+        self.status.timestamp = context.now;
+        self.status.container = Some(ContainerStatus {
+            exit_code: -1,
+            ..ContainerStatus::default()
+        });
+        self.report(reports);
     }
 
     /// Handles the end of an operation or a change of the container. `busy` are the ports of the
@@ -440,6 +445,7 @@ impl TaskManager {
                 TaskState::Ready => {
                     self.reach(context, TaskState::Starting, "starting", reports);
                 }
+                // The task has ended.
                 _ => return,
             }
         }

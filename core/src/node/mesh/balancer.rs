@@ -193,7 +193,7 @@ impl Balancer {
         }
     }
 
-    /// The balancer of a published port.
+    /// Builds the balancer of a published port, by replaying the gossip received until `now`.
     pub(crate) fn of_port(
         candidates: &[BackendCandidate],
         updates: &[GossipUpdate],

@@ -147,7 +147,7 @@ impl DataPlane<'_> {
         asker: Asker,
         node: NodeId,
         port: u32,
-        silent: &mut Option<TaskId>,
+        last_backend: &mut Option<TaskId>,
     ) -> ConnectResult {
         let cluster = self.cluster;
         if !can_talk(cluster, asker.node, node) {
@@ -163,7 +163,14 @@ impl DataPlane<'_> {
             && let Some(target) =
                 candidates[backend.index].target_port(mesh_port, PublishMode::Ingress)
         {
-            return self.balance(node, Side::Ingress, &candidates, &balancer, target, silent);
+            return self.balance(
+                node,
+                Side::Ingress,
+                &candidates,
+                &balancer,
+                target,
+                last_backend,
+            );
         }
 
         if let Some((container, target)) = cluster.bound_port(asker, node, port, PortProtocol::Tcp)
@@ -193,7 +200,8 @@ impl DataPlane<'_> {
         reached(self.cluster, from, task, port)
     }
 
-    /// Load-balances a connection on a node.
+    /// Load-balances a connection on a node. A retry goes to `last_backend` as long as the node's
+    /// table has it. Sets `last_backend` to the task that gets this attempt.
     fn balance(
         &mut self,
         node: NodeId,
@@ -201,7 +209,7 @@ impl DataPlane<'_> {
         candidates: &[BackendCandidate],
         balancer: &Balancer,
         port: u32,
-        silent: &mut Option<TaskId>,
+        last_backend: &mut Option<TaskId>,
     ) -> ConnectResult {
         let hops = &mut self.mesh.contacts.hops;
         hops.balancer = Some((node, side));
@@ -211,17 +219,17 @@ impl DataPlane<'_> {
             .map(|(task, is_open)| TableEntry { task, is_open })
             .collect();
 
-        let Some(number) = self.mesh.program(node, side, candidates, balancer) else {
+        let Some(table_index) = self.mesh.program(node, side, candidates, balancer) else {
             // Without backends, the virtual IP does not exist on the node.
             return ConnectResult::Unreachable;
         };
-        let table = self.mesh.table(number);
-        let retried = silent.filter(|&task| table.contains(task));
+        let table = self.mesh.table(table_index);
+        let retried = last_backend.filter(|&task| table.contains(task));
         let Some(task) = retried.or_else(|| table.pick()) else {
             return ConnectResult::Refused;
         };
 
-        *silent = Some(task);
+        *last_backend = Some(task);
         match self.reach(node, task, port) {
             // The node still knows the address of the container, but nothing answers there.
             ConnectResult::Unreachable => ConnectResult::TimedOut,

@@ -350,14 +350,15 @@ pub(crate) fn gossip_updates(
         moments.retain(|at| (serves_at..SimTime::MAX).contains(at));
         moments.order();
 
-        let mut before = None;
+        // The node sees the task as it was when the last gossip that arrived was sent.
+        let mut was_open = None;
         for &at in &moments {
             let sent_ns = last_heard(&gaps, at).and_then(|heard| heard.0.checked_sub(delay_ns));
-            let after = sent_ns.and_then(|ns| candidate.is_open_at(SimTime(ns)));
-            for &change in table_changes(before, after) {
+            let is_open = sent_ns.and_then(|ns| candidate.is_open_at(SimTime(ns)));
+            for &change in table_changes(was_open, is_open) {
                 updates.push(GossipUpdate { at, index, change });
             }
-            before = after;
+            was_open = is_open;
         }
     }
 

@@ -169,7 +169,7 @@ pub(crate) struct NamedService {
     /// The network in which it has the name.
     pub(crate) network: NetworkId,
     /// Whether the name resolves to task addresses instead of a virtual IP.
-    pub(crate) is_rotating: bool,
+    pub(crate) resolves_to_tasks: bool,
 }
 
 /// The service that a name stands for in these networks, or in any. It resolves while a node knows
@@ -204,7 +204,7 @@ pub(crate) fn find_service(
             return Some(NamedService {
                 service,
                 network,
-                is_rotating: asks_for_tasks || !has_vip,
+                resolves_to_tasks: asks_for_tasks || !has_vip,
             });
         }
     }

@@ -49,7 +49,7 @@ impl ProbedServer {
 pub(super) struct ServerHealth(FlatMap<(TaskId, u32), ProbedServer>);
 
 impl ServerHealth {
-    /// Makes the probes that are due from a node, whose Traefik has first read these routes at
+    /// Makes the due probes of the Traefik on the node `from`, which first read `table` at
     /// `read_at`. Returns the table without the servers that fail, and when that can change.
     pub(super) fn probe(
         &mut self,
@@ -67,15 +67,16 @@ impl ServerHealth {
             let (Some(check), Handling::Forwards(call)) = (route.check, &*route.handling) else {
                 continue;
             };
-            let (
-                Upstream::Tasks {
-                    services, tasks, ..
-                },
-                Some(port),
-            ) = (&call.upstream, call.port)
+            let Upstream::Tasks {
+                services, tasks, ..
+            } = &call.upstream
             else {
                 continue;
             };
+            let Some(port) = call.port else {
+                continue;
+            };
+
             let candidates = services.iter().flat_map(|&id| candidates_of(cluster, id));
             let prober = RouteProber {
                 context,

@@ -136,7 +136,7 @@ pub(crate) fn lacks_socket(spec: &TaskSpec) -> bool {
 
 /// Whether a Traefik has its providers in a file, so that it may not read the swarm at all.
 pub(crate) fn has_unread_providers(spec: &TaskSpec) -> bool {
-    TraefikOptions::of(spec).is_some_and(|it| it.is_unread)
+    TraefikOptions::of(spec).is_some_and(|it| it.has_unread_file)
 }
 
 impl ProxyView {
@@ -268,16 +268,16 @@ impl Proxy {
         if is_alike { self.table.clone() } else { None }
     }
 
-    /// Reads its routes, unless it keeps those that it has: nginx always does, and Traefik if it
-    /// gets no answer or the same one.
+    /// Returns the proxy's routes. An nginx reads them only once. A Traefik reads them again if it
+    /// gets the labels of the services and the store has changed.
     fn read(
         &self,
         cluster: MeshView<'_>,
         labels: &mut dyn FnMut() -> Arc<ServiceLabels>,
     ) -> Arc<RouteTable> {
         let context = cluster.context;
-        // A blind Traefik that has never had an answer is given the labels, so that its table can
-        // say why each of their routes is missing.
+        // A Traefik whose node has never given it the services gets the labels anyway, so that its
+        // table can say why each of their routes is missing.
         let has_labels =
             self.is_answered(context) || (self.read_from.is_none() && self.is_blind(context));
         let is_kept = self.traefik.is_none()
@@ -289,17 +289,15 @@ impl Proxy {
 
         let table = match &self.traefik {
             None => nginx::table(cluster, &self.task),
-            Some(traefik) => match &traefik.options.refusal {
-                Some(why) => Err(why.clone()),
-                None => {
-                    let proxy = TraefikTask {
-                        traefik,
-                        task: &self.task,
-                        context,
-                    };
-                    Ok(routers::table(proxy, has_labels.then(labels).as_deref()))
-                }
-            },
+            Some(traefik) if let Some(why) = &traefik.options.refusal => Err(why.clone()),
+            Some(traefik) => {
+                let proxy = TraefikTask {
+                    traefik,
+                    task: &self.task,
+                    context,
+                };
+                Ok(routers::table(proxy, has_labels.then(labels).as_deref()))
+            }
         };
         Arc::new(table.unwrap_or_else(|why| self.table_after_refusal(cluster, &why)))
     }
@@ -513,6 +511,7 @@ impl Proxies {
     fn read_due(&mut self, context: &mut Context, agents: &Agents, now: SimTime) {
         self.due_at = None;
         self.has_unstarted = false;
+        // Proxies read the time from the context, so its clock shows `now` until they are done.
         let context_now = std::mem::replace(&mut context.now, now);
         let mut shared = SharedReading {
             labels: &mut self.labels,

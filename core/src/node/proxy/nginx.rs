@@ -375,15 +375,20 @@ impl Reader<'_> {
     }
 
     fn check_upstream(&mut self, http: &Directive, group: &Directive) {
-        let has_resolver = group.first("resolver").or(http.first("resolver")).is_some();
-        let can_resolve_late = has_resolver && group.first("zone").is_some();
+        let can_resolve_late = || {
+            group.first("zone").is_some()
+                && group
+                    .first("resolver")
+                    .or_else(|| http.first("resolver"))
+                    .is_some()
+        };
 
         let mut is_valid = group.first("server").is_some();
         for server in group.all("server") {
             let is_late = is_resolved_late(server);
             let host = server.word(1).split(':').next().unwrap_or_default();
             let resolves = self.resolve(host, is_late).is_some();
-            is_valid &= resolves && (!is_late || can_resolve_late);
+            is_valid &= resolves && (!is_late || can_resolve_late());
         }
 
         if !is_valid {
@@ -442,7 +447,7 @@ impl Reader<'_> {
             self.table.ports.extend(&ports);
 
             let hosts = hosts_of(server);
-            let locations = self.locations(http, server);
+            let locations = self.read_locations(http, server);
             if routes.len() + hosts.len().saturating_mul(locations.len()) > ROUTE_COUNT_MAX {
                 self.note_partial(format!("more than {ROUTE_COUNT_MAX} routes"));
                 return;
@@ -471,7 +476,7 @@ impl Reader<'_> {
 
     /// The locations of a server: exact ones, then prefixes, the longest first, then the server
     /// itself.
-    fn locations(&mut self, http: &Directive, server: &Directive) -> Vec<ProxyRoute> {
+    fn read_locations(&mut self, http: &Directive, server: &Directive) -> Vec<ProxyRoute> {
         let outer_doubts: Vec<String> = unmodelled(http).chain(unmodelled(server)).collect();
         let server_scope = NginxScope {
             block: server,
@@ -489,10 +494,10 @@ impl Reader<'_> {
             if let Some((precedence, matcher)) = matcher_of(block)
                 && server.first("return").is_none()
             {
-                routes.push((precedence, self.route(scope, matcher, &outer_doubts)));
+                routes.push((precedence, self.read_route(scope, matcher, &outer_doubts)));
             } else {
                 // The location gets no route, but its names have to resolve all the same.
-                self.route(scope, Matcher::Unknown, &[]);
+                self.read_route(scope, Matcher::Unknown, &[]);
             }
         }
         routes.order_by_key(|(precedence, _)| Reverse(*precedence));
@@ -502,13 +507,13 @@ impl Reader<'_> {
             .is_some_and(|(precedence, _)| *precedence == "/".len());
         if !has_root_location {
             let any_path = Matcher::PathPrefix(String::new());
-            routes.push((0, self.route(server_scope, any_path, &outer_doubts)));
+            routes.push((0, self.read_route(server_scope, any_path, &outer_doubts)));
         }
         routes.into_iter().map(|(_, route)| route).collect()
     }
 
     /// What a block does with requests. `outer_doubts` are those of the blocks around it.
-    fn route(
+    fn read_route(
         &mut self,
         scope: NginxScope<'_>,
         matcher: Matcher,
@@ -550,7 +555,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Where a block passes requests to, or the host that nginx cannot look up.
+    /// Reads a directive such as `proxy_pass`, and returns where it sends requests. The error is a
+    /// host that nginx cannot look up, because it has no `resolver`.
     fn pass(
         &mut self,
         scope: NginxScope<'_>,
@@ -559,7 +565,10 @@ impl Reader<'_> {
     ) -> Result<Handling, String> {
         let url = scope.expand(pass.word(1));
         let target = PassTarget::new(scope, pass, &url);
-        if target.group.is_some_and(|it| it.all("server").count() > 1) {
+        if target
+            .group
+            .is_some_and(|it| it.all("server").nth(1).is_some())
+        {
             let name = target.name;
             doubts.push(format!("upstream {name} uses only its first server"));
         }
@@ -626,7 +635,7 @@ impl Reader<'_> {
         }
 
         let name = context.endpoints.of(named.service)?.name.clone();
-        let upstream = if named.is_rotating {
+        let upstream = if named.resolves_to_tasks {
             Upstream::Tasks {
                 services: vec![named.service],
                 network: named.network,

@@ -272,10 +272,14 @@ impl<'s> DynamicConfig<'s> {
 
         // If the entry points are not known, the router counts for all ports, as if they had TLS.
         if self.traefik.is_opaque() {
-            let effect = self.effect(router, None, true, doubts)?;
-            return Ok(vec![(Vec::new(), effect)]);
+            let has_tls = true;
+            let all_ports = Vec::new();
+            let effect = self.effect(router, None, has_tls, doubts)?;
+            return Ok(vec![(all_ports, effect)]);
         }
 
+        // Entry points with the same effect share an item. The router is dropped only if it works
+        // on none of them.
         let named: Vec<&str> = items(router.keys.get("entrypoints")).collect();
         let mut effects: Vec<(Vec<u32>, RouterEffect<'s>)> = Vec::new();
         let mut refusal = None;
@@ -373,7 +377,7 @@ impl<'s> DynamicConfig<'s> {
     /// Whether Traefik looks at a service, whatever the options say that are not understood.
     fn certainly_sees(&self, service: &Exposed<'_>) -> bool {
         let options = &self.traefik.options;
-        let is_enabled = !options.is_unread || service.labels.keys.get("enable").is_some();
+        let is_enabled = !options.has_unread_file || service.labels.keys.get("enable").is_some();
         let is_constraint_understood =
             options.of_provider("constraints").is_none() || self.traefik.constraint().is_some();
         is_enabled && is_constraint_understood
@@ -394,7 +398,7 @@ impl<'s> DynamicConfig<'s> {
 
         let is_outdated = major > 2 && syntax != Some("v2") && rule::needs_version_2(text);
         let lacks_quotes = !text.contains(['`', '"']) && text.contains('(');
-        if (is_outdated && !options.is_unread) || lacks_quotes {
+        if (is_outdated && !options.has_unread_file) || lacks_quotes {
             return Err(message::bad_rule(name, &major.to_string()));
         }
 
@@ -538,6 +542,7 @@ fn apply_middleware<'s>(
                 key.contains("headers.custom") || !["", "0", "false"].contains(&value)
             });
         }
+        // Any other middleware has no simulated effect.
         _ => {}
     }
     true

@@ -262,7 +262,7 @@ impl<'s> Exposed<'s> {
 
             let is_merged = match keys.get(PORT).and_then(|it| it.parse().ok()) {
                 Some(port) => {
-                    let servers = self.servers(&mut group.doubts, risks, proxy, port);
+                    let servers = self.discover_servers(&mut group.doubts, risks, proxy, port);
                     group.merge(servers)
                 }
                 None => false,
@@ -294,7 +294,7 @@ impl<'s> Exposed<'s> {
     }
 
     /// Where the requests for a service go: to its virtual IP, or to its running tasks.
-    fn servers(
+    fn discover_servers(
         &self,
         doubts: &mut Vec<String>,
         risks: &mut Vec<RouteRisk>,

@@ -82,7 +82,8 @@ fn other_providers(options: &TraefikOptions, reads_swarm: bool) -> Vec<String> {
 }
 
 impl Traefik {
-    /// None for other programs, and for a Traefik without any configuration.
+    /// Reads the Traefik that a task runs. Returns `None` for other programs, and for a Traefik
+    /// without any configuration.
     pub(super) fn of(spec: &TaskSpec) -> Option<Self> {
         let options = TraefikOptions::of(spec)?;
         let keys = &options.keys;
@@ -94,7 +95,7 @@ impl Traefik {
                 && socket == Some(without_var(&mount.target))
         });
         let reads_swarm = options.version.major() > 1
-            && (options.is_unread
+            && (options.has_unread_file
                 || keys.has_below("providers.swarm")
                 || keys.get("providers.docker.swarmmode").is_some_and(is_true));
 
@@ -120,7 +121,7 @@ impl Traefik {
         let options = &self.options;
         let mut doubts = options.doubts.clone();
 
-        if self.reads_swarm && !self.uses_socket && !options.is_unread {
+        if self.reads_swarm && !self.uses_socket && !options.has_unread_file {
             let way = match socket_of(options) {
                 Some(_) => "a socket that is not mounted",
                 None => endpoint_of(options),
@@ -149,7 +150,7 @@ impl Traefik {
 
     /// Whether its entry points and providers are not known.
     pub(super) fn is_opaque(&self) -> bool {
-        self.options.is_unread || self.options.version.major() < 2
+        self.options.has_unread_file || self.options.version.major() < 2
     }
 
     /// Whether it may have a provider besides that of the swarm.

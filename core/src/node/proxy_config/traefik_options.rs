@@ -13,7 +13,7 @@ pub(crate) struct TraefikOptions {
     /// Whether neither its tag nor its options prove the version.
     pub(crate) is_version_guessed: bool,
     /// Whether its options are in a file or a script.
-    pub(crate) is_unread: bool,
+    pub(crate) has_unread_file: bool,
     /// What is not understood. It can affect every route.
     pub(crate) doubts: Vec<String>,
     /// Why it exits at once.
@@ -117,7 +117,8 @@ fn major_for(keys: &TraefikKeys) -> u32 {
 }
 
 impl TraefikOptions {
-    /// None for other programs, and for a Traefik without any configuration.
+    /// Reads the options of the Traefik that a task runs. Returns `None` for other programs, and
+    /// for a Traefik without any configuration.
     pub(crate) fn of(spec: &TaskSpec) -> Option<Self> {
         let container = &spec.container;
         if !runs_traefik(container) {
@@ -126,7 +127,7 @@ impl TraefikOptions {
 
         let given = GivenOptions::read(container);
         let is_official = is_official(container.origin(), "traefik");
-        let tagged = if is_official {
+        let tagged_version = if is_official {
             tag_version(container.origin())
         } else {
             None
@@ -139,20 +140,20 @@ impl TraefikOptions {
             file_targets(container).any(|it| it.trim_end_matches('/') == "/etc/traefik");
         let may_have_file = has_folder || given.has_other_words || !is_official;
         if has_file || (given.keys.is_empty() && may_have_file) {
-            return Some(Self::unread(tagged));
+            return Some(Self::unread(tagged_version));
         }
         if given.keys.is_empty() {
             return None;
         }
 
-        let mut options = Self::new(given.keys, tagged);
+        let mut options = Self::new(given.keys, tagged_version);
         if has_folder {
             options.doubt("/etc/traefik has no file that replaces its options");
         }
         if given.has_other_words {
             options.doubt("its arguments that are not options");
         }
-        if tagged.is_none() && options.version.major() < 3 {
+        if tagged_version.is_none() && options.version.major() < 3 {
             options.doubt("its image is older than Traefik 3, which would refuse these options");
         }
 
@@ -171,7 +172,7 @@ impl TraefikOptions {
             version: TraefikVersion(tagged.unwrap_or([major, u32::MAX, u32::MAX])),
             is_version_guessed: tagged.is_none() && !proves_version_3,
             keys,
-            is_unread: false,
+            has_unread_file: false,
             doubts: Vec::new(),
             refusal: None,
         }
@@ -180,7 +181,7 @@ impl TraefikOptions {
     /// Options that are in a file or a script.
     fn unread(tagged: Option<[u32; 3]>) -> Self {
         let mut options = Self::new(TraefikKeys::default(), tagged);
-        options.is_unread = true;
+        options.has_unread_file = true;
         options.doubt("its configuration file is not read");
         options.check_version();
         options

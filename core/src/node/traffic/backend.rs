@@ -29,10 +29,10 @@ pub(super) struct Backend {
     pub(super) task: TaskId,
     /// The task as its node received it.
     pub(super) stored: Arc<Task>,
-    /// How it answers each client.
-    pub(super) handlings: FlatMap<u32, Arc<Handling>>,
-    /// The revision of the proxies for which `handlings` holds.
-    pub(super) handlings_revision: u64,
+    /// How the task answers requests, by the index of the client.
+    pub(super) handling_cache: FlatMap<u32, Arc<Handling>>,
+    /// The revision of the proxies for which `handling_cache` holds.
+    pub(super) handling_cache_revision: u64,
     /// The display name of the task.
     pub(super) name: Arc<str>,
     pub(super) node: NodeId,
@@ -44,14 +44,14 @@ pub(super) struct Backend {
     /// Whether its node lost power before the process had closed its connections.
     pub(super) has_vanished: bool,
     /// From when its node can answer other nodes.
-    pub(super) knows_peers_ns: u64,
+    pub(super) peers_known_from_ns: u64,
     listening: Listening,
     service_time: ServiceTime,
     capacity: u32,
     /// Open requests, in the order in which they will be done.
     pub(super) requests: VecDeque<ActiveRequest>,
     /// Whether it has dropped its requests and accepts no more.
-    pub(super) is_cut: bool,
+    pub(super) has_dropped_requests: bool,
     /// The number of answered requests per client in the current interval.
     pub(super) answered: Vec<u64>,
 }
@@ -90,6 +90,7 @@ pub(super) enum Admission {
 }
 
 impl Backend {
+    /// Creates the backend of a task, without any requests yet.
     pub(super) fn of(
         cluster: MeshView<'_>,
         candidate: &BackendCandidate,
@@ -105,22 +106,22 @@ impl Backend {
         Self {
             task: task.id,
             stored: Arc::clone(task),
-            handlings: FlatMap::new(),
-            handlings_revision: 0,
+            handling_cache: FlatMap::new(),
+            handling_cache_revision: 0,
             name: context.store.task_name(task).into(),
             node: candidate.node,
             reception: candidate.reception,
             is_up: candidate.is_up,
             is_paused: candidate.is_paused,
             has_vanished: false,
-            knows_peers_ns: 0,
+            peers_known_from_ns: 0,
             listening: Listening::of(&context.settings, &task.spec, cluster.container_of(task)),
             service_time: ServiceTime::of(context.settings.seed, task.id, serving, hostname),
             capacity: serving
                 .and_then(|serving| serving.capacity)
                 .map_or(CAPACITY_MAX, |capacity| capacity.clamp(1, CAPACITY_MAX)),
             requests: VecDeque::new(),
-            is_cut: false,
+            has_dropped_requests: false,
             answered: vec![0; client_count],
         }
     }

@@ -33,7 +33,7 @@ pub(super) struct Client {
     /// The nodes that it sends requests to, in turn.
     pub(super) entry_points: Vec<u32>,
     /// Whether each entry point failed the last health check.
-    passed_over: Vec<bool>,
+    has_failed_check: Vec<bool>,
     /// The places in `entry_points` of those that passed it.
     usable: Vec<usize>,
     /// How long the next health check would have the same results.
@@ -46,7 +46,7 @@ pub(super) struct Client {
     pub(super) connections: Vec<Option<Connection>>,
     next_slot: u32,
     /// The cached result of a name lookup, and when it expires.
-    pub(super) remembered: Option<(u64, BackendPath)>,
+    pub(super) dns_cache: Option<(u64, BackendPath)>,
     /// Until when it needs no DNS server, because it has cached the name.
     pub(super) resolved_until_ns: u64,
     /// From when it is running: a client in a container depends on its node.
@@ -57,7 +57,7 @@ pub(super) struct Client {
     /// Requests sent to each entry point in the current interval.
     pub(super) entered: Vec<u64>,
     /// Requests sent in the current interval to entry points that it no longer uses.
-    entered_before: BTreeMap<NodeId, u64>,
+    sent_to_former_nodes: BTreeMap<NodeId, u64>,
     /// Causes of failures in the current interval.
     causes: BTreeMap<Cause, u64>,
     pub(super) upstream: FlatMap<UpstreamFault, u64>,
@@ -96,6 +96,8 @@ pub(super) struct Connection {
 }
 
 impl Client {
+    /// Creates a client for the destination with this index. The client sends nothing until an
+    /// update from the cluster sets its entry points and `up_from_ns`.
     pub(super) fn of(setup: &ClientSetup, destination: u32, seed: u64) -> Self {
         // Health checks run at multiples of their interval, the first one by the client's start.
         let check_at_ns = match setup.check_every {
@@ -118,20 +120,20 @@ impl Client {
             addresses: Vec::new(),
             next_address: 0,
             entry_points: Vec::new(),
-            passed_over: Vec::new(),
+            has_failed_check: Vec::new(),
             usable: Vec::new(),
             last_check: None,
             next_place: 0,
             check_at_ns,
             connections: vec![None; setup.keep_alive as usize],
             next_slot: 0,
-            remembered: None,
+            dns_cache: None,
             resolved_until_ns: 0,
             up_from_ns: u64::MAX,
             counts: Counts::default(),
             latencies: Histogram::default(),
             entered: Vec::new(),
-            entered_before: BTreeMap::new(),
+            sent_to_former_nodes: BTreeMap::new(),
             causes: BTreeMap::new(),
             upstream: FlatMap::new(),
             ended: Vec::new(),
@@ -152,11 +154,14 @@ impl Client {
         }
 
         for (&entry_point, count) in self.entry_points.iter().zip(&self.entered) {
-            *self.entered_before.entry(node_of(entry_point)).or_default() += count;
+            *self
+                .sent_to_former_nodes
+                .entry(node_of(entry_point))
+                .or_default() += count;
         }
 
         self.entered = vec![0; entry_points.len()];
-        self.passed_over = vec![false; entry_points.len()];
+        self.has_failed_check = vec![false; entry_points.len()];
         self.usable = (0..entry_points.len()).collect();
         self.last_check = None;
         self.entry_points = entry_points;
@@ -167,7 +172,7 @@ impl Client {
         self.usable.clear();
         for (place, &entry_point) in self.entry_points.iter().enumerate() {
             let passes = answers(entry_point);
-            self.passed_over[place] = !passes;
+            self.has_failed_check[place] = !passes;
             if passes {
                 self.usable.push(place);
             }
@@ -181,7 +186,7 @@ impl Client {
         let count = self.entry_points.len();
         let next = self.next_place as usize;
         let first = if next < count { next } else { 0 };
-        let picked = if *self.passed_over.get(first)? {
+        let picked = if *self.has_failed_check.get(first)? {
             let later = self.usable.partition_point(|&place| place < first);
             self.usable.get(later).or(self.usable.first()).copied()
         } else {
@@ -295,13 +300,13 @@ impl Client {
     }
 
     /// Ends the interval and returns its statistics.
-    pub(super) fn close(
+    pub(super) fn close_interval(
         &mut self,
-        number: u32,
+        client_index: u32,
         from: SimTime,
         node_of: impl Fn(u32) -> NodeId,
     ) -> Interval {
-        let mut nodes = std::mem::take(&mut self.entered_before);
+        let mut nodes = std::mem::take(&mut self.sent_to_former_nodes);
         for (&entry_point, count) in self.entry_points.iter().zip(&mut self.entered) {
             if *count > 0 {
                 *nodes.entry(node_of(entry_point)).or_default() += *count;
@@ -318,7 +323,7 @@ impl Client {
             .collect();
 
         Interval {
-            client: number,
+            client: client_index,
             from_ns: from,
             counts: std::mem::take(&mut self.counts),
             latencies: self.latencies.take(),

@@ -31,7 +31,8 @@ impl Traffic {
         swarm: &mut SwarmAccess<'_>,
     ) {
         let client = &mut self.clients[attempt.client as usize];
-        // A repeated SYN belongs to a connection that is already being opened.
+        // The slot in the client's pool of persistent connections. A repeated SYN takes none: it
+        // belongs to a connection that is already being opened.
         let slot = if attempt.retransmissions == 0 {
             client.pick_slot()
         } else {
@@ -46,7 +47,7 @@ impl Traffic {
             if client.setup.is_udp() {
                 place = connection.place;
                 self.reuse_socket(&mut attempt, connection, slot, now_ns);
-            } else if self.reuse(&attempt, connection, slot, now_ns, swarm) {
+            } else if self.try_reuse_connection(&attempt, connection, slot, now_ns, swarm) {
                 return;
             }
         }
@@ -128,7 +129,7 @@ impl Traffic {
 
         // A node that has lost its tables cannot answer other nodes until it knows its peers again.
         let backend = &self.backends[path.backend as usize];
-        if now_ns < backend.knows_peers_ns && backend.node != self.node_of(entry_point) {
+        if now_ns < backend.peers_known_from_ns && backend.node != self.node_of(entry_point) {
             self.resend_syn_later(attempt.because(Cause::NoEngine), now_ns);
             return None;
         }
@@ -176,38 +177,38 @@ impl Traffic {
         self.fail(&attempt.because(cause), RequestResult::Refused, now_ns);
     }
 
-    /// Picks the backend for a connection at an entry point.
+    /// Picks the backend for a connection at an entry point. A cached DNS answer comes first, then
+    /// the backend that the attempt already has, and then a new choice.
     #[inline]
     fn forward(
         &mut self,
         attempt: &RequestAttempt,
-        number: u32,
+        entry_point_index: u32,
         now_ns: u64,
         swarm: &mut SwarmAccess<'_>,
     ) -> Forwarding {
-        let entry_point = &mut self.entry_points[number as usize];
+        let entry_point = &mut self.entry_points[entry_point_index as usize];
         let mut routing = RoutingContext {
             mesh: &mut *swarm.mesh,
             context: swarm.cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
-            backend_numbers: &self.backend_numbers,
+            backend_indices: &self.backend_indices,
         };
         entry_point.update_table(now_ns, &mut routing);
 
         let client = &mut self.clients[attempt.client as usize];
-        if let Some((until_ns, path)) = client.remembered
+        if let Some((until_ns, path)) = client.dns_cache
             && now_ns < until_ns
         {
             return Forwarding::To(entry_point.direct_path(path.backend, &routing));
         }
 
         let destination = &self.destinations[client.destination as usize];
-        let is_rotating = destination.is_rotating;
         // A client that resolved a task's address keeps it; a load balancer picks another backend
         // when one is removed.
         if let Some(backend) = attempt.backend {
-            if is_rotating {
+            if destination.resolves_to_tasks {
                 return Forwarding::To(entry_point.direct_path(backend, &routing));
             } else if let Some(path) = entry_point.path_to(backend) {
                 return Forwarding::To(path);
@@ -215,18 +216,27 @@ impl Traffic {
         }
 
         match (&destination.address, &client.setup.target) {
-            (Address::Name { .. }, TrafficTarget::Name { remembers, .. }) => {
-                let cache_ns = remembers.0;
+            (
+                Address::Name { .. },
+                TrafficTarget::Name {
+                    remembers: dns_ttl, ..
+                },
+            ) => {
+                let cache_ns = dns_ttl.0;
                 forward_by_name(client, entry_point, attempt, cache_ns, now_ns, &mut routing)
             }
-            (Address::Service { .. }, _) if is_rotating => {
+            // A proxy with a list of tasks takes them in turn.
+            (Address::Service { .. }, _) if destination.resolves_to_tasks => {
                 let task = client.pick_address();
-                match task.and_then(|task| self.backend_numbers.get(&task)) {
+                match task.and_then(|task| self.backend_indices.get(&task)) {
                     Some(&backend) => Forwarding::To(entry_point.direct_path(backend, &routing)),
                     None => Forwarding::Refused(destination.absence(now_ns)),
                 }
             }
-            _ => entry_point.open(now_ns, &mut routing),
+            // In all other cases, the node picks the backend.
+            (Address::Port(_) | Address::Name { .. } | Address::Service { .. }, _) => {
+                entry_point.open(now_ns, &mut routing)
+            }
         }
     }
 
@@ -254,7 +264,7 @@ impl Traffic {
 
         // A relay sends the answer, but the request still occupies the process.
         let may_relay = attempt.parent.is_some() || !swarm.proxies.is_empty();
-        if may_relay && self.relay(attempt, path, times, swarm) {
+        if may_relay && self.try_start_relay(attempt, path, times, swarm) {
             request.is_abandoned = true;
             return self.backends[path.backend as usize].accept(request);
         }
@@ -262,7 +272,7 @@ impl Traffic {
         // Why the client will not get the answer, if that is already certain.
         let loss = if times.done_ns.saturating_add(times.network_ns) > self.deadline_ns(attempt) {
             Some(Cause::Busy)
-        } else if self.forgets(attempt.client, path, times.done_ns - attempt.began_ns) {
+        } else if self.ipvs_forgets(attempt.client, path, times.done_ns - attempt.began_ns) {
             Some(Cause::Idle)
         } else {
             let entry_point = &self.entry_points[request.entry_point as usize];
@@ -300,10 +310,10 @@ fn forward_by_name(
 
     // Without a virtual IP, the cached address ties the client to one task.
     let forwarding = entry_point.open(now_ns, routing);
-    if routing.destinations[client.destination as usize].is_rotating
+    if routing.destinations[client.destination as usize].resolves_to_tasks
         && let Forwarding::To(path) = forwarding
     {
-        client.remembered = Some((until_ns, path));
+        client.dns_cache = Some((until_ns, path));
     }
     forwarding
 }

@@ -54,7 +54,7 @@ pub(super) struct Destination {
     /// The network in which clients reach the service.
     pub(super) network: NetworkId,
     /// Whether clients connect to task addresses instead of a virtual IP.
-    pub(super) is_rotating: bool,
+    pub(super) resolves_to_tasks: bool,
     /// Whether the service runs, but only in other networks.
     pub(super) is_off_network: bool,
     /// The tasks that nodes balance its connections to.
@@ -74,7 +74,7 @@ impl Destination {
             protocol,
             port,
             network: NetworkId(0),
-            is_rotating: false,
+            resolves_to_tasks: false,
             is_off_network: false,
             candidates: Vec::new(),
             hosts: Vec::new(),
@@ -110,7 +110,8 @@ impl Destination {
         }
     }
 
-    /// Updates it from the cluster.
+    /// Resolves the address again. A change raises `epoch`, so that entry points rebuild their
+    /// tables.
     pub(super) fn update(
         &mut self,
         cluster: MeshView<'_>,
@@ -132,13 +133,13 @@ impl Destination {
 
         let has_changed = has_gossip_changed
             || resolved.is_off_network != self.is_off_network
-            || resolved.is_rotating != self.is_rotating
+            || resolved.resolves_to_tasks != self.resolves_to_tasks
             || resolved.candidates != self.candidates
             || resolved.hosts != self.hosts;
         if has_changed {
             self.epoch += 1;
             self.is_off_network = resolved.is_off_network;
-            self.is_rotating = resolved.is_rotating;
+            self.resolves_to_tasks = resolved.resolves_to_tasks;
             self.candidates = resolved.candidates;
             self.hosts = resolved.hosts;
         }
@@ -149,7 +150,7 @@ impl Destination {
 #[derive(Default)]
 struct ResolvedAddress {
     network: Option<NetworkId>,
-    is_rotating: bool,
+    resolves_to_tasks: bool,
     is_off_network: bool,
     candidates: Vec<BackendCandidate>,
     hosts: Vec<BackendCandidate>,
@@ -200,7 +201,7 @@ fn resolve_name(
 
     if let Some(named) = named {
         resolved.network = Some(named.network);
-        resolved.is_rotating = named.is_rotating;
+        resolved.resolves_to_tasks = named.resolves_to_tasks;
         resolved.candidates = mesh::candidates_of(cluster, named.service)
             .filter(|candidate| networks.is_none() || candidate.is_on(named.network))
             .collect();
@@ -224,7 +225,7 @@ fn resolve_services(
     };
 
     if let Some(network) = network {
-        resolved.is_rotating = is_direct;
+        resolved.resolves_to_tasks = is_direct;
         resolved.candidates = services
             .iter()
             .flat_map(|&id| mesh::candidates_of(cluster, id))

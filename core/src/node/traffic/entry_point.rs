@@ -149,6 +149,7 @@ impl EntryPoint {
         }
     }
 
+    /// Rebuilds the backend table from the gossip that the node has received by `now`.
     #[inline(never)]
     fn refresh(&mut self, now: SimTime, routing: &mut RoutingContext<'_>) {
         let context = routing.context;
@@ -175,7 +176,7 @@ impl EntryPoint {
         self.listed = service_balancer
             .backends
             .iter()
-            .filter_map(|backend| routing.backend_number(&candidates[backend.index]))
+            .filter_map(|backend| routing.backend_index(&candidates[backend.index]))
             .collect();
 
         let (side, balancer) = match destination.published() {
@@ -188,7 +189,7 @@ impl EntryPoint {
         };
         self.table = routing.mesh.program(self.node, side, candidates, &balancer);
         self.paths = self.table_paths(destination, &balancer, routing);
-        self.vacancy = self.table_vacancy(destination, &balancer, context, now);
+        self.vacancy = self.forwarding_without_backend(destination, &balancer, context, now);
     }
 
     fn local_hosts(
@@ -202,7 +203,7 @@ impl EntryPoint {
             .filter(|host| host.node == self.node)
             .filter_map(|host| {
                 Some(HostBackend {
-                    backend: routing.backend_number(host)?,
+                    backend: routing.backend_index(host)?,
                     port: host.target_port(destination.published()?, PublishMode::Host),
                 })
             })
@@ -237,15 +238,15 @@ impl EntryPoint {
             };
             Some(BackendPath {
                 port,
-                is_balanced: !destination.is_rotating,
-                ..self.direct_path(routing.backend_number(candidate)?, routing)
+                is_balanced: !destination.resolves_to_tasks,
+                ..self.direct_path(routing.backend_index(candidate)?, routing)
             })
         });
         paths.collect()
     }
 
     /// What becomes of a connection for which a balancer has no backend.
-    fn table_vacancy(
+    fn forwarding_without_backend(
         &self,
         destination: &Destination,
         balancer: &Balancer,
@@ -263,7 +264,7 @@ impl EntryPoint {
         };
 
         let has_candidates = !destination.candidates.is_empty();
-        let has_virtual_ip = !balancer.backends.is_empty() && !destination.is_rotating;
+        let has_virtual_ip = !balancer.backends.is_empty() && !destination.resolves_to_tasks;
         match destination.address {
             Address::Port(_)
                 if has_candidates && context.absences.drops_packets(self.node, now) =>
@@ -287,12 +288,12 @@ impl EntryPoint {
                 ..self.direct_path(host.backend, routing)
             });
         }
-        let Some(number) = self.table else {
+        let Some(table_index) = self.table else {
             return self.vacancy_at(now_ns, destination);
         };
 
-        let table = routing.mesh.table(number);
-        let path = if destination.is_rotating {
+        let table = routing.mesh.table(table_index);
+        let path = if destination.resolves_to_tasks {
             self.resolve_to_task(&table.open().collect(), routing.backends)
         } else {
             table.pick_place().and_then(|place| self.paths.get(place))
@@ -352,7 +353,7 @@ impl EntryPoint {
             .mesh
             .table(table)
             .open()
-            .filter_map(|task| routing.backend_numbers.get(&task))
+            .filter_map(|task| routing.backend_indices.get(&task))
             .map(|&number| &routing.backends[number as usize])
             .any(|backend| {
                 backend.runs_at(now_ns)
@@ -418,13 +419,13 @@ pub(super) struct RoutingContext<'a> {
     pub(super) context: &'a Context,
     pub(super) destinations: &'a [Destination],
     pub(super) backends: &'a [Backend],
-    pub(super) backend_numbers: &'a BTreeMap<TaskId, u32>,
+    pub(super) backend_indices: &'a BTreeMap<TaskId, u32>,
 }
 
 impl RoutingContext<'_> {
     /// The index of a candidate in `backends`.
-    fn backend_number(&self, candidate: &BackendCandidate) -> Option<u32> {
-        self.backend_numbers.get(&candidate.task.id).copied()
+    fn backend_index(&self, candidate: &BackendCandidate) -> Option<u32> {
+        self.backend_indices.get(&candidate.task.id).copied()
     }
 }
 

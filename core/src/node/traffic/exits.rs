@@ -19,7 +19,7 @@ impl Traffic {
         self.live
             .iter()
             .map(|&number| &self.backends[number as usize])
-            .filter(|backend| !backend.is_cut)
+            .filter(|backend| !backend.has_dropped_requests)
             .map(|backend| backend.reception.cuts_at.0)
             .min()
             .unwrap_or(u64::MAX)
@@ -54,7 +54,7 @@ impl Traffic {
 
     fn is_exit_due(&self, number: u32) -> bool {
         let backend = &self.backends[number as usize];
-        !backend.is_cut && backend.reception.cuts_at.0 <= self.now_ns
+        !backend.has_dropped_requests && backend.reception.cuts_at.0 <= self.now_ns
     }
 
     /// Until when a backend works on requests, as far as that is known. None if it is idle.
@@ -73,7 +73,7 @@ impl Traffic {
     fn drop_requests(&mut self, number: u32, network: &HostNetwork) {
         let backend = &mut self.backends[number as usize];
         count_answers(backend, &mut self.clients, self.now_ns);
-        backend.is_cut = true;
+        backend.has_dropped_requests = true;
 
         for request in std::mem::take(&mut backend.requests) {
             if !request.is_abandoned {

@@ -34,7 +34,7 @@ impl Traffic {
             context: cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
-            backend_numbers: &self.backend_numbers,
+            backend_indices: &self.backend_indices,
         };
 
         for client in &mut self.clients {
@@ -43,6 +43,7 @@ impl Traffic {
             }
             client.plan_check();
 
+            // Skip the check if nothing that its last results depend on has changed.
             let destination = &self.destinations[client.destination as usize];
             let basis = CheckBasis {
                 destination: destination.epoch,
@@ -58,8 +59,8 @@ impl Traffic {
             }
 
             let mut until_ns = next_process_change_ns(destination, now_ns);
-            client.check(|number| {
-                let entry_point = &mut self.entry_points[number as usize];
+            client.check(|index| {
+                let entry_point = &mut self.entry_points[index as usize];
                 let answers = entry_point.answers(now_ns, &mut routing);
                 until_ns = until_ns.min(entry_point.steady_until_ns());
                 answers

@@ -64,7 +64,7 @@ pub struct Traffic {
     destinations: Vec<Destination>,
     entry_points: Vec<EntryPoint>,
     /// The index in `entry_points` for a node and the index of a destination.
-    entry_point_numbers: CopyOnWrite<BTreeMap<(NodeId, u32), u32>>,
+    entry_point_indices: CopyOnWrite<BTreeMap<(NodeId, u32), u32>>,
     /// The nodes of the swarm at the last update.
     nodes: Vec<NodeId>,
     /// What the entry points of each node were last told, and how often any of that has changed.
@@ -72,7 +72,7 @@ pub struct Traffic {
     reach_revision: u64,
     backends: Vec<Backend>,
     /// The index of each task in `backends`.
-    backend_numbers: BTreeMap<TaskId, u32>,
+    backend_indices: BTreeMap<TaskId, u32>,
     /// The backends that can still have open requests.
     live: Vec<u32>,
     /// Scheduled retries and timeouts, by time, then by insertion.
@@ -118,7 +118,7 @@ impl Traffic {
                 Address::Port(port) => *port_destinations
                     .entry((port, protocol as u32))
                     .or_insert_with(|| traffic.add_destination(address, protocol, None)),
-                _ => traffic.destination(address, protocol, None),
+                _ => traffic.ensure_destination(address, protocol, None),
             };
             traffic.clients.push(Client::of(setup, number, seed));
         }
@@ -160,7 +160,12 @@ impl Traffic {
     }
 
     /// The index of a destination, which is added if it is new.
-    fn destination(&mut self, address: Address, protocol: PortProtocol, port: Option<u32>) -> u32 {
+    fn ensure_destination(
+        &mut self,
+        address: Address,
+        protocol: PortProtocol,
+        port: Option<u32>,
+    ) -> u32 {
         let place = self.destinations.iter().position(|destination| {
             destination.address == address
                 && destination.protocol == protocol
@@ -195,7 +200,7 @@ impl Traffic {
             context: swarm.cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
-            backend_numbers: &self.backend_numbers,
+            backend_indices: &self.backend_indices,
         };
         (&mut self.entry_points[number as usize], routing)
     }
@@ -263,7 +268,8 @@ impl Traffic {
     /// The total statistics of a client, including the current interval.
     fn sums_at(&self, number: u32) -> Sums {
         let mut client = self.clients[number as usize].clone();
-        let mut interval = client.close(number, SimTime(self.interval_ns), |it| self.node_of(it));
+        let mut interval =
+            client.close_interval(number, SimTime(self.interval_ns), |it| self.node_of(it));
         interval.tasks = answered(&self.backends, number);
         client.sums.add(&interval);
         client.sums
@@ -285,7 +291,7 @@ impl Traffic {
 
     /// The display name of a task that has been a backend; empty for others.
     pub fn task_name(&self, task: TaskId) -> &str {
-        let number = self.backend_numbers.get(&task);
+        let number = self.backend_indices.get(&task);
         number.map_or("", |&number| &self.backends[number as usize].name)
     }
 
@@ -417,13 +423,17 @@ impl Traffic {
             }
 
             // Without an action or a request, the limit is reached.
-            let number = request?.client;
-            let client = &mut self.clients[number as usize];
+            let client_index = request?.client;
+            let client = &mut self.clients[client_index as usize];
             client.arrivals.advance();
-            senders.update(client, number);
+            senders.update(client, client_index);
             if request_ns >= client.up_from_ns {
                 client.counts.sent += 1;
-                self.send(RequestAttempt::new(number, request_ns), request_ns, swarm);
+                self.send(
+                    RequestAttempt::new(client_index, request_ns),
+                    request_ns,
+                    swarm,
+                );
             }
         }
     }
@@ -436,7 +446,7 @@ impl Traffic {
         swarm: &mut SwarmAccess<'_>,
     ) {
         match action {
-            ScheduledAction::Work(id) => self.work(id, now_ns, swarm),
+            ScheduledAction::Work(id) => self.advance_relay(id, now_ns, swarm),
             ScheduledAction::GiveUp(id) => self.give_up(id, now_ns),
             _ if self.is_orphan(&attempt) => {}
             ScheduledAction::Retry | ScheduledAction::ResendSyn => {
@@ -456,7 +466,7 @@ impl Traffic {
 
         let entry_points = &self.entry_points;
         let is_recorded = !context.trace.is_off();
-        for (client, number) in self.clients[..self.sender_count].iter_mut().zip(0..) {
+        for (client, client_index) in self.clients[..self.sender_count].iter_mut().zip(0..) {
             if !client.has_results() {
                 continue;
             }
@@ -467,8 +477,9 @@ impl Traffic {
             }
 
             let node_of = |entry_point: u32| entry_points[entry_point as usize].node;
-            let mut interval = client.close(number, SimTime(self.interval_ns), node_of);
-            interval.tasks = answered(&self.backends, number);
+            let mut interval =
+                client.close_interval(client_index, SimTime(self.interval_ns), node_of);
+            interval.tasks = answered(&self.backends, client_index);
             client.sums.add(&interval);
             let record = RecordKind::Traffic(Arc::new(interval));
             context.trace.record(SimTime(self.now_ns), record);
@@ -481,10 +492,12 @@ impl Traffic {
         }
 
         self.interval_ns = self.now_ns;
+
+        // Stop tracking the backends that have dropped their requests and have none open.
         let backends = &self.backends;
-        self.live.retain(|&number| {
-            let backend = &backends[number as usize];
-            !backend.is_cut || !backend.requests.is_empty()
+        self.live.retain(|&backend_index| {
+            let backend = &backends[backend_index as usize];
+            !backend.has_dropped_requests || !backend.requests.is_empty()
         });
     }
 

@@ -25,7 +25,7 @@ const UDP_IDLE_NS: u64 = 300 * SECOND;
 impl Traffic {
     /// Whether IPVS forgets a client's connection to a backend that is silent for this long.
     #[inline]
-    pub(super) fn forgets(&self, client: u32, path: BackendPath, idle_ns: u64) -> bool {
+    pub(super) fn ipvs_forgets(&self, client: u32, path: BackendPath, idle_ns: u64) -> bool {
         if idle_ns < UDP_IDLE_NS {
             return false;
         }
@@ -41,7 +41,7 @@ impl Traffic {
     /// Keeps a connection for the next request, unless the answer to this one is lost.
     pub(super) fn keep(&mut self, client: u32, slot: usize, connection: Connection, now_ns: u64) {
         let idle_ns = connection.used_ns.saturating_sub(now_ns);
-        let is_lost = self.forgets(client, connection.path, idle_ns);
+        let is_lost = self.ipvs_forgets(client, connection.path, idle_ns);
         self.clients[client as usize].connections[slot] = (!is_lost).then_some(connection);
     }
 
@@ -66,7 +66,7 @@ impl Traffic {
         now_ns: u64,
     ) {
         let idle_ns = now_ns.saturating_sub(connection.used_ns);
-        let is_forgotten = self.forgets(attempt.client, connection.path, idle_ns);
+        let is_forgotten = self.ipvs_forgets(attempt.client, connection.path, idle_ns);
         attempt.entry_point = Some(connection.entry_point);
         attempt.backend = (!is_forgotten).then_some(connection.path.backend);
 
@@ -91,7 +91,7 @@ impl Traffic {
     }
 
     /// Sends a request over a persistent connection. False if the client knows that it is closed.
-    pub(super) fn reuse(
+    pub(super) fn try_reuse_connection(
         &mut self,
         attempt: &RequestAttempt,
         connection: Connection,
@@ -105,7 +105,7 @@ impl Traffic {
         let backend = &self.backends[connection.path.backend as usize];
         let open_until_ns = now_ns.min(backend.reception.closes_at.0);
         let idle_ns = open_until_ns.saturating_sub(connection.used_ns);
-        let is_forgotten = self.forgets(attempt.client, connection.path, idle_ns)
+        let is_forgotten = self.ipvs_forgets(attempt.client, connection.path, idle_ns)
             && self.entry_points[connection.entry_point as usize].is_reached;
 
         let network = &swarm.cluster.context.network;
@@ -134,12 +134,13 @@ impl Traffic {
     /// Whether the server has closed a connection, and the client has seen that.
     #[inline]
     fn is_seen_closed(&self, connection: Connection, network: &HostNetwork, now_ns: u64) -> bool {
-        let number = connection.path.backend;
-        let backend = &self.backends[number as usize];
+        let backend_index = connection.path.backend;
+        let backend = &self.backends[backend_index as usize];
         let has_closed = !backend.keeps_at(now_ns) && !backend.has_vanished;
         // A backend that is down and has not vanished closed its connections while it was up.
         has_closed
-            && (!backend.is_up || self.is_path_intact(connection.entry_point, number, network))
+            && (!backend.is_up
+                || self.is_path_intact(connection.entry_point, backend_index, network))
     }
 
     /// Sends a request on an open connection. Returns when it will be done, if it arrives.
@@ -150,17 +151,17 @@ impl Traffic {
         now_ns: u64,
         swarm: &mut SwarmAccess<'_>,
     ) -> Option<u64> {
-        let number = connection.entry_point;
+        let entry_point_index = connection.entry_point;
         let path = connection.path;
         let network = &swarm.cluster.context.network;
 
-        let (entry_point, mut routing) = self.entry_point(number, swarm);
+        let (entry_point, mut routing) = self.entry_point(entry_point_index, swarm);
         entry_point.update_table(now_ns, &mut routing);
         let is_dropped = entry_point.is_reached
             && path.is_balanced
             && entry_point.has_dropped(path.backend, connection.used_ns, now_ns);
         let is_wiped = entry_point.was_wiped(connection.used_ns, now_ns);
-        let is_path_intact = self.is_path_intact(number, path.backend, network);
+        let is_path_intact = self.is_path_intact(entry_point_index, path.backend, network);
 
         let backend = &mut self.backends[path.backend as usize];
         count_answers(backend, &mut self.clients, now_ns);
@@ -180,7 +181,7 @@ impl Traffic {
         }
 
         if !is_path_intact {
-            let cause = self.obstacle(number, path.backend, network);
+            let cause = self.obstacle(entry_point_index, path.backend, network);
             let action = ScheduledAction::Resend(connection);
             self.resend_later(attempt.because(cause), action, now_ns);
             return None;
@@ -211,12 +212,13 @@ impl Traffic {
         now_ns: u64,
         swarm: &mut SwarmAccess<'_>,
     ) {
-        let (Some(number), Some(backend)) = (attempt.entry_point, attempt.backend) else {
+        let (Some(entry_point_index), Some(backend)) = (attempt.entry_point, attempt.backend)
+        else {
             return;
         };
 
         let network = &swarm.cluster.context.network;
-        let (entry_point, mut routing) = self.entry_point(number, swarm);
+        let (entry_point, mut routing) = self.entry_point(entry_point_index, swarm);
         entry_point.update_table(now_ns, &mut routing);
         let latency_ns = entry_point
             .direct_path(backend, &routing)
@@ -227,7 +229,7 @@ impl Traffic {
 
         if is_wiped || has_exited {
             self.expire_later(attempt);
-        } else if self.is_path_intact(number, backend, network) {
+        } else if self.is_path_intact(entry_point_index, backend, network) {
             self.succeed(&attempt, backend, now_ns.saturating_add(latency_ns));
         } else {
             self.resend_later(attempt, ScheduledAction::Answer(answer), now_ns);

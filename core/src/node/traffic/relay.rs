@@ -50,8 +50,9 @@ pub(super) struct Relay {
 }
 
 impl Traffic {
-    /// Takes over a request that a backend has accepted, if it is part of a chain.
-    pub(super) fn relay(
+    /// Starts a relay for a request that a backend has accepted, if the request is a call from
+    /// another task or the backend does not answer it itself. Returns whether a relay was started.
+    pub(super) fn try_start_relay(
         &mut self,
         attempt: &RequestAttempt,
         path: BackendPath,
@@ -60,15 +61,18 @@ impl Traffic {
     ) -> bool {
         let backend = &mut self.backends[path.backend as usize];
         let client = &self.clients[attempt.client as usize];
-        if backend.handlings_revision != swarm.proxies.revision() {
-            backend.handlings_revision = swarm.proxies.revision();
-            backend.handlings = FlatMap::new();
+        if backend.handling_cache_revision != swarm.proxies.revision() {
+            backend.handling_cache_revision = swarm.proxies.revision();
+            backend.handling_cache = FlatMap::new();
         }
-        let handling = backend.handlings.entry(attempt.client).or_insert_with(|| {
-            swarm
-                .proxies
-                .handling(swarm.cluster, &backend.stored, &client.request, path.port)
-        });
+        let handling = backend
+            .handling_cache
+            .entry(attempt.client)
+            .or_insert_with(|| {
+                swarm
+                    .proxies
+                    .handling(swarm.cluster, &backend.stored, &client.request, path.port)
+            });
 
         let answers_itself = matches!(
             **handling,
@@ -127,7 +131,7 @@ impl Traffic {
     }
 
     /// Lets a task go on with a request: it makes the next call, or answers.
-    pub(super) fn work(&mut self, id: u64, now_ns: u64, swarm: &mut SwarmAccess<'_>) {
+    pub(super) fn advance_relay(&mut self, id: u64, now_ns: u64, swarm: &mut SwarmAccess<'_>) {
         let Some(relay) = self.relays.get_mut(&id) else {
             return;
         };
@@ -156,7 +160,7 @@ impl Traffic {
                 }
 
                 let request = call.target(&self.clients[attempt.client as usize].request);
-                let client = self.caller(backend, call, &request, swarm);
+                let client = self.ensure_hidden_client(backend, call, &request, swarm);
                 let call_attempt = RequestAttempt {
                     parent: Some(id),
                     ..RequestAttempt::new(client, now_ns)
@@ -227,8 +231,9 @@ impl Traffic {
         }
     }
 
-    /// The hidden client with which a backend makes a call.
-    fn caller(
+    /// Returns the index of the hidden client with which a backend makes a call. Adds the client if
+    /// it is new, and gives it the tasks that the call lists.
+    fn ensure_hidden_client(
         &mut self,
         backend: u32,
         call: &UpstreamCall,
@@ -238,7 +243,7 @@ impl Traffic {
         let backend = &self.backends[backend as usize];
         let node = backend.node;
         let address = upstream_address(&call.upstream, &networks_of(&backend.stored));
-        let destination = self.destination(address, PortProtocol::Tcp, call.port);
+        let destination = self.ensure_destination(address, PortProtocol::Tcp, call.port);
 
         let existing = self.clients.iter().position(|client| {
             client.node == Some(node)
@@ -247,7 +252,7 @@ impl Traffic {
                 && client.setup.timeout.0 == call.timeout_ns
                 && client.setup.retries == call.retries
         });
-        let place = existing.unwrap_or_else(|| {
+        let index = existing.unwrap_or_else(|| {
             self.clients
                 .push(hidden_client(node, destination, call, request));
             self.update_for_client(destination, swarm.cluster);
@@ -258,8 +263,8 @@ impl Traffic {
             Upstream::Tasks { tasks, .. } => tasks,
             Upstream::Name(_) | Upstream::VirtualIp(..) => &[],
         };
-        tasks.clone_into(&mut self.clients[place].addresses);
-        u32::try_from(place).unwrap_or(0)
+        tasks.clone_into(&mut self.clients[index].addresses);
+        u32::try_from(index).unwrap_or(0)
     }
 
     /// The fault for which a call is to blame.

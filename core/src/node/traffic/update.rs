@@ -61,7 +61,7 @@ impl Backend {
         let has_lost_power = self.is_up && !candidate.is_up;
         self.has_vanished |= has_lost_power && self.keeps_at(now_ns);
 
-        self.knows_peers_ns = cluster.context.absences.knows_peers_at(candidate.node).0;
+        self.peers_known_from_ns = cluster.context.absences.knows_peers_at(candidate.node).0;
         self.reception = candidate.reception;
         self.is_up = candidate.is_up;
         self.is_paused = candidate.is_paused;
@@ -94,40 +94,41 @@ impl Traffic {
         self.update_entry_points(cluster);
     }
 
+    /// Adds or updates a backend for each task behind a destination, and ends the other backends.
     fn update_backends(&mut self, cluster: MeshView<'_>) {
         let mut present = BTreeSet::new();
         for destination in &self.destinations {
             for candidate in destination.candidates.iter().chain(&destination.hosts) {
-                let next = u32::try_from(self.backends.len()).unwrap_or(u32::MAX);
-                let number = *self
-                    .backend_numbers
+                let new_index = u32::try_from(self.backends.len()).unwrap_or(u32::MAX);
+                let index = *self
+                    .backend_indices
                     .entry(candidate.task.id)
-                    .or_insert(next);
-                if number == next {
+                    .or_insert(new_index);
+                if index == new_index {
                     let backend = Backend::of(cluster, candidate, self.sender_count);
                     self.backends.push(backend);
-                    self.live.push(number);
+                    self.live.push(index);
                 }
 
-                let backend = &mut self.backends[number as usize];
+                let backend = &mut self.backends[index as usize];
                 backend.update(cluster, candidate, self.now_ns);
 
                 // A container whose start was interrupted by a crash can start again.
-                if backend.is_cut && candidate.reception.cuts_at.0 > self.now_ns {
-                    backend.is_cut = false;
+                if backend.has_dropped_requests && candidate.reception.cuts_at.0 > self.now_ns {
+                    backend.has_dropped_requests = false;
                     backend.has_vanished = false;
-                    if !self.live.contains(&number) {
-                        self.live.push(number);
+                    if !self.live.contains(&index) {
+                        self.live.push(index);
                     }
                 }
-                present.insert(number);
+                present.insert(index);
             }
         }
 
         // The containers of the other backends have been removed.
         let now = SimTime(self.now_ns);
-        for &number in self.live.iter().filter(|number| !present.contains(number)) {
-            let reception = &mut self.backends[number as usize].reception;
+        for &index in self.live.iter().filter(|index| !present.contains(index)) {
+            let reception = &mut self.backends[index as usize].reception;
             reception.closes_at = reception.closes_at.min(now);
             reception.cuts_at = reception.cuts_at.min(now);
             reception.ends_at = reception.ends_at.min(now);
@@ -192,22 +193,22 @@ impl Traffic {
         let destination = client.destination;
         let numbers = nodes
             .into_iter()
-            .map(|node| self.entry_point_number(node, destination))
+            .map(|node| self.ensure_entry_point(node, destination))
             .collect();
         let entry_points = &self.entry_points;
         self.clients[index].set_entry_points(numbers, |number| entry_points[number as usize].node);
     }
 
     /// The index of an entry point, which is added if it is new.
-    fn entry_point_number(&mut self, node: NodeId, destination: u32) -> u32 {
-        if let Some(&number) = self.entry_point_numbers.get(&(node, destination)) {
-            return number;
+    fn ensure_entry_point(&mut self, node: NodeId, destination: u32) -> u32 {
+        if let Some(&index) = self.entry_point_indices.get(&(node, destination)) {
+            return index;
         }
 
-        let number = u32::try_from(self.entry_points.len()).unwrap_or(u32::MAX);
-        self.entry_point_numbers.insert((node, destination), number);
+        let index = u32::try_from(self.entry_points.len()).unwrap_or(u32::MAX);
+        self.entry_point_indices.insert((node, destination), index);
         self.entry_points.push(EntryPoint::new(node, destination));
-        number
+        index
     }
 
     /// Tells the entry points how their nodes are reached. Those from `old_count` on are new.
@@ -227,14 +228,14 @@ impl Traffic {
 
         // Without a change, only the new entry points have to be told.
         let first = if changed.is_empty() { old_count } else { 0 };
-        for (number, entry_point) in self.entry_points.iter_mut().enumerate().skip(first) {
+        for (index, entry_point) in self.entry_points.iter_mut().enumerate().skip(first) {
             let destination = &self.destinations[entry_point.destination as usize];
             if destination.is_resting {
                 continue;
             }
 
             let node = entry_point.node;
-            let reach = if number < old_count {
+            let reach = if index < old_count {
                 changed.get(&node).copied()
             } else {
                 Some(*self.reach.entry(node).or_insert_with(|| reach_of(node)))
