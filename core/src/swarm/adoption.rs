@@ -71,7 +71,7 @@ impl OldTask {
     }
 
     /// The task as it is created. Unless it has ended, it is new, so that it gets addresses.
-    fn created(&self, cluster: &Cluster, service: &Service, now: SimTime) -> Task {
+    fn to_task(&self, cluster: &Cluster, service: &Service, now: SimTime) -> Task {
         let made_from = Service {
             spec: Arc::clone(self.spec.as_ref().unwrap_or(&service.spec)),
             // A snapshot keeps the form of the present spec only.
@@ -163,14 +163,14 @@ impl Swarm {
             .iter()
             .filter_map(|&(id, old)| old.placed(self.kernel.store.task(id)?))
             .collect();
-        self.start_old(placed);
+        self.start_adopted(placed);
         self.restore_volumes(&created);
 
         Arc::make_mut(&mut self.kernel.settings).components = components;
         self.leader.stop(&mut self.kernel);
         self.leader = Leader::trusting(&mut self.kernel);
         self.settle();
-        self.resume_old(&created);
+        self.resume_adopted(&created);
     }
 
     /// Writes tasks to the store, and returns each with its new ID.
@@ -181,7 +181,7 @@ impl Swarm {
             old_tasks
                 .iter()
                 .filter_map(|old| {
-                    let task = old.created(&cluster, tx.store().service(old.service)?, now);
+                    let task = old.to_task(&cluster, tx.store().service(old.service)?, now);
                     Some((tx.create_task(task), old))
                 })
                 .collect()
@@ -189,7 +189,7 @@ impl Swarm {
     }
 
     /// Puts tasks on their nodes.
-    fn start_old(&mut self, mut tasks: Vec<Task>) {
+    fn start_adopted(&mut self, mut tasks: Vec<Task>) {
         let mut free_by_node: FlatMap<NodeId, Vec<GenericResource>> = FlatMap::new();
         for task in &mut tasks {
             let Some(node) = task.node_id else { continue };
@@ -202,7 +202,7 @@ impl Swarm {
                 task.assigned_generic_resources = generic::claim(free, reserved);
             }
 
-            // An assigned task has no container yet. `resume_old` starts it.
+            // An assigned task has no container yet. `resume_adopted` starts it.
             if task.status.state == TaskState::Assigned {
                 continue;
             }
@@ -242,7 +242,7 @@ impl Swarm {
     }
 
     /// Hands the agents the tasks that they have yet to start or to stop.
-    fn resume_old(&mut self, created: &[(TaskId, &OldTask)]) {
+    fn resume_adopted(&mut self, created: &[(TaskId, &OldTask)]) {
         for &(id, old) in created {
             let Some(task) = self.kernel.store.task(id) else {
                 continue;

@@ -98,7 +98,12 @@ impl ServiceHistory {
     }
 
     /// Records the counts from a moment on. `service` is none if it has been removed.
-    fn count(&mut self, service: Option<&Service>, isolated: Option<&Arc<[String]>>, at: SimTime) {
+    fn record_counts(
+        &mut self,
+        service: Option<&Service>,
+        isolated: Option<&Arc<[String]>>,
+        at: SimTime,
+    ) {
         // Counts of an earlier moment are final. Those of this moment are replaced.
         if let Some((since, counts)) = self.latest.take()
             && since < at
@@ -288,14 +293,14 @@ impl AvailabilityHistory {
             self.update_task(swarm, task, at, log);
         }
         self.follow_network(swarm, at, log);
-        self.count(swarm, at);
+        self.record_counts(swarm, at);
 
         // Updating a task replaces its entry in `due`.
         while let Some(&(due_at, task)) = self.due.first()
             && due_at <= to
         {
             self.update_task(swarm, task, due_at, log);
-            self.count(swarm, due_at);
+            self.record_counts(swarm, due_at);
         }
     }
 
@@ -329,6 +334,7 @@ impl AvailabilityHistory {
             tasks.push(id);
         }
 
+        // A deleted task is tracked for as long as its container still answers.
         let deleted = self.deleted.remove(&id);
         let task = swarm.kernel.store.task(id).or(deleted.as_ref());
         let Some(task) = task.filter(|it| it.job_iteration.is_none()) else {
@@ -349,7 +355,7 @@ impl AvailabilityHistory {
             self.deleted.insert(id, Arc::clone(task));
         }
 
-        let Some(change) = self.set(task, obstacle) else {
+        let Some(change) = self.record_task_state(task, obstacle) else {
             return;
         };
         let event = match (change, obstacle, &outlook) {
@@ -409,8 +415,13 @@ impl AvailabilityHistory {
         }
     }
 
-    /// Notes the state of a task, and returns what has changed about it.
-    fn set(&mut self, task: &Task, obstacle: Option<TaskObstacle>) -> Option<TaskChange> {
+    /// Records whether a task is available or unreachable. Returns which of the two has changed, or
+    /// `None` if neither has or its service has no history.
+    fn record_task_state(
+        &mut self,
+        task: &Task,
+        obstacle: Option<TaskObstacle>,
+    ) -> Option<TaskChange> {
         let history = self.services.get_mut(&task.service_id?)?;
         let is_available = obstacle.is_none();
         let is_unreachable = obstacle.is_some_and(TaskObstacle::is_of_network);
@@ -444,7 +455,7 @@ impl AvailabilityHistory {
     }
 
     /// Records the counts of the services that have changed.
-    fn count(&mut self, swarm: &Swarm, at: SimTime) {
+    fn record_counts(&mut self, swarm: &Swarm, at: SimTime) {
         if self.uncounted.is_empty() {
             return;
         }
@@ -469,7 +480,7 @@ impl AvailabilityHistory {
             };
 
             let service = swarm.kernel.store.service(id).map(|it| &**it);
-            Arc::make_mut(history).count(service, isolated, at);
+            Arc::make_mut(history).record_counts(service, isolated, at);
             self.unjudged.insert(id);
         }
     }

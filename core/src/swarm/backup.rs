@@ -94,7 +94,7 @@ impl Swarm {
         }
     }
 
-    /// Starts over with a store and with members of which none runs.
+    /// Resets the store to `store`, and founds a Raft group on `hosts` with all members stopped.
     fn replace_managers(&mut self, store: &Store, hosts: &[NodeId]) {
         self.settle();
         self.leader.stop(&mut self.kernel);
@@ -115,11 +115,11 @@ impl Swarm {
             self.note_commit(&commit);
         }
 
-        let (raft, mut around) = self.kernel.raft_mut();
-        *raft = Group::founded(hosts, &mut around);
+        let (raft, mut surroundings) = self.kernel.raft_mut();
+        *raft = Group::founded(hosts, &mut surroundings);
         raft.lock_disks(store.cluster().unlock_key);
         for &host in hosts {
-            raft.crash(host, &mut around);
+            raft.crash(host, &mut surroundings);
         }
         raft.take_news();
 

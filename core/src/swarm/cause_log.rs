@@ -418,6 +418,7 @@ impl CauseLog {
         }
     }
 
+    /// Logs the events, if any, that the new status of a task stands for.
     fn note_status_change(&mut self, at: SimTime, old: &Task, new: &Task) {
         let mut note = |event| self.note_task(at, new.id, event);
         let before = old.status.state;

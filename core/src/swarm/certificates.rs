@@ -154,7 +154,7 @@ impl Swarm {
     }
 
     /// Issues the certificate that a node has requested, and updates the root that it trusts.
-    pub(super) fn take_certificate(&mut self, node: NodeId) {
+    pub(super) fn issue_certificate(&mut self, node: NodeId) {
         if !self.can_act() || !self.has_session(node) {
             return;
         }

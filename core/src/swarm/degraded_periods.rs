@@ -164,8 +164,8 @@ impl DegradedPeriods {
         })
     }
 
-    /// Looks at the changes of the last moment, and at what containers do by themselves until a
-    /// later one.
+    /// Records the changes made at `self.moment`, and then those that containers go through by
+    /// themselves until `to`.
     fn advance(
         &mut self,
         swarm: &Swarm,

@@ -304,17 +304,21 @@ impl Leader {
     /// Starts the heartbeat timeout of a node that lost contact. `round_trip_ns` is the extra
     /// latency of its link.
     pub fn lose(&mut self, context: &mut Context, node: NodeId, round_trip_ns: u64) {
-        self.miss(context, node, round_trip_ns);
+        self.start_heartbeat_timeout(context, node, round_trip_ns);
     }
 
     /// Like [`Self::lose`], and returns when the node sends the heartbeat that fails.
-    pub(super) fn miss(
+    pub(super) fn start_heartbeat_timeout(
         &mut self,
         context: &mut Context,
         node: NodeId,
         round_trip_ns: u64,
     ) -> Option<NextHeartbeat> {
-        Some(self.dispatcher.as_mut()?.miss(context, node, round_trip_ns))
+        Some(
+            self.dispatcher
+                .as_mut()?
+                .start_heartbeat_timeout(context, node, round_trip_ns),
+        )
     }
 
     /// When a node is marked DOWN unless it starts a session.

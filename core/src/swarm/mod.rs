@@ -500,10 +500,10 @@ impl Swarm {
         if event.writes() && may_wait_for_lock && !self.writes_at_once() {
             return self.await_turn(event);
         }
-        self.carry_out(event);
+        self.dispatch_event(event);
     }
 
-    fn carry_out(&mut self, event: Event) {
+    fn dispatch_event(&mut self, event: Event) {
         match event {
             Event::SendAssignments { node } => {
                 let assignments = self.leader.take_assignments(&mut self.kernel, node);
@@ -540,11 +540,11 @@ impl Swarm {
             Event::ManagerStarts { node } => self.start_manager(node),
             Event::CheckRole { node } => self.check_role(node),
             Event::CheckCertificates => self.check_certificates(),
-            Event::NewCertificate { node } => self.take_certificate(node),
+            Event::NewCertificate { node } => self.issue_certificate(node),
             Event::Raft(event) => {
                 self.note_vote(&event);
-                let (raft, mut around) = self.kernel.raft_mut();
-                raft.on_event(event, &mut around);
+                let (raft, mut surroundings) = self.kernel.raft_mut();
+                raft.on_event(event, &mut surroundings);
                 self.handle_raft_news();
             }
             timer => self.leader.on_timer(&mut self.kernel, &timer),

@@ -199,7 +199,7 @@ impl Swarm {
         let at = now + self.choose_wait_ns(node, &drawn);
         lost.retries.call = Some(SessionCall { manager, at });
 
-        // The untouched weights of a new agent need no memory.
+        // Until a call has failed, the managers have default weights, which need not be stored.
         if lost.retries.backoff_ns > 0
             && let Some(remotes) = candidates.remotes
         {
@@ -434,7 +434,8 @@ impl Swarm {
         }
     }
 
-    /// An agent's pause or timeout is over, or its waiting call goes on.
+    /// Handles the timer of an agent without a session. The agent registers if its call gets
+    /// to the leader. Otherwise the call keeps waiting, or it fails and the next one is planned.
     pub(super) fn on_registers(&mut self, node: NodeId) {
         if self.kernel.store.node(node).is_none() || !self.is_home(node) {
             return self.sessions.forget(node);

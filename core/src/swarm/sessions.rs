@@ -453,7 +453,9 @@ impl Swarm {
     fn lose_session(&mut self, node: NodeId, via: MemberId) {
         self.note_failure(node, via);
         let round_trip_ns = self.distance_ns(node, via).saturating_mul(2);
-        let missed_heartbeat = self.leader.miss(&mut self.kernel, node, round_trip_ns);
+        let missed_heartbeat =
+            self.leader
+                .start_heartbeat_timeout(&mut self.kernel, node, round_trip_ns);
 
         // A manager that was removed, or whose engine has ended, has closed its connections.
         let is_closed = self.kernel.raft.seat_of(via).is_none_or(|seat| {

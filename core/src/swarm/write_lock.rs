@@ -263,7 +263,7 @@ impl Swarm {
             }
 
             match self.write_lock.waiting.pop_front() {
-                Some(Writer::Component(event)) => self.carry_out(event),
+                Some(Writer::Component(event)) => self.dispatch_event(event),
                 Some(command @ Writer::Command(_)) => {
                     // A command has a log entry of its own.
                     self.write_lock.waiting.push_front(command);

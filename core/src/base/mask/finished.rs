@@ -36,6 +36,7 @@ impl ValueMask {
         self.json_with(json, Self::text)
     }
 
+    /// Masks the strings of a JSON text, except for the keys and values that swarmlab generates.
     fn json_with<'t>(&self, json: &'t str, hide: HideValues) -> Cow<'t, str> {
         if self.is_empty() {
             return json.into();

@@ -27,6 +27,7 @@ impl<'a> Scalar<'a> {
         }
     }
 
+    /// Classifies a scalar that may be a number. `text` must not be empty.
     fn number(text: &'a str) -> Self {
         let (is_negative, body) = match text.as_bytes()[0] {
             b'-' => (true, &text[1..]),

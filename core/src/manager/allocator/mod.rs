@@ -189,6 +189,8 @@ impl Allocator {
         }
     }
 
+    /// Frees the addresses of a task that has ended or was deleted, and queues a new task for
+    /// allocation.
     fn on_task(&mut self, delta: &Delta<Task>) {
         let task = delta.object();
         let is_over = task.status.state > TaskState::Running;
@@ -282,6 +284,7 @@ impl Allocator {
         }
     }
 
+    /// Allocates the subnets of a network and stores them, or notes the network as unallocated.
     fn allocate_network(&mut self, context: &mut Context, id: NetworkId) {
         let Some(network) = context.store.network(id).cloned() else {
             return;
@@ -493,7 +496,7 @@ impl Allocator {
             return Err(Some(not_allocated()));
         };
 
-        match self.give_all(networks) {
+        match self.allocate_attachments(networks) {
             Ok(networks) => Ok(TaskAllocation {
                 endpoint: service.and_then(|service| service.endpoint.clone()),
                 networks,
@@ -511,7 +514,7 @@ impl Allocator {
     }
 
     /// Assigns an address in each network, or in none.
-    fn give_all(
+    fn allocate_attachments(
         &mut self,
         mut networks: Vec<NetworkAttachment>,
     ) -> Result<Vec<NetworkAttachment>, Full> {

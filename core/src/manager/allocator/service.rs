@@ -75,7 +75,7 @@ impl Allocator {
             return;
         }
 
-        let Ok(endpoint) = self.endpoint_for(&service) else {
+        let Ok(endpoint) = self.allocate_endpoint(&service) else {
             self.unallocated_services.insert(id);
             return;
         };
@@ -87,24 +87,25 @@ impl Allocator {
         });
     }
 
-    /// Allocates the endpoint of a service, if it has an endpoint spec.
-    fn endpoint_for(&mut self, service: &Service) -> Result<Option<Arc<Endpoint>>, Missing> {
+    /// Allocates the ports and virtual IPs of a service, and frees those that it no longer needs.
+    /// Returns `Ok(None)` for a service without an endpoint spec.
+    fn allocate_endpoint(&mut self, service: &Service) -> Result<Option<Arc<Endpoint>>, Missing> {
         let networks = self.wanted_networks(service).ok_or(Missing)?;
-        let before = service.endpoint.as_deref();
-        if let Some(before) = before {
-            self.is_freed |= self.ports.free(&before.ports);
+        let old_endpoint = service.endpoint.as_deref();
+        if let Some(old_endpoint) = old_endpoint {
+            self.is_freed |= self.ports.free(&old_endpoint.ports);
         }
         let Some(spec) = &service.spec.endpoint else {
-            if let Some(before) = before {
-                self.free_virtual_ips(&before.virtual_ips);
+            if let Some(old_endpoint) = old_endpoint {
+                self.free_virtual_ips(&old_endpoint.virtual_ips);
             }
             return Ok(None);
         };
 
-        let Some(ports) = self.ports.allocate(spec, before) else {
+        let Some(ports) = self.ports.allocate(spec, old_endpoint) else {
             // Restores the previous ports, as far as they are still free.
-            if let Some(before) = before {
-                self.ports.restore(&before.ports);
+            if let Some(old_endpoint) = old_endpoint {
+                self.ports.restore(&old_endpoint.ports);
             }
             return Err(Missing);
         };
@@ -113,7 +114,7 @@ impl Allocator {
             EndpointMode::Vip => &networks,
             EndpointMode::Dnsrr => &[],
         };
-        let (kept, obsolete): (Vec<VirtualIp>, Vec<VirtualIp>) = before
+        let (kept, obsolete): (Vec<VirtualIp>, Vec<VirtualIp>) = old_endpoint
             .into_iter()
             .flat_map(|endpoint| &endpoint.virtual_ips)
             .copied()
@@ -121,8 +122,8 @@ impl Allocator {
         let Ok(virtual_ips) = self.add_virtual_ips(kept, vip_networks) else {
             // The store keeps the previous endpoint, so its ports and addresses stay taken.
             self.ports.free(&ports);
-            if let Some(before) = before {
-                self.ports.restore(&before.ports);
+            if let Some(old_endpoint) = old_endpoint {
+                self.ports.restore(&old_endpoint.ports);
             }
             return Err(Missing);
         };

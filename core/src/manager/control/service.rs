@@ -23,7 +23,7 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
     create_service_as(context, spec, SpecForm::default()).map_err(|it| it.error)
 }
 
-/// Creates a service from a spec that was sent in a known form.
+/// Creates a service, and stores the [`SpecForm`] in which the client sent its spec.
 pub(crate) fn create_service_as(
     context: &mut Context,
     mut spec: ServiceSpec,
@@ -100,7 +100,7 @@ pub fn update_service(
 pub(crate) fn update_service_as(
     context: &mut Context,
     id: ServiceId,
-    seen: Version,
+    seen_version: Version,
     spec: ServiceSpec,
     form: SpecForm,
 ) -> Result<(), Classified<ControlError>> {
@@ -111,7 +111,7 @@ pub(crate) fn update_service_as(
     let Some(current) = context.store.service(id).cloned() else {
         return Err(not_found(context, id).into());
     };
-    check_update(context, &current, seen, &spec)?;
+    check_update(context, &current, seen_version, &spec)?;
     admit(context, &spec, Some(&current.spec))?;
 
     note_triggers(context, &current, &spec, form);
@@ -122,7 +122,7 @@ pub(crate) fn update_service_as(
             service.previous_spec_version = Some(service.spec_version);
             service.previous_form = std::mem::replace(&mut service.form, form);
             service.spec = Arc::new(spec);
-            service.spec_version = seen;
+            service.spec_version = seen_version;
             service.update_status = None;
             start_next_iteration(service, now);
         });
@@ -236,7 +236,7 @@ pub fn rollback_service(
 pub(crate) fn roll_back(
     context: &mut Context,
     id: ServiceId,
-    seen: Version,
+    seen_version: Version,
 ) -> Result<(), Classified<ControlError>> {
     let Some(current) = context.store.service(id).cloned() else {
         return Err(not_found(context, id).into());
@@ -248,7 +248,7 @@ pub(crate) fn roll_back(
         );
         return Err(ControlError::new(GrpcCode::FailedPrecondition, message).into());
     };
-    if seen != current.meta.version {
+    if seen_version != current.meta.version {
         return Err(ControlError::new(GrpcCode::Unknown, "update out of sequence").into());
     }
 

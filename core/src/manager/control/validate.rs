@@ -37,15 +37,15 @@ pub(super) fn spec(spec: &ServiceSpec) -> Result<(), Classified<ControlError>> {
         return Err(ControlError::over_limit(message));
     }
 
-    task(&spec.task)?;
+    check_task(&spec.task)?;
     if let Some(update) = &spec.update {
         if spec.mode.is_job() {
             return Err(ControlError::invalid("Jobs may not have an update config").into());
         }
-        update_config(update)?;
+        check_update_config(update)?;
     }
     match &spec.endpoint {
-        Some(spec) => Ok(endpoint(spec)?),
+        Some(spec) => Ok(check_endpoint(spec)?),
         None => Ok(()),
     }
 }
@@ -71,17 +71,17 @@ pub(super) fn name(name: &str) -> Result<(), ControlError> {
     Ok(())
 }
 
-fn task(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
-    resources(&spec.resources.limits)?;
-    resources(&spec.resources.reservations)?;
+fn check_task(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
+    check_resources(&spec.resources.limits)?;
+    check_resources(&spec.resources.reservations)?;
     // The plain error of the parser, without a code of its own.
     constraint::parse_all(&spec.placement.constraints)
         .map_err(|error| ControlError::new(GrpcCode::Unknown, error.to_string()))?;
     data_object::check_targets(spec)?;
-    container(spec)
+    check_container(spec)
 }
 
-fn resources(amounts: &ResourceAmounts) -> Result<(), ControlError> {
+fn check_resources(amounts: &ResourceAmounts) -> Result<(), ControlError> {
     if amounts.cpu_nano != 0 && amounts.cpu_nano < CPU_NANO_MIN {
         let value = go_float(amounts.cpu_nano);
         let message = format!("invalid cpu value {value}: Must be at least 0.001");
@@ -118,7 +118,7 @@ fn go_float(nano: i64) -> String {
     format!("{sign}{first_digit}{point}{fraction}e-{exponent:02}")
 }
 
-fn container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
+fn check_container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
     let container =
         validate_templates(&spec.container).map_err(|why| why.map(ControlError::invalid))?;
 
@@ -144,12 +144,12 @@ fn container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
     }
 
     if let Some(health) = &container.healthcheck {
-        health_config(health)?;
+        check_health_config(health)?;
     }
     Ok(())
 }
 
-fn health_config(health: &HealthConfig) -> Result<(), ControlError> {
+fn check_health_config(health: &HealthConfig) -> Result<(), ControlError> {
     let durations = [
         ("Interval", health.interval_ns),
         ("Timeout", health.timeout_ns),
@@ -165,7 +165,7 @@ fn health_config(health: &HealthConfig) -> Result<(), ControlError> {
     Ok(())
 }
 
-fn update_config(config: &UpdateConfig) -> Result<(), ControlError> {
+fn check_update_config(config: &UpdateConfig) -> Result<(), ControlError> {
     if (0.0..=1.0).contains(&config.max_failure_ratio) {
         return Ok(());
     }
@@ -173,7 +173,7 @@ fn update_config(config: &UpdateConfig) -> Result<(), ControlError> {
     Err(ControlError::invalid(message))
 }
 
-fn endpoint(spec: &EndpointSpec) -> Result<(), ControlError> {
+fn check_endpoint(spec: &EndpointSpec) -> Result<(), ControlError> {
     let has_ingress = spec
         .ports
         .iter()

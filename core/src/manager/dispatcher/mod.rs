@@ -84,6 +84,7 @@ impl Dispatcher {
         }
     }
 
+    /// Queues the change of a task for the next assignments that its node is sent.
     fn task_changed(&mut self, context: &mut Context, delta: &Delta<Task>) {
         match delta {
             Delta::Created(task) => {
@@ -166,12 +167,12 @@ impl Dispatcher {
     /// Starts the timeout of a node that went silent. The managers only notice missing heartbeats.
     /// `round_trip_ns` is the extra latency of its link.
     pub fn lose(&mut self, context: &mut Context, node: NodeId, round_trip_ns: u64) {
-        self.miss(context, node, round_trip_ns);
+        self.start_heartbeat_timeout(context, node, round_trip_ns);
     }
 
     /// Starts the timeout of a silent node like [`Self::lose`], and returns when the node sends the
     /// heartbeat that fails.
-    pub(crate) fn miss(
+    pub(crate) fn start_heartbeat_timeout(
         &mut self,
         context: &mut Context,
         node: NodeId,

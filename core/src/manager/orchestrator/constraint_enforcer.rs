@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use super::task::{new_task, node_meets, parse_constraints, restart_policy};
+use super::task::{NO_SLOT, new_task, node_meets, parse_constraints, restart_policy};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
@@ -111,11 +111,11 @@ fn is_checked_before_description(context: &mut Context, task: &Task) -> bool {
 
 /// Creates the tasks that a new node gets only because it has no description yet, as for
 /// `node.hostname!=NAME`.
-fn create_misplaced(context: &mut Context, bare: &Node) -> Vec<Arc<Task>> {
+fn create_misplaced(context: &mut Context, undescribed_node: &Node) -> Vec<Arc<Task>> {
     let store = &mut context.store;
     let now = context.now;
     let Some(node) = store
-        .node(bare.id)
+        .node(undescribed_node.id)
         .filter(|node| node.spec.availability == Availability::Active)
     else {
         return Vec::new();
@@ -124,11 +124,19 @@ fn create_misplaced(context: &mut Context, bare: &Node) -> Vec<Arc<Task>> {
     let services = store.services().filter(|service| {
         let constraints = parse_constraints(&service.spec.task.placement.constraints);
         service.spec.mode == ServiceMode::Global
-            && node_meets(&constraints, bare, &context.ids)
+            && node_meets(&constraints, undescribed_node, &context.ids)
             && !node_meets(&constraints, node, &context.ids)
     });
     let tasks: Vec<Task> = services
-        .map(|service| new_task(store.cluster(), service, 0, Some(bare.id), now))
+        .map(|service| {
+            new_task(
+                store.cluster(),
+                service,
+                NO_SLOT,
+                Some(undescribed_node.id),
+                now,
+            )
+        })
         .collect();
 
     let mut ids = Vec::new();
@@ -196,7 +204,7 @@ fn order_tasks(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
         });
     }
 
-    // With a seed, a lot stands for the random ID of each task.
+    // With a seed, a random number (a lot) stands for the random ID of each task.
     let ids: Vec<u32> = tasks.iter().map(|task| task.id.0).collect();
     let lots = context
         .is_seeded()
@@ -288,7 +296,8 @@ fn counted_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
     tasks
 }
 
-/// The tasks that a node has to reject.
+/// Returns the tasks that a node has to reject. Notes an incident for each task that loses its
+/// resources to a completed job.
 fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
     let tasks = counted_tasks(context, node);
     let store = &context.store;

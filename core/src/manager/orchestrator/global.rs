@@ -12,7 +12,7 @@ use super::dirty::is_task_dirty;
 use super::restart::RestartSupervisor;
 use super::service::remove_tasks_of_service;
 use super::slot::{Slot, updatable_tasks};
-use super::task::{is_invalid_node, new_task, node_meets, parse_constraints, shut_down};
+use super::task::{NO_SLOT, is_invalid_node, new_task, node_meets, parse_constraints, shut_down};
 use super::task_init::check_tasks;
 use super::update::{SlotOrder, UpdateSupervisor};
 use crate::base::collections::{BTreeMap, BTreeSet};
@@ -160,7 +160,7 @@ impl GlobalOrchestrator {
             } else if node.spec.availability == Availability::Pause {
                 // Tasks on a paused node are left alone.
             } else if tasks.is_empty() {
-                let task = new_task(&cluster, service, 0, Some(node.id), now);
+                let task = new_task(&cluster, service, NO_SLOT, Some(node.id), now);
                 batch.update(|tx| tx.create_task(task));
             } else {
                 let key = SlotKey::Node(node.id);
@@ -234,7 +234,7 @@ impl GlobalOrchestrator {
             }
         }
         if !keeps_one {
-            let task = new_task(cluster, service, 0, Some(node.id), tx.now());
+            let task = new_task(cluster, service, NO_SLOT, Some(node.id), tx.now());
             tx.create_task(task);
         }
     }

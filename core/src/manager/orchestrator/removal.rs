@@ -37,24 +37,24 @@ impl ScaleDown<'_> {
         };
 
         // The last slot that stays is on one of the nodes that keep the most.
-        let kept = count_on(other_node, &self.slots[..self.kept_count]);
-        let count = count_on(node, self.slots);
+        let kept_per_node = count_on(other_node, &self.slots[..self.kept_count]);
+        let count_on_node = count_on(node, self.slots);
         let hostname = self.hostname(node);
         let other_hostname = self.hostname(other_node);
         let other_task = self.store.task_name(&last_kept.tasks[0]);
 
-        let mut reason = if count_on(node, &self.slots[..=index]) > kept {
-            let why = message::fullest_node(hostname, count, kept);
+        let mut reason = if count_on(node, &self.slots[..=index]) > kept_per_node {
+            let why = message::fullest_node(hostname, count_on_node, kept_per_node);
             PlacementReason::new(PlacementRule::FullestNode, why)
         } else if last_kept.is_running() && !removed.is_running() {
-            let why = message::not_running(hostname, other_hostname, kept, &other_task);
+            let why = message::not_running(hostname, other_hostname, kept_per_node, &other_task);
             PlacementReason::new(PlacementRule::NotRunning, why)
         } else {
-            let why = message::higher_slot(hostname, other_hostname, kept, &other_task);
+            let why = message::higher_slot(hostname, other_hostname, kept_per_node, &other_task);
             PlacementReason::new(PlacementRule::HigherSlot, why)
         };
 
-        if count > 1 {
+        if count_on_node > 1 {
             reason.details.push(message::order_on_node());
         }
         if !self.service.spec.task.placement.preferences.is_empty() {

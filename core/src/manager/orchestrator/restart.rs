@@ -81,6 +81,7 @@ impl RestartSupervisor {
         service: &Service,
         task: &Task,
     ) {
+        // A task whose own start is still delayed is restarted after that delay.
         if let Some(delay) = self.delays.get_mut(task.id.0) {
             delay.restart_when_over = true;
             return;

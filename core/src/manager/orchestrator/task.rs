@@ -13,6 +13,9 @@ use crate::state::store::{Store, Transaction};
 
 const MESSAGE_CREATED: Text = Text::constant("created");
 
+/// The slot of the tasks of global services and global jobs, which belong to a node instead.
+pub(super) const NO_SLOT: u64 = 0;
+
 /// Creates a task of a service, in a slot or on a node.
 #[inline]
 pub fn new_task(
@@ -30,6 +33,7 @@ pub fn new_task(
         })
     });
 
+    // The store assigns the real ID.
     let mut task = Task::new(TaskId(0), Arc::clone(&spec.task));
     task.form = service.form;
     task.spec_version = Some(service.spec_version);

@@ -201,6 +201,7 @@ enum DecisionResult {
     Missing,
 }
 
+/// Applies a decision to the stored task, unless the store has changed in a way that rules it out.
 fn write(
     tx: &mut Transaction<'_>,
     view: &SchedulerView,

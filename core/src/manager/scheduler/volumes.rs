@@ -76,6 +76,7 @@ impl VolumeSet {
         self.is_usable(id, mount, node).then_some(id)
     }
 
+    /// Whether the availability, scope, sharing and topology of a volume allow a mount on a node.
     fn is_usable(&self, id: VolumeId, mount: &Mount, node: &Node) -> bool {
         let Some(info) = self.volumes.get(&id) else {
             return false;

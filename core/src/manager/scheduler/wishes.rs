@@ -25,7 +25,8 @@ pub(super) struct Wishes {
 }
 
 impl Wishes {
-    /// None if no task of the group has a wish.
+    /// Looks up the wished node of each task in a group. Returns `None` if no task has a wish for
+    /// one of the ready `nodes`.
     pub(super) fn new(
         chance: &Chance,
         view: &SchedulerView,

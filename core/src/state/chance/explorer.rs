@@ -184,6 +184,7 @@ impl Explorer {
         let count = count.min(items.len());
         let comparison_count = count.saturating_mul(count).saturating_mul(items.len());
         if comparison_count > COMPARISON_COUNT_MAX {
+            // Finding the equivalent items would take too long, so every item is an option.
             for place in 0..count {
                 items.swap(place, place + self.tape.decide_in_part(items.len() - place));
             }
@@ -264,7 +265,7 @@ impl Explorer {
         let managers_differ = self.symmetry.managers_differ;
         self.tape.with_priority(DrawPriority::Last, |tape| {
             self.pace
-                .manager(tape, node, answering, silent, managers_differ)
+                .choose_manager(tape, node, answering, silent, managers_differ)
         })
     }
 

@@ -141,6 +141,7 @@ impl Pace {
         managers_differ: bool,
     ) -> u64 {
         let is_late = match kind {
+            // Each manager ticks at a phase of its own, so that votes are not split.
             ChoiceKind::TickPhase => {
                 return most_ns.saturating_sub(u64::from(node.0 % PHASE_COUNT) * PHASE_GAP_NS);
             }
@@ -200,7 +201,7 @@ impl Pace {
     }
 
     /// Decides which manager a worker tries next. `answering` ends with the leader.
-    pub(super) fn manager(
+    pub(super) fn choose_manager(
         &mut self,
         tape: &mut Tape,
         node: NodeId,
@@ -210,7 +211,8 @@ impl Pace {
     ) -> Option<NodeId> {
         if let Some(silent) = silent {
             self.has_bystander = true;
-            // Random draws would take half of the workers for unlucky, so only a script does.
+            // At most one worker is unlucky: it picks the silent manager whenever it can. Only a
+            // script chooses that, because a random draw would do so half of the time.
             if self.unlucky.is_none() && tape.decide_by_script(2) == 1 {
                 self.unlucky = Some(node);
             }

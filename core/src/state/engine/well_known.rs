@@ -181,6 +181,8 @@ pub(crate) struct WellKnownImage {
 }
 
 impl WellKnownImage {
+    /// Builds an image from its entry in the file, with the variants that fail for a missing
+    /// variable and for data that is mounted at an outdated path.
     fn new(name: &'static str, file: &'static WellKnownFile) -> Self {
         let typical = file.typical.as_ref();
         let running = typical.map(|it| it.running_image(file.port));

@@ -10,7 +10,7 @@ use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, TaskId};
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::task::{
-    is_invalid_node, new_task, node_meets, parse_constraints, shut_down,
+    NO_SLOT, is_invalid_node, new_task, node_meets, parse_constraints, shut_down,
 };
 use crate::state::context::Context;
 use crate::state::model::{Availability, NodeState, Service, Task, TaskState};
@@ -99,7 +99,7 @@ pub(super) fn reconcile_with(
     let cluster = Arc::clone(context.store.cluster());
     let mut batch = context.store.batch(now);
     for node in nodes_without_task {
-        let mut task = new_task(&cluster, service, 0, Some(node), now);
+        let mut task = new_task(&cluster, service, NO_SLOT, Some(node), now);
         task.desired_state = TaskState::Complete;
         batch.update(|tx| tx.create_task(task));
     }

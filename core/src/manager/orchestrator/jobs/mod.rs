@@ -112,6 +112,8 @@ impl JobsOrchestrator {
         self.settled.remove(&job.id);
     }
 
+    /// Reconciles a service if it is a job. A replicated job is skipped while its inputs are those
+    /// of an earlier reconciliation that changed nothing.
     fn reconcile(&mut self, context: &mut Context, id: ServiceId) {
         let Some(service) = context.store.service(id).cloned() else {
             return;

@@ -67,11 +67,12 @@ pub(super) fn reconcile_with(
     };
     let open = OpenJobTasks::collect(&context.store, service);
 
-    let possible_count = max_concurrent.wrapping_sub(open.active_count);
-    let allowed_count = total_completions
+    // As upstream, the subtractions wrap around, and an excessive result reveals the underflow.
+    let concurrency_left = max_concurrent.wrapping_sub(open.active_count);
+    let completions_left = total_completions
         .wrapping_sub(done_count)
         .wrapping_sub(open.active_count);
-    let new_count = possible_count.min(allowed_count);
+    let new_count = concurrency_left.min(completions_left);
     if new_count > total_completions {
         return Err(Underflow(new_count));
     }

@@ -21,7 +21,7 @@ pub enum SlotOrder {
 }
 
 /// Orders the slots of an update. Nothing else decides this order.
-pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: SlotOrder) {
+pub(super) fn order_slots(context: &mut Context, slots: &mut [Slot], order: SlotOrder) {
     if order == SlotOrder::Given {
         return;
     }

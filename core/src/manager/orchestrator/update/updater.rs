@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::UpdaterState;
-use super::order::{SlotOrder, hand_out_order};
+use super::order::{SlotOrder, order_slots};
 use super::status::{self, Consequence};
 use super::worker::{self, Worker};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap, VecDeque};
@@ -154,7 +154,7 @@ impl Updater {
         if state.is_none() {
             status::start(context, service.id);
         }
-        hand_out_order(context, &mut dirty, order);
+        order_slots(context, &mut dirty, order);
         Some(Self::new(service, dirty, resumed))
     }
 
@@ -162,7 +162,7 @@ impl Updater {
     fn new(service: &Arc<Service>, dirty: Vec<Slot>, resumed: Vec<Worker>) -> Self {
         let config = effective_config(service);
         let dirty_count = dirty.len() + resumed.len();
-        // More workers than slots would stay idle.
+        // A parallelism of 0 means no limit. More workers than slots would stay idle.
         let worker_count = match usize::try_from(config.parallelism) {
             Ok(0) | Err(_) => dirty_count,
             Ok(parallelism) => parallelism.min(dirty_count).max(resumed.len()),
@@ -354,7 +354,7 @@ impl Updater {
         let is_freed = !self.queue.is_empty()
             && self.config.delay_ns == 0
             && !created.is_counted
-            && self.may_go_on(restart, &self.workers[index]);
+            && self.can_advance(restart, &self.workers[index]);
         is_freed.then_some(index)
     }
 
@@ -377,19 +377,24 @@ impl Updater {
             return next_at.is_some_and(|at| at < context.now + SECOND);
         }
 
+        self.draw_slot_race(context, failed, is_first)
+    }
+
+    /// Decides [`Self::wins_slot`] in a run that follows no recording.
+    fn draw_slot_race(&self, context: &mut Context, failed: &Task, is_first: bool) -> bool {
         let (race, usually_wins) = match (self.workers.len(), is_first) {
             (1, _) => (&race::NEXT_SLOT_OF_ONE, false),
             (_, true) => (&race::NEXT_SLOT_OF_SEVERAL, true),
-            _ => (&race::FURTHER_SLOT, false),
+            (_, false) => (&race::FURTHER_SLOT, false),
         };
         let (mut chooser, _) = context.chooser();
-        let is_upset = chooser.is_upset(
+        let has_rare_outcome = chooser.is_upset(
             race,
             ChoiceSubject::Task(failed),
             failed.id.0,
             RaceImpact::Deciding,
         );
-        if is_upset {
+        if has_rare_outcome {
             !usually_wins
         } else {
             usually_wins
@@ -549,7 +554,7 @@ impl Updater {
     fn run_worker(&mut self, context: &mut Context, restart: &mut RestartSupervisor, index: usize) {
         loop {
             let worker = std::mem::take(&mut self.workers[index]);
-            if !self.may_go_on(restart, &worker) {
+            if !self.can_advance(restart, &worker) {
                 if let Some(task) = worker.task() {
                     self.waiting.insert(task, index);
                     restart.watch(task, self.service.id);
@@ -570,7 +575,7 @@ impl Updater {
                     self.begin(context, restart, slot)
                 }
                 Worker::Replacing { task, slot } => {
-                    self.arrived(context, task, &slot);
+                    self.on_replacement_arrived(context, task, &slot);
                     Worker::Idle
                 }
                 Worker::Keeping { .. } | Worker::Resting { .. } => Worker::Idle,
@@ -578,14 +583,14 @@ impl Updater {
 
             // A worker that is done with its slot waits for the update delay.
             self.workers[index] = match next {
-                Worker::Idle => self.rest(context, index),
+                Worker::Idle => self.start_update_delay(context, index),
                 next => next,
             };
         }
     }
 
     /// Whether what a worker waits for has happened.
-    fn may_go_on(&self, restart: &RestartSupervisor, worker: &Worker) -> bool {
+    fn can_advance(&self, restart: &RestartSupervisor, worker: &Worker) -> bool {
         match worker {
             Worker::Idle => true,
             Worker::Keeping { task } => !restart.is_delayed(*task),
@@ -612,7 +617,7 @@ impl Updater {
     }
 
     /// Handles a new task that is running or has ended.
-    fn arrived(&mut self, context: &mut Context, task: TaskId, slot: &Slot) {
+    fn on_replacement_arrived(&mut self, context: &mut Context, task: TaskId, slot: &Slot) {
         let Some(created) = self.created.get_mut(&task) else {
             return;
         };
@@ -625,7 +630,7 @@ impl Updater {
 
     /// Starts the delay after a slot. It also applies after the last one. Without a delay, the
     /// worker of a tolerated failure still waits for the other events of this moment.
-    fn rest(&self, context: &mut Context, index: usize) -> Worker {
+    fn start_update_delay(&self, context: &mut Context, index: usize) -> Worker {
         let has_tolerated_failure = || self.tolerated.iter().any(|failure| failure.worker == index);
         if self.config.delay_ns == 0 && !has_tolerated_failure() {
             return Worker::Idle;

@@ -261,6 +261,7 @@ impl Contest {
         reason
     }
 
+    /// Finds the rule by which a rival has lost, from its own load and that of the winner.
     fn compare_nodes(&self, rival: &Contestant) -> RivalNode {
         let winner = self.winner();
         let name = &rival.hostname;

@@ -72,7 +72,7 @@ impl<'r> Recorder<'r> {
     }
 
     /// Notes the state of all nodes. `group_ends` adds what the rest of the batch does to them.
-    fn contest(&self, placing: &Placing<'_>) -> Option<Contest> {
+    fn build_contest(&self, placing: &Placing<'_>) -> Option<Contest> {
         let view = placing.view;
         let keys = Keys::new(view, placing.task, self.now);
         let spreads = spreads_of(placing.task);
@@ -153,13 +153,14 @@ impl<'r> Recorder<'r> {
             .collect()
     }
 
-    /// All nodes that pass, candidates first.
-    fn ranked(&self, placing: &Placing<'_>) -> Vec<Ranked> {
+    /// Lists the nodes that pass the filters: candidates first, then by load and rank. The rank
+    /// is a node's position in `placing.ranked`, so it both breaks ties and identifies the node.
+    fn ranking(&self, placing: &Placing<'_>) -> Vec<Ranked> {
         // For a task placed on its own, every node that passes is a candidate.
         let all_are_candidates = placing.candidates.is_empty();
         let keys = Keys::new(placing.view, placing.task, self.now);
 
-        let mut ranked: Vec<Ranked> = Vec::new();
+        let mut ranking: Vec<Ranked> = Vec::new();
         for (rank, &node) in placing.ranked.iter().enumerate() {
             let Some(info) = placing.view.node(node) else {
                 continue;
@@ -175,7 +176,7 @@ impl<'r> Recorder<'r> {
                     .candidates
                     .iter()
                     .any(|candidate| candidate.rank() == key.rank());
-            ranked.push(Ranked {
+            ranking.push(Ranked {
                 node,
                 hostname: info.node.hostname().to_owned(),
                 failures: key.failures(),
@@ -187,11 +188,11 @@ impl<'r> Recorder<'r> {
             });
         }
 
-        ranked.order_by_key(|node| {
+        ranking.order_by_key(|node| {
             let load = (node.failures, node.service_tasks, node.active_tasks);
             (!node.is_candidate, load, node.rank)
         });
-        ranked
+        ranking
     }
 }
 
@@ -253,7 +254,7 @@ impl Observer for Recorder<'_> {
         }
 
         self.service = placing.task.service_id;
-        self.contest = self.contest(placing);
+        self.contest = self.build_contest(placing);
         for &branch in &self.open {
             self.branches[branch].has_task = true;
         }
@@ -271,7 +272,7 @@ impl Observer for Recorder<'_> {
             task: self.task,
             verdict,
             matrix: self.matrix(placing.view, placing.pipeline, placing.ranked),
-            ranking: self.ranked(placing),
+            ranking: self.ranking(placing),
             branches: self.branches.clone(),
             remedies: Vec::new(),
             fits_without_others: true,

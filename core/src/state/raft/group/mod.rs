@@ -354,6 +354,7 @@ impl Group {
     }
 
     /// Appends an entry to the log of a leader and replicates it. Messages stay in the outbox.
+    /// Returns the entry's index, or `None` if the member does not run or refuses the proposal.
     fn write(
         &mut self,
         id: MemberId,
@@ -539,7 +540,8 @@ impl Group {
         if let Some(seat) = self.seats.get_mut(&id)
             && seat.member.voters.len() == 1
         {
-            seat.member.campaign(false);
+            let is_transfer = false;
+            seat.member.campaign(is_transfer);
         }
         self.flush(surroundings);
     }
