@@ -137,7 +137,7 @@ impl Supervisor {
             news.has_network_changed = true;
         }
 
-        // The containers to visit. The value says whether an awaited change has woken the container.
+        // The containers to visit, each with whether an awaited change has woken it.
         let mut due: FlatMap<TaskId, bool> = self
             .take_due(swarm, node_of)
             .into_iter()
