@@ -167,19 +167,3 @@ expect: [{at: end, service: web, running: 2}]";
         drained or down for 1m0s.
     "#]].assert_eq(&report(2, scenario, "--depth 1 --all"));
 }
-
-#[test]
-fn a_counterexample_with_other_operations_than_its_finding_says_so() {
-    let scenario = "cluster: {managers: 1, workers: 2}
-steps:
-- run: docker service create --detach --name web --replicas 3 --publish 80:80 shop:1
-- {at: 10s, run: docker service update --detach --image shop:2 web}";
-    let (out, _) = Project::of(&[("s.yaml", scenario)]).run(
-        "check s.yaml --depth 1 --no-remedies --runs 40 \
-         --set web.update-order=start-first --set web.max-per-node=1",
-    );
-
-    assert!(out.contains("after `maintain manager1`"), "{out}");
-    assert!(out.contains("counterexample is another run:"), "{out}");
-    assert!(out.contains("1. rollback web"), "{out}");
-}

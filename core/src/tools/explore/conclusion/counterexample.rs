@@ -516,8 +516,6 @@ pub(crate) struct FindingDetails {
 }
 
 impl FindingDetails {
-    const PLAIN_HEADING: &str = "The shortest counterexample:";
-
     pub(crate) fn of(counterexample: &Counterexample, requirement: &Requirement) -> Self {
         let heading = match requirement {
             // These findings quote the duration or count of the worst run, so warn that the
@@ -527,23 +525,13 @@ impl FindingDetails {
             | Requirement::Answered { .. } => {
                 "That is the worst run. The shortest counterexample can be milder:"
             }
-            _ => Self::PLAIN_HEADING,
+            _ => "The shortest counterexample:",
         };
         let mut lines = vec![heading.to_owned()];
         lines.extend(counterexample.lines());
         Self {
             odds: counterexample.odds,
             lines,
-        }
-    }
-
-    /// Makes the heading of attached `lines` say that they show another run than their finding,
-    /// unless it does so already.
-    pub(crate) fn note_other_run(lines: &mut [String]) {
-        if let Some(heading) = lines.first_mut()
-            && heading == Self::PLAIN_HEADING
-        {
-            "The shortest counterexample is another run:".clone_into(heading);
         }
     }
 

@@ -9,14 +9,13 @@ use super::likeliest::CounterexampleFinder;
 use super::remedy::RemedyTrial;
 use crate::base::collections::StableSort as _;
 use crate::run::report::certainty::grouped;
-use crate::run::report::finding::RatedFinding;
 use crate::run::report::json::SCHEMA_VERSION;
 use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
 use crate::run::scenario::{FaultKind, Operation, OperationKind};
 use crate::run::simulation::ToleranceDoubt;
 use crate::state::context::Ties;
+use crate::state::message::check;
 use crate::state::message::finding::after_operations;
-use crate::state::message::{Argument, check};
 use crate::tools::explore::conclusion::chains::{self, FindingOrigin};
 use crate::tools::explore::conclusion::counterexample::{Counterexample, FindingDetails};
 use crate::tools::explore::conclusion::report::Extent;
@@ -116,22 +115,9 @@ impl SequenceFindings {
     /// Copies each counterexample and its odds to the findings that violate its requirement.
     pub fn note_odds(&mut self) {
         for finding in self.requirements.iter().filter(|it| !it.is_outline) {
-            let Some(counterexample) = &finding.counterexample else {
-                continue;
-            };
-            let requirement = &finding.requirement;
-            FindingDetails::of(counterexample, requirement).attach(&mut self.verdict, requirement);
-
-            // A finding names the operations of its worst run, which can be other ones.
-            let operations = quote_operations(counterexample.operations());
-            let is_of_other_run = |rated: &RatedFinding| match rated.message.arg("operations") {
-                Some(Argument::Text(named)) => {
-                    requirement.is_violated_by(rated) && *named != operations
-                }
-                _ => false,
-            };
-            for review in self.verdict.reviews(&is_of_other_run) {
-                FindingDetails::note_other_run(&mut review.steps);
+            if let Some(counterexample) = &finding.counterexample {
+                FindingDetails::of(counterexample, &finding.requirement)
+                    .attach(&mut self.verdict, &finding.requirement);
             }
         }
     }
@@ -179,15 +165,6 @@ impl SequenceFindings {
             finding.is_outline && leading.iter().any(|it| requirement.is_violated_by(it))
         })
     }
-}
-
-/// Names operations within a sentence, as in "`maintain w1` and then `update web`".
-fn quote_operations<'o>(operations: impl Iterator<Item = &'o Operation>) -> String {
-    let quoted = operations.map(|operation| match operation.kind {
-        OperationKind::Run => format!("`{}`", operation.subject),
-        _ => format!("`{operation}`"),
-    });
-    quoted.collect::<Vec<_>>().join(" and then ")
 }
 
 impl fmt::Display for Coverage {
@@ -502,13 +479,19 @@ impl SequenceBatch {
         )
     }
 
-    /// Names the operations with these indices within a sentence, without their secrets.
+    /// Names operations within a sentence, as in "`maintain w1` and then `update web`".
     fn quoted_operations(&self, path: &[usize]) -> String {
-        let operations: Vec<Operation> = path
-            .iter()
-            .map(|&index| self.space.operations[index].masked(&self.space.scenario.mask))
-            .collect();
-        quote_operations(operations.iter())
+        let quote = |&index: &usize| {
+            let operation = self.space.operations[index].masked(&self.space.scenario.mask);
+            match operation.kind {
+                OperationKind::Run => format!("`{}`", operation.subject),
+                _ => format!("`{operation}`"),
+            }
+        };
+        path.iter()
+            .map(quote)
+            .collect::<Vec<_>>()
+            .join(" and then ")
     }
 
     /// Says why a search that was not interrupted has tested no requirement.
