@@ -33,6 +33,7 @@ impl Stage {
         copy.type_line(on, &line);
         let follows_output = copy.await_output(process, self.swarm.kernel.now);
 
+        // `error` says why the output is no valid answer. A program's failure takes precedence.
         let mut error = copy.lines.captured_program_failure().map(|failure| {
             let first_line = failure.stderr.lines().next();
             first_line.unwrap_or(&failure.error).to_owned()
@@ -45,6 +46,7 @@ impl Stage {
             }
             output
         } else {
+            // The command still runs, which is fine only for one like `docker service logs -f`.
             if error.is_none() && !follows_output {
                 error = Some("the command does not end".to_owned());
             }
@@ -109,6 +111,7 @@ impl Stage {
         };
 
         self.swarm.enter_home(terminal.node);
+        // Move the clock from one poll to the next, without processing the events in between.
         for wait in &mut terminal.waits {
             loop {
                 match wait.poll(&mut self.swarm) {

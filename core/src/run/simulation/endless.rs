@@ -81,7 +81,7 @@ fn restarts_forever(context: &Context, task: TaskId) -> bool {
 
     // A process with mounts leaves its data behind when its loop moves on to another node.
     lacks_image_everywhere(context, spec)
-        || spec.container.mounts.is_empty() && exits_everywhere(context, spec)
+        || (spec.container.mounts.is_empty() && exits_everywhere(context, spec))
 }
 
 /// Ends a run early if only endless restart loops are left.

@@ -145,6 +145,9 @@ impl Simulation {
     }
 
     /// Says which node a real swarm favours in a tie. Returns `None` if the odds are equal.
+    ///
+    /// The scheduler iterates over a Go map of the nodes, and the tied nodes that come first win. A
+    /// small map has only a few iteration orders, all equally likely, so the wins can be counted.
     fn real_odds(&self, tie: &NodeTie, at: SimTime) -> Option<Message> {
         let Some(orders) = self.node_map_at(at).and_then(|it| it.possible_ranges()) else {
             return Some(reason::unknown_favourite());

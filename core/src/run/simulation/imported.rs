@@ -59,8 +59,8 @@ pub(super) fn configure(cluster: &mut Cluster, snapshot: &ImportedState) {
     founding.data_path_port = snapshot.data_path_port.unwrap_or(founding.data_path_port);
 }
 
-/// Gives the services, which have just been created, their past. Returns their tasks, the oldest of
-/// a slot first. `nodes` are the joined ones, in the order of the scenario.
+/// Restores the imported history of the services, which have just been created. Returns their
+/// tasks, the oldest of a slot first. `nodes` are the joined ones, in the order of the scenario.
 pub(super) fn restore(
     context: &mut Context,
     scenario: &Scenario,
@@ -133,26 +133,29 @@ fn listed_tasks(
 fn write_service_history(
     context: &mut Context,
     service: &Service,
-    past: &ImportedService,
-    specs: &[Arc<ServiceSpec>],
+    imported: &ImportedService,
+    earlier_specs: &[Arc<ServiceSpec>],
 ) {
     let now = context.now;
     let Ok(()) = context.store.update(now, |tx| {
         tx.update_service(service.id, |stored| {
-            if let Some(previous) = past.previous_spec.and_then(|index| specs.get(index)) {
+            if let Some(previous) = imported
+                .previous_spec
+                .and_then(|index| earlier_specs.get(index))
+            {
                 stored.previous_spec = Some(Arc::clone(previous));
                 stored.previous_spec_version = Some(Version::default());
                 stored.spec_version = service.meta.version;
             }
 
-            stored.update_status = past.update.map(|state| update_status(state, now));
+            stored.update_status = imported.update.map(|state| update_status(state, now));
 
             if let Some(spec) = &service.spec.endpoint
-                && !past.ports.is_empty()
+                && !imported.ports.is_empty()
             {
                 stored.endpoint = Some(Arc::new(Endpoint {
                     spec: Arc::clone(spec),
-                    ports: past.ports.iter().map(api::Port::to_model).collect(),
+                    ports: imported.ports.iter().map(api::Port::to_model).collect(),
                     virtual_ips: Vec::new(),
                 }));
             }
@@ -218,6 +221,8 @@ impl Restorer<'_> {
         }
     }
 
+    /// Restores what the snapshot says about one service: its earlier specs, its update, its
+    /// failures and its tasks.
     fn restore_service(
         &mut self,
         context: &mut Context,
@@ -228,11 +233,11 @@ impl Restorer<'_> {
             return;
         };
         self.note_platforms(&service.spec.task);
-        let Some(past) = snapshot.services.get(&spec.name) else {
+        let Some(imported) = snapshot.services.get(&spec.name) else {
             return;
         };
 
-        let earlier_specs: Vec<_> = past
+        let earlier_specs: Vec<_> = imported
             .specs
             .iter()
             .map(|patch| match patch.applied_to(spec) {
@@ -240,16 +245,18 @@ impl Restorer<'_> {
                 Err(_) => Arc::clone(&service.spec),
             })
             .collect();
-        write_service_history(context, &service, past, &earlier_specs);
+        write_service_history(context, &service, imported, &earlier_specs);
 
         for earlier in &earlier_specs {
             self.note_platforms(&earlier.task);
         }
-        if !past.unsure.is_empty() {
-            self.observed.unsure.insert(service.id, past.unsure.clone());
+        if !imported.unsure.is_empty() {
+            self.observed
+                .unsure
+                .insert(service.id, imported.unsure.clone());
         }
-        self.note_failures(&service, past, &earlier_specs);
-        self.note_tasks(&service, past, &earlier_specs);
+        self.note_failures(&service, imported, &earlier_specs);
+        self.note_tasks(&service, imported, &earlier_specs);
     }
 
     /// Notes the platforms of an image that a spec names by its digest.
@@ -307,15 +314,15 @@ impl Restorer<'_> {
     fn note_tasks(
         &mut self,
         service: &Service,
-        past: &ImportedService,
-        specs: &[Arc<ServiceSpec>],
+        imported: &ImportedService,
+        earlier_specs: &[Arc<ServiceSpec>],
     ) {
         let mut is_unfinished = matches!(
-            past.update,
+            imported.update,
             Some(UpdateState::Updating | UpdateState::RollbackStarted)
         );
 
-        for task in &past.tasks {
+        for task in &imported.tasks {
             let node = task.node.as_ref().and_then(|name| self.node_named(name));
             let needs_node = task.node.is_some() || service.spec.mode.is_of_nodes();
             if needs_node && node.is_none() {
@@ -324,19 +331,22 @@ impl Restorer<'_> {
 
             let is_starting = task.desired_state() <= TaskState::Complete
                 && (TaskState::Assigned..TaskState::Running).contains(&task.state);
-            is_unfinished |= is_starting && past.failures.is_empty();
+            is_unfinished |= is_starting && imported.failures.is_empty();
 
-            let old = OldTask::new(service, task.slot, node, task.state);
+            let defaults = OldTask::new(service, task.slot, node, task.state);
             self.tasks.push(OldTask {
                 desired_state: match task.desired_state() {
-                    TaskState::Running => old.desired_state,
+                    TaskState::Running => defaults.desired_state,
                     desired => desired,
                 },
-                spec: task.spec.and_then(|index| specs.get(index)).cloned(),
+                spec: task
+                    .spec
+                    .and_then(|index| earlier_specs.get(index))
+                    .cloned(),
                 error: task.error.clone(),
                 exit_code: task.exit_code,
                 is_expired: task.expired,
-                ..old
+                ..defaults
             });
         }
 

@@ -186,7 +186,8 @@ impl Lines {
         self.captured.as_mut()?.output.take()
     }
 
-    /// Ends a command. `missing_files` are the files that it tried to read and that do not exist.
+    /// Ends a command, and records it as failed unless its result is the expected one.
+    /// `missing_files` are the files that it tried to read and that do not exist.
     pub(super) fn end(
         &mut self,
         process: u32,
@@ -203,14 +204,16 @@ impl Lines {
             return;
         };
 
-        // The failure of an earlier program counts if the result of the last one hides it.
+        // Report the failure of an earlier program instead, if the last one has succeeded or has
+        // failed less severely.
         let hidden_failure = running
             .program_failure
             .take()
             .filter(|earlier| outcome.exit_code == 0 || earlier.failure > outcome.failure);
         let outcome = hidden_failure.as_deref().unwrap_or(outcome);
         let has_failed = outcome.exit_code != 0;
-        if has_failed == running.expects_failure && !is_not_simulated(outcome) {
+        let is_as_expected = has_failed == running.expects_failure;
+        if is_as_expected && !is_not_simulated(outcome) {
             return;
         }
 

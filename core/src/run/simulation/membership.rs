@@ -107,7 +107,7 @@ impl Stage {
 
     /// Whether a call is handled by the engine itself rather than by the managers: it changes the
     /// swarm membership, or the node has been removed from the swarm.
-    pub(super) fn is_about_machines(&self, node: NodeId, call: &ParsedCall) -> bool {
+    pub(super) fn is_handled_by_engine(&self, node: NodeId, call: &ParsedCall) -> bool {
         let is_request = |request: &Arc<Request>| request.membership().is_some();
         self.swarm.kernel.store.node(node).is_none()
             || call.membership().is_some()
@@ -202,7 +202,7 @@ impl Stage {
             ));
         }
 
-        let founding = founding(command)?;
+        let founding = parse_swarm_settings(command)?;
         let addresses = SwarmAddresses {
             listen: command.listen_addr.as_deref(),
             advertise: command.advertise_addr.as_deref(),
@@ -404,7 +404,7 @@ impl Stage {
             .map_err(JoinFailure::Invalid)?;
         let ca_digest = ca_digest_in(&command.token).map_err(JoinFailure::Invalid)?;
 
-        let manager = self.manager_at(machine, &command.remote)?;
+        let manager = self.connect_to_manager(machine, &command.remote)?;
         if !self.swarm.can_act() && !self.has_new_manager() {
             return Err(JoinFailure::Refused(ControlError::no_leader().to_string()));
         }
@@ -467,7 +467,8 @@ impl Stage {
             && nodes.any(|it| it.role == NodeRole::Manager && it.meta.created_at == context.now)
     }
 
-    /// Completes a change of membership. Returns the result if it is not the one known before.
+    /// Completes a change of membership whose time has come. Returns a new result for its command,
+    /// or `None` if the result that was prepared when the change began still applies.
     pub(super) fn complete_membership_change(
         &mut self,
         change: MembershipChange,
@@ -522,8 +523,9 @@ impl Stage {
         })
     }
 
-    /// The manager that answers at the address that a machine wants to join. Enters its swarm.
-    fn manager_at(&mut self, from: Machine, remote: &str) -> Result<NodeId, JoinFailure> {
+    /// Finds the manager that answers at the address that a machine wants to join, and makes the
+    /// swarm at that address the current one.
+    fn connect_to_manager(&mut self, from: Machine, remote: &str) -> Result<NodeId, JoinFailure> {
         let (host, port) = match remote.rsplit_once(':') {
             Some((host, port)) if !host.is_empty() => (host, port.to_owned()),
             _ => (remote, MANAGER_PORT.to_string()),
@@ -653,7 +655,7 @@ fn engine(machines: &Machines, machine: Machine, now: SimTime) -> EngineHandle {
 }
 
 /// The initial settings of a new swarm (moby `daemon/cluster/listen_addr.go`).
-fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
+fn parse_swarm_settings(command: &SwarmInit) -> Result<Founding, Refusal> {
     let mut founding = Founding::default();
     if !command.address_pools.is_empty() {
         let bits = match command.mask_length {
@@ -680,6 +682,7 @@ fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
     }
 
     match u16::try_from(command.data_path_port) {
+        // Zero asks for the default port.
         Ok(0) => {}
         Ok(port @ 1024..=49151) => founding.data_path_port = port,
         _ => {

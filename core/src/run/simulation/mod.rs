@@ -144,7 +144,7 @@ impl Simulation {
         options: &RunOptions,
         explorer: Option<Explorer>,
     ) -> Result<Self, Diagnostics> {
-        let stage = setup::stage(scenario, prepared, options, explorer)?;
+        let stage = setup::build_stage(scenario, prepared, options, explorer)?;
         let history = if options.forget_past {
             History::without_snapshots(stage)
         } else {

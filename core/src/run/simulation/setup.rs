@@ -54,7 +54,7 @@ pub(crate) const BUILT_IN: [(&str, &[&str]); 3] = [
 ];
 
 /// Builds the stage, or returns what in the scenario cannot be simulated.
-pub(super) fn stage(
+pub(super) fn build_stage(
     scenario: &ParsedScenario,
     prepared: &Prepared,
     options: &RunOptions,

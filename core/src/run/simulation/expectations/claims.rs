@@ -183,7 +183,7 @@ fn evaluate_service(stage: &Stage, claim: &ServiceClaim, report: &mut ClaimRepor
     }
 }
 
-/// Compares the parts of a claim about a service that are no numbers of tasks.
+/// Compares the parts of a claim about a service other than its task counts.
 fn evaluate_properties(
     store: &Store,
     service: &Service,
@@ -330,6 +330,7 @@ fn traffic_sums(swarm: &Swarm, claim: &TrafficClaim) -> Option<Sums> {
     })
 }
 
+/// Compares a claim about requests with their counts and latencies so far.
 fn evaluate_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimReport) {
     let Some(sums) = traffic_sums(swarm, claim) else {
         return report.text("client", false, "");

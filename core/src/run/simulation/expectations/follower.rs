@@ -32,7 +32,7 @@ pub(super) struct PlacementFollower {
     due: CopyOnWrite<BTreeSet<(SimTime, TaskId)>>,
     unpowered: FlatSet<NodeId>,
     /// Whether any node may have lost or regained power, which the store does not show.
-    pub(super) doubts_power: bool,
+    pub(super) may_power_have_changed: bool,
     booted: Vec<NodeId>,
 }
 
@@ -101,7 +101,9 @@ impl PlacementFollower {
         }
     }
 
-    /// Returns what has changed since the last call, or `None` if anything may have.
+    /// Returns what has changed since the last call, or `None` if anything may have. `touched` are
+    /// the tasks whose containers may have changed. Also schedules the next recount of each task
+    /// concerned.
     fn take_changes(&mut self, swarm: &mut Swarm, touched: Vec<TaskId>) -> Option<ChangedObjects> {
         let written = swarm.kernel.changed.take_objects();
         let recounted = swarm.take_recounted_tasks();
@@ -114,11 +116,11 @@ impl PlacementFollower {
         let has_same_reach = self.reach.replace(reach) == Some(reach);
         let known_changes = if has_same_reach { written } else { None };
 
-        self.doubts_power |= known_changes.is_none();
+        self.may_power_have_changed |= known_changes.is_none();
         let switched_nodes = self.take_power_changes(swarm);
         let Some(mut changed) = known_changes else {
             for task in store.tasks() {
-                self.await_change(swarm, task);
+                self.schedule_recount(swarm, task);
             }
             return None;
         };
@@ -127,6 +129,7 @@ impl PlacementFollower {
         order_hot(&mut changed.nodes);
         changed.nodes.dedup();
 
+        // A task also counts as changed if its node or its container has, or its recount is due.
         let on_changed_nodes = changed
             .nodes
             .iter()
@@ -143,7 +146,7 @@ impl PlacementFollower {
         changed.tasks.dedup();
 
         for task in changed.tasks.iter().filter_map(|&id| store.task(id)) {
-            self.await_change(swarm, task);
+            self.schedule_recount(swarm, task);
         }
         Some(changed)
     }
@@ -151,7 +154,7 @@ impl PlacementFollower {
     /// Returns the nodes that have lost or regained power since the last call.
     fn take_power_changes(&mut self, swarm: &Swarm) -> Vec<NodeId> {
         let mut nodes = std::mem::take(&mut self.booted);
-        if std::mem::take(&mut self.doubts_power) {
+        if std::mem::take(&mut self.may_power_have_changed) {
             nodes.extend(swarm.kernel.store.nodes().map(|node| node.id));
         }
 
@@ -167,7 +170,7 @@ impl PlacementFollower {
     }
 
     /// Notes when a task has to be counted again without any event.
-    fn await_change(&mut self, swarm: &Swarm, task: &Task) {
+    fn schedule_recount(&mut self, swarm: &Swarm, task: &Task) {
         let now = swarm.kernel.now;
         // The history of availability leaves out jobs, so nothing announces the end of their
         // warm-up.

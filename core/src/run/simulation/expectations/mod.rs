@@ -114,7 +114,7 @@ struct ToleratedViolation {
 #[derive(Clone, Debug, Default)]
 struct WatchedExpectations {
     /// The indexes to evaluate at the next change, in any order and possibly repeated.
-    open: Vec<usize>,
+    dirty: Vec<usize>,
     /// The expectations whose result only depends on one service.
     by_service: FlatMap<ServiceId, ServiceWatch>,
     /// When a container of an expectation's service next changes its state by itself, with the
@@ -127,7 +127,7 @@ struct WatchedExpectations {
     /// Services whose containers their agents may have changed since then.
     suspects: FlatSet<ServiceId>,
     /// Whether something has happened that can concern any service.
-    is_in_doubt: bool,
+    may_any_have_changed: bool,
     /// The version of the store for which the stamps in `by_service` were last compared.
     compared: Option<Version>,
 }
@@ -141,8 +141,9 @@ struct ServiceWatch {
 }
 
 impl ServiceWatch {
-    fn open_into(&mut self, open: &mut Vec<usize>) {
-        open.extend(self.indexes.iter());
+    /// Moves the waiting expectations to `dirty`.
+    fn mark_dirty(&mut self, dirty: &mut Vec<usize>) {
+        dirty.extend(self.indexes.iter());
         self.indexes.clear();
         self.tasks = None;
     }
@@ -150,9 +151,9 @@ impl ServiceWatch {
 
 impl WatchedExpectations {
     /// Evaluates everything at the next change.
-    fn open_all(&mut self) {
+    fn mark_all_dirty(&mut self) {
         for watch in self.by_service.values_mut() {
-            watch.open_into(&mut self.open);
+            watch.mark_dirty(&mut self.dirty);
         }
         self.expiring.clear();
         self.touched.clear();
@@ -169,53 +170,55 @@ impl WatchedExpectations {
 
         for (&service, watch) in &mut self.by_service {
             if watch.tasks != Some(store.tasks_stamp(service)) {
-                watch.open_into(&mut self.open);
+                watch.mark_dirty(&mut self.dirty);
             }
         }
     }
 
     /// Takes the expectations whose result may have changed, in order.
-    fn take_open(&mut self, swarm: &mut Swarm) -> Vec<usize> {
+    fn take_dirty(&mut self, swarm: &mut Swarm) -> Vec<usize> {
         let touched = swarm.take_touched_tasks().into_iter();
         self.suspects
             .extend(touched.filter_map(|task| swarm.kernel.store.task(task)?.service_id));
 
+        // Claims name their services, so `by_service` is out of date once the names change.
         let names = Some(swarm.kernel.store.names_stamp());
         if self.names != names {
             self.names = names;
-            self.open_all();
+            self.mark_all_dirty();
         }
-        if std::mem::take(&mut self.is_in_doubt) {
+        if std::mem::take(&mut self.may_any_have_changed) {
             self.find_changed_services(&swarm.kernel.store);
         }
 
         for service in self.touched.drain(..) {
             self.suspects.remove(&service);
             if let Some(watch) = self.by_service.get_mut(&service) {
-                watch.open_into(&mut self.open);
+                watch.mark_dirty(&mut self.dirty);
             }
         }
 
+        // A container can also change its state merely because time has passed.
         while let Some(&(until, index)) = self.expiring.first()
             && until <= swarm.kernel.now
         {
             self.expiring.pop_first();
-            self.open.push(index);
+            self.dirty.push(index);
         }
 
-        self.open.order();
-        self.open.dedup();
-        std::mem::take(&mut self.open)
+        self.dirty.order();
+        self.dirty.dedup();
+        std::mem::take(&mut self.dirty)
     }
 
     /// Notes on what the result of a claim that was just evaluated depends. Claims other than those
     /// about the numbers of tasks of a whole service are evaluated at every change.
-    fn note(&mut self, swarm: &Swarm, index: usize, claim: &Claim) {
+    fn note_dependencies(&mut self, swarm: &Swarm, index: usize, claim: &Claim) {
         let store = &swarm.kernel.store;
         let claim = match claim.strict() {
             Claim::Service(claim) if claim.node.is_none() && !claim.has_properties() => claim,
             _ => {
-                self.open.push(index);
+                self.dirty.push(index);
                 return;
             }
         };
@@ -294,6 +297,7 @@ impl Expectations {
                 When::End => {}
             }
         }
+        // The earliest comes last, where it can be popped.
         due.order_by(|a, b| b.cmp(a));
 
         Self {
@@ -306,7 +310,7 @@ impl Expectations {
             doubts: FlatSet::new(),
             follower: PlacementFollower::default(),
             watched: WatchedExpectations {
-                open: (0..expectations.len()).collect(),
+                dirty: (0..expectations.len()).collect(),
                 ..WatchedExpectations::default()
             },
         }
@@ -335,13 +339,13 @@ impl Expectations {
         }
 
         match self.list[index].when {
-            When::At(_) | When::Eventually(_) | When::End => self.settle(stage, index),
+            When::At(_) | When::Eventually(_) | When::End => self.decide(stage, index),
             When::Always { to, .. } | When::Within { to, .. } => {
                 let is_period_over = to == Some(at);
                 if is_period_over || self.is_decided_early(stage, index, at) {
-                    self.settle(stage, index);
+                    self.decide(stage, index);
                 }
-                self.watched.open.push(index);
+                self.watched.dirty.push(index);
             }
         }
     }
@@ -349,7 +353,7 @@ impl Expectations {
     /// Whether an `always` fails or a `within` holds, before the end of its period.
     fn is_decided_early(&mut self, stage: &Stage, index: usize, now: SimTime) -> bool {
         let claim_holds = holds(stage, &self.list[index].claim);
-        let counts_as_holding = self.tolerate(index, now, claim_holds, stage);
+        let counts_as_holding = self.apply_tolerance(index, now, claim_holds, stage);
         match self.list[index].when {
             When::Within { .. } => counts_as_holding,
             _ => !counts_as_holding,
@@ -378,7 +382,7 @@ impl Expectations {
         if expectations.evaluated.replace(state) == Some(state) {
             return Vec::new();
         }
-        expectations.watched.take_open(swarm)
+        expectations.watched.take_dirty(swarm)
     }
 
     /// Evaluates the expectations from [`Self::take_invalidated`].
@@ -400,6 +404,7 @@ impl Expectations {
             (When::Always { to, .. }, Fails) => (None, to),
             (When::Eventually(by), Open) => (None, Some(by)),
             (When::Always { from, to } | When::Within { from, to }, Open) => (Some(from), to),
+            // The expectation is decided, or is about a single moment.
             _ => return self.follower.forget(index),
         };
 
@@ -412,54 +417,64 @@ impl Expectations {
         }
         if from == Some(now) {
             // At `from` itself, the claim is evaluated after all events of that moment.
-            self.watched.open.push(index);
+            self.watched.dirty.push(index);
             return;
         }
 
-        let holds = self.holds_watched(stage, index);
-        match (when, outcome) {
-            (_, Fails) if holds => self.stop_failing(index, now),
-            (_, Fails) => self.start_failing(index, now),
-            (When::Eventually(_) | When::Within { .. }, _) if holds => self.settle(stage, index),
-            (When::Always { .. }, _) if !self.tolerate(index, now, holds, stage) => {
-                self.settle(stage, index);
+        let claim_holds = self.evaluate_watched(stage, index);
+        if outcome == Fails {
+            if claim_holds {
+                self.stop_failing(index, now);
+            } else {
+                self.start_failing(index, now);
             }
-            _ => {}
+            return;
+        }
+
+        let is_decided = match when {
+            When::Eventually(_) | When::Within { .. } => claim_holds,
+            When::Always { .. } => !self.apply_tolerance(index, now, claim_holds, stage),
+            When::At(_) | When::End => false,
+        };
+        if is_decided {
+            self.decide(stage, index);
         }
     }
 
     /// Whether the claim of a watched expectation holds. Also notes when it has to be evaluated
     /// again.
-    fn holds_watched(&mut self, stage: &Stage, index: usize) -> bool {
+    fn evaluate_watched(&mut self, stage: &Stage, index: usize) -> bool {
         let expectation = &self.list[index];
         let claim = &expectation.claim;
-        let Some(is_met) = self.follower.holds(stage, index, claim) else {
-            self.watched.note(&stage.swarm, index, claim);
+        let Some(tally_holds) = self.follower.holds(stage, index, claim) else {
+            // The follower keeps no running counts for this claim, so evaluate it from scratch.
+            self.watched.note_dependencies(&stage.swarm, index, claim);
             return holds(stage, claim);
         };
-        self.watched.open.push(index);
+        // Running counts are cheap to compare, so that is done at every change.
+        self.watched.dirty.push(index);
 
         let kernel = &stage.swarm.kernel;
         debug_assert!(
             kernel.store.task_count() > CHECKED_TASK_COUNT_MAX
                 || kernel.queue.next_at() == Some(kernel.now)
-                || is_met == holds(stage, claim),
+                || tally_holds == holds(stage, claim),
             "at {}, the counts for expectation {index} have missed a change",
             kernel.now
         );
 
-        let is_decisive = match (expectation.when, claim) {
+        let would_decide = match (expectation.when, claim) {
             _ if self.judgements[index].outcome != ExpectationOutcome::Open => false,
             (When::Always { .. }, Claim::Tolerant(_)) => false,
-            (When::Always { .. }, _) => !is_met,
-            _ => is_met,
+            (When::Always { .. }, _) => !tally_holds,
+            _ => tally_holds,
         };
         // The history of availability catches up only after the last event of a moment, so count
         // afresh before deciding.
-        if is_decisive {
+        if would_decide {
             holds(stage, claim)
         } else {
-            is_met
+            tally_holds
         }
     }
 
@@ -478,7 +493,7 @@ impl Expectations {
     pub(super) fn note_power_changes(&mut self, event: &Event) {
         match *event {
             Event::NodeBooted { node } => self.follower.note_booted(node),
-            Event::ScenarioStep { .. } => self.follower.doubts_power = true,
+            Event::ScenarioStep { .. } => self.follower.may_power_have_changed = true,
             _ => {}
         }
     }
@@ -495,7 +510,7 @@ impl Expectations {
     pub(super) fn invalidate_store(&mut self) {
         self.evaluated = None;
         self.follower.reach = None;
-        self.watched.open_all();
+        self.watched.mark_all_dirty();
     }
 
     /// Requests an evaluation after changes that only affect containers of these services.
@@ -511,17 +526,17 @@ impl Expectations {
 
     /// Invalidates earlier evaluations, because something is changed from outside.
     pub(super) fn invalidate_all(&mut self) {
-        self.watched.is_in_doubt = true;
-        self.follower.doubts_power = true;
+        self.watched.may_any_have_changed = true;
+        self.follower.may_power_have_changed = true;
         // A tolerance runs out without any change.
-        self.watched.open.extend(self.tolerated.keys());
+        self.watched.dirty.extend(self.tolerated.keys());
     }
 
     /// Ends the run: evaluates everything that is still open.
     pub(super) fn finish(&mut self, stage: &mut Stage) {
         for index in 0..self.list.len() {
             if self.judgements[index].outcome == ExpectationOutcome::Open {
-                self.settle(stage, index);
+                self.decide(stage, index);
             }
             self.stop_failing(index, stage.swarm.kernel.now);
         }
@@ -545,8 +560,9 @@ impl Expectations {
         }
     }
 
-    /// Whether an expectation counts as holding, given whether its claim does.
-    fn tolerate(&mut self, index: usize, now: SimTime, holds: bool, stage: &Stage) -> bool {
+    /// Begins or ends a tolerated violation according to whether the claim `holds`. Returns whether
+    /// the expectation counts as holding: its claim does, or its tolerance has not run out.
+    fn apply_tolerance(&mut self, index: usize, now: SimTime, holds: bool, stage: &Stage) -> bool {
         self.note_election_doubt(index, &stage.swarm);
 
         if holds {
@@ -611,23 +627,25 @@ impl Expectations {
     }
 
     /// Decides an expectation by the current state and records the observed values.
-    fn settle(&mut self, stage: &mut Stage, index: usize) {
+    fn decide(&mut self, stage: &mut Stage, index: usize) {
         let now = stage.swarm.kernel.now;
         let claim = &self.list[index].claim;
         let is_traced = !stage.swarm.kernel.trace.is_off();
-        let (holds, seen) = match stage.excess() {
-            // A run that was stopped has not shown that anything holds.
+        let (claim_holds, seen) = match stage.excess() {
+            // A run that was stopped for exceeding its budget has not shown that anything holds.
             Some((_, why)) => (false, why),
             None if !is_traced && holds(stage, claim) => return self.pass_unrecorded(stage, index),
             None => observe(stage, claim),
         };
 
         // A tolerance that outlasts the period must not hide a misspelt selector.
-        let has_unmatched_selector = !holds && placement::has_unmatched_selector(stage, claim);
-        let holds = self.tolerate(index, now, holds, stage) && !has_unmatched_selector;
-        let since = self.end_tolerated_violation(index).unwrap_or(now);
+        let has_unmatched_selector =
+            !claim_holds && placement::has_unmatched_selector(stage, claim);
+        let passes =
+            self.apply_tolerance(index, now, claim_holds, stage) && !has_unmatched_selector;
+        let failing_since = self.end_tolerated_violation(index).unwrap_or(now);
 
-        let outcome = if holds {
+        let outcome = if passes {
             ExpectationOutcome::Holds
         } else {
             ExpectationOutcome::Fails
@@ -639,13 +657,20 @@ impl Expectations {
             observed: seen.clone(),
             failing_ns: 0,
         };
-        if !holds && matches!(self.list[index].when, When::Always { .. }) {
-            self.start_failing(index, since);
+        if !passes && matches!(self.list[index].when, When::Always { .. }) {
+            self.start_failing(index, failing_since);
         }
 
         let index = u32::try_from(index).expect("the number of expectations is limited");
         let trace = &mut stage.swarm.kernel.trace;
-        trace.record(now, RecordKind::Expectation { index, holds, seen });
+        trace.record(
+            now,
+            RecordKind::Expectation {
+                index,
+                holds: passes,
+                seen,
+            },
+        );
     }
 
     /// Decides that an expectation holds, without its observed values. A search settles hundreds of

@@ -24,8 +24,8 @@ pub(super) fn has_unmatched_selector(stage: &Stage, claim: &Claim) -> bool {
 }
 
 impl PlacementTally {
-    /// Reports whether the claim holds, and what was seen. Only the latter takes longer on a larger
-    /// cluster.
+    /// Reports whether the claim holds, and what was seen. Deciding takes the same time on any
+    /// cluster, but describing what was seen takes longer on a large one.
     pub(super) fn compare(&self, stage: &Stage, report: &mut ClaimReport) {
         let claim = &self.claim;
         if self.lacks_subject() {

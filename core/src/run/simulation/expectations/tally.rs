@@ -29,10 +29,11 @@ pub(super) struct PlacementTally {
     pub(super) related: RelatedServices,
     /// The position of the claim among those with `stays`.
     pub(super) stays_index: Option<usize>,
-    /// The constraints of each selected service, if groups count that could take a task.
+    /// The constraints of each selected service. They are kept only if the claim also counts empty
+    /// groups, to tell which of those could take a task.
     constraints: FlatMap<ServiceId, Vec<String>>,
     /// The services that have each list of constraints. One of them stands for all.
-    constrained: FlatMap<Vec<String>, FlatSet<ServiceId>>,
+    services_by_constraints: FlatMap<Vec<String>, FlatSet<ServiceId>>,
     tasks: BTreeMap<TaskId, TaskShare>,
     /// The tasks without a node are under `None`.
     pub(super) nodes: FlatMap<Option<NodeId>, NodeTally>,
@@ -160,7 +161,7 @@ impl PlacementTally {
             related: RelatedServices::new(store, &claim),
             stays_index: stage.initial_placements.index_of(&claim),
             constraints: FlatMap::new(),
-            constrained: FlatMap::new(),
+            services_by_constraints: FlatMap::new(),
             tasks: BTreeMap::new(),
             nodes: FlatMap::new(),
             group_indexes: BTreeMap::new(),
@@ -256,36 +257,43 @@ impl PlacementTally {
         self.claim.nodes.is_none() || node.is_some_and(|it| self.selected_nodes.contains(it))
     }
 
-    /// Notes whether a service is selected. Returns whether other nodes may be eligible now.
+    /// Notes whether a service is selected, and its constraints. Returns whether that may change
+    /// which nodes are eligible.
     fn observe_service(&mut self, store: &Store, id: ServiceId) -> bool {
         let service = store.service(id);
         let terms = service.map(|it| self.services.index.terms_of_service(it));
         self.services.set(id, terms.unwrap_or_default());
 
-        let new = match service {
+        let new_constraints = match service {
             Some(service) if self.services.contains(id) && self.claim.counts_empty_groups() => {
                 Some(&service.spec.task.placement.constraints)
             }
             _ => None,
         };
-        if new == self.constraints.get(&id) {
+        if new_constraints == self.constraints.get(&id) {
             return false;
         }
 
         // Only the first and the last user of a list of constraints change what is eligible.
         let mut has_changed = false;
-        if let Some(old) = self.constraints.remove(&id)
-            && let Some(users) = self.constrained.get_mut(&old)
+        if let Some(old_constraints) = self.constraints.remove(&id)
+            && let Some(users) = self.services_by_constraints.get_mut(&old_constraints)
         {
             users.remove(&id);
             if users.is_empty() {
-                has_changed = self.constrained.remove(&old).is_some();
+                has_changed = self
+                    .services_by_constraints
+                    .remove(&old_constraints)
+                    .is_some();
             }
         }
-        if let Some(new) = new {
-            has_changed |= !self.constrained.contains_key(new);
-            self.constrained.entry(new.clone()).or_default().insert(id);
-            self.constraints.insert(id, new.clone());
+        if let Some(new_constraints) = new_constraints {
+            has_changed |= !self.services_by_constraints.contains_key(new_constraints);
+            self.services_by_constraints
+                .entry(new_constraints.clone())
+                .or_default()
+                .insert(id);
+            self.constraints.insert(id, new_constraints.clone());
         }
         has_changed
     }
@@ -307,7 +315,7 @@ impl PlacementTally {
 
     /// Whether a node is eligible for any of the selected services.
     fn could_take_task(&self, swarm: &Swarm, node: &Arc<Node>) -> bool {
-        self.constrained
+        self.services_by_constraints
             .values()
             .filter_map(|services| swarm.kernel.store.service(*services.first()?))
             .any(|service| swarm.is_eligible(node, service))
@@ -425,6 +433,7 @@ impl PlacementTally {
             return;
         };
         how.apply(&mut self.summary.grouped_node_count, 1);
+        // Only a claim about each node lists the members of a group, with their results.
         let is_member =
             matches!(how, SumChange::Add) && node.is_selected && self.claim.each_node.is_some();
         let is_within_limits =

@@ -79,8 +79,10 @@ impl Stage {
         Some((stopped_at, message))
     }
 
-    /// Pays for some steps, and for what the swarm has recorded and holds by now.
+    /// Charges the budget for `steps` of work and for the records since the last payment, and
+    /// updates the estimate of the memory that the run holds.
     pub(in crate::run::simulation) fn pay(&mut self, steps: u64) {
+        // The weight is the number of tasks, nodes and standalone containers.
         let weight = self.swarm.weight();
         let context = &mut self.swarm.kernel;
         let account = &mut self.account;

@@ -105,7 +105,8 @@ impl Stage {
         tasks.filter_map(|task| task.service_id).collect()
     }
 
-    /// The services whose containers a step of the scenario changes at once. None if it can be any.
+    /// The services whose containers a step changes at once, or `None` if it may change any. The
+    /// indexes of `later_steps` follow those of `steps`.
     pub(super) fn services_of_fault(&self, index: usize) -> Option<Vec<ServiceId>> {
         let staged = match self.steps.get(index) {
             Some(staged) => staged,
@@ -165,7 +166,7 @@ impl Stage {
             let name = self.hostname(node, operand);
             if self.swarm.crash(node) {
                 self.note_loss(fault::power_lost(&name), Some(node));
-                self.lose_lines(node);
+                self.abort_commands_on(node);
             } else {
                 self.note_idle_fault(fault::no_power(&name));
             }
@@ -223,7 +224,7 @@ impl Stage {
             EngineEnd::Killed => fault::engine_killed(name),
             EngineEnd::Stopped => fault::engine_stopped(name),
         });
-        self.lose_lines(node);
+        self.abort_commands_on(node);
     }
 
     fn recover(&mut self, operand: &str) {
@@ -402,7 +403,7 @@ impl Stage {
         };
 
         self.note_loss(fault::disk_lost(name), Some(node));
-        self.lose_lines(node);
+        self.abort_commands_on(node);
         self.swarm.wipe(node);
         self.remove_from_swarm(machine);
     }

@@ -8,7 +8,7 @@
 //!
 //! Not modelled: `docker swarm leave`, which needs the same lock.
 
-use super::pending_lines::PendingLine;
+use super::pending_calls::PendingCall;
 use super::{Launch, Stage};
 use crate::base::ids::NodeId;
 use crate::docker::call::ParsedCall;
@@ -20,7 +20,7 @@ impl Stage {
     /// Whether an engine has to finish other calls before it takes up this one.
     pub(super) fn waits_for_lock(&self, node: NodeId, call: &ParsedCall) -> bool {
         let mut other_calls = self
-            .pending_lines
+            .pending_calls
             .values()
             .chain(self.abandoned.values())
             .filter(|other| other.node == node)
@@ -32,21 +32,22 @@ impl Stage {
         if is_forcing(call) {
             return other_calls.any(|other| other.is_handled(self.swarm.kernel.now));
         }
-        let needs_lock = call.needs() != Needs::Nothing || self.is_about_machines(node, call);
+        let needs_lock = call.needs() != Needs::Nothing || self.is_handled_by_engine(node, call);
         needs_lock && other_calls.any(|other| is_forcing(&other.call))
     }
 
     /// Remembers a call whose client is gone, if its engine is busy with it.
-    pub(super) fn keep_handler(&mut self, process: u32, pending: PendingLine) {
-        let is_queued = is_forcing(&pending.call) && self.swarm.takes_lines(pending.node);
-        if !pending.is_unread || is_queued {
+    pub(super) fn keep_handler(&mut self, process: u32, pending: PendingCall) {
+        let will_force_new_cluster = is_forcing(&pending.call) && self.swarm.takes_lines(pending.node);
+        if !pending.is_queued_at_engine || will_force_new_cluster {
             self.abandoned.insert(process, pending);
         }
     }
 
-    /// Ends the calls without a client that wait no longer, and starts what waited for them.
+    /// Drops the abandoned calls that no longer hold their engine's lock, and starts the calls that
+    /// have waited for that lock. A call is abandoned when its client is gone.
     pub(super) fn poll_handlers(&mut self) {
-        if self.abandoned.is_empty() && !self.pending_lines.values().any(is_queued_forcing) {
+        if self.abandoned.is_empty() && !self.pending_calls.values().any(is_queued_forcing) {
             return;
         }
 
@@ -73,21 +74,21 @@ impl Stage {
             }
         }
 
-        // The calls that still have a client may have queued up behind those.
-        let unread: Vec<u32> = self
-            .pending_lines
+        // Calls that still have a client may have waited for the lock too.
+        let queued: Vec<u32> = self
+            .pending_calls
             .iter()
-            .filter(|(_, pending)| pending.is_unread)
+            .filter(|(_, pending)| pending.is_queued_at_engine)
             .map(|(&process, _)| process)
             .collect();
-        for process in unread {
-            self.poll_line(process);
+        for process in queued {
+            self.poll_call(process);
         }
         self.swarm.enter(plane);
     }
 
     /// Runs a `--force-new-cluster` whose client is gone.
-    fn force_unattended(&mut self, process: u32, pending: &PendingLine) {
+    fn force_unattended(&mut self, process: u32, pending: &PendingCall) {
         let Some(machine) = self.machines.of_node(pending.node) else {
             return;
         };
@@ -102,8 +103,8 @@ impl Stage {
 }
 
 /// Whether a call asks for a new cluster, and its engine has not taken it up yet.
-fn is_queued_forcing(pending: &PendingLine) -> bool {
-    pending.is_unread && is_forcing(&pending.call)
+fn is_queued_forcing(pending: &PendingCall) -> bool {
+    pending.is_queued_at_engine && is_forcing(&pending.call)
 }
 
 /// Whether a call asks for a new cluster.

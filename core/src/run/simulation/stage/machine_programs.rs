@@ -65,9 +65,10 @@ impl Stage {
         }
 
         let actions = control.actions(&self.machines.setup(machine).name, is_running);
-        let idle_count = self.lines.idle_faults().len();
+        let earlier_idle_count = self.lines.idle_faults().len();
         for action in &actions {
-            // The script may have slept since its step, which announced these changes only then.
+            // A step invalidates what is cached about the swarm when it begins. Do so again,
+            // because its script may have slept since.
             self.swarm.traffic.note_change();
             self.swarm.kernel.container_news.has_network_changed = true;
             self.swarm.kernel.edit_count += 1;
@@ -77,11 +78,11 @@ impl Stage {
             self.swarm.settle();
         }
 
-        let starts = matches!(actions.last(), Some(Action::Recover { .. }));
+        let starts_engine = matches!(actions.last(), Some(Action::Recover { .. }));
         // The first of these actions that had no effect makes the program fail.
-        match self.lines.idle_faults().get(idle_count) {
+        match self.lines.idle_faults().get(earlier_idle_count) {
             Some(refusal) => MachineReply::Ended(CommandOutput::refused(refusal.why.clone())),
-            None if starts && !self.has_engine(machine) => MachineReply::AwaitsEngine,
+            None if starts_engine && !self.has_engine(machine) => MachineReply::AwaitsEngine,
             None => MachineReply::Ended(CommandOutput::default()),
         }
     }
@@ -148,7 +149,7 @@ impl Stage {
             return Err(CommandOutput::refused("this needs the name of a node").as_mistake());
         }
         let names = self
-            .strike(&nodes.join("+"), usage)
+            .resolve_and_remember(&nodes.join("+"), usage)
             .map_err(|why| CommandOutput::refused(why.to_string()))?;
 
         let commands: Vec<String> = names

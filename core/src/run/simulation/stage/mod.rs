@@ -8,7 +8,7 @@ mod handlers;
 mod late_files;
 mod machine_programs;
 mod origins;
-mod pending_lines;
+mod pending_calls;
 mod planes;
 mod scripts;
 mod state_facts;
@@ -40,7 +40,7 @@ use crate::state::message::Message;
 use crate::swarm::Swarm;
 pub(super) use account::BudgetUsage;
 use origins::RefusalCause;
-use pending_lines::{LostCall, PendingLine};
+use pending_calls::{LostCall, PendingCall};
 pub use scripts::ContainerShell;
 use scripts::RunningScript;
 pub(crate) use swarm_directory::{SWARM_DIRECTORY, names_swarm_directory};
@@ -87,11 +87,11 @@ pub struct Stage {
     /// end. May name programs that have ended.
     watchers: FlatMap<Option<ServiceId>, BTreeSet<u32>>,
     /// Calls that wait for a manager.
-    pending_lines: FlatMap<u32, PendingLine>,
+    pending_calls: FlatMap<u32, PendingCall>,
     /// Calls that were reported as failed but may still be committed.
-    lost_lines: FlatMap<u32, LostCall>,
+    lost_calls: FlatMap<u32, LostCall>,
     /// Calls whose client is gone while their engine still waits.
-    abandoned: FlatMap<u32, PendingLine>,
+    abandoned: FlatMap<u32, PendingCall>,
     /// Changes of membership that an engine completes although their command was interrupted.
     unattended: FlatMap<u32, MembershipChange>,
     /// The most recent API responses, by process number.
@@ -110,6 +110,7 @@ pub struct Stage {
 }
 
 impl Stage {
+    /// Creates a stage, with the steps of the scenario queued as events of the swarm.
     pub(super) fn new(
         mut swarm: Swarm,
         machines: Machines,
@@ -142,8 +143,8 @@ impl Stage {
             supervisor: daemon::Supervisor::default(),
             terminals: FlatMap::new(),
             watchers: FlatMap::new(),
-            pending_lines: FlatMap::new(),
-            lost_lines: FlatMap::new(),
+            pending_calls: FlatMap::new(),
+            lost_calls: FlatMap::new(),
             abandoned: FlatMap::new(),
             unattended: FlatMap::new(),
             answers: FlatMap::new(),
@@ -172,17 +173,17 @@ impl Stage {
 
     /// Whether a command is still running.
     pub(super) fn is_waiting(&self, process: u32) -> bool {
-        self.terminals.contains_key(&process) || self.pending_lines.contains_key(&process)
+        self.terminals.contains_key(&process) || self.pending_calls.contains_key(&process)
     }
 
     /// Whether a command waits for a manager.
     pub(super) fn is_pending(&self, process: u32) -> bool {
-        self.pending_lines.contains_key(&process)
+        self.pending_calls.contains_key(&process)
     }
 
     /// The commands that are still running, in order.
     pub(super) fn waiting(&self) -> impl Iterator<Item = u32> {
-        let terminals = self.terminals.keys().chain(self.pending_lines.keys());
+        let terminals = self.terminals.keys().chain(self.pending_calls.keys());
         terminals.copied()
     }
 
@@ -314,7 +315,8 @@ impl Stage {
         }
     }
 
-    /// Records the start of a command. None if the machine does not answer.
+    /// Records the start of a command, and returns its process number and its machine. If the
+    /// machine is unknown or has no power, ends the command with an error and returns `None`.
     fn open_terminal(&mut self, on: &str, line: &str) -> Option<(u32, Machine)> {
         let process = self.process_count;
         self.process_count += 1;
@@ -366,8 +368,10 @@ impl Stage {
 
         match node {
             // Managers answer when they can, a frozen engine when it is resumed.
-            Some(node) if !self.accepts_call(node, call) || !self.is_about_machines(node, call) => {
-                self.try_line(process, node, line, call);
+            Some(node)
+                if !self.accepts_call(node, call) || !self.is_handled_by_engine(node, call) =>
+            {
+                self.submit_call(process, node, line, call);
             }
             _ => {
                 let launch = self.run_at(machine, call);
@@ -377,7 +381,7 @@ impl Stage {
     }
 
     /// The printed output of an execution. The response to an API request is stored for its sender.
-    pub(super) fn outcome_of(&mut self, process: u32, execution: Execution) -> CommandOutput {
+    pub(super) fn deliver_result(&mut self, process: u32, execution: Execution) -> CommandOutput {
         match execution {
             Execution::Answered(answer, printed) => {
                 // curl exits with 0 on HTTP 501, so the step would pass although its request is not
@@ -412,6 +416,7 @@ impl Stage {
 
     /// Continues a command after its program has started: ends it or lets it wait.
     fn continue_command(&mut self, process: u32, node: NodeId, line: &Arc<str>, launch: Launch) {
+        // Let the managers react to what the program has written.
         self.swarm.settle();
 
         match launch {
@@ -419,18 +424,21 @@ impl Stage {
             Launch::Runs(Execution::Process(started)) => {
                 self.enter_container(process, node, *started);
             }
+            // An API request ends when its response is sent.
             Launch::Runs(Execution::Answered(answer, printed)) => {
                 let sent_later_at = answer.sent_at.filter(|&at| at > self.swarm.kernel.now);
                 let execution = Execution::Answered(answer, printed);
                 if let Some(at) = sent_later_at {
                     self.defer_result(process, node, line, DeferredResult::new(at, execution));
                 } else {
-                    let outcome = self.outcome_of(process, execution);
+                    let outcome = self.deliver_result(process, execution);
                     self.end(process, &outcome);
                 }
             }
-            Launch::Runs(Execution::Then(printed, next)) => {
-                let (printed, waits) = daemon::go_on(&mut self.swarm.kernel, node, printed, &next);
+            // The command has a second part, such as the removal of networks in `docker stack rm`.
+            Launch::Runs(Execution::Then(printed, second_part)) => {
+                let (printed, waits) =
+                    daemon::go_on(&mut self.swarm.kernel, node, printed, &second_part);
                 self.swarm.settle();
                 if waits.is_empty() {
                     self.end(process, &printed);
@@ -503,6 +511,7 @@ impl Stage {
             return true;
         }
 
+        // With several swarms, switch to the one that the next event belongs to.
         if self.swarm.has_others() {
             self.swarm.enter_for_next_event();
         }
@@ -567,7 +576,7 @@ impl Stage {
             self.settle_planes();
         }
         self.swarm.settle();
-        self.poll_pending_lines();
+        self.poll_pending_calls();
         self.poll_handlers();
         self.supervise();
         self.end_orphaned_execs();

@@ -18,7 +18,7 @@ impl Stage {
         for plane in self.swarm.plane_ids() {
             self.swarm.enter(plane);
             self.swarm.settle();
-            self.poll_pending_lines();
+            self.poll_pending_calls();
             let (services, concerns_all) = self.swarm.kernel.changed.take_services();
             self.wake_terminals(services, concerns_all);
         }

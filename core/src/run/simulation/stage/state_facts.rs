@@ -10,8 +10,8 @@ impl HasStateFacts for Stage {
             expectations,
             initial_placements,
             scripts,
-            pending_lines,
-            lost_lines,
+            pending_calls,
+            lost_calls,
             abandoned,
             unattended,
             // A process that waits does so for the network or for a file, and the search asks about
@@ -40,8 +40,9 @@ impl HasStateFacts for Stage {
             serving_rule: _,
         } = self;
 
+        // A stage with any of this unfinished work counts as equal to no other.
         facts.require(!expectations.has_tolerated_violation() && scripts.is_empty());
-        facts.require(pending_lines.is_empty() && lost_lines.is_empty());
+        facts.require(pending_calls.is_empty() && lost_calls.is_empty());
         facts.require(abandoned.is_empty() && unattended.is_empty());
 
         initial_placements.add_facts(facts);

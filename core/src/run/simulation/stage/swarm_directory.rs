@@ -199,11 +199,11 @@ impl Stage {
             return;
         }
 
-        let number = self.directories.backups.len();
-        write_backup_files(self.files_of_mut(machine), &backup, number);
+        let backup_index = self.directories.backups.len();
+        write_backup_files(self.files_of_mut(machine), &backup, backup_index);
         self.directories
             .written
-            .insert(machine, DirectoryContent::Backup(number));
+            .insert(machine, DirectoryContent::Backup(backup_index));
         self.directories.backups.push(MachineBackup {
             owner: machine,
             backup: Arc::new(backup),

@@ -69,10 +69,10 @@ impl Stage {
 
         // Any other action is repeated for each machine, or for each pair at the ends of a link.
         let mut operands = Vec::new();
-        for name in self.strike(&words[0], usage)? {
+        for name in self.resolve_and_remember(&words[0], usage)? {
             match words.get(1) {
                 Some(other_end) => {
-                    let others = self.strike(other_end, usage)?.into_iter();
+                    let others = self.resolve_and_remember(other_end, usage)?.into_iter();
                     operands.extend(others.map(|other| vec![name.clone(), other]));
                 }
                 None => operands.push(vec![name]),
@@ -96,7 +96,7 @@ impl Stage {
         for term in terms {
             match term.kind {
                 NodeTermKind::Label => side.push(term.text.to_owned()),
-                _ => side.extend(self.strike(term.text, usage)?),
+                _ => side.extend(self.resolve_and_remember(term.text, usage)?),
             }
         }
         Ok(side)
@@ -104,7 +104,11 @@ impl Stage {
 
     /// Returns the names of the machines that a word means, and remembers those of a failure for
     /// its repair.
-    pub(super) fn strike(&mut self, word: &str, usage: TargetUse) -> Result<Vec<String>, Message> {
+    pub(super) fn resolve_and_remember(
+        &mut self,
+        word: &str,
+        usage: TargetUse,
+    ) -> Result<Vec<String>, Message> {
         let names = self.target_names(word, usage)?;
         if usage != TargetUse::Command {
             for term in self.terms(word).iter().filter(|term| term.is_moving()) {

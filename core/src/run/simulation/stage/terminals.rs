@@ -254,7 +254,7 @@ impl Stage {
         let refusal = deferred
             .then
             .and_then(|then| self.complete_membership_change(then));
-        let outcome = self.outcome_of(process, refusal.unwrap_or(deferred.execution));
+        let outcome = self.deliver_result(process, refusal.unwrap_or(deferred.execution));
         self.end(process, &outcome);
     }
 
@@ -292,7 +292,7 @@ impl Stage {
         };
 
         while let Some(wait) = terminal.waits.front_mut() {
-            let step = wait.poll(&mut self.swarm);
+            let progress = wait.poll(&mut self.swarm);
             let watchers = self.watchers.entry(wait.service()).or_default();
             watchers.insert(process);
 
@@ -305,7 +305,7 @@ impl Stage {
                 printed.stderr += &wait.take_errors();
             }
 
-            match step {
+            match progress {
                 WaitStep::Again(at) => {
                     let at = at.map(|at| terminal.poll_time_from(at));
                     terminal.reschedule_poll(context, process, at);
@@ -351,7 +351,7 @@ impl Stage {
             .iter()
             .map(|(&process, terminal)| (process, terminal.node));
         let pending = self
-            .pending_lines
+            .pending_calls
             .iter()
             .map(|(&process, pending)| (process, pending.node));
 

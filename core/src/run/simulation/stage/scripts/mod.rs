@@ -259,8 +259,9 @@ impl Stage {
         }
     }
 
-    /// Runs the innermost shell of a script up to its next call, pause or snag. Returns that, and
-    /// the container of the shell. None if the script has ended.
+    /// Runs the innermost shell of a script until it calls a program, pauses, ends or cannot go on
+    /// (a [`Snag`]). Returns which of these happened, and the container of the shell if it runs in
+    /// one. Returns `None` if the process has no script any more.
     fn advance_shell(
         &mut self,
         process: u32,
@@ -273,7 +274,7 @@ impl Stage {
             Some(site) => self.swarm.enter_home(site.node),
             None => self.enter_at(machine),
         }
-        // One event can have any number of commands.
+        // Charge for the records so far, because one event can run any number of commands.
         self.pay(0);
 
         let returned = self.take_result(process);
@@ -326,7 +327,8 @@ impl Stage {
         }
     }
 
-    /// Takes the result of the last program of a script, and keeps what is reported about it.
+    /// Takes the result of the last program of a script, if the shell has not seen it yet. Notes
+    /// whether the program has changed the swarm, and a failure that the report has to show.
     fn take_result(&mut self, process: u32) -> Option<CommandOutput> {
         let script = self.scripts.get_mut(&process)?;
         let outcome = script.returned.take()?;
@@ -352,12 +354,13 @@ impl Stage {
                 script.missing_files.extend(missing);
             }
 
-            // `|| true` covers for the state of the cluster, but not for a command that is wrong
-            // anywhere.
+            // A script can handle a refusal by the cluster, as with `|| true`. A command that is
+            // invalid or not simulated is reported regardless.
             let is_invalid =
                 outcome.failure == Failure::NotSimulated || matches!(call, ParsedCall::Refused(_));
-            let is_error = matches!(call, ParsedCall::Docker(..)) && !outcome.error.is_empty();
-            if is_invalid || (is_error && !script.shells.last()?.process.handles_failure()) {
+            let is_docker_error =
+                matches!(call, ParsedCall::Docker(..)) && !outcome.error.is_empty();
+            if is_invalid || (is_docker_error && !script.shells.last()?.process.handles_failure()) {
                 self.lines.note_program_failure(process, outcome.clone());
             }
         }
@@ -442,7 +445,7 @@ impl Stage {
         self.container_shell.as_ref()
     }
 
-    /// Runs a program for a shell.
+    /// Runs a program that a shell has called, on the script's machine or in `container`.
     fn run_program(
         &mut self,
         process: u32,
@@ -455,8 +458,10 @@ impl Stage {
         let machine = script.machine;
         let text = Arc::clone(&script.text);
 
+        // `ssh`, `systemctl` and the like are unknown to the shell, and exist only on machines.
+        let is_unknown_to_shell = program.program.is_none();
         if container.is_none()
-            && program.program.is_none()
+            && is_unknown_to_shell
             && let Some(reply) = self.run_machine_program(machine, &program)
         {
             return self.follow_reply(process, &program, reply);
@@ -486,6 +491,7 @@ impl Stage {
                 let launch = self.run_at(machine, &call);
                 self.continue_command(process, node, &text, launch);
             }
+            // The client refuses an invalid command before it connects to any engine.
             call @ ParsedCall::Refused(_) => self.call(process, machine, &text, &call),
             call => match engine {
                 Ok(engine) => self.call(process, engine, &text, &call),

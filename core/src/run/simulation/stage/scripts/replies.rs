@@ -18,18 +18,21 @@ impl Stage {
 
         match reply {
             MachineReply::Ended(output) => {
-                if output.exit_code != 0 && output.failure > Failure::Refused {
+                let is_invalid = matches!(output.failure, Failure::Mistake | Failure::NotSimulated);
+                if output.exit_code != 0 && is_invalid {
                     self.lines.note_program_failure(process, output.clone());
                 }
                 self.end(process, &output);
             }
             MachineReply::AwaitsEngine => {
                 script.awaited_engine = Some(script.machine);
+                // The script sleeps without a deadline, until the engine has started.
                 self.suspend_script(process, Wait::sleep(None));
             }
             MachineReply::Runs { .. } if script.shells.len() > SshCall::DEPTH_MAX => {
                 self.end(process, &no_connection("too many connections are open"));
             }
+            // The script continues in a nested shell on the other machine, as with `ssh`.
             MachineReply::Runs {
                 machine,
                 line,

@@ -1,4 +1,4 @@
-//! Commands that have to wait for a manager.
+//! Calls (docker commands and API requests) that have to wait for their engine or for a manager.
 //!
 //! Upstream: `manager/state/raft/raft.go` LeaderConn and `protobuf/plugin/raftproxy`; moby
 //! `daemon/cluster` (20 s timeout for every call). A manager forwards a call to the leader. Without
@@ -33,15 +33,16 @@ const LEADER_POLL_NS: u64 = SECOND;
 const STOPPING: &str = "connection error: desc = \"transport: Error while dialing: dial unix \
                         /var/run/docker/swarm/control.sock: connect: no such file or directory\"";
 
-/// A command that waits for a manager.
+/// A call that waits for its engine or for a manager.
 #[derive(Clone, Debug)]
-pub(super) struct PendingLine {
+pub(super) struct PendingCall {
     pub(super) node: NodeId,
+    /// The command line that has made the call.
     line: Arc<str>,
     pub(super) call: ParsedCall,
     started_at: SimTime,
     /// The leader that has to commit its write.
-    stuck_at: Option<MemberId>,
+    uncommitted_at: Option<MemberId>,
     /// The node of the leader that it was forwarded to.
     sent_to: Option<NodeId>,
     /// When its manager next checks for a leader, if that is scheduled.
@@ -49,7 +50,7 @@ pub(super) struct PendingLine {
     /// When it reaches the leader, if it is in transit.
     arrives_at: Option<SimTime>,
     /// The engine has not taken it up yet: it is frozen, or something else comes first.
-    pub(super) is_unread: bool,
+    pub(super) is_queued_at_engine: bool,
 }
 
 /// A call whose command has ended, although the leader may still commit its write.
@@ -71,7 +72,7 @@ enum Route {
     /// The call is refused, because the manager is stopping.
     Stopping,
     /// The call waits until this leader can commit writes.
-    Stuck(MemberId),
+    AwaitQuorum(MemberId),
     /// The call waits for a leader.
     Wait,
 }
@@ -97,24 +98,24 @@ impl LeaderLatency {
     };
 }
 
-impl PendingLine {
+impl PendingCall {
     fn new(node: NodeId, line: &Arc<str>, call: &ParsedCall, started_at: SimTime) -> Self {
         Self {
             node,
             line: Arc::clone(line),
             call: call.clone(),
             started_at,
-            stuck_at: None,
+            uncommitted_at: None,
             sent_to: None,
             leader_poll_at: None,
             arrives_at: None,
-            is_unread: false,
+            is_queued_at_engine: false,
         }
     }
 
     /// Whether the engine has taken up the call, and the call has not timed out.
     pub(super) fn is_handled(&self, now: SimTime) -> bool {
-        !self.is_unread && now.since(self.started_at) < CALL_TIMEOUT_NS
+        !self.is_queued_at_engine && now.since(self.started_at) < CALL_TIMEOUT_NS
     }
 }
 
@@ -131,7 +132,7 @@ impl Stage {
             .node_by_name(on)
             .filter(|&node| self.swarm.is_home(node))?;
         let call = ParsedCall::Request(Arc::new(request.clone()));
-        let pending = PendingLine::new(node, &"".into(), &call, self.swarm.kernel.now);
+        let pending = PendingCall::new(node, &"".into(), &call, self.swarm.kernel.now);
 
         let is_up = self.swarm.is_up(node)
             && self.swarm.takes_lines(node)
@@ -142,8 +143,8 @@ impl Stage {
         is_immediate.then_some(node)
     }
 
-    /// Runs a call as soon as possible.
-    pub(super) fn try_line(
+    /// Runs or refuses a call at once if it can. Otherwise keeps it for [`Self::poll_call`].
+    pub(super) fn submit_call(
         &mut self,
         process: u32,
         node: NodeId,
@@ -151,50 +152,60 @@ impl Stage {
         call: &ParsedCall,
     ) {
         let started_at = self.swarm.kernel.now;
-        let mut pending = PendingLine::new(node, line, call, started_at);
-        pending.is_unread = !self.accepts_call(node, call);
-        if pending.is_unread {
-            self.pending_lines.insert(process, pending);
+        let mut pending = PendingCall::new(node, line, call, started_at);
+        if !self.accepts_call(node, call) {
+            // The timeout begins only when the engine takes up the call.
+            pending.is_queued_at_engine = true;
+            self.pending_calls.insert(process, pending);
             return;
         }
 
         pending.sent_to = self.swarm.kernel.raft.leader_known_at(node);
         let route = self.route(&pending, RoutingAttempt::First);
         let latency_ns = self.leader_latency(&pending).request_ns;
-        if latency_ns > 0 && matches!(route, Route::Run | Route::Stuck(_)) {
-            pending.arrives_at = Some(started_at + latency_ns);
-            self.schedule_poll(process, started_at + latency_ns);
-        } else if !matches!(route, Route::Stuck(_) | Route::Wait) {
-            return self.finish_line(process, &pending, &route);
+        match route {
+            // The call crosses a slow link, and is routed again when it arrives.
+            Route::Run | Route::AwaitQuorum(_) if latency_ns > 0 => {
+                let arrives_at = started_at + latency_ns;
+                pending.arrives_at = Some(arrives_at);
+                self.schedule_poll(process, arrives_at);
+                self.keep_until_timeout(process, pending);
+            }
+            Route::AwaitQuorum(leader) => {
+                self.keep_until_timeout(process, pending);
+                self.await_commit(process, leader);
+            }
+            Route::Wait => self.keep_until_timeout(process, pending),
+            Route::Run | Route::RunOnCopy(_) | Route::NoLeader | Route::Stopping => {
+                self.finish_call(process, &pending, &route);
+            }
         }
+    }
 
-        // The call is in transit, or waits for a leader or a quorum.
-        self.pending_lines.insert(process, pending);
-        self.schedule_poll(process, started_at + CALL_TIMEOUT_NS);
-        if let Route::Stuck(leader) = route
-            && latency_ns == 0
-        {
-            self.await_commit(process, leader);
-        }
+    /// Keeps a call waiting, and schedules the check that finds it timed out.
+    fn keep_until_timeout(&mut self, process: u32, pending: PendingCall) {
+        let deadline = pending.started_at + CALL_TIMEOUT_NS;
+        self.pending_calls.insert(process, pending);
+        self.schedule_poll(process, deadline);
     }
 
     /// Whether an engine takes up a call now. Changes of its membership wait for each other.
     pub(super) fn accepts_call(&self, node: NodeId, call: &ParsedCall) -> bool {
         self.swarm.takes_lines(node)
-            && !(self.swarm.kernel.raft.is_stopping(node) && self.is_about_machines(node, call))
+            && !(self.swarm.kernel.raft.is_stopping(node) && self.is_handled_by_engine(node, call))
             && !self.waits_for_lock(node, call)
     }
 
     /// Whether the managers still keep a call waiting.
-    pub(super) fn hangs(&self, pending: &PendingLine) -> bool {
+    pub(super) fn hangs(&self, pending: &PendingCall) -> bool {
         self.is_sent_to_silent_leader(pending)
             || matches!(
                 self.route(pending, RoutingAttempt::Retry),
-                Route::Wait | Route::Stuck(_)
+                Route::Wait | Route::AwaitQuorum(_)
             )
     }
 
-    fn is_sent_to_silent_leader(&self, pending: &PendingLine) -> bool {
+    fn is_sent_to_silent_leader(&self, pending: &PendingCall) -> bool {
         pending
             .sent_to
             .is_some_and(|leader| self.swarm.is_silent(pending.node, leader))
@@ -208,13 +219,13 @@ impl Stage {
 
     /// Queues a call that writes, at its leader.
     fn await_commit(&mut self, process: u32, leader: MemberId) {
-        if let Some(pending) = self.pending_lines.get_mut(&process) {
-            pending.stuck_at = Some(leader);
+        if let Some(pending) = self.pending_calls.get_mut(&process) {
+            pending.uncommitted_at = Some(leader);
         }
         self.swarm.await_line(leader, u64::from(process));
     }
 
-    fn leader_latency(&self, pending: &PendingLine) -> LeaderLatency {
+    fn leader_latency(&self, pending: &PendingCall) -> LeaderLatency {
         let context = &self.swarm.kernel;
         let leader = self.swarm.acting().and_then(|id| context.raft.seat_of(id));
         let Some(leader) = leader.map(|seat| seat.host) else {
@@ -235,7 +246,7 @@ impl Stage {
     }
 
     /// Decides whether a call runs now, waits or is refused.
-    fn route(&self, pending: &PendingLine, attempt: RoutingAttempt) -> Route {
+    fn route(&self, pending: &PendingCall, attempt: RoutingAttempt) -> Route {
         let context = &self.swarm.kernel;
         let raft = &context.raft;
         if !self.swarm.takes_lines(pending.node) {
@@ -245,7 +256,7 @@ impl Stage {
         // An engine answers by itself if it is locked or expired, or is asked about membership.
         if raft.awaited_key(pending.node).is_some()
             || context.expired.contains_key(&pending.node)
-            || self.is_about_machines(pending.node, &pending.call)
+            || self.is_handled_by_engine(pending.node, &pending.call)
         {
             return Route::Run;
         }
@@ -253,6 +264,7 @@ impl Stage {
         let needs = pending.call.needs();
         let member = match raft.member_on(pending.node) {
             Some(member) if needs != Needs::Nothing => member,
+            // No leader is involved if the node is no manager, or the call needs none.
             _ => return Route::Run,
         };
         if raft.is_stopping(pending.node) {
@@ -294,12 +306,12 @@ impl Stage {
             _ if !is_acting && self.swarm.copy_of(leader).is_none() => Route::Wait,
             Needs::Answer if is_acting => Route::Run,
             Needs::Answer => Route::RunOnCopy(leader),
-            _ => Route::Stuck(leader),
+            _ => Route::AwaitQuorum(leader),
         }
     }
 
     /// Runs or refuses a call that waits no longer.
-    fn finish_line(&mut self, process: u32, pending: &PendingLine, route: &Route) {
+    fn finish_call(&mut self, process: u32, pending: &PendingCall, route: &Route) {
         match *route {
             Route::RunOnCopy(member) => self.run_at_stale_leader(process, pending, member),
             Route::NoLeader => self.refuse(process, pending, ControlError::no_leader()),
@@ -310,12 +322,14 @@ impl Stage {
                 };
                 self.refuse(process, pending, error);
             }
-            Route::Run | Route::Stuck(_) | Route::Wait => self.run_at_leader(process, pending),
+            Route::Run | Route::AwaitQuorum(_) | Route::Wait => {
+                self.run_at_leader(process, pending)
+            }
         }
     }
 
     /// Runs a call while the snapshot of a stale leader stands in for the store.
-    fn run_at_stale_leader(&mut self, process: u32, pending: &PendingLine, leader: MemberId) {
+    fn run_at_stale_leader(&mut self, process: u32, pending: &PendingCall, leader: MemberId) {
         let Some(mut copy) = self.swarm.copy_of(leader).cloned() else {
             return;
         };
@@ -326,14 +340,14 @@ impl Stage {
         self.swarm.kernel.raft.ask(None);
         std::mem::swap(&mut self.swarm.kernel.store, &mut copy);
 
-        let outcome = self.outcome_of(process, execution);
+        let outcome = self.deliver_result(process, execution);
         self.end(process, &outcome);
     }
 
     /// Runs a call at the leader. On a slow link the answer arrives later.
-    fn run_at_leader(&mut self, process: u32, pending: &PendingLine) {
+    fn run_at_leader(&mut self, process: u32, pending: &PendingCall) {
         self.attribute_to_command(process);
-        if self.is_about_machines(pending.node, &pending.call)
+        if self.is_handled_by_engine(pending.node, &pending.call)
             && let Some(machine) = self.machines.of_node(pending.node)
         {
             let launch = self.run_at(machine, &pending.call);
@@ -359,9 +373,9 @@ impl Stage {
     }
 
     /// Checks all commands that wait for a manager.
-    pub(super) fn poll_pending_lines(&mut self) {
+    pub(super) fn poll_pending_calls(&mut self) {
         let written = self.swarm.take_written();
-        if written.is_empty() && self.pending_lines.is_empty() {
+        if written.is_empty() && self.pending_calls.is_empty() {
             return;
         }
 
@@ -372,19 +386,19 @@ impl Stage {
             self.apply_committed_call(u32::try_from(number).unwrap_or(u32::MAX));
         }
 
-        let waiting: Vec<u32> = self.pending_lines.keys().copied().collect();
+        let waiting: Vec<u32> = self.pending_calls.keys().copied().collect();
         for process in waiting {
-            self.poll_line(process);
+            self.poll_call(process);
         }
         self.swarm.enter(plane);
     }
 
     /// Runs a call whose write the leader has committed, even if its command has already timed out.
     fn apply_committed_call(&mut self, process: u32) {
-        if let Some(pending) = self.pending_lines.remove(&process) {
-            self.lost_lines.remove(&process);
+        if let Some(pending) = self.pending_calls.remove(&process) {
+            self.lost_calls.remove(&process);
             self.run_at_leader(process, &pending);
-        } else if let Some(lost) = self.lost_lines.remove(&process) {
+        } else if let Some(lost) = self.lost_calls.remove(&process) {
             self.attribute_to_command(process);
             lost.call.run(&mut self.swarm, lost.node);
             self.swarm.settle();
@@ -392,21 +406,22 @@ impl Stage {
     }
 
     /// Checks whether one waiting call can go on, or has timed out.
-    pub(super) fn poll_line(&mut self, process: u32) {
-        let Some(pending) = self.pending_lines.get(&process).cloned() else {
+    pub(super) fn poll_call(&mut self, process: u32) {
+        let Some(pending) = self.pending_calls.get(&process).cloned() else {
             return;
         };
         let now = self.swarm.kernel.now;
         self.swarm.enter_home(pending.node);
 
-        if pending.is_unread {
+        if pending.is_queued_at_engine {
             if self.accepts_call(pending.node, &pending.call) {
-                self.pending_lines.remove(&process);
-                self.try_line(process, pending.node, &pending.line, &pending.call);
+                self.pending_calls.remove(&process);
+                self.submit_call(process, pending.node, &pending.line, &pending.call);
             }
             return;
         }
 
+        // An engine that takes no calls, such as a frozen one, cannot report a timeout either.
         let has_timed_out = now.since(pending.started_at) >= CALL_TIMEOUT_NS;
         if has_timed_out && self.swarm.takes_lines(pending.node) {
             return self.give_up(process, &pending, ControlError::timeout());
@@ -417,7 +432,7 @@ impl Stage {
         }
 
         let route = self.route(&pending, RoutingAttempt::Retry);
-        match pending.stuck_at {
+        match pending.uncommitted_at {
             Some(leader) => self.poll_uncommitted(process, &pending, leader, &route),
             None if route == Route::Wait => {}
             None => self.forward(process, &pending, &route),
@@ -428,7 +443,7 @@ impl Stage {
     fn poll_uncommitted(
         &mut self,
         process: u32,
-        pending: &PendingLine,
+        pending: &PendingCall,
         leader: MemberId,
         route: &Route,
     ) {
@@ -437,13 +452,13 @@ impl Stage {
         if !still_leads {
             self.give_up(process, pending, ControlError::lost_leader());
         } else if *route == Route::Run {
-            self.pending_lines.remove(&process);
-            self.finish_line(process, pending, route);
+            self.pending_calls.remove(&process);
+            self.finish_call(process, pending, route);
         }
     }
 
     /// Goes on with a call that has arrived over a slow link, or no longer waits for a leader.
-    fn forward(&mut self, process: u32, pending: &PendingLine, route: &Route) {
+    fn forward(&mut self, process: u32, pending: &PendingCall, route: &Route) {
         // A manager notices a new leader only at its next check.
         let elapsed_ns = self.swarm.kernel.now.since(pending.started_at);
         if pending.arrives_at.is_none() && !elapsed_ns.is_multiple_of(LEADER_POLL_NS) {
@@ -451,15 +466,15 @@ impl Stage {
             return self.schedule_leader_poll(process, at);
         }
 
-        if let Route::Stuck(leader) = *route {
+        if let Route::AwaitQuorum(leader) = *route {
             return self.await_commit(process, leader);
         }
-        self.pending_lines.remove(&process);
-        self.finish_line(process, pending, route);
+        self.pending_calls.remove(&process);
+        self.finish_call(process, pending, route);
     }
 
     fn schedule_leader_poll(&mut self, process: u32, at: SimTime) {
-        if let Some(pending) = self.pending_lines.get_mut(&process)
+        if let Some(pending) = self.pending_calls.get_mut(&process)
             && pending.leader_poll_at != Some(at)
         {
             pending.leader_poll_at = Some(at);
@@ -470,20 +485,20 @@ impl Stage {
     /// Drops a call whose client is gone. A write that has reached the leader may still be
     /// committed.
     pub(super) fn abandon_call(&mut self, process: u32) {
-        let Some(pending) = self.pending_lines.remove(&process) else {
+        let Some(pending) = self.pending_calls.remove(&process) else {
             return;
         };
-        if pending.stuck_at.is_some() {
+        if pending.uncommitted_at.is_some() {
             let lost = LostCall {
                 node: pending.node,
                 call: pending.call.clone(),
             };
-            self.lost_lines.insert(process, lost);
+            self.lost_calls.insert(process, lost);
         }
         self.keep_handler(process, pending);
     }
 
-    fn give_up(&mut self, process: u32, pending: &PendingLine, error: ControlError) {
+    fn give_up(&mut self, process: u32, pending: &PendingCall, error: ControlError) {
         self.abandon_call(process);
         // Here it is the engine that has stopped waiting.
         self.abandoned.remove(&process);
@@ -491,21 +506,21 @@ impl Stage {
     }
 
     /// Ends a call that no leader has answered.
-    fn refuse(&mut self, process: u32, pending: &PendingLine, error: ControlError) {
+    fn refuse(&mut self, process: u32, pending: &PendingCall, error: ControlError) {
         let execution = pending.call.unavailable(&self.swarm, pending.node, error);
-        let outcome = self.outcome_of(process, execution);
+        let outcome = self.deliver_result(process, execution);
         if outcome.exit_code != 0 {
             self.note_refusal(process, Some(pending.node), RefusalCause::NoLeader);
         }
         self.end(process, &outcome);
     }
 
-    /// Ends all commands on a machine that lost power.
-    pub(super) fn lose_lines(&mut self, node: NodeId) {
+    /// Ends all commands on a node that has lost its power or its engine.
+    pub(super) fn abort_commands_on(&mut self, node: NodeId) {
         self.abandoned.retain(|_, pending| pending.node != node);
 
         let pending = self
-            .pending_lines
+            .pending_calls
             .iter()
             .filter(|(_, pending)| pending.node == node)
             .map(|(&process, _)| process);
@@ -517,7 +532,7 @@ impl Stage {
         let lost: Vec<u32> = pending.chain(waiting).collect();
 
         for process in lost {
-            self.pending_lines.remove(&process);
+            self.pending_calls.remove(&process);
             self.terminals.remove(&process);
             self.note_refusal(process, Some(node), RefusalCause::NoEngine);
             self.abort_script(process);
