@@ -444,6 +444,7 @@ impl ServiceCounts {
             });
         }
 
+        // Compare with the most tasks that have run, so that starting or scaling up is no shortage.
         self.baseline = desired.min(self.baseline.max(running));
         self.count_time(now);
         if running >= self.baseline {

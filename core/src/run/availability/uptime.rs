@@ -208,6 +208,8 @@ impl ServiceOutage {
 }
 
 impl ServiceUptime {
+    /// Sums up a service's availability from `since` to `now`. Its start is read from the whole
+    /// history.
     pub(crate) fn of(
         id: ServiceId,
         history: &ServiceHistory,

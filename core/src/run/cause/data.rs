@@ -109,17 +109,17 @@ impl<'s> SwarmCauseIndex<'s> {
         })
     }
 
-    /// Returns a data loss if `next`, the successor of a task, no longer has `mount` or runs on
+    /// Returns a data loss if the `successor` of a task no longer has `mount` or runs on
     /// another node.
     fn data_left_behind(
         &self,
         life: &TaskLifecycle<'s>,
-        next: &TaskLifecycle<'s>,
+        successor: &TaskLifecycle<'s>,
         mount: &Mount,
     ) -> Option<DataLoss<'s>> {
         let was_already_destroyed = self
             .destroyed_data(life, mount)
-            .is_some_and(|loss| loss.at <= next.created_at);
+            .is_some_and(|loss| loss.at <= successor.created_at);
         if was_already_destroyed {
             return None;
         }
@@ -127,11 +127,11 @@ impl<'s> SwarmCauseIndex<'s> {
         let name = &self.task_name(life);
         let source = &mount.source;
         let old_node = self.hostname(life.node);
-        let new_node = self.hostname(next.node);
-        let new_mounts = &next.task.spec.container.mounts;
+        let new_node = self.hostname(successor.node);
+        let new_mounts = &successor.task.spec.container.mounts;
 
         let (message, triggers) = if new_mounts.iter().all(|it| it.source != *source) {
-            let triggers = self.last_update(next, next.created_at);
+            let triggers = self.last_update(successor, successor.created_at);
             (message::data_unmounted(name, source), triggers)
         } else if new_node != old_node {
             let triggers = match life.shutdown_reason() {
@@ -150,7 +150,7 @@ impl<'s> SwarmCauseIndex<'s> {
 
         Some(DataLoss {
             fate: DataFate::LeftBehind,
-            at: next.ran_at()?,
+            at: successor.ran_at()?,
             message,
             triggers,
         })

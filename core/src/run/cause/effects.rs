@@ -302,7 +302,7 @@ impl<'s> CauseFinder<'s> {
     /// Explains a paused or rolled-back update by its first task that ended, and a stuck one by the
     /// oldest task that it waits for.
     fn explain_update(&self, name: &str, symptom: ServiceSymptom) -> Option<CauseChain> {
-        let say = match symptom {
+        let describe = match symptom {
             ServiceSymptom::UpdateStuck => message::update_stuck,
             ServiceSymptom::UpdatePaused => message::update_paused,
             ServiceSymptom::RolledBack => message::update_rolled_back,
@@ -335,10 +335,12 @@ impl<'s> CauseFinder<'s> {
         Some(CauseChain {
             is_over: symptom == ServiceSymptom::RolledBack,
             triggers: self.reported_triggers(with_update),
-            ..self.chain(EffectKind::Update, name, from, say(name), triggers)
+            ..self.chain(EffectKind::Update, name, from, describe(name), triggers)
         })
     }
 
+    /// Explains a period without a quorum. Returns `None` for another kind of period, or if the
+    /// cause log does not cover it.
     fn explain_quorum_loss(&self, period: &DegradedPeriod) -> Option<CauseChain> {
         let Degradation::NoQuorum { quorum, .. } = &period.kind else {
             return None;
@@ -356,19 +358,19 @@ impl<'s> CauseFinder<'s> {
         }
 
         let lasting = rounded(until.since(from));
-        let left = quorum.left() as u64;
+        let reachable = quorum.left() as u64;
         let total = quorum.total as u64;
         let needed = quorum.majority() as u64;
         let sentence = if is_over {
-            message::quorum_was_lost(lasting, left, total, needed)
+            message::quorum_was_lost(lasting, reachable, total, needed)
         } else {
-            message::quorum_is_lost(lasting, left, total, needed)
+            message::quorum_is_lost(lasting, reachable, total, needed)
         };
 
         let triggers = [past.why_no_leader(gap, from), past.failed_boots(gap, until)].concat();
         let chain = self.chain(EffectKind::Quorum, SWARM, from, sentence, triggers);
         Some(CauseChain {
-            final_effect: (!is_over).then(|| message::quorum_stays_lost(left, total, needed)),
+            final_effect: (!is_over).then(|| message::quorum_stays_lost(reachable, total, needed)),
             ..chain.lasting(until, is_over, waits.parts)
         })
     }

@@ -133,6 +133,8 @@ struct ComparedSlot<'t> {
 }
 
 impl SwarmCauseIndex<'_> {
+    /// Compares a slot at the end of the run with the moment before `first_event`, or else with its
+    /// first placed task. Returns `None` for the slot of a job.
     fn slot_fate(
         &self,
         service: ServiceId,
@@ -170,6 +172,8 @@ impl SwarmCauseIndex<'_> {
         })
     }
 
+    /// Classifies what has become of a slot's task. `is_looping` says that its service is in a
+    /// restart loop.
     fn task_fate(&self, slot: &ComparedSlot<'_>, is_looping: bool) -> TaskFate {
         let store = &self.swarm.kernel.store;
         let newest = slot.tasks.last();
@@ -183,6 +187,7 @@ impl SwarmCauseIndex<'_> {
             };
         }
 
+        // The managers may still count on the old task, whether or not its container runs.
         let old_task = slot.old.and_then(|it| store.task(it.task.id));
         let is_old_alive = old_task.is_some_and(|it| self.swarm.is_alive(it));
         if let Some(task) = slot.old.and_then(|it| self.wanted_task(it)) {
@@ -245,6 +250,8 @@ impl SwarmCauseIndex<'_> {
         }
     }
 
+    /// Returns up to two fates of a node: one for its status, such as down, and one for its
+    /// availability, such as drained.
     fn node_fates(&self, id: NodeId, slots: &[SlotFate]) -> Vec<AffectedNode> {
         let Some(node) = self.last_known_node(id) else {
             return Vec::new();
@@ -278,7 +285,8 @@ impl SwarmCauseIndex<'_> {
             .collect()
     }
 
-    /// Returns whether a node is or was out of reach, and what the managers have made of that.
+    /// Returns how a node is or was out of reach, and whether the managers have noticed. Returns
+    /// `None` if there is nothing of that kind to report.
     fn status_fate(&self, node: &Node) -> Option<NodeFate> {
         let context = &self.swarm.kernel;
         if context.store.node(node.id).is_none() {
@@ -303,6 +311,7 @@ impl SwarmCauseIndex<'_> {
             };
         }
 
+        // The node is in reach now, but may have been away earlier.
         let history = self.nodes.get(&node.id)?;
         if history.marks.iter().any(|mark| mark.is_down) {
             return Some(NodeFate::Back);

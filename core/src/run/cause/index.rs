@@ -269,6 +269,7 @@ pub(crate) struct SwarmCauseIndex<'s> {
 }
 
 impl<'s> SwarmCauseIndex<'s> {
+    /// Reads the whole cause log of a swarm. A period that is not over ends at [`SimTime::MAX`].
     pub(crate) fn new(swarm: &'s Swarm) -> Self {
         let periods = swarm.degraded_periods();
         let services = periods.availability.services();
@@ -376,6 +377,7 @@ impl<'s> SwarmCauseIndex<'s> {
                 };
                 self.services.entry(service).or_default().specs.push(change);
             }
+            // `new` files the entries about tasks and leaders. The others are not indexed.
             _ => {}
         }
     }

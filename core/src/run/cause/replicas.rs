@@ -39,6 +39,7 @@ impl<'p, 's> EmptySlot<'p, 's> {
     fn new(tasks: &'p [TaskLifecycle<'s>], period: UnderReplicatedPeriod) -> Option<Self> {
         let tasks = &tasks[..tasks.partition_point(|it| it.created_at <= period.until)];
 
+        // Find the task that ceased to be available last. Only it and its successors matter.
         let mut first = 0;
         let mut loss = None;
         for (index, life) in tasks.iter().enumerate() {
@@ -48,7 +49,10 @@ impl<'p, 's> EmptySlot<'p, 's> {
                 return None;
             }
 
-            if is_retired(life, period) && change.is_none_or(|it| it.at < period.from) {
+            let was_retired_earlier =
+                is_retired(life, period) && change.is_none_or(|it| it.at < period.from);
+            if was_retired_earlier {
+                // The history of the slot begins anew with the next task.
                 first = index + 1;
                 loss = None;
             } else if let Some(change) = change
@@ -222,6 +226,7 @@ impl<'s> SwarmCauseIndex<'s> {
 
         for slot in slots {
             let mut slot_triggers = self.why_emptied(slot, period);
+            // If a node took all replicas with it, what had moved them there is a cause too.
             if has_lost_all_of_several && slot_triggers.iter().any(Trigger::is_about_node) {
                 slot_triggers.extend(self.why_moved(slot, period.from));
             }
@@ -272,7 +277,8 @@ impl<'s> SwarmCauseIndex<'s> {
         triggers
     }
 
-    /// Returns the events that kept a task without a node during the period.
+    /// Returns the events that kept a task without a node during the period. `explained` collects
+    /// the scheduling failures seen so far, so that one that several tasks share is traced once.
     fn why_pending(
         &self,
         life: &TaskLifecycle<'s>,

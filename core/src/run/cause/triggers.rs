@@ -125,6 +125,7 @@ impl<'s> SwarmCauseIndex<'s> {
             _ => None,
         };
 
+        // Blame the task's own failure only if nothing else has stopped it.
         self.why_stopped(life, at)
             .or_else(|| failure.map(|kind| self.why_failed(life, at, kind)))
             .unwrap_or_default()
@@ -660,6 +661,7 @@ fn blamed_steps(group: &[Trigger<'_>]) -> Vec<BlamedStep> {
 }
 
 impl TriggerKind<'_> {
+    /// Returns the clause that says that this has happened to `subjects`.
     pub(crate) fn message(self, subjects: &[String]) -> Message {
         let say = match self {
             Self::Node(NodeSetback::PowerLost) => message::power_lost,

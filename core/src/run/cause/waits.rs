@@ -328,7 +328,7 @@ impl<'p, 's> WaitList<'p, 's> {
         }
         self.await_notice(life);
 
-        let message = message::so_far(self.present_state(life));
+        let message = message::so_far(self.explain_present_state(life));
         self.parts.push(CausePart {
             lasting_ns: self.until.since(self.reached),
             message,
@@ -336,7 +336,7 @@ impl<'p, 's> WaitList<'p, 's> {
     }
 
     /// Says why a task is not available now, and adds the events behind that to the triggers.
-    fn present_state(&mut self, life: &TaskLifecycle<'s>) -> Message {
+    fn explain_present_state(&mut self, life: &TaskLifecycle<'s>) -> Message {
         let past = self.past;
         let name = &past.task_name(life);
         let node = past.hostname(life.node);

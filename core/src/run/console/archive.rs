@@ -53,6 +53,7 @@ impl Console {
                 return Ok(());
             }
 
+            // Take back the failed call, so that it does not become a step of the session.
             console.restart_step();
             let error = output
                 .stderr

@@ -176,6 +176,7 @@ impl Console {
                 text: NO_SSH.to_owned(),
                 exit_code: NOT_FOUND,
             }),
+            // The console's own commands run outside of the container, but see its variables.
             ([name, ..], Ok(script)) if is_console_command(forecast.head()) && name != "logout" => {
                 let mut shell = self.shell();
                 for (name, value) in inside.variables() {

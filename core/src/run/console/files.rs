@@ -40,7 +40,8 @@ impl Console {
         typed_names.iter().any(|typed| typed == name)
     }
 
-    /// The files of a line, with each machine as `prepare` leaves it.
+    /// Returns the names of the files that a line would read. It is tried on copies of the
+    /// machines' shells and files, each of which `prepare` may change first.
     fn dry_run(&self, line: &str, prepare: impl Fn(&mut HostShells)) -> Vec<String> {
         let brought = self.state.brought.keys().map(|file| &file.name);
         let mut dry_run = DryRun::after(self.state.scenario.files.keys().chain(brought));
@@ -62,6 +63,7 @@ impl Console {
                 }
             };
 
+            // `text` is the command without its `@NODE`, if it has one.
             let is_addressed = text.len() < command.text().len();
             let command = if is_addressed {
                 Line::from(text)

@@ -263,7 +263,8 @@ impl Console {
                 _ => {}
             }
 
-            // The caller acts only after the line, so no command may follow a request to it.
+            // `save`, `load` and `quit` are requests that the console's caller carries out after
+            // the line, so no command may follow them.
             if self.request.take().is_some()
                 && let Some(requester) = &previous_command
             {
@@ -271,12 +272,14 @@ impl Console {
             }
             // The output so far comes before what this command shows live.
             if let Some(terminal) = self.state.terminal() {
-                terminal.show(&std::mem::take(&mut text), false);
+                let is_screen = false;
+                terminal.show(&std::mem::take(&mut text), is_screen);
             }
 
             self.steps.command = Some(command.text().clone());
             let reply = self.answer(&command).unwrap_or_else(LineReply::refused);
             text += &reply.text;
+            // A command that has exceeded the budget ends the line.
             if let Some(why) = self.steps.excess.take() {
                 text += &why;
                 self.exit_code = 1;

@@ -127,7 +127,7 @@ impl Console {
 
     /// Returns the tip for a failed command that names a task, a service, or a container of another
     /// machine.
-    pub(super) fn container_meant(&self, line: &str) -> Option<Message> {
+    pub(super) fn container_name_tip(&self, line: &str) -> Option<Message> {
         let (machine, line) =
             addressed(line.trim()).unwrap_or_else(|| (self.state.node.clone(), line));
         let operand = container_operand(line)?;

@@ -380,7 +380,8 @@ impl ConsoleState {
         let mut first_unshown_record = started.first_record;
         let mut shown = LineOutput::default();
 
-        // Only now is it known that the command does not end, so it runs once more, in real time.
+        // The simulation has run ahead to find that the command does not end. Rewind it and
+        // replay the command in real time, unless the user has already pressed Ctrl-C.
         if let Some(terminal) = self.terminal()
             && let Some(kind) = self.simulation.live_output(process)
             && note != PRESSED
@@ -423,7 +424,8 @@ impl ConsoleState {
         }
     }
 
-    /// Runs while a process waits. If it has to be interrupted, says why.
+    /// Runs the simulation while a process waits. Returns `None` if the process has ended, or else
+    /// the note that says why it has to be interrupted. The note is empty if the budget is used up.
     fn wait_for(&mut self, process: u32) -> Option<String> {
         let began = self.now();
         let mut follow_until = None;
@@ -449,6 +451,7 @@ impl ConsoleState {
 
         let is_following = follow_until.is_some();
         Some(match halt {
+            // The user has pressed Ctrl-C.
             None => PRESSED.to_owned(),
             Some(_) if self.simulation.is_over_budget() => String::new(),
             Some(halt) if halt.is_cut_short() => self.give_up(began),
@@ -614,7 +617,7 @@ impl ConsoleState {
     }
 
     /// The events since the last report.
-    pub(super) fn new_events(&mut self) -> String {
+    pub(super) fn take_new_events(&mut self) -> String {
         let (records, first) = self.simulation.records_from(self.reported_count);
         let store = &self.simulation.swarm().kernel.store;
         let lines = timeline::lines_since(
@@ -632,7 +635,7 @@ impl ConsoleState {
     /// and returns the note that stands for them.
     pub(super) fn leave_out_earlier_events(&mut self, line_count_max: usize) -> &'static str {
         let reported_count = self.reported_count;
-        if self.new_events().lines().count() > line_count_max {
+        if self.take_new_events().lines().count() > line_count_max {
             return "(earlier events are left out; `timeline` shows them)\n";
         }
         self.reported_count = reported_count;

@@ -105,7 +105,7 @@ impl Console {
         tips.extend(slips::pasted_text(line, self.tips.has_failed));
         tips.extend(self.variable_of_other_machine(line));
         if self.tips.has_failed {
-            tips.extend(self.container_meant(line));
+            tips.extend(self.container_name_tip(line));
             tips.extend(self.unknown_address(line));
         }
 

@@ -105,6 +105,8 @@ impl KnownValues {
             .hidden
             .retain(|variable| visible_variables.binary_search(&variable.name).is_err());
 
+        // For each existing service that this stack redeploys, hide the words that the new files
+        // lack. The other services are kept for a later stack.
         let routes: FlatSet<&str> = texts
             .iter()
             .flat_map(|text| route_parts(&text.expanded))
@@ -181,8 +183,8 @@ impl KnownValues {
         }
     }
 
-    /// Adds the credentials that only the words of a command together show. `texts` has each word
-    /// of a list apart.
+    /// Adds the credentials that can only be recognised in a whole command, such as the word after
+    /// a password option. `texts` has a separate entry for each word of a list.
     fn add_commands(&mut self, texts: &[StackText]) {
         // Both are stored with the path of the mapping that has them, usually a service.
         let mut entrypoints = FlatMap::new();

@@ -33,6 +33,7 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
     Value::Object(object)
 }
 
+/// Returns the name of a record's kind, and the JSON fields that are specific to that kind.
 fn kind_and_fields(what: &RecordKind, ids: &IdTexts) -> (&'static str, Value) {
     match what {
         RecordKind::Change(change) => ("change", change_fields(change, ids)),

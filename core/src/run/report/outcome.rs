@@ -137,14 +137,14 @@ impl Outcome {
         )
     }
 
-    /// Runs a scenario to its end, and passes each record to `watch` and `see`. Returns the outcome
-    /// and the finished simulation.
+    /// Runs a scenario to its end, and passes each record to `watch` and `on_record`. Returns the
+    /// outcome and the finished simulation.
     pub(crate) fn watched(
         scenario: &ParsedScenario,
         prepared: &Prepared,
         options: &RunOptions,
         mut watch: AvailabilityWatch,
-        mut see: impl FnMut(&Record),
+        mut on_record: impl FnMut(&Record),
     ) -> Result<(Self, Simulation), Diagnostics> {
         let options = RunOptions {
             forget_past: true,
@@ -161,7 +161,7 @@ impl Outcome {
             };
             for record in simulation.take_records() {
                 watch.see(&record);
-                see(&record);
+                on_record(&record);
             }
 
             if let Some(end) = end {

@@ -25,11 +25,11 @@ use crate::swarm::Swarm;
 pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     let finder = PitfallFinder { swarm, service };
     let pitfalls = [
-        finder.health_check(),
+        finder.find_failed_health_check(),
         finder.two_in_slot(),
         finder.restart_window(),
-        finder.same_version(),
-        finder.lost_tasks(),
+        finder.find_same_version_rollback(),
+        finder.find_lost_tasks(),
     ];
 
     pitfalls
@@ -118,7 +118,7 @@ impl<'s> PitfallFinder<'s> {
 
     /// Detects containers that were stopped for failing their health check. A server then exits
     /// with 0, so docker shows no error.
-    fn health_check(&self) -> Option<Pitfall> {
+    fn find_failed_health_check(&self) -> Option<Pitfall> {
         let spec = &self.service.spec.task;
         let stopped: Vec<&Task> = self
             .tasks()
@@ -236,7 +236,7 @@ impl<'s> PitfallFinder<'s> {
     }
 
     /// Detects a rollback that leads, or has led, back to the same version.
-    fn same_version(&self) -> Option<Pitfall> {
+    fn find_same_version_rollback(&self) -> Option<Pitfall> {
         if !is_own_predecessor(self.service) {
             return None;
         }
@@ -275,7 +275,7 @@ impl<'s> PitfallFinder<'s> {
 
     /// Detects tasks on lost nodes, which docker still counts as running besides their
     /// replacements.
-    fn lost_tasks(&self) -> Option<Pitfall> {
+    fn find_lost_tasks(&self) -> Option<Pitfall> {
         let ServiceMode::Replicated { replicas } = self.service.spec.mode else {
             return None;
         };

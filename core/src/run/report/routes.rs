@@ -77,6 +77,7 @@ pub struct UpstreamFailure {
 }
 
 impl UpstreamFailure {
+    /// Describes `count` requests of a client that have failed because of an upstream service.
     pub(super) fn new(
         client: &ClientSetup,
         fault: &UpstreamFault,

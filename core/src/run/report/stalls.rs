@@ -293,7 +293,7 @@ impl<'s> StallFinder<'s> {
         tasks.iter().map(|task| self.name(task)).collect()
     }
 
-    /// Finds updates that cannot continue or that stopped early. Returns the tasks that an update
+    /// Reports updates that cannot continue or that stopped early. Returns the tasks that an update
     /// in progress waits for.
     fn find_updates(&mut self) -> Vec<TaskId> {
         let Some(updates) = self.swarm.updates(self.service) else {
@@ -532,7 +532,8 @@ impl<'s> StallFinder<'s> {
         self.report(StallKind::NoAddress, message, remedy);
     }
 
-    /// Finds tasks that fit on no node, grouped by the scheduler's error.
+    /// Reports tasks that fit on no node, grouped by the scheduler's error. `awaited` are the tasks
+    /// that an update waits for.
     fn find_unplaced(&mut self, awaited: &[TaskId]) {
         if self.tasks.iter().all(|task| self.reason(task).is_none()) {
             return;
@@ -552,7 +553,8 @@ impl<'s> StallFinder<'s> {
                     };
                     by_reason.entry((kind, why)).or_default().push(task);
                 }
-                _ => {}
+                // `find_unaddressed` reports the tasks without an address.
+                Some(Reason::NoAddress) | None => {}
             }
         }
         self.report_forgotten(&forgotten, awaited);

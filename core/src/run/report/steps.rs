@@ -77,6 +77,8 @@ pub(crate) fn whole_event(scenario: &ParsedScenario, steps: &[&Step]) -> String 
     describe(scenario, steps, usize::MAX)
 }
 
+/// Describes steps in one clause, with the action of the last and the nodes of all. `steps` must
+/// not be empty. A command is shortened to `length_max`.
 fn describe(scenario: &ParsedScenario, steps: &[&Step], length_max: usize) -> String {
     let mut words: Vec<String> = steps.iter().flat_map(|it| it.action.node_words()).collect();
     words.dedup();

@@ -243,7 +243,7 @@ pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
         .collect()
 }
 
-/// The results of one client.
+/// The total results of one client. The lists of seconds and of single requests are left empty.
 pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficView {
     let store = &swarm.kernel.store;
     let node_name = |node| {

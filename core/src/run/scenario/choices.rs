@@ -80,6 +80,7 @@ pub(super) fn from_file(
         .collect()
 }
 
+/// Checks and converts one entry. Returns `None` after an error in its kind, seed or value.
 fn entry_from_file(
     file: &ChoiceFile,
     tree: NodeRef<'_>,

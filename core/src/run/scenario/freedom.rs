@@ -46,6 +46,7 @@ impl LessonObjectKind {
         }
     }
 
+    /// The properties that an entry of `free` can name for this kind of object.
     const fn properties(self) -> &'static [&'static str] {
         match self {
             Self::Swarm => &[EXISTS, "autolock", "settings"],
@@ -141,6 +142,7 @@ impl AllowedChange {
         };
 
         let name = match kind {
+            // There is only one swarm, so it needs no name.
             LessonObjectKind::Swarm => "",
             _ => words.next().ok_or_else(|| AllowedChangeError {
                 message: format!("`{kind_word}` needs a name"),

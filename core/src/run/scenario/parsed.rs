@@ -165,7 +165,8 @@ impl ParsedScenario {
         text.into().parse()
     }
 
-    /// Makes the changes among the settings, and reads the variants, which build on them.
+    /// Applies the settings that could not be put into the YAML tree, and reads the variants, which
+    /// build on the result.
     fn apply_edits_and_variants(
         &mut self,
         file: &ScenarioFile,
@@ -211,7 +212,7 @@ impl ParsedScenario {
             }
         }
 
-        // The warning about an even number of managers has counted those of the text.
+        // The warning about an even number of managers is based on the count before the changes.
         if self.manager_count() != manager_count_in_text {
             diagnostics.withdraw(Code::EvenManagers);
         }

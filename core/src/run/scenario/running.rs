@@ -114,6 +114,7 @@ fn modes_by_service(existing: &Existing) -> FlatMap<&str, ServiceMode> {
 }
 
 /// Resolves the tasks and checks that each has a service, a node and a slot of its own.
+/// Returns `None` if the file has no key `tasks`.
 pub(super) fn from_file(
     file: Option<&TasksFile>,
     tree: Option<NodeRef<'_>>,

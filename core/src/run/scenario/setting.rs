@@ -123,8 +123,8 @@ impl Setting {
         SourceText::new(text).span(text.len()..text.len())
     }
 
-    /// Applies the override to the parsed YAML tree, or keeps it for later. It is one of
-    /// `all_settings`.
+    /// Applies this setting to the parsed YAML tree, or adds it to `later` if it needs the parsed
+    /// scenario. `all_settings` are searched for the names of images.
     pub(super) fn put_into(
         &self,
         document: &mut YamlDocument<'_>,
@@ -340,9 +340,11 @@ fn section_keys<'a>(root: NodeRef<'a>, section: &str) -> impl Iterator<Item = &'
         .filter_map(|(key, _)| key.text())
 }
 
-/// Lists the image with which `path` begins under `images`, unless it is there. Rejects an image
-/// that neither the scenario, its files nor a setting names, since the override would have no
-/// effect.
+/// Makes sure that `images` has an entry for the image that a setting is about. `path` is the
+/// setting's name after `images.`, such as `nginx.start`.
+///
+/// Rejects an image that neither the scenario, its files nor a setting names, since the setting
+/// would have no effect.
 fn declare_image(
     document: &mut YamlDocument<'_>,
     path: &str,

@@ -354,7 +354,7 @@ fn port_target(
 }
 
 /// Converts a client back to its file form, without defaults.
-pub(super) fn to_file(client: &ClientSetup, until: Option<SimTime>) -> ClientFile {
+pub(super) fn to_file(client: &ClientSetup, run_until: Option<SimTime>) -> ClientFile {
     let unless_default = |value: Duration, default: Duration| (value != default).then_some(value);
     let mut file = ClientFile {
         name: Some(client.name.clone()),
@@ -363,7 +363,7 @@ pub(super) fn to_file(client: &ClientSetup, until: Option<SimTime>) -> ClientFil
         rate: Some(client.rate),
         arrivals: Some(client.arrivals).filter(|it| *it != Arrivals::default()),
         from: (client.from != SimTime::ZERO).then_some(client.from.into()),
-        until: (until != Some(client.until)).then_some(client.until.into()),
+        until: (run_until != Some(client.until)).then_some(client.until.into()),
         check_every: client.check_every,
         tcp_keepalive: client.tcp_keepalive,
         keep_alive: Some(client.keep_alive).filter(|count| *count > 0),

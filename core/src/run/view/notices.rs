@@ -99,25 +99,26 @@ fn finding_notices(simulation: &Simulation) -> Vec<Notice> {
 /// still holds.
 fn managers_notice(swarm: &Swarm) -> Option<Notice> {
     let quorum = Quorum::of(swarm);
-    let left = quorum.left() as u64;
+    let reachable = quorum.left() as u64;
     let total = quorum.total as u64;
     let majority = quorum.majority() as u64;
     let store = &swarm.kernel.store;
-    let names: Vec<String> = quorum.away.iter().map(|&id| hostname(store, id)).collect();
+    let unreachable_names: Vec<String> =
+        quorum.away.iter().map(|&id| hostname(store, id)).collect();
 
     let message = if swarm.can_act() {
-        if names.is_empty() {
+        if unreachable_names.is_empty() {
             return None;
         }
-        if left > majority {
-            cluster::managers_unreachable(&names, left, total)
+        if reachable > majority {
+            cluster::managers_unreachable(&unreachable_names, reachable, total)
         } else {
-            cluster::managers_unreachable_last_majority(&names, left, total)
+            cluster::managers_unreachable_last_majority(&unreachable_names, reachable, total)
         }
     } else {
-        match names.as_slice() {
+        match unreachable_names.as_slice() {
             [only] if total == 1 => cluster::only_manager_unreachable(only),
-            _ if left < majority => cluster::quorum_lost(&names, left, total),
+            _ if reachable < majority => cluster::quorum_lost(&unreachable_names, reachable, total),
             _ => cluster::no_leader(),
         }
     };

@@ -70,6 +70,7 @@ pub(crate) fn svg_of_change(
     draw(simulation, scenario, &cards)
 }
 
+/// Returns the SVG document: a heading, the cards in a grid, and a legend.
 fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String {
     // The cards form a square, as far as the columns suffice.
     let columns = (1..COLUMN_COUNT_MAX)
@@ -239,6 +240,7 @@ fn cards(simulation: &Simulation) -> Vec<Card> {
 }
 
 impl Card {
+    /// Creates the card of a node. Of several states that apply, it shows only the first below.
     fn for_node(node: NodeView, tasks: Vec<DrawnTask>) -> Self {
         let (state, colour) = if node.has_left {
             ("left".to_owned(), MUTED)

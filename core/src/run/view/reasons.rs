@@ -168,10 +168,13 @@ fn remedy_command(remedy: &Remedy, service: &str) -> Option<String> {
     ))
 }
 
+/// Converts the scheduler's decision about a task of `service` for the playground. Each message is
+/// given both as English text and in structured form.
 fn placement_reasons(at_ns: u64, decision: &TaskDecision, service: &str) -> PlacementReasons {
     let explanation = &decision.explanation;
-    let verdict = decision.reason.message.clone();
+    let message = decision.reason.message.clone();
 
+    // The matrix has a column for each filter that applies, in the order in which they run.
     let reports = explanation.matrix.iter().flat_map(|report| &report.filters);
     let mut filters: Vec<_> = reports.map(|report| report.filter).collect();
     filters.order();
@@ -189,8 +192,8 @@ fn placement_reasons(at_ns: u64, decision: &TaskDecision, service: &str) -> Plac
     PlacementReasons {
         at_ns,
         node: explanation.hostname().map(str::to_owned),
-        verdict: verdict.to_string(),
-        message: verdict,
+        verdict: message.to_string(),
+        message,
         matrix: matrix.collect(),
         ranking: explanation.ranking.iter().map(WhyRank::new).collect(),
         branches: explanation.branches.iter().map(WhyBranch::new).collect(),

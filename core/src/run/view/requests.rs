@@ -167,6 +167,8 @@ fn recorded_interval(records: &[Record], client: u32, from: SimTime) -> Option<&
         })
 }
 
+/// Returns a client's requests in `interval`. Without one, the view is empty and begins at
+/// `this_second`.
 fn client_view(
     simulation: &Simulation,
     client: &ClientSetup,

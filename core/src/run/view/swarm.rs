@@ -286,6 +286,7 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
     let swarm = simulation.swarm();
     let mut raft = raft(&swarm.kernel);
 
+    // A machine that leaves and rejoins has several nodes with one hostname. IDs tell them apart.
     let has_left =
         |node: &Node| !swarm.is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id);
     let left_hostnames: Vec<&str> = swarm
@@ -406,6 +407,7 @@ impl NodeViewInputs {
 
 fn service_view(simulation: &Simulation, service: &Service) -> ServiceView {
     let swarm = simulation.swarm();
+    // `running` is what the managers believe, and `alive` counts those that really run.
     let mut wanted = 0;
     let mut running = 0;
     let mut alive = 0;

@@ -30,7 +30,7 @@ impl Console {
             state.find_free_moment();
             let earlier = state.leave_out_earlier_events(0);
             state.simulation.act(action);
-            Ok(earlier.to_owned() + &state.new_events())
+            Ok(earlier.to_owned() + &state.take_new_events())
         })
     }
 

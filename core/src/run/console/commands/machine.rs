@@ -75,7 +75,8 @@ impl Console {
         Ok(node)
     }
 
-    /// `scp`: the files are written by commands at the other machine.
+    /// Runs `scp`: works out the files that the target machine has afterwards, and writes the
+    /// difference with commands at that machine.
     pub(super) fn scp(&mut self, call: &ConsoleCall<'_>) -> ConsoleResult {
         let (sources, target_word) = match call.operands {
             [sources @ .., target] if !sources.is_empty() => (sources, target),
@@ -85,7 +86,7 @@ impl Console {
 
         let target = self.locate(target_word, directory)?;
         let before = self.state.host(&target.node).files().clone();
-        // Every user has a home.
+        // `/home/USER` counts as a directory even if it has not been created.
         let is_into_directory =
             before.is_directory(&target.path) || crate::shell::directory(&target.path) == "/home";
         if !is_into_directory && (sources.len() > 1 || target_word.ends_with('/')) {
@@ -204,7 +205,8 @@ impl Console {
     /// `docker-machine ssh`, `env`, `ip` and `create`
     pub(super) fn docker_machine(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
         let arguments = call.options.operands.get(1..).unwrap_or_default();
-        // Each subcommand has its own options.
+        // Each subcommand has its own options. `""` allows none, and `*` takes every word as an
+        // operand.
         let table = match call.operands {
             ["ssh", ..] => return Ok(self.ssh(arguments, call.raw)),
             ["env", ..] => "-u|--unset",

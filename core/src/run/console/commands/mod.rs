@@ -39,6 +39,7 @@ impl Console {
         })
     }
 
+    /// Parses the options of a console program and runs it, or prints its help.
     fn run_program(&mut self, program: ConsoleProgram, call: &Call) -> Result<CallOutcome, String> {
         let name = &call.words[0];
         let arguments = &call.words[1..];
@@ -66,6 +67,8 @@ impl Console {
             ProgramBody::Types(run) => run(self, &call),
             ProgramBody::Prints(run) => {
                 let mut outcome = CallOutcome::printed(run(self, &call)?);
+                // `run until converged` prints its report, but fails if it ends without
+                // convergence.
                 if std::mem::take(&mut self.state.has_missed_goal) {
                     outcome.output.exit_code = 1;
                 }

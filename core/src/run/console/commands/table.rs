@@ -102,7 +102,7 @@ const PROGRAMS: &[ConsoleProgram] = {
         row("tasks", "", "list the current tasks, and why pending ones wait",
             "", Simulator, Prints(|console, _| Ok(console.tasks()))),
         row("events", "", "show the events since the last report",
-            "", Simulator, Prints(|console, _| Ok(console.state.new_events()))),
+            "", Simulator, Prints(|console, _| Ok(console.state.take_new_events()))),
         row("timeline", "", "show all events",
             "", Simulator, Prints(|console, _| Ok(console.state.all_events()))),
         row("explain", "NAME [at 30s]", "explain the placement of a task, a service or a node",

@@ -82,7 +82,7 @@ impl ConsoleState {
                 return Ok("the swarm is idle\n".to_owned());
             }
             self.is_free = false;
-            return Ok(self.new_events());
+            return Ok(self.take_new_events());
         }
 
         let duration_ns = parse_time(duration)?.0;
@@ -107,12 +107,14 @@ impl ConsoleState {
         }
     }
 
+    /// Runs `run until converged`. Returns the events on the way, and whether the
+    /// services have converged.
     fn run_until_converged(&mut self) -> String {
         let reason = self.run_to_convergence();
         let is_converged = self.has_converged();
         self.has_missed_goal = !is_converged;
 
-        let mut text = self.new_events();
+        let mut text = self.take_new_events();
         if is_converged {
             return text + "converged\n";
         }
@@ -140,7 +142,7 @@ impl ConsoleState {
 
     fn run_until_quiet(&mut self) -> String {
         let reason = self.step_until(|_| false);
-        let mut text = self.new_events();
+        let mut text = self.take_new_events();
         match reason {
             StopReason::Arrived => {
                 text.push_str(&self.final_expectations());

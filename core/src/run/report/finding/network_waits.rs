@@ -37,6 +37,8 @@ pub(crate) struct AddedDowntime {
 }
 
 impl AddedDowntime {
+    /// Finds the outages from `since` on that waiting for a network has prolonged: directly, by the
+    /// service's own tasks, or indirectly, by a service that it may depend on.
     pub(crate) fn new(swarm: &Swarm, since: SimTime) -> Self {
         if swarm.kernel.incidents.network_waits().next().is_none() {
             return Self {

@@ -201,6 +201,8 @@ impl<'s> SwarmObserver<'s> {
             let finding = if is_permanent {
                 SwarmFinding::permanent_outage(name, outage)
             } else {
+                // The part of the outage that waiting for a network has added is a finding of its
+                // own.
                 let network_wait_ns = added.added_ns(id, outage);
                 if network_wait_ns > 0 {
                     findings.push(SwarmFinding::network_wait(name, outage, network_wait_ns));

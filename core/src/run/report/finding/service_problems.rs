@@ -191,6 +191,7 @@ impl SwarmObserver<'_> {
 
         let service = diagnosis.service;
         let unplaced_count = stalls::unplaced(self.simulation.swarm(), service).len() as u64;
+        // Whether the tasks without a node explain the whole shortage.
         let is_only_unplaced = unplaced_count > 0
             && diagnosis.status.started() + unplaced_count >= diagnosis.status.wanted
             && !diagnosis.has_blocked_tasks();

@@ -146,6 +146,7 @@ impl Fold {
         }
     }
 
+    /// Drops a line of a restart loop, and counts it for the summary that replaces such lines.
     fn add_to_summary(&mut self, held: HeldLoopLine) {
         let HeldLoopLine {
             line,

@@ -365,6 +365,7 @@ impl<'s> TimelineBuilder<'s> {
         self.finish()
     }
 
+    /// Adds the lines for one record of the trace, with hidden values masked.
     fn add_record(&mut self, record: &Record) {
         let record = &*record.masked(&self.mask);
         let at = record.at;
@@ -525,6 +526,7 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
+    /// Adds a line for a change of a service, and another if its update has a new state.
     fn add_service(&mut self, at: SimTime, delta: &Delta<Service>) {
         let service = delta.object();
         let name = service.name();

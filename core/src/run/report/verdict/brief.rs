@@ -166,6 +166,7 @@ impl Verdict {
         let original_headline = document.headline.clone();
         let original_rating = document.verdict;
 
+        // Use the first layout that fits, or else the last one.
         for layout in LAYOUTS {
             let list = self.opening_list(ReportLength::Short {
                 explained_count: layout.explained_count,

@@ -136,7 +136,7 @@ impl Verdict {
     pub(crate) fn other_findings(
         &self,
         is_reported: impl Fn(&RatedFinding) -> bool,
-        has_remedies: bool,
+        shows_remedies: bool,
     ) -> Vec<DocumentPart> {
         // After `gate`, `show_gate` lists all findings, so this section would repeat them.
         if self.is_gated {
@@ -150,7 +150,7 @@ impl Verdict {
             .iter()
             .filter(|it| seen.insert(it.kind_and_subject()));
         let item = |finding: &RatedFinding| {
-            if has_remedies {
+            if shows_remedies {
                 finding.item()
             } else {
                 ListItem::judged(finding.rating(), &finding.text)

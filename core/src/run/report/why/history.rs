@@ -152,6 +152,8 @@ struct EpisodeReader<'r> {
 }
 
 impl<'r> EpisodeReader<'r> {
+    /// Starts at the creation of a service, which is record `index` of the trace, and opens the
+    /// first episode. `nodes` are those of that moment.
     fn new(
         run: &'r Simulation,
         service: &Arc<Service>,
@@ -180,7 +182,7 @@ impl<'r> EpisodeReader<'r> {
             episodes: Vec::new(),
         };
 
-        reader.episode_for(created);
+        reader.ensure_episode(created);
         reader
     }
 
@@ -211,7 +213,7 @@ impl<'r> EpisodeReader<'r> {
                 _ => PlacementEventKind::Scaled,
             };
             self.last_of_service = self.occasion(kind, None);
-            self.episode_for(self.last_of_service).service = Arc::clone(new);
+            self.ensure_episode(self.last_of_service).service = Arc::clone(new);
             self.constraints = parse_constraints(&new.spec.task.placement.constraints);
         } else if has_new_policy {
             // A new update config only gets an episode if it lets a stuck update go on.
@@ -229,7 +231,7 @@ impl<'r> EpisodeReader<'r> {
 
             // The event matters without moving a task, if it changes what an even spread would be.
             if self.place_in_tree(self.nodes.get(&node.id)) != self.place_in_tree(delta.present()) {
-                self.episode_for(occasion)
+                self.ensure_episode(occasion)
                     .nodes
                     .insert(node.hostname().to_owned());
             }
@@ -276,7 +278,7 @@ impl<'r> EpisodeReader<'r> {
             self.pending.remove(&task.id);
         } else if old.is_none() {
             let cause = self.creation_cause(task);
-            self.episode_for(cause);
+            self.ensure_episode(cause);
             self.pending.insert(task.id, cause);
         }
     }
@@ -292,7 +294,7 @@ impl<'r> EpisodeReader<'r> {
             self.episodes[0].kind = PlacementEventKind::Imported;
         } else {
             let task = Arc::clone(task);
-            self.episode_for(cause)
+            self.ensure_episode(cause)
                 .assigned
                 .push(AssignedTask { at, task });
         }
@@ -301,7 +303,7 @@ impl<'r> EpisodeReader<'r> {
 
     fn remove_task(&mut self, task: &Arc<Task>, node: NodeId) {
         let cause = self.departure_cause(task, node);
-        self.episode_for(cause).departed.push(Arc::clone(task));
+        self.ensure_episode(cause).departed.push(Arc::clone(task));
         self.last_of_slot.insert(task.slot_key(), cause);
 
         let count = self.task_counts.entry(node).or_default();
@@ -377,7 +379,7 @@ impl<'r> EpisodeReader<'r> {
 
     /// Returns the episode of an event, which is the last one or a new one. Call it before the
     /// effect is applied, so that the previous episode ends without it.
-    fn episode_for(&mut self, occasion: Occasion) -> &mut Episode {
+    fn ensure_episode(&mut self, occasion: Occasion) -> &mut Episode {
         if !self.episodes.last().is_some_and(|it| it.includes(occasion)) {
             self.close_episode();
             let is_resumed = self
@@ -450,6 +452,7 @@ fn set_node(nodes: &mut BTreeMap<NodeId, Arc<Node>>, delta: &Delta<Node>) {
     };
 }
 
+/// Classifies a change of a node. Returns `None` if it cannot affect placement.
 fn node_event(delta: &Delta<Node>) -> Option<PlacementEventKind> {
     use PlacementEventKind as Kind;
 

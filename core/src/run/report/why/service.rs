@@ -154,7 +154,7 @@ impl ServiceExplanation {
             titles.push("pending");
         }
 
-        // The columns for the time and the event have no titles.
+        // The columns for the time and the event have no titles. `#` marks a column of numbers.
         let mut table = Table::new(&["#", ""]);
         let holds_numbers = true;
         for title in titles {

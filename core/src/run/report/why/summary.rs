@@ -348,6 +348,8 @@ impl Episode {
         self.clause_about("it")
     }
 
+    /// Says what began this episode, as in `worker1 was drained`. `service` is how to name the
+    /// service.
     fn clause_about(&self, service: &str) -> String {
         let mut names: Vec<&String> = self.nodes.iter().collect();
         names.order_by(|a, b| natural(a, b));
@@ -439,6 +441,7 @@ fn extremes(placement: &Distribution, imbalance: &Imbalance<'_>) -> String {
         fullest,
         emptiest,
     } = imbalance;
+    // Each spread preference is a level of groups, and the level below the last has the nodes.
     let preposition = if *level < placement.spreads.len() {
         "in"
     } else {

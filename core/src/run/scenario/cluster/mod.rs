@@ -409,6 +409,7 @@ fn split_platform(platform: &str) -> (&str, &str) {
     platform.split_once('/').unwrap_or((platform, ""))
 }
 
+/// Reports an invalid name, address, platform, port or engine version of a machine.
 fn check_values(
     file: &NodeFile,
     platform: &str,

@@ -209,7 +209,8 @@ impl ParsedScenario {
             .iter()
             .filter(|node| node.role == NodeRole::Manager && node.joined);
 
-        // If only the run knows which manager is spared, it has to choose one.
+        // If only the run knows which managers the faults hit, leave the choice to it by naming
+        // the leader.
         let has_several = managers.clone().count() > 1;
         let depends_on_run = struck.iter().any(|term| match &term.kind {
             NodeTermKind::Name | NodeTermKind::Label => false,

@@ -101,6 +101,7 @@ fn parse_parts(text: &str) -> Result<Vec<LinePart>, EditError> {
     Ok(parts)
 }
 
+/// Reads one part of a line as a pause, a change of nodes or a fault, or else as a command to run.
 fn parse_part(pipeline: &Line) -> Result<LinePart, EditError> {
     let words = pipeline.plain_words().unwrap_or_default();
     let Some((name, operands)) = words.split_first() else {

@@ -77,6 +77,7 @@ impl ParsedScenario {
             .filter(move |node| node.role == role && node.joined)
     }
 
+    /// Adds or removes machines, until the swarm has `count` with this role.
     pub(super) fn set_machine_count(
         &mut self,
         role: NodeRole,
@@ -289,7 +290,7 @@ impl ParsedScenario {
         Ok(())
     }
 
-    /// The words that may be names of machines, each with a part of the scenario that has it.
+    /// Maps each word that may name a machine to where the scenario mentions it, such as "a step".
     fn named_machines(&self) -> FlatMap<String, &'static str> {
         let mut named = FlatMap::new();
         let mut add_words = |text: &str, part| {

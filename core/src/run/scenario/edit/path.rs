@@ -11,7 +11,8 @@ impl ParsedScenario {
     /// has saved the file.
     pub(super) fn set_path(&mut self, setting: &Setting) -> Result<(), EditError> {
         let mut saved = serde_yaml::to_value(self.without_variants()).unwrap_or_default();
-        let name = node_path(&mut saved, &setting.name).unwrap_or_else(|| setting.name.clone());
+        let name =
+            prepare_node_path(&mut saved, &setting.name).unwrap_or_else(|| setting.name.clone());
         let text = serde_yaml::to_string(&saved).unwrap_or_default();
 
         let settings = [Setting {
@@ -67,7 +68,8 @@ fn last_error(errors: &Diagnostics) -> EditError {
 
 /// The saved form lists all machines under `cluster.nodes`, and merges `w1` and `w2` into a group
 /// `w`. Returns the path for that form, and splits a group if the path names one of its machines.
-fn node_path(saved: &mut Value, path: &str) -> Option<String> {
+/// Returns `None` if the path is not that of a machine's key.
+fn prepare_node_path(saved: &mut Value, path: &str) -> Option<String> {
     // The path is `cluster.LIST.NAME.KEY` or `cluster.LIST.NUMBER.KEY`.
     let (list, below_list) = path.strip_prefix("cluster.")?.split_once('.')?;
     let (name, key) = below_list.split_once('.')?;

@@ -16,7 +16,7 @@ impl ParsedScenario {
         self.change_unchecked(edit)
     }
 
-    /// Makes a change, whether or not the scenario has its nodes.
+    /// Makes a change, without checking that the nodes which it names exist.
     pub(crate) fn change_unchecked(&mut self, edit: &ScenarioEdit) -> Result<(), EditError> {
         let edit = &self.with_full_name(edit.clone())?;
         let awaited = self.awaited_names(edit);
@@ -52,7 +52,7 @@ impl ParsedScenario {
             EditKind::Skip(at) => self.skip(*at)?,
             EditKind::SlowImage { delay_ns } => self.overrides.start_delay_ns = *delay_ns,
             EditKind::Traffic { factor } => self.multiply_traffic(*factor)?,
-            EditKind::Spec(edit) => self.change_service(edit, moment)?,
+            EditKind::Spec(spec_edit) => self.change_service(spec_edit, moment)?,
         }
         Ok(())
     }

@@ -175,6 +175,7 @@ impl PlacementClaim {
             || (self.services.is_some() && self.total.is_none())
     }
 
+    /// Puts the claim into words. It is about each node, about a total, or about each group.
     pub(super) fn message(&self) -> Message {
         let service = self.service_text();
         let nodes = self.nodes.as_ref().map(Selector::to_string);

@@ -97,6 +97,7 @@ pub fn of(simulation: &Simulation) -> Mechanism {
         timers: Vec::new(),
     };
 
+    // The larger the swarm, the more parts stay empty.
     if !lacks_updates {
         mechanism.updates = store
             .services()

@@ -85,6 +85,7 @@ pub struct ElectionTimeout {
     pub until_ns: u64,
 }
 
+/// Returns the state of the managers' quorum, or `None` if there are no managers.
 pub(super) fn sight(swarm: &Swarm) -> Option<QuorumSight> {
     let raft = &swarm.kernel.raft;
     if raft.is_empty() {
@@ -99,6 +100,7 @@ pub(super) fn sight(swarm: &Swarm) -> Option<QuorumSight> {
         .and_then(|id| raft.seat_of(id))
         .filter(|seat| is_running(seat));
 
+    // Without a leader, count from the running manager that reaches the most.
     let in_touch = match leader {
         Some(leader) => reachable_count(swarm, leader, &seats),
         None => seats

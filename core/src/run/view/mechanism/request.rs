@@ -83,11 +83,13 @@ pub enum RequestEnd {
     Unanswered,
 }
 
+/// Returns the path of the last request, or `None` if there has been none.
 pub(super) fn sight(swarm: &Swarm) -> Option<RequestSight> {
     let trail = swarm.mesh.last_request.as_deref()?;
     let hops = &trail.hops;
     let side = hops.balancer.map(|(_, side)| side);
 
+    // List only the first backends, but always the one that got the request.
     let mut backends = Vec::new();
     for (index, backend) in hops.backends.iter().enumerate() {
         let task = backend.task;

@@ -199,7 +199,7 @@ impl<'s> SwarmCauseIndex<'s> {
 
         let event = |kind, node| self.node_event(at, kind, node);
         Some(match *entry {
-            // Only the trace says what has changed.
+            // The cause log does not say what about the node has changed. Only the trace does.
             CauseEntry::Setback {
                 kind: NodeSetback::Changed,
                 ..
@@ -317,10 +317,14 @@ impl<'s> SwarmCauseIndex<'s> {
     fn add_events_of_slot(&self, tasks: &[TaskLifecycle<'s>], events: &mut Vec<NarratedEvent<'s>>) {
         let mut round_count = 0;
         for (index, life) in tasks.iter().enumerate() {
-            let old = tasks[..index].last().filter(|old| replaces(life, old));
-            let start_causes = old.map_or_else(Vec::new, |old| self.why_replaced(old, life));
+            let predecessor = tasks[..index]
+                .last()
+                .filter(|predecessor| replaces(life, predecessor));
+            let start_causes = predecessor
+                .map_or_else(Vec::new, |predecessor| self.why_replaced(predecessor, life));
 
-            let is_retry = old.is_some_and(|it| it.task.spec_version == life.task.spec_version)
+            let is_retry = predecessor
+                .is_some_and(|it| it.task.spec_version == life.task.spec_version)
                 && start_causes.iter().any(Trigger::is_failure);
             round_count = if is_retry { round_count + 1 } else { 0 };
             let is_looping = round_count >= ROUND_COUNT_MAX;
@@ -329,7 +333,7 @@ impl<'s> SwarmCauseIndex<'s> {
                 if is_looping && !matches!(event, TaskEvent::Struck(..) | TaskEvent::Unwanted(_)) {
                     continue;
                 }
-                let Some(kind) = kind_of(life, at, event, old.is_some()) else {
+                let Some(kind) = kind_of(life, at, event, predecessor.is_some()) else {
                     continue;
                 };
 

@@ -148,7 +148,7 @@ fn narrate(simulation: &Simulation, includes: fn(NarratedKind<'_>) -> bool) -> N
     let mut remaining = &mut events[..];
     while !remaining.is_empty() {
         let (group, later) = remaining.split_at_mut(stop_length(remaining));
-        stops.push(writer.stop(group));
+        stops.push(writer.write_stop(group));
         remaining = later;
     }
 

@@ -1,4 +1,5 @@
-//! Words a stop: one short headline, and the full sentences with their reasons.
+//! Writes the text of a stop, a moment at which the narrator pauses: one short headline, and the
+//! full sentences with their reasons.
 
 use super::elections::PastCampaign;
 use super::events::{NarratedEvent, NarratedKind as Kind};
@@ -29,7 +30,7 @@ pub(super) struct StopWriter<'w, 's> {
 
 impl<'s> StopWriter<'_, 's> {
     /// Merges events, which must be sorted by time, into one stop.
-    pub(super) fn stop(&self, events: &mut [NarratedEvent<'s>]) -> NarratorStop {
+    pub(super) fn write_stop(&self, events: &mut [NarratedEvent<'s>]) -> NarratorStop {
         let from_ns = events[0].at;
         let at_ns = events[events.len() - 1].at;
         let scene = scene_of(events);

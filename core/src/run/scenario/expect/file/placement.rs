@@ -68,6 +68,7 @@ impl ExpectationReader<'_, '_> {
         }
     }
 
+    /// Reports empty terms, `!=` and unknown nodes in the selector under `key`.
     fn check_selector(&mut self, key: &str) {
         const HELP: &str = "write a name, a pattern such as `web*`, a label such as `zone=a`, or a \
                             list of these";
