@@ -54,7 +54,7 @@ struct MaintenanceClient {
     /// What the client's requests depend on, or `None` if the client always sends.
     needs: Option<ClientNeeds>,
     /// The client's results up to the last change of the set of sending clients.
-    earlier: Sums,
+    earlier_sums: Sums,
     /// The number of the client's requests that had failed when the maintenance of the current node
     /// began.
     failed_count: u64,
@@ -135,10 +135,10 @@ impl MaintenanceClients {
         // All clients of the simulation are replaced below, so keep their results.
         for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
             let client = &mut self.clients[index];
-            client.earlier.merge(&sums);
+            client.earlier_sums.merge(&sums);
             // Keep a client sending if its last requests have failed. A request that hangs fails
             // only after the maintenance of its node has ended.
-            if client.earlier.counts.failed() > client.failed_count {
+            if client.earlier_sums.counts.failed() > client.failed_count {
                 sending.push(index);
             }
         }
@@ -159,7 +159,7 @@ impl MaintenanceClients {
         let mut failing = FlatSet::new();
         for (&index, (_, sums)) in self.sending.iter().zip(simulation.swarm().traffic.sums()) {
             let client = &mut self.clients[index];
-            let failed_count = client.earlier.counts.failed() + sums.counts.failed();
+            let failed_count = client.earlier_sums.counts.failed() + sums.counts.failed();
             if failed_count > client.failed_count {
                 failing.insert(index);
             }
@@ -191,7 +191,7 @@ impl MaintenanceClients {
     pub(super) fn counts(&self, simulation: &Simulation) -> Counts {
         let mut counts = Counts::default();
         for client in &self.clients {
-            counts.add(&client.earlier.counts);
+            counts.add(&client.earlier_sums.counts);
         }
         for (_, sums) in simulation.swarm().traffic.sums() {
             counts.add(&sums.counts);
@@ -203,11 +203,13 @@ impl MaintenanceClients {
     pub(super) fn into_routes(mut self, simulation: &Simulation) -> Vec<RouteResult> {
         let swarm = simulation.swarm();
         for (&index, (_, sums)) in self.sending.iter().zip(swarm.traffic.sums()) {
-            self.clients[index].earlier.merge(&sums);
+            self.clients[index].earlier_sums.merge(&sums);
         }
         self.clients
             .iter()
-            .map(|client| RouteResult::of(&traffic::view(swarm, &client.setup, &client.earlier)))
+            .map(|client| {
+                RouteResult::of(&traffic::view(swarm, &client.setup, &client.earlier_sums))
+            })
             .collect()
     }
 }
@@ -217,7 +219,7 @@ impl MaintenanceClient {
         Self {
             setup,
             needs,
-            earlier: Sums::default(),
+            earlier_sums: Sums::default(),
             failed_count: 0,
         }
     }
@@ -367,28 +369,28 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
     }
 }
 
+fn endpoint_ports(service: &Service) -> impl Iterator<Item = &PortConfig> {
+    service.endpoint.iter().flat_map(|it| &it.ports)
+}
+
 /// Returns, for each host-mode port, the nodes that have or could get a task with that port. Only
 /// they answer on it.
 fn host_port_nodes(context: &Context) -> FlatMap<u32, FlatSet<String>> {
     let store = &context.store;
-    let ports_of = |service: &Service| -> Vec<PortConfig> {
-        service
-            .endpoint
-            .iter()
-            .flat_map(|it| it.ports.clone())
-            .collect()
-    };
+    let host_ports: FlatSet<u32> = store
+        .services()
+        .flat_map(|service| endpoint_ports(service))
+        .filter(|port| port.publish_mode == PublishMode::Host)
+        .map(|port| port.published_port)
+        .collect();
 
     let mut hosts: FlatMap<u32, FlatSet<String>> = FlatMap::new();
-    for port in store.services().flat_map(|it| ports_of(it)) {
-        if port.publish_mode == PublishMode::Host {
-            hosts.entry(port.published_port).or_default();
-        }
-    }
-
     for service in store.services() {
-        let mut ports = ports_of(service);
-        ports.retain(|it| hosts.contains_key(&it.published_port));
+        // A service counts in any publish mode, if some service has the number in host mode.
+        let ports: Vec<u32> = endpoint_ports(service)
+            .map(|port| port.published_port)
+            .filter(|port| host_ports.contains(port))
+            .collect();
         if ports.is_empty() {
             continue;
         }
@@ -399,8 +401,7 @@ fn host_port_nodes(context: &Context) -> FlatMap<u32, FlatSet<String>> {
         let mut nodes: FlatSet<String> = with_tasks.map(|it| it.hostname().to_owned()).collect();
         nodes.extend(possible_nodes(context, service));
         for port in ports {
-            let hosts_of_port = hosts.entry(port.published_port).or_default();
-            hosts_of_port.extend(nodes.iter().cloned());
+            hosts.entry(port).or_default().extend(nodes.iter().cloned());
         }
     }
     hosts

@@ -59,7 +59,12 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
     }
     parts.extend(RouteResult::section(&maintenance.routes));
     let is_reported = |finding: &RatedFinding| has_section_for(maintenance, finding);
-    parts.extend(maintenance.verdict.other_findings(is_reported, true));
+    let shows_remedies = true;
+    parts.extend(
+        maintenance
+            .verdict
+            .other_findings(is_reported, shows_remedies),
+    );
 
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
     let chart = Chart::of_uptime(&maintenance.verdict.uptime, maintenance.began_at, until);

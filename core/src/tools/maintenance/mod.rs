@@ -239,7 +239,7 @@ impl Rehearsal {
     pub fn prepare(
         scenario: &ParsedScenario,
         options: &RunOptions,
-        maintenance: &MaintenanceOptions,
+        maintenance_options: &MaintenanceOptions,
     ) -> Result<Self, Error> {
         let options = RunOptions {
             until: None,
@@ -252,10 +252,10 @@ impl Rehearsal {
         let settled = cluster.simulation;
         // Give proxies time to discover the current services first.
         let began_at = settled.moment().time + proxy_wait_ns(settled.swarm());
-        let orders = maintenance.order.candidates(settled.swarm())?;
+        let orders = maintenance_options.order.candidates(settled.swarm())?;
 
         let turns = orders.first().map_or(&[][..], |(_, nodes)| nodes);
-        let turn_ns = maintenance.reboot_ns.saturating_add(MINUTE);
+        let turn_ns = maintenance_options.reboot_ns.saturating_add(MINUTE);
         let (mut clients, untested) =
             MaintenanceClients::add_to(&mut scenario, &settled, began_at, turn_ns, turns);
         let restarting_services = rehearse::restarting_services(&settled);
@@ -278,7 +278,7 @@ impl Rehearsal {
         Ok(Self {
             simulation,
             watch,
-            reboot_ns: maintenance.reboot_ns,
+            reboot_ns: maintenance_options.reboot_ns,
             orders,
             restarting_services,
             clients,

@@ -173,10 +173,11 @@ struct MaintenanceRun<'r> {
 }
 
 impl MaintenanceRun<'_> {
-    /// Maintains a node. `None` if it is no longer in the swarm.
+    /// Drains, reboots and restores a node, and returns the effects. Returns `None` if it is no longer
+    /// in the swarm. `began_at` is the start of the whole maintenance.
     fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<NodeMaintenance> {
         let node = Arc::clone(self.node(name)?);
-        let from = self.now();
+        let turn_began_at = self.now();
         let failed_before = self.failed_requests();
         self.clients.begin_turn(&mut self.simulation, &node);
         let failed_line_count = self.simulation.failed_lines().len();
@@ -192,12 +193,12 @@ impl MaintenanceRun<'_> {
 
         let reboot_ns = self.reboot_ns;
         let reboot = turn.reboot(self, reboot_ns);
-        turn.restore(self, from);
+        turn.restore(self, turn_began_at);
         let has_recovered = self.settle();
 
         let now = self.now();
         let interruptions = self
-            .uptime(from)
+            .uptime(turn_began_at)
             .iter()
             .filter_map(Interruption::of)
             .collect();
@@ -206,14 +207,14 @@ impl MaintenanceRun<'_> {
             node: name.to_owned(),
             role: node.role,
             availability: node.spec.availability,
-            after_ns: from.since(began_at),
-            drain_ns: drained_at.since(from),
-            duration_ns: now.since(from),
+            after_ns: turn_began_at.since(began_at),
+            drain_ns: drained_at.since(turn_began_at),
+            duration_ns: now.since(turn_began_at),
             moved_tasks,
             failed_requests: self.failed_requests() - failed_before,
             interruptions,
             unplaced,
-            left_behind: self.left_behind(from),
+            left_behind: self.left_behind(turn_began_at),
             managers,
             refusals: refusals
                 .map(|it| it.masked(self.simulation.mask()).to_string())

@@ -53,11 +53,11 @@ pub(super) fn script(
 
     let rehearsed = RehearsedState::of(context);
     let quoted_lines: Vec<String> = rehearsed.lines.iter().map(|it| quoted(it)).collect();
-    let lines = quoted_lines.join(" \\\n    ");
-    let turns = turns(maintenance, swarm, restarting_services);
+    let state_lines = quoted_lines.join(" \\\n    ");
+    let turns = maintain_lines(maintenance, swarm, restarting_services);
     // The hash keeps the script from resuming the progress file of another rehearsal or another
     // `PROGRESS_VERSION`.
-    let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
+    let hash = blake3::hash(format!("{PROGRESS_VERSION}{state_lines}{turns}").as_bytes()).to_hex();
 
     // Wrap the script in a subshell. If it is pasted, it is then read to its end before it begins,
     // and `exit` leaves the terminal open.
@@ -66,7 +66,7 @@ pub(super) fn script(
          rehearsal={}\n\
          node_format={}\n\
          service_format={}\n\
-         rehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
+         rehearsed() {{\n  printf '%s\\n' \\\n    {state_lines}\n}}\n\
          unwatched={unwatched}\n\
          short={short}\n\
          global={global}\n\
@@ -138,7 +138,11 @@ fn is_global(service: &Service) -> bool {
 
 /// Returns the script's `maintain` line for each node, which lists the services that lacked tasks
 /// during that node's simulated maintenance. Adds `unwatch` lines for services that do not recover.
-fn turns(maintenance: &Maintenance, swarm: &Swarm, restarting_services: &[&str]) -> String {
+fn maintain_lines(
+    maintenance: &Maintenance,
+    swarm: &Swarm,
+    restarting_services: &[&str],
+) -> String {
     let store = &swarm.kernel.store;
     let mut lines = String::new();
     let mut unrecovered: Vec<&str> = maintenance

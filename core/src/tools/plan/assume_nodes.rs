@@ -272,6 +272,8 @@ pub(crate) struct AttributeAssignment {
 }
 
 impl RequiredNodeAttributes {
+    /// Collects the attributes that the constraints of `specs` ask for, and divides them into those
+    /// for a single node and those to spread over all nodes.
     pub(crate) fn of(specs: &[ServiceSpec]) -> Self {
         let mut services: Vec<ServiceNodeConstraints> = specs
             .iter()

@@ -236,7 +236,7 @@ fn changed_fields(context: &Context, old: &Service, new: &Service) -> Vec<Field>
     let new_spec = comparable_spec(context, new, old, new);
 
     let mut fields = Vec::new();
-    differences(&mut fields, "", Some(&old_spec), Some(&new_spec));
+    add_differences(&mut fields, "", Some(&old_spec), Some(&new_spec));
     for part in SpecPart::ALL {
         if old.form.differs_in(new.form, part) {
             fields.extend(empty_part(&fields, part.path(), &old_spec, &new_spec));
@@ -275,7 +275,7 @@ fn comparable_spec(context: &Context, service: &Service, old: &Service, new: &Se
     value
 }
 
-/// Returns the change between an unset part of a spec and an empty one. `differences` misses it,
+/// Returns the change between an unset part of a spec and an empty one. `add_differences` misses it,
 /// since it compares only leaves.
 fn empty_part(listed: &[Field], path: &str, old_spec: &Value, new_spec: &Value) -> Option<Field> {
     let pointer = format!("/{}", path.replace('.', "/"));
@@ -313,7 +313,7 @@ fn replaces_tasks(path: &str) -> bool {
 }
 
 /// Collects the leaves in which two values differ.
-pub(super) fn differences(
+pub(super) fn add_differences(
     fields: &mut Vec<Field>,
     path: &str,
     old: Option<&Value>,
@@ -335,7 +335,7 @@ pub(super) fn differences(
             } else {
                 format!("{path}.{key}")
             };
-            differences(fields, &path, old.get(key), new.get(key));
+            add_differences(fields, &path, old.get(key), new.get(key));
         }
         return;
     }

@@ -129,7 +129,8 @@ pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<Documen
             .iter()
             .filter(|it| it.action == action)
             .collect();
-        let shares_line = action == ChangeKind::Create || is_tight && changes.len() > CHANGES_SHOWN;
+        let shares_line =
+            action == ChangeKind::Create || (is_tight && changes.len() > CHANGES_SHOWN);
 
         if !shares_line {
             items.extend(changes.into_iter().filter_map(change_item));
@@ -214,6 +215,8 @@ fn title(plan: &DeploymentPlan) -> String {
     format!("Stack {}: {changes}{kept}", plan.stack)
 }
 
+/// Returns a line such as `~ service web`, with the changed fields as its details. An unchanged
+/// object has none.
 fn change_item(change: &ObjectChange) -> Option<ListItem> {
     let sign = match change.action {
         ChangeKind::Create => '+',

@@ -29,6 +29,8 @@ pub(super) fn unseen(plan: &DeploymentPlan) -> Vec<&'static str> {
     assumed.map(|(_, condition)| *condition).collect()
 }
 
+/// Returns docker's refusal, or else the problems, the overall result and the remarks in one
+/// sentence.
 pub(super) fn headline(plan: &DeploymentPlan) -> String {
     if let Some(refusal) = &plan.refusal {
         let first = refusal.lines().next().unwrap_or_default();

@@ -109,12 +109,13 @@ impl HiddenValues {
         }
     }
 
+    /// Masks the secrets in a changed field of `service`: in its old value, its new value and its path.
     fn mask_field(&self, service: &str, field: &mut Field) {
         let plain_before = texts(field.before.as_ref());
         let plain_after = texts(field.after.as_ref());
 
         let is_environment = field.path.ends_with("ContainerSpec.Env");
-        let hides_old_words = !is_environment && !is_open(&field.path);
+        let hides_old_words = !is_environment && !shows_old_value(&field.path);
         let variables = if hides_old_words {
             self.variables_in(service, &field.path)
         } else {
@@ -194,7 +195,7 @@ impl HiddenValues {
 }
 
 /// Whether a plan shows the old value of the field at `path`.
-fn is_open(path: &str) -> bool {
+fn shows_old_value(path: &str) -> bool {
     OPEN_FIELDS.iter().any(|start| path.starts_with(start))
         || path.ends_with(LABEL_IMAGE)
         || path.ends_with(LABEL_NAMESPACE)

@@ -92,6 +92,7 @@ pub(super) fn send(
     } = RequestSchedule::new(before, after, settled_at);
     let mut clients = Vec::new();
     for entrance in &entrances {
+        // An entrance that did not work before the deployment is only tested after it.
         let worked = working_before.contains(&entrance.unmasked_name.as_str());
         let from = if worked { begins_at } else { probes_from };
         clients.push(ClientProfile::STRICT.client(entrance, from, ends_at));
@@ -104,8 +105,8 @@ pub(super) fn send(
     deploy(&mut run);
     run.run_until(SimTime(ends_at.as_nanos().saturating_add(timeout_ns)));
 
-    let views = traffic::sums(&run);
-    let (pairs, _) = views.as_chunks::<2>();
+    let client_sums = traffic::sums(&run);
+    let (pairs, _) = client_sums.as_chunks::<2>();
     for (entrance, [counter, probe]) in entrances.iter().zip(pairs) {
         let route = entrance.unmasked_name.as_str();
         plan.routes.push(RouteResult {

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::Field;
-use super::changes::differences;
+use super::changes::add_differences;
 use crate::base::time::format_duration;
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
@@ -72,7 +72,7 @@ fn item_changes(before: &[Value], after: &[Value]) -> Vec<String> {
 /// Lists the fields in which two items differ.
 fn details(old: &Value, new: &Value) -> String {
     let mut fields = Vec::new();
-    differences(&mut fields, "", Some(old), Some(new));
+    add_differences(&mut fields, "", Some(old), Some(new));
 
     let details: Vec<String> = fields
         .iter()

@@ -181,8 +181,9 @@ pub(super) fn placeholder(name: &str, prefix: &str, texts: &[StackText], number:
         .unwrap_or(word)
 }
 
-/// Returns a placeholder for a variable in `text`, if its key takes no plain word, but a port, a
-/// number, a duration, a size or a path.
+/// Returns a placeholder for the variable `name` in `text`, if its key needs a port, a number, a
+/// duration, a size or a path. Returns `None` if the plain placeholder `word` will do. `number`
+/// counts the placeholders, so that each gets another port.
 fn typed_placeholder(name: &str, text: &StackText, word: &str, number: usize) -> Option<String> {
     let place = &text.variables.iter().find(|it| it.name == name)?.range;
     let (before, after) = text.expanded.split_at_checked(place.start)?;

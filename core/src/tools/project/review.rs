@@ -126,6 +126,7 @@ impl StackProject {
 }
 
 impl<'p> StackReview<'p> {
+    /// Indexes the project's files and services. `simulation` is the cluster that runs them.
     pub(super) fn new(project: &'p StackProject, simulation: Simulation) -> Self {
         let mut outlines = FlatMap::new();
         let mut services = FlatMap::new();
@@ -264,16 +265,17 @@ impl<'p> StackReview<'p> {
     fn mark_finding(&self, finding: &mut RatedFinding) {
         // Of the services behind a route, blame one that runs on a single node.
         let services = self.services_of(finding);
-        let single = services.iter().find(|it| self.runs_on_one_node(it));
-        let blamed = single.or(services.first()).map(|it| it.name());
+        let single_node_service = services.iter().find(|it| self.runs_on_one_node(it));
+        let blamed = single_node_service.or(services.first()).map(|it| it.name());
 
         finding.place = blamed.and_then(|name| self.place(name, keys_of(finding.kind)));
         finding.review = Some(Box::new(FindingReview {
             service: blamed.map(str::to_owned),
             file: finding.place.as_ref().map(|it| it.file.clone()),
             line: finding.place.as_ref().and_then(|it| it.line),
-            is_obvious: single.is_some_and(|it| self.follows_from_one_node(finding, it)),
-            may_scale: single.is_some_and(|it| self.may_scale(it)),
+            is_obvious: single_node_service
+                .is_some_and(|it| self.follows_from_one_node(finding, it)),
+            may_scale: single_node_service.is_some_and(|it| self.may_scale(it)),
             ..FindingReview::default()
         }));
 
@@ -282,8 +284,8 @@ impl<'p> StackReview<'p> {
         };
         adapt_remedy(finding, service);
 
-        // A label with an unset variable is not what will be deployed. Only `plan` asks about this
-        // very shell.
+        // A variable that is unset here may be set for the real deployment, so its label does not
+        // fail the command. `plan` is the exception: it tests a deployment from this shell.
         if finding.kind == FindingKind::Route && !self.is_of_deployment {
             let labels = self.written_items(service, &["deploy", "labels"]);
             if labels.iter().any(|label| self.has_unset_variable(label)) {

@@ -56,20 +56,20 @@ impl StackReview<'_> {
         edit: &SpecEdit,
         shown: &SpecEdit,
     ) -> Option<Vec<StackEdit>> {
-        let written = self.services.get(service)?;
+        let written_service = self.services.get(service)?;
         let keys = self.keys_to_write(service, edit, shown)?;
 
         // Follow the last key of each mapping down to the value that the edit sets.
-        let mut path = vec!["services", written.name.as_str()];
+        let mut path = vec!["services", written_service.name.as_str()];
         let mut leaf = &keys;
         while let Some((key, value)) = leaf.as_object().and_then(|it| it.iter().next_back()) {
             path.push(key);
             leaf = value;
         }
 
-        let file = self.file_to_edit(&written.stack.files, &path[1..])?;
+        let file = self.file_to_edit(&written_service.stack.files, &path[1..])?;
         let shared_files = &self.project.shared_files;
-        if shared_files.endangers_data(file, &written.name) {
+        if shared_files.endangers_data(file, &written_service.name) {
             return None;
         }
 
@@ -85,16 +85,20 @@ impl StackReview<'_> {
             }
             (
                 SpecEdit::Repair(SpecRepair::Remount { old_target, .. }),
-                SpecEdit::Repair(SpecRepair::Remount { new, written, .. }),
+                SpecEdit::Repair(SpecRepair::Remount {
+                    new,
+                    written: written_volume,
+                    ..
+                }),
             ) => {
                 let index = writer.item_index(&path, &|item| mounts_at(item, old_target))?;
                 writer.push(&path, leaf, Some(index));
                 if new.kind == MountType::Volume {
-                    writer.declare_volume(written, &new.source);
+                    writer.declare_volume(written_volume, &new.source);
                 }
             }
             (SpecEdit::Repair(SpecRepair::Variable(name)), _) => {
-                writer.pass_variable(&written.name, name, &keys);
+                writer.pass_variable(&written_service.name, name, &keys);
             }
             _ => writer.merge(&path[..SERVICE_DEPTH], &keys),
         }

@@ -122,6 +122,7 @@ pub(crate) fn unserved<'s>(
             } else if let Some(why) = refusal(traefiks, service, router) {
                 Some(why)
             } else {
+                // A Traefik serves this router.
                 continue;
             };
 

@@ -69,7 +69,7 @@ pub(crate) fn spec_findings(
     }
     findings.extend(overcommitted(context, is_selected));
 
-    let exit_findings = selected().filter_map(|service| exits(context, scenario, service));
+    let exit_findings = selected().filter_map(|service| exit_finding(context, scenario, service));
     findings
         .into_iter()
         .map(RatedFinding::from)
@@ -235,7 +235,7 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
 /// Finds a reason why a container of the real image would not keep running. A mistake that follows
 /// from the image's tag fails the swarmlab command. A missing variable does not, because it may be
 /// unset only where swarmlab runs.
-fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
+fn exit_finding(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
     let name = service.name();
     let container = &service.spec.task.container;
     let image = WellKnownImage::of(container.origin())?;

@@ -64,12 +64,16 @@ pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
 }
 
 /// Returns the changes that would place a task without separating it from its data, and whether
-/// only other tasks block it. With `is_loss`, the changes have to help while a node is down, so
+/// only other tasks block it. With `is_node_loss`, the changes have to help while a node is down, so
 /// bringing that node back is not offered.
-pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> PlacementRemedies {
+pub(crate) fn remedies(
+    simulation: &Simulation,
+    task_name: &str,
+    is_node_loss: bool,
+) -> PlacementRemedies {
     let context = &simulation.swarm().kernel;
     let Some(task) = simulation
-        .find_task(task)
+        .find_task(task_name)
         .and_then(|it| context.store.task(it.task))
     else {
         return PlacementRemedies::default();
@@ -83,12 +87,12 @@ pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> Pl
     for remedy in &explanation.remedies {
         let node = context.store.node(remedy.node);
         let is_down = node.is_some_and(|it| it.status.state == NodeState::Down);
-        if !(is_loss && is_down) {
+        if !(is_node_loss && is_down) {
             messages.push(remedy.message().masked(&context.mask));
         }
     }
 
-    if messages.is_empty() && is_loss && has_local_data(&task.spec) {
+    if messages.is_empty() && is_node_loss && has_local_data(&task.spec) {
         messages.push(check::share_data());
     }
     PlacementRemedies {

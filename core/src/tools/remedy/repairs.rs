@@ -48,8 +48,8 @@ pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit>
         return None;
     }
 
-    // An image without a version is taken for the newest, unless its options are those of Traefik
-    // 1, which has no shell.
+    // Traefik 1 has no shell to run a check. Its options give it away even if the image has no
+    // version, which would count as the newest below.
     if is_traefik_1(task) {
         return None;
     }

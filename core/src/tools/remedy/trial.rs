@@ -196,11 +196,11 @@ impl TrialCluster<'_> {
             return Ok(Vec::new());
         };
 
-        let new = ServiceProbe::run(changed, service);
-        if !new.ends {
+        let with_change = ServiceProbe::run(changed, service);
+        if !with_change.ends {
             return Err(rejected_for("an update or a drain would not end"));
         }
-        let has_gap = new
+        let has_gap = with_change
             .update_findings
             .iter()
             .any(|it| it.kind == Kind::Outage && it.subject.name == service);
@@ -214,14 +214,14 @@ impl TrialCluster<'_> {
             None => Vec::new(),
         };
 
-        let old = ServiceProbe::run(self.settled, service);
+        let without_change = ServiceProbe::run(self.settled, service);
         let mut costs = Vec::new();
-        if new.waiting_count > old.waiting_count {
+        if with_change.waiting_count > without_change.waiting_count {
             costs.push(drain_cost(
                 changed.swarm(),
                 change,
                 service,
-                new.waiting_count,
+                with_change.waiting_count,
             ));
         }
 
@@ -239,7 +239,7 @@ impl TrialCluster<'_> {
             }
         }
 
-        costs.extend(update_costs(service, &old, &new));
+        costs.extend(update_costs(service, &without_change, &with_change));
         Ok(costs)
     }
 
@@ -269,7 +269,7 @@ impl TrialCluster<'_> {
         match finding.subject.kind {
             SubjectKind::Service => store.service_by_name(subject).is_none_or(|other| {
                 // A program can exit for lack of a service that it calls.
-                competes(changed, other) || finding.kind.is_shortage() && may_call(other, changed)
+                competes(changed, other) || (finding.kind.is_shortage() && may_call(other, changed))
             }),
             SubjectKind::Client => {
                 let entrances = swarm.entrances(ProxyRoutes::Reloaded);

@@ -56,10 +56,11 @@ pub fn document(sizing: &Sizing) -> Document {
         Rating::Bad,
         &sizing.unavoidable,
     ));
+    let shows_remedies = true;
     parts.extend(
         sizing
             .verdict
-            .other_findings(|it| !it.kind.is_of_specs(), true),
+            .other_findings(|it| !it.kind.is_of_specs(), shows_remedies),
     );
 
     let size_rating = if sizing.succeeds() {
@@ -125,6 +126,7 @@ fn size_sentence(sizing: &Sizing) -> String {
     }
 }
 
+/// Returns the needed size, followed by a sentence on what no number of workers fixes.
 fn headline(sizing: &Sizing) -> String {
     let answer = size_sentence(sizing);
     let obstacles = &sizing.unavoidable;

@@ -207,7 +207,7 @@ pub(crate) fn size_and_deploy(
     let present = cluster.present_workers();
     let stacks = &plan::Deployment::in_order(stacks, &cluster.client());
     let pinned = PinnedServices::find(cluster, stacks, lose)?;
-    let given = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
+    let present_scenario = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
 
     let mut cluster = cluster.clone();
     cluster.sort_workers(&pinned.nodes);
@@ -220,7 +220,8 @@ pub(crate) fn size_and_deploy(
         too_few: None,
     };
     let trial = search.smallest()?;
-    let is_enough = trial.holds();
+    let is_enough = trial.is_enough_so_far();
+    // Explain the result by the obstacles at the largest size that is too small.
     let limit = if !is_enough {
         trial.obstacles()?
     } else if let Some(too_few) = search.too_few {
@@ -231,7 +232,7 @@ pub(crate) fn size_and_deploy(
 
     let (unavoidable, mut findings): (_, Vec<_>) = trial.unavoidable()?.into_iter().unzip();
     // Findings about specs have no bearing on the size, so they do not fail the verdict.
-    let of_specs = spec_findings(trial.simulation.swarm(), &given, &|_| true);
+    let of_specs = spec_findings(trial.simulation.swarm(), &present_scenario, &|_| true);
     findings.extend(
         of_specs
             .into_iter()
@@ -249,7 +250,7 @@ pub(crate) fn size_and_deploy(
         unavoidable,
         nodes: trial.nodes(),
         assumed: trial.assumed,
-        verdict: size_verdict(&given, &trial.simulation, &cluster.options)?,
+        verdict: size_verdict(&present_scenario, &trial.simulation, &cluster.options)?,
     };
     Ok((sizing.with_findings(findings), trial.simulation))
 }

@@ -31,12 +31,12 @@ impl<'s> SizeSearch<'s> {
         // Try all node or zone failures at the cluster's present size, so that whether it is large
         // enough is not inferred from a smaller cluster.
         let mut trial = self.attempt(present.unwrap_or(1).max(1))?;
-        trial.finish()?;
-        let proven = trial.holds().then(|| trial.clone());
+        trial.try_remaining_losses()?;
+        let proven = trial.is_enough_so_far().then(|| trial.clone());
 
         loop {
             // Find an upper bound: the size that is proven, or else one that doubling reaches.
-            while !trial.holds() {
+            while !trial.is_enough_so_far() {
                 if trial.workers >= workers_max {
                     return Ok(trial);
                 }
@@ -48,9 +48,11 @@ impl<'s> SizeSearch<'s> {
                 };
             }
 
+            // Bisection tries only a few failures at each size. If one of the others shows its result
+            // to be too small, search again above it.
             trial = self.bisect(trial)?;
-            trial.finish()?;
-            if trial.holds() {
+            trial.try_remaining_losses()?;
+            if trial.is_enough_so_far() {
                 return Ok(trial);
             }
         }
@@ -60,7 +62,7 @@ impl<'s> SizeSearch<'s> {
     fn bisect(&mut self, mut enough: SizeTrial<'s>) -> Result<SizeTrial<'s>, Error> {
         while self.lower_bound() < enough.workers {
             let trial = self.attempt(usize::midpoint(self.lower_bound(), enough.workers))?;
-            if trial.holds() {
+            if trial.is_enough_so_far() {
                 enough = trial;
             } else {
                 self.reject(trial);

@@ -102,7 +102,7 @@ impl<'t> SizeTrial<'t> {
         pinned: &'t PinnedServices,
         suspects: &[String],
     ) -> Result<Self, Error> {
-        let (simulation, resized) = deployed(cluster, workers, stacks)?;
+        let (simulation, resized) = deploy_at_size(cluster, workers, stacks)?;
         // If this size may lack the node that a service is pinned to, a pending task of that
         // service means too few workers.
         let has_pinned_nodes = workers >= cluster.present_workers().unwrap_or(pinned.worker_count);
@@ -121,7 +121,8 @@ impl<'t> SizeTrial<'t> {
             untried: Vec::new(),
             fatal: None,
         };
-        if trial.holds() {
+        // Failures are only worth trying if the tasks fit without one.
+        if trial.is_enough_so_far() {
             trial.choose_losses(suspects);
             trial.lose_next(suspects.len() + FIRST_LOSS_COUNT)?;
         }
@@ -130,7 +131,7 @@ impl<'t> SizeTrial<'t> {
 
     /// Returns whether this size is enough so far: no task that more workers would place has been
     /// left without a node.
-    pub(super) fn holds(&self) -> bool {
+    pub(super) fn is_enough_so_far(&self) -> bool {
         self.unplaced.is_empty() && self.fatal.is_none()
     }
 
@@ -141,7 +142,7 @@ impl<'t> SizeTrial<'t> {
 
     /// Simulates the node or zone failures that were not yet tried at this size, and stops at the
     /// first that shows the size to be too small.
-    pub(super) fn finish(&mut self) -> Result<(), Error> {
+    pub(super) fn try_remaining_losses(&mut self) -> Result<(), Error> {
         self.lose_next(usize::MAX)
     }
 
@@ -182,7 +183,7 @@ impl<'t> SizeTrial<'t> {
         for _ in 0..count {
             // Stop at the first failure that leaves a task pending, since that shows that the
             // cluster is too small.
-            if !self.holds() {
+            if !self.is_enough_so_far() {
                 break;
             }
             let Some(index) = self.untried.pop() else {
@@ -432,7 +433,7 @@ impl PinnedServices {
         lose: &Lose,
     ) -> Result<Self, Error> {
         let workers = cluster.present_workers().unwrap_or(0).max(WORKERS_TRIED) * 2;
-        let (simulation, resized) = deployed(cluster, workers, stacks)?;
+        let (simulation, resized) = deploy_at_size(cluster, workers, stacks)?;
         if let Lose::Zone(label) = lose
             && failure_groups(&simulation, lose).is_empty()
         {
@@ -475,7 +476,7 @@ pub(super) const QUORUM: &str = "quorum";
 
 /// Deploys the stacks to a cluster with this many workers, and returns it once it has settled.
 /// Fails if docker refuses a stack.
-fn deployed(
+fn deploy_at_size(
     cluster: &ResizableCluster,
     workers: usize,
     stacks: &[Deployment],

@@ -161,9 +161,9 @@ impl LoneStack {
 
     /// Returns the finding for a failed deployment. It is a mistake unless a placeholder or the
     /// simulator may be to blame.
-    fn refusal(&self, line: &FailedLine, options: &LintOptions) -> RatedFinding {
-        let line = line.masked(&options.mask);
-        let words: Vec<&str> = line.error.split_whitespace().collect();
+    fn refusal(&self, failed_line: &FailedLine, options: &LintOptions) -> RatedFinding {
+        let failed_line = failed_line.masked(&options.mask);
+        let words: Vec<&str> = failed_line.error.split_whitespace().collect();
         let text = self.project.relative(&words.join(" "));
 
         let error = self.file_error();
@@ -174,7 +174,7 @@ impl LoneStack {
         let mut finding = if !unset.is_empty() {
             let message = message::for_lack_of(message::not_checked(&text), &unset);
             SwarmFinding::new(FindingKind::NotChecked, "", message)
-        } else if line.failure == Some(Failure::NotSimulated) {
+        } else if failed_line.failure == Some(Failure::NotSimulated) {
             SwarmFinding::new(FindingKind::NotChecked, "", message::not_checked(&text))
         } else {
             SwarmFinding::new(FindingKind::Refused, "", message::refused(&text))
@@ -183,7 +183,7 @@ impl LoneStack {
         let help = match error {
             _ if !unset.is_empty() => None,
             Some(error) => error.help.map(|help| options.mask.text(&help).into_owned()),
-            None => line.hint,
+            None => failed_line.hint,
         };
         finding.remedy = help.map(|help| message::hint(&self.project.relative(&help)));
 

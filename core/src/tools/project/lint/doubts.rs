@@ -87,6 +87,8 @@ fn ignored_spreads(service: &Service) -> impl Iterator<Item = SwarmFinding> {
         })
 }
 
+/// Returns warnings for what may be wrong with a service's use of its image, such as data outside
+/// of any volume, or a mount at a path that newer versions no longer use.
 fn image_risks(context: &Context, service: &Service) -> Vec<SwarmFinding> {
     let name = service.name();
     let container = &service.spec.task.container;

@@ -26,7 +26,7 @@ struct FixAttempt {
 struct StackVersion<'s> {
     /// None for the files as they were given.
     edited: Option<DeployedStack>,
-    given: &'s DeployedStack,
+    original: &'s DeployedStack,
     mistakes: Vec<RatedFinding>,
     /// The changes that have led to this version.
     fixes: Vec<FixAttempt>,
@@ -55,14 +55,14 @@ pub(super) fn test_selected(
         return Vec::new();
     }
 
-    let given = StackVersion {
+    let original = StackVersion {
         edited: None,
-        given: stack,
+        original: stack,
         mistakes: mistakes(stack),
         fixes: Vec::new(),
         is_for_patch: only.is_none(),
     };
-    let fixed = given.fix_all(&|mistake| only.is_none_or(|it| it == mistake), options);
+    let fixed = original.fix_all(&|mistake| only.is_none_or(|it| it == mistake), options);
 
     for finding in findings.iter_mut().filter(|it| it.fails) {
         if let Some(advice) = fixed.advice_against(&weakness(finding))
@@ -74,14 +74,14 @@ pub(super) fn test_selected(
     changed_files(&stack.lone, &fixed.stack().lone)
 }
 
-fn changed_files(given: &LoneStack, fixed: &LoneStack) -> Vec<FixedFile> {
-    let paths = given.deployment().files.iter();
+fn changed_files(original: &LoneStack, fixed: &LoneStack) -> Vec<FixedFile> {
+    let paths = original.deployment().files.iter();
     paths
         .filter_map(|path| {
-            let old = given.project.files.get(path)?;
+            let old = original.project.files.get(path)?;
             let new = fixed.project.files.get(path)?;
             (old != new).then(|| FixedFile {
-                path: given.project.relative(path),
+                path: original.project.relative(path),
                 old: old.clone(),
                 new: new.clone(),
             })
@@ -97,7 +97,7 @@ fn mistakes(stack: &DeployedStack) -> Vec<RatedFinding> {
 
 impl StackVersion<'_> {
     fn stack(&self) -> &DeployedStack {
-        self.edited.as_ref().unwrap_or(self.given)
+        self.edited.as_ref().unwrap_or(self.original)
     }
 
     fn has(&self, mistake: &Weakness) -> bool {
@@ -113,7 +113,7 @@ impl StackVersion<'_> {
         let mut rejected = Vec::new();
         let mut has_changed = false;
         loop {
-            let attempts = self.attempts(is_selected, &rejected);
+            let attempts = self.next_attempts(is_selected, &rejected);
             if attempts.is_empty() {
                 if !has_changed || rejected.is_empty() {
                     return self;
@@ -130,7 +130,8 @@ impl StackVersion<'_> {
     }
 
     /// Tries the attempts together, and halves each batch that fails. Returns the version with the
-    /// first batch that passes, and adds the attempts that fail by themselves to `rejected`.
+    /// first batch that passes, and adds the attempts that fail by themselves to `rejected`. Returns
+    /// `None` if no batch passes, or as soon as attempts are rejected for a remaining restart loop.
     fn bisect(
         &self,
         attempts: &[FixAttempt],
@@ -139,7 +140,7 @@ impl StackVersion<'_> {
     ) -> Option<Self> {
         let mut batches = vec![attempts];
         while let Some(batch) = batches.pop() {
-            if let Some(edited) = self.edited_by(batch, options) {
+            if let Some(edited) = self.apply_and_lint(batch, options) {
                 let futile = edited.still_looping(batch);
                 if !futile.is_empty() {
                     rejected.extend(futile);
@@ -195,12 +196,12 @@ impl StackVersion<'_> {
             .iter()
             .filter_map(|fix| fix.advice.preparation.as_deref())
             .collect();
-        let running = self.given.swarm.as_ref();
+        let running = self.original.swarm.as_ref();
         running.is_ok_and(|it| redeploy::is_harmless(it, &commands, &self.stack().lone))
     }
 
     /// Returns the next change to try for each service that has one of the selected mistakes.
-    fn attempts(
+    fn next_attempts(
         &self,
         is_selected: &dyn Fn(&Weakness) -> bool,
         rejected: &[FixAttempt],
@@ -286,12 +287,12 @@ impl StackVersion<'_> {
     /// Fixes the mistakes that are new in `next`. Each such fix becomes a part of the change to its
     /// service that has led to `next`. Returns `None` if there is no fix, or no such change.
     fn with_follow_up_fixes(&self, next: &Self, options: &LintOptions) -> Option<Self> {
-        let follow_ups = next.attempts(&|mistake| !self.has(mistake), &[]);
+        let follow_ups = next.next_attempts(&|mistake| !self.has(mistake), &[]);
         if follow_ups.is_empty() {
             return None;
         }
 
-        let mut version = next.edited_by(&follow_ups, options)?;
+        let mut version = next.apply_and_lint(&follow_ups, options)?;
         version.fixes.truncate(next.fixes.len());
         let new_fixes = &mut version.fixes[self.fixes.len()..];
         for follow_up in follow_ups {
@@ -305,7 +306,7 @@ impl StackVersion<'_> {
 
     /// Types the attempts into the files, each with its comment, and lints the result. Returns
     /// `None` if an edit has to be typed by hand.
-    fn edited_by(&self, attempts: &[FixAttempt], options: &LintOptions) -> Option<Self> {
+    fn apply_and_lint(&self, attempts: &[FixAttempt], options: &LintOptions) -> Option<Self> {
         let mut lone = self.stack().lone.clone();
         let edits: Vec<_> = attempts
             .iter()
@@ -319,6 +320,7 @@ impl StackVersion<'_> {
 
         for FixAttempt { advice, .. } in attempts {
             let edit = advice.edits.first()?;
+            // The path is `services`, the service's name, and then its keys.
             let service = edit.path.get(1)?;
             let lines = comment_lines(advice, &lone);
             let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
@@ -334,7 +336,7 @@ impl StackVersion<'_> {
         Some(Self {
             mistakes: mistakes(&edited),
             edited: Some(edited),
-            given: self.given,
+            original: self.original,
             fixes: [&self.fixes, attempts].concat(),
             is_for_patch: self.is_for_patch,
         })

@@ -100,6 +100,8 @@ impl StackProject {
         Ok(report)
     }
 
+    /// Deploys each stack alone, compares it with the others, and collects the findings. `test_fixes`
+    /// looks for fixes of a stack's findings, and returns the files that they change.
     fn lint_with(
         mut self,
         mut options: LintOptions,
@@ -121,8 +123,8 @@ impl StackProject {
         let mut unchecked_count = 0;
         for (stack, neighbourhood) in stacks.iter().zip(neighbours::compare(&stacks, &options)) {
             let mut findings = stack.findings(&mut verdict, neighbourhood);
-            // Stacks may share a base file. Its next fixes wait until the first are in, since they
-            // were tested without.
+            // Stacks may share a base file. If an earlier stack has fixed it, offer no more fixes,
+            // because they would be tested without the earlier ones.
             if !self.has_fixed_file(&stack.lone, &fixed_files) {
                 fixed_files.extend(test_fixes(stack, &mut findings, &options));
             }
@@ -208,7 +210,7 @@ fn add_stack_findings(
     for finding in findings {
         verdict
             .findings
-            .push(report::published(finding, &stack.lone));
+            .push(report::reword_for_report(finding, &stack.lone));
     }
 }
 

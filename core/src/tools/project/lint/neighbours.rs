@@ -123,13 +123,15 @@ fn add_conflicts(
 /// Returns groups of stacks that can run in one swarm, by their indexes. Each stack with routes
 /// shares a group with each Traefik that it does not conflict with.
 fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
-    let names: Vec<FlatSet<ExclusiveName>> = stacks
+    let claimed_names: Vec<FlatSet<ExclusiveName>> = stacks
         .iter()
         .map(|stack| claims(stack).map(|(_, name)| name).collect())
         .collect();
     let can_join = |group: &[usize], new: usize| {
-        let mut taken = group.iter().flat_map(|&member| names[member].iter());
-        !group.contains(&new) && !taken.any(|it| names[new].contains(it))
+        let mut taken = group
+            .iter()
+            .flat_map(|&member| claimed_names[member].iter());
+        !group.contains(&new) && !taken.any(|it| claimed_names[new].contains(it))
     };
     let proxies = stacks_with(stacks, ProxyView::runs_traefik);
     let routed = stacks_with(stacks, is_routed);
@@ -137,19 +139,19 @@ fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
     let mut groups: Vec<Vec<usize>> = Vec::new();
     for &proxy in &proxies {
         // The stacks with routes that fit beside this proxy, and share no group with it yet.
-        let mut unmet = routed.clone();
-        unmet.retain(|&it| can_join(&[proxy], it));
+        let mut ungrouped = routed.clone();
+        ungrouped.retain(|&it| can_join(&[proxy], it));
         loop {
             for group in groups.iter().filter(|it| it.contains(&proxy)) {
-                unmet.retain(|it| !group.contains(it));
+                ungrouped.retain(|it| !group.contains(it));
             }
-            if unmet.is_empty() {
+            if ungrouped.is_empty() {
                 break;
             }
 
             // Every stack that fits joins, since it may define a middleware for the others.
             let mut group = vec![proxy];
-            for &candidate in unmet.iter().chain(&proxies).chain(&routed) {
+            for &candidate in ungrouped.iter().chain(&proxies).chain(&routed) {
                 if can_join(&group, candidate) {
                     group.push(candidate);
                 }

@@ -113,7 +113,7 @@ impl DeployedStack {
         ]
         .concat();
 
-        // A doubt about an image that is certain has a finding already.
+        // Drop the warnings that repeat a finding, as those about an image can.
         let mut warnings = doubts::warnings(&self.lone, &swarm.kernel);
         warnings.retain(|warning| {
             observed
@@ -133,7 +133,7 @@ impl DeployedStack {
             .findings
             .into_iter()
             .filter(|finding| !finding.is_intended() || finding.fails)
-            .filter_map(|finding| rating.rated(finding))
+            .filter_map(|finding| rating.rate(finding))
             .collect();
         findings.extend(self.lone.missing_configs());
         remove_redundant(&mut findings);
@@ -297,9 +297,9 @@ impl StackRating<'_> {
         })
     }
 
-    /// Decides whether a finding fails. None for a path that all nodes seem to share, which is
-    /// hardly missing on one.
-    fn rated(&self, mut finding: RatedFinding) -> Option<RatedFinding> {
+    /// Decides whether a finding fails, and rewords it for `lint`. Returns `None` to drop it: if it
+    /// names no service, or is about a bind mount whose path all nodes seem to share.
+    fn rate(&self, mut finding: RatedFinding) -> Option<RatedFinding> {
         use FindingKind as Kind;
 
         let store = &self.swarm().kernel.store;
@@ -310,10 +310,11 @@ impl StackRating<'_> {
             return None;
         }
 
-        // The run has rated the findings that come from it.
+        // Shortages and routes were rated when the run showed them, and are not made stricter here.
         let comes_from_run = finding.kind.is_shortage() || finding.kind == Kind::Route;
+        let is_tolerated_by_run = comes_from_run && !finding.fails;
         finding.fails = MISTAKES.contains(&finding.kind)
-            && (finding.fails || !comes_from_run)
+            && !is_tolerated_by_run
             && !self.may_be_wanted(&finding, service);
 
         self.restate(&mut finding, service);

@@ -21,7 +21,7 @@ const FOLDED_COUNT_MIN: usize = 4;
 
 /// Returns a finding in the words of its files. The name of the stack is only a guess from a
 /// folder, so texts leave it out, and IDs have the name of the file instead.
-pub(super) fn published(mut finding: RatedFinding, stack: &LoneStack) -> RatedFinding {
+pub(super) fn reword_for_report(mut finding: RatedFinding, stack: &LoneStack) -> RatedFinding {
     for message in finding.remedy.iter_mut().chain([&mut finding.message]) {
         message.edit_texts(&|text| *text = stack.as_written(text));
     }

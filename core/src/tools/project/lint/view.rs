@@ -68,7 +68,10 @@ fn test_each_alone(
             options,
             Some(&mistake),
         );
-        fixed.insert(report::published(finding.clone(), &stack.lone).id, files);
+        fixed.insert(
+            report::reword_for_report(finding.clone(), &stack.lone).id,
+            files,
+        );
     }
 }
 
