@@ -15,14 +15,14 @@ pub struct Merge<P> {
     first: Option<(RunOrigin, P)>,
     runs: BTreeMap<usize, (blake3::Hash, P)>,
     /// The place of the first record that comes from another version of swarmlab than `first` does.
-    foreign: Option<P>,
+    other_version_place: Option<P>,
 }
 
 impl<P> Default for Merge<P> {
     fn default() -> Self {
         Self {
             first: None,
-            foreign: None,
+            other_version_place: None,
             runs: BTreeMap::new(),
         }
     }
@@ -31,13 +31,13 @@ impl<P> Default for Merge<P> {
 impl<P: Clone + fmt::Display> Merge<P> {
     /// Adds a record, in any order. A run may come twice if both records are equal.
     pub fn add(&mut self, record: &str, place: P) -> Result<(), String> {
-        let header: RunOrigin = from_line(record)?;
+        let origin: RunOrigin = from_line(record)?;
         let (first, first_place) = self
             .first
-            .get_or_insert_with(|| (header.clone(), place.clone()));
-        let RunOrigin { run, run_count, .. } = header;
+            .get_or_insert_with(|| (origin.clone(), place.clone()));
+        let RunOrigin { run, run_count, .. } = origin;
 
-        if header.job() != first.job() {
+        if origin.job() != first.job() {
             return Err(format!(
                 "this run is from another batch than {first_place}: {WHAT_DIFFERS}"
             ));
@@ -53,8 +53,10 @@ impl<P: Clone + fmt::Display> Merge<P> {
             return Err(format!("a batch of {run_count} runs has no run {run}"));
         }
 
-        if header.batch != first.batch {
-            self.foreign.get_or_insert_with(|| place.clone());
+        // The job is the same, so another batch ID means another version of swarmlab.
+        if origin.batch != first.batch {
+            self.other_version_place
+                .get_or_insert_with(|| place.clone());
         }
 
         let hash = blake3::hash(record.as_bytes());
@@ -71,7 +73,7 @@ impl<P: Clone + fmt::Display> Merge<P> {
     /// Returns a warning if the runs come from several versions of swarmlab.
     pub fn warning(&self) -> Option<String> {
         let (_, first) = self.first.as_ref()?;
-        let other = self.foreign.as_ref()?;
+        let other = self.other_version_place.as_ref()?;
         Some(format!(
             "different versions of swarmlab simulated {first} and {other}: the result mixes two \
              models"

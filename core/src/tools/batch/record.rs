@@ -197,11 +197,11 @@ impl Cursor {
         versions: AcceptedVersions,
     ) -> Result<B::Summary, String> {
         let origin = self.admit(batch, record, versions)?;
-        let is_foreign = origin.batch != batch.id();
+        let has_other_batch_id = origin.batch != batch.id();
         let summary = batch.read(record)?;
 
         self.position += 1;
-        if is_foreign {
+        if has_other_batch_id {
             self.foreign_count += 1;
             if origin.job.is_none() {
                 self.first_version_count += 1;
@@ -220,11 +220,12 @@ impl Cursor {
     ) -> Result<RunOrigin, String> {
         let origin: RunOrigin = from_line(record)?;
 
-        let is_foreign = origin.batch != batch.id();
-        if is_foreign && origin.job() != batch.job_id() {
+        // The batch ID depends on the version of swarmlab, and the job ID does not.
+        let has_other_batch_id = origin.batch != batch.id();
+        if has_other_batch_id && origin.job() != batch.job_id() {
             return Err(format!("this run is from another batch: {WHAT_DIFFERS}"));
         }
-        if is_foreign
+        if has_other_batch_id
             && (versions == AcceptedVersions::Current || origin.run_count != batch.run_count())
         {
             return Err(

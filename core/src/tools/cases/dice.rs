@@ -129,6 +129,7 @@ impl<'n> CaseDice<'n> {
             let weights = if slot < count { [0, 1] } else { [1, 0] };
             let is_filled = self.weighted(&weights) == 1;
             self.is_blank = !is_filled;
+            // An empty slot rolls an item too, in case it has to be filled below.
             rolled.push((is_filled, item(self)));
         }
         self.is_blank = false;

@@ -89,7 +89,7 @@ pub(super) fn roll<'k>(
 
     let service = roll_placement(&mut dice, keys, replicas);
     GeneratedService {
-        fixed: with_policies(&service, &mut dice),
+        fixed: roll_policies(&service, &mut dice),
         anchor_slot,
         constraints,
         needs_constraint: features.requires(Constraints),
@@ -138,6 +138,7 @@ fn roll_placement(
 ) -> ServiceBuilder {
     use ServiceFeature::{Global, HostPorts, MaxPerNode, SharedHostPort};
 
+    // `fitted` names the service later.
     let mut service = ServiceBuilder::new("");
     let is_global = dice.presence(Global, &[(false, 5), (true, 1)]);
     service.spread = roll_spread(dice, keys);
@@ -192,7 +193,7 @@ fn roll_spread(dice: &mut FeatureDice<'_, '_>, keys: &[String]) -> Vec<String> {
 }
 
 /// Rolls the policies for updates and restarts. The first value of each is docker's default.
-fn with_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> ServiceBuilder {
+fn roll_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> ServiceBuilder {
     use ServiceFeature::{RestartPolicy, UpdatePolicy};
 
     let orders = [(UpdateOrder::StopFirst, 1), (UpdateOrder::StartFirst, 1)];
@@ -217,6 +218,7 @@ fn with_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Se
         ..service.clone()
     };
 
+    // If a policy is required, make sure that it differs from the default.
     let has_default_updates = rolled.update_parallelism == service.update_parallelism
         && rolled.update_delay_ns == service.update_delay_ns
         && rolled.update_failure_action == service.update_failure_action;
@@ -233,7 +235,8 @@ fn with_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Se
 }
 
 impl GeneratedService<'_> {
-    /// Returns the service for these machines. Its anchor is an active node, if there is one.
+    /// Returns the service for these machines. Its reservations and constraints are derived from one
+    /// of them, the anchor, which is an active node if there is one.
     pub(super) fn fitted(&self, name: String, machines: &[Option<NodeSetup>]) -> ServiceBuilder {
         let mut service = ServiceBuilder {
             name,

@@ -152,7 +152,7 @@ impl Alignment {
             WhichRun::A => &mut self.seen.a,
             WhichRun::B => &mut self.seen.b,
         };
-        for (subject, event) in seen.events(record, pieces) {
+        for (subject, event) in seen.read_record(record, pieces) {
             self.add(side, subject, event);
         }
     }
@@ -227,7 +227,7 @@ impl Alignment {
             .keys()
             .filter_map(EventSubject::line)
             .collect_tree();
-        let waiting = self.seen.as_ref().map(SeenObjects::waiting);
+        let pending_tasks = self.seen.as_ref().map(SeenObjects::waiting);
 
         let mut actions = Vec::new();
         for (subject, mut sequence) in unmatched {
@@ -240,13 +240,14 @@ impl Alignment {
                 continue;
             }
 
-            let is_shared = match &subject {
+            let is_in_both_runs = match &subject {
                 EventSubject::Failure(line) => !unmatched_lines.contains(line),
                 subject => self.is_shared(subject, scenarios),
             };
+            // If the other run never placed this task, its pending task is the counterpart.
             let still_waits = match &subject {
                 EventSubject::Placement(identity) => side
-                    .other_of(&waiting)
+                    .other_of(&pending_tasks)
                     .get(identity)
                     .map(|&task| event.still_waits(identity, task)),
                 _ => None,
@@ -259,7 +260,7 @@ impl Alignment {
                 actions.push(divergence);
             } else if is_decision {
                 self.placements.add(divergence);
-            } else if is_shared {
+            } else if is_in_both_runs {
                 self.differing.add(divergence);
             }
         }
@@ -482,9 +483,9 @@ impl SeenObjects {
             .collect_tree()
     }
 
-    /// Returns the events of a trace record that are compared with the other run, each with what it
-    /// is about.
-    fn events(
+    /// Updates the known commands and objects from a trace record. Returns the record's events that
+    /// are compared with the other run, each with what it is about.
+    fn read_record(
         &mut self,
         record: &Record,
         pieces: Vec<UnmergedEvent>,
@@ -521,7 +522,7 @@ impl SeenObjects {
                 decided_task: None,
                 number: self.event_count,
             };
-            if let Some(subject) = self.subject(record, &mut event) {
+            if let Some(subject) = self.track_subject(record, &mut event) {
                 events.push((subject, event));
             }
         }
@@ -532,9 +533,9 @@ impl SeenObjects {
         events
     }
 
-    /// Returns the task, node or other object that an event is about, or `None` if the event is not
-    /// compared.
-    fn subject(&mut self, record: &Record, event: &mut AlignedEvent) -> Option<EventSubject> {
+    /// Returns the task, node or other object that an event is about, and records that this run has
+    /// it. Returns `None` if the event is not compared.
+    fn track_subject(&mut self, record: &Record, event: &mut AlignedEvent) -> Option<EventSubject> {
         Some(match &record.what {
             RecordKind::Command { process, .. } => {
                 let line = event.text.clone();
@@ -560,14 +561,14 @@ impl SeenObjects {
                 self.created.insert(service.clone());
                 service
             }
-            RecordKind::Change(Change::Task(delta)) => self.task_subject(delta, event)?,
+            RecordKind::Change(Change::Task(delta)) => self.track_task(delta, event)?,
             _ => return None,
         })
     }
 
     /// Returns the subject of a task's change, and marks `event` if it is a decision of the
     /// scheduler. Returns `None` if the event is not compared.
-    fn task_subject(
+    fn track_task(
         &mut self,
         delta: &Delta<Task>,
         event: &mut AlignedEvent,

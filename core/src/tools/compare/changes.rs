@@ -405,6 +405,8 @@ struct StepDifferences<'s> {
 }
 
 impl<'s> StepDifferences<'s> {
+    /// Sorts the steps that only one scenario has into removed, added and moved ones. A step has
+    /// moved if `b` has the same words at another time.
     fn between(a: &'s [StepText], b: &'s [StepText]) -> Self {
         let mut new_by_words: FlatMap<&str, VecDeque<&StepText>> = FlatMap::new();
         for step in unmatched_steps(b, a) {
@@ -417,9 +419,9 @@ impl<'s> StepDifferences<'s> {
             let with_same_words = new_by_words.get_mut(old.words.as_str());
             match with_same_words.and_then(VecDeque::pop_front) {
                 Some(new) => {
-                    let later_ns = i128::from(new.at.0) - i128::from(old.at.0);
+                    let shift_ns = i128::from(new.at.0) - i128::from(old.at.0);
                     moved
-                        .entry(later_ns)
+                        .entry(shift_ns)
                         .or_default()
                         .push(Both { a: old, b: new });
                 }

@@ -121,14 +121,14 @@ fn write_omitted_count(text: &mut String, count: usize, shown_count: usize) {
 /// Writes where the two runs diverge. Returns false if they do not.
 fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
     let Comparison {
-        done,
+        done: actions,
         shifted,
         parting,
         placement,
         ..
     } = comparison;
 
-    let first_difference_at = [Some(done), shifted.as_ref(), parting.as_ref()]
+    let first_difference_at = [Some(actions), shifted.as_ref(), parting.as_ref()]
         .into_iter()
         .flatten()
         .flat_map(|lines| lines.a.iter().chain(&lines.b))
@@ -145,9 +145,9 @@ fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
     };
 
     let _ = writeln!(text, "\nEverything is the same before {at}.");
-    if !(done.a.is_empty() && done.b.is_empty()) {
+    if !(actions.a.is_empty() && actions.b.is_empty()) {
         text.push_str("\nDifferent actions:\n");
-        write_lines(text, done);
+        write_lines(text, actions);
     }
     if let Some(shifted) = shifted {
         text.push_str("\nThe first event whose time differs:\n");

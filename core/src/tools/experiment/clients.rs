@@ -105,16 +105,17 @@ fn add_to(
     from: SimTime,
     until: SimTime,
 ) -> FlatSet<String> {
-    let step_ns = (until.since(from) / POLL_COUNT_MAX)
+    let poll_interval_ns = (until.since(from) / POLL_COUNT_MAX)
         .max(1)
         .next_multiple_of(SECOND);
-    let mut served = FlatSet::new();
-    let mut opened = FlatMap::new();
+    let mut with_client = FlatSet::new();
+    let mut first_open_at = FlatMap::new();
     let mut last_event_count = None;
 
+    // Poll the run for entrances that have opened. Nothing changes without a new event.
     let mut now = from;
-    while now + step_ns + SECOND < until {
-        now = now + step_ns;
+    while now + poll_interval_ns + SECOND < until {
+        now = now + poll_interval_ns;
         run.run_until(now);
         let event_count = Some(run.moment().events);
         if event_count == last_event_count {
@@ -128,13 +129,13 @@ fn add_to(
             .collect();
         let open = open_entrances(run.swarm(), ProxyRoutes::InUse).open;
         for entrance in open {
-            let opened_at = *opened.entry(entrance.name.clone()).or_insert(now);
+            let opened_at = *first_open_at.entry(entrance.name.clone()).or_insert(now);
             let is_deployed = complete.contains(&entrance.name)
                 || run.is_settled()
                 || now.since(opened_at) >= DEPLOYMENT_MAX_NS;
             if is_deployed
-                && served.len() < CLIENT_COUNT_MAX
-                && served.insert(entrance.name.clone())
+                && with_client.len() < CLIENT_COUNT_MAX
+                && with_client.insert(entrance.name.clone())
             {
                 let starts_at = (now + SECOND + warm_up_ns(run, &entrance)).min(until);
                 let client = ClientProfile::STRICT.client(&entrance, starts_at, until);
@@ -143,7 +144,7 @@ fn add_to(
             }
         }
     }
-    served
+    with_client
 }
 
 fn note_unserved_entrances(column: &mut ExperimentColumn, swarm: &Swarm, served: &FlatSet<String>) {

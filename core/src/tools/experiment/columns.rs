@@ -295,7 +295,7 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
 }
 
 /// Combines each variant of the file with each combination of the values of `--vary`.
-pub(super) fn varied(
+pub(super) fn of_variations(
     input: &BatchInput,
     variations: &[Variation],
     options: &RunOptions,

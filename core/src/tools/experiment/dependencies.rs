@@ -17,7 +17,7 @@ pub(super) fn assumption(swarm: &Swarm, uptime: &[ServiceUptime]) -> Option<Assu
     let callers: FlatSet<&str> = swarm.proxies.callers().collect();
 
     let mut subjects = Vec::new();
-    let mut setting = None;
+    let mut example_setting = None;
     for (service, needed) in swarm.kernel.dependencies.iter() {
         if callers.contains(service.as_str()) {
             continue;
@@ -29,17 +29,19 @@ pub(super) fn assumption(swarm: &Swarm, uptime: &[ServiceUptime]) -> Option<Assu
         let mut dependencies = needed.iter().filter_map(|name| by_name.get(name.as_str()));
         if dependencies.any(|dependency| is_down_or_late(dependency, start)) {
             subjects.push(service.clone());
-            setting
+            example_setting
                 .get_or_insert_with(|| format!("`--set calls={service},{}@0s`", needed.join(",")));
         }
     }
 
+    // There is an example exactly if some service is affected.
+    let remedy = example_setting?;
     let kind = AssumptionKind::Calls;
     Some(Assumption {
         kind: kind.as_str().to_owned(),
         what: kind.what().to_owned(),
         subjects,
-        remedy: setting?,
+        remedy,
     })
 }
 

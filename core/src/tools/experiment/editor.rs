@@ -117,6 +117,7 @@ impl ExperimentEdit {
             }
             Self::Remove(index) => {
                 scenario.variants.remove(index);
+                // The last variant becomes a plain scenario, with its changes applied.
                 if scenario.variants.len() == 1 {
                     let mut variants = columns_of(&scenario).map_err(|it| first_error(&it))?;
                     scenario = variants.remove(0).scenario;

@@ -171,7 +171,7 @@ impl Experiment {
         budget: Budget,
         mask: &ValueMask,
     ) -> Result<Self, Invalid> {
-        let columns = columns::varied(input, variations, &input.run_options(budget), mask)?;
+        let columns = columns::of_variations(input, variations, &input.run_options(budget), mask)?;
         let title = columns.first().and_then(|it| it.scenario.title.clone());
         let question = columns
             .first()
@@ -196,6 +196,8 @@ impl Experiment {
         Self::new(question, columns, options.budget).map_err(|it| it.diagnostics)
     }
 
+    /// Prepares the variants and runs each once. The cost of these runs decides how many more seeds
+    /// are tried by default.
     fn new(
         question: Option<String>,
         mut columns: Vec<ExperimentColumn>,
@@ -237,7 +239,7 @@ impl Experiment {
             column.note_idle_changes(&run.simulation);
         }
 
-        let work = 1 + first_runs.iter().map(ExperimentRun::work).sum::<u64>();
+        let work_per_seed = 1 + first_runs.iter().map(ExperimentRun::work).sum::<u64>();
         Ok(Self {
             question,
             description,
@@ -247,7 +249,7 @@ impl Experiment {
             first_runs,
             budget,
             loops_until,
-            seed_count: usize::try_from((WORK_MAX / work).min(SEED_COUNT)).unwrap_or(0),
+            seed_count: usize::try_from((WORK_MAX / work_per_seed).min(SEED_COUNT)).unwrap_or(0),
             is_strict: false,
             shared_changes: Vec::new(),
         })

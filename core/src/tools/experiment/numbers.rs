@@ -110,9 +110,9 @@ impl VariantNumber {
         Ok(scenario)
     }
 
-    /// Returns the number that a change of the variant at `index` sets. Returns `None` if a later
-    /// change overrules it, or if it repeats an earlier `add-worker`.
-    fn from_change(variant: &ScenarioVariant, index: usize, change: usize) -> Option<Self> {
+    /// Returns the number that the edit at index `change` of a variant sets. Returns `None` if it
+    /// sets no number, if a later edit overrules it, or if it repeats an earlier `add-worker`.
+    fn from_change(variant: &ScenarioVariant, variant_index: usize, change: usize) -> Option<Self> {
         let edits = &variant.edits;
         let edit = edits.get(change)?;
         let name = edit.setting.name.as_str();
@@ -139,7 +139,7 @@ impl VariantNumber {
 
         let WrittenAmount { sign, value, unit } = amount;
         Some(Self {
-            variant: index,
+            variant: variant_index,
             changes,
             key: key.to_owned(),
             service: service.to_owned(),

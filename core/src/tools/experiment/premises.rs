@@ -83,20 +83,20 @@ fn event_times(
         .uptime
         .iter()
         .filter(|it| swarm.kernel.store.service(it.id).is_none());
-    let mut created: Vec<SimTime> = removed.filter_map(|it| it.desired_at_ns).collect();
-    created.extend(swarm.kernel.store.services().map(|it| it.meta.created_at));
+    let mut creation_times: Vec<SimTime> = removed.filter_map(|it| it.desired_at_ns).collect();
+    creation_times.extend(swarm.kernel.store.services().map(|it| it.meta.created_at));
 
-    let mut readings = FlatSet::new();
+    let mut read_only_commands = FlatSet::new();
     for (_, entry) in swarm.causes.entries() {
         if let CauseEntry::Read { step, command, .. } = entry {
-            readings.insert((step.at, command.trim()));
+            read_only_commands.insert((step.at, command.trim()));
         }
     }
     let only_reads = |step: &Step| match &step.action {
-        Action::Run { line, .. } => readings.contains(&(step.at, line.trim())),
+        Action::Run { line, .. } => read_only_commands.contains(&(step.at, line.trim())),
         _ => false,
     };
-    let is_shared_set_up = |step: &Step| sets_up(step, &created) && is_shared(step);
+    let is_shared_set_up = |step: &Step| sets_up(step, &creation_times) && is_shared(step);
 
     column
         .scenario

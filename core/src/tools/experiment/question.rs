@@ -15,16 +15,17 @@ pub(super) fn ask(
     variant: &ParsedScenario,
     mask: &ValueMask,
 ) -> Option<String> {
+    // The first value of a variation shows whether it adds steps or changes the setup.
     let first_values: Vec<Setting> = variations
         .iter()
         .filter_map(|it| it.settings().next())
         .collect();
-    let (events, mut earlier): (Vec<Setting>, Vec<Setting>) = first_values
+    let (step_settings, mut applied_settings): (Vec<Setting>, Vec<Setting>) = first_values
         .iter()
         .cloned()
         .partition(|setting| setting.as_edit(variant).is_some_and(|it| it.adds_steps()));
-    // An experiment adds its clients later.
-    earlier.retain(|setting| {
+    // Settings of clients cannot be applied yet, because an experiment adds its clients later.
+    applied_settings.retain(|setting| {
         !setting
             .as_edit(variant)
             .is_some_and(|it| it.needs_clients())
@@ -33,10 +34,12 @@ pub(super) fn ask(
     let mut clauses = Vec::new();
     for (variation, first) in variations.iter().zip(&first_values) {
         let values = alternatives(&variation.values);
-        let clause = if events.contains(first) {
+        let clause = if step_settings.contains(first) {
             // The time of an event depends on the steps before it.
-            let before = input.parse_among(&earlier, &all_settings(variations)).ok();
-            earlier.push(first.clone());
+            let before = input
+                .parse_among(&applied_settings, &all_settings(variations))
+                .ok();
+            applied_settings.push(first.clone());
             before.and_then(|before| describe_events(&before, variation, mask))
         } else {
             first.as_edit(variant).map(|edit| edit.clause(&values))

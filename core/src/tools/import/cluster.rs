@@ -117,7 +117,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
     fn add_nodes<'p>(&mut self, parts: impl Iterator<Item = &'p InputPart>) {
         let mut nodes: Vec<InputNode<'_>> = Vec::new();
         for part in parts {
-            if let Some(inspected) = self.reader.pick::<Inspected>(part)
+            if let Some(inspected) = self.reader.decode_subset::<Inspected>(part)
                 && nodes.iter().all(|other| other.inspected.id != inspected.id)
             {
                 let setup = inspected.setup();
@@ -204,7 +204,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
 
     /// Adds what `docker info` shows: the time, the settings of the swarm, and the node it ran on.
     fn add_info(&mut self, part: &InputPart) {
-        let Some(info) = self.reader.pick::<InspectedInfo>(part) else {
+        let Some(info) = self.reader.decode_subset::<InspectedInfo>(part) else {
             return;
         };
 
@@ -377,7 +377,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
 
             task::mark_expired(&service, &mut history, now);
             service.past.failures = failure::find(&service, &history, now);
-            tags.note(&service, &history);
+            tags.record_images(&service, &history);
             current_tasks.extend(task::select_current_tasks(&mut service, history));
 
             if service.past != ImportedService::default() {

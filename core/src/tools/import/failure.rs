@@ -139,25 +139,25 @@ impl SlotEvaluator {
     }
 }
 
-/// Returns how the tasks of a spec keep failing. `spec` is the index of the spec that was rolled
-/// back, or `None` for the current one.
+/// Returns how the tasks of a spec keep failing, if they do. `spec_index` is that of the spec that
+/// was rolled back, or `None` for the current one.
 fn failure_of_spec(
     service: &ServiceRead,
     tasks: &[TaskRead],
-    spec: Option<usize>,
+    spec_index: Option<usize>,
     now: WallTime,
 ) -> Option<ImportedFailure> {
     let mode = service.spec.mode.to_model();
-    let restart_policy = service.task_spec(spec).restart_policy.clone();
+    let restart_policy = service.task_spec(spec_index).restart_policy.clone();
     let evaluator = SlotEvaluator {
         is_job: mode.is_job(),
-        is_rolled_back: spec.is_some(),
+        is_rolled_back: spec_index.is_some(),
         restart_delay_ns: restart_policy.unwrap_or_default().delay,
         now,
     };
 
     let mut slots: FlatMap<_, Vec<&TaskRead>> = FlatMap::new();
-    for task in tasks.iter().filter(|it| it.task.spec == spec) {
+    for task in tasks.iter().filter(|it| it.task.spec == spec_index) {
         let key = task.slot_key(mode.is_of_nodes());
         slots.entry(key).or_default().push(task);
     }
@@ -191,7 +191,7 @@ fn failure_of_spec(
 
     let failures = failing_slots.iter().flatten();
     let latest = failures.max_by_key(|failure| failure.read.changed_at)?;
-    Some(latest.to_failure(spec, failing_nodes.into_iter().cloned().collect()))
+    Some(latest.to_failure(spec_index, failing_nodes.into_iter().cloned().collect()))
 }
 
 impl ShortLivedTask<'_> {

@@ -47,7 +47,7 @@ pub(super) fn read(
     ids: &mut Ids,
     has_custom_pools: bool,
 ) -> Option<api::Network> {
-    let head: NetworkHead = reader.pick(part)?;
+    let head: NetworkHead = reader.decode_subset(part)?;
     if PREDEFINED.contains(&head.name.as_str()) {
         ids.networks.insert(head.id, head.name);
         return None;

@@ -259,7 +259,7 @@ impl<'a> InspectReader<'a> {
 
     /// Decodes the keys of a part that a type has, and ignores the others. The JSON reader is tried
     /// first, because it is faster; only `decode` can say where an error is.
-    pub(super) fn pick<T: DeserializeOwned>(&mut self, part: &InputPart) -> Option<T> {
+    pub(super) fn decode_subset<T: DeserializeOwned>(&mut self, part: &InputPart) -> Option<T> {
         serde_json::from_str(self.text(part))
             .ok()
             .or_else(|| self.decode(part, ExtraKeys::Ignore))
@@ -364,6 +364,7 @@ impl<'a> Escapes<'a> {
     const OLD_LEN: usize = r"\ud83d\ude80".len();
     const NEW_LEN: usize = r"\U0001f680".len();
 
+    /// Replaces each escaped surrogate pair with YAML's escape. Borrows `text` if it has none.
     fn rewrite(text: &'a str) -> Self {
         let mut rewritten = String::new();
         let mut ends = Vec::new();

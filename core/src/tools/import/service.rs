@@ -95,7 +95,7 @@ pub(super) fn read(
     part: &InputPart,
     ids: &mut Ids,
 ) -> Option<ServiceRead> {
-    let head: ServiceHead = reader.pick(part)?;
+    let head: ServiceHead = reader.decode_subset(part)?;
 
     // The service counts as left out until its spec has been accepted.
     ids.left_out_services.insert(head.id.clone());
@@ -352,10 +352,10 @@ impl ServiceRead {
         }
     }
 
-    /// Returns the index of the earlier service spec that a task was created from, or `None` for
-    /// the current spec. A task does not show its ports, so `created_at` decides if only they
-    /// differ.
-    pub(super) fn spec_of(
+    /// Returns the index of the earlier service spec that a task was created from, and stores that
+    /// spec if it is new. Returns `None` for the current spec. A task does not show its ports, so
+    /// `created_at` decides between specs that differ only in them.
+    pub(super) fn intern_task_spec(
         &mut self,
         task: &TaskSpec,
         created_at: Option<WallTime>,

@@ -25,7 +25,7 @@ pub(super) struct TagHistory {
 impl TagHistory {
     /// Records the current image of a service, and the image of its `PreviousSpec` if a task has
     /// used that.
-    pub(super) fn note(&mut self, service: &ServiceRead, tasks: &[TaskRead]) {
+    pub(super) fn record_images(&mut self, service: &ServiceRead, tasks: &[TaskRead]) {
         let labels = service.spec.labels.as_ref();
         // Skip a service whose stack file pins a digest, because that digest says nothing about
         // where the tag points.

@@ -104,7 +104,7 @@ pub(super) struct InputTask {
 
 impl InputTask {
     pub(super) fn read(reader: &mut InspectReader<'_>, part: &InputPart) -> Option<Self> {
-        let head: TaskHead = reader.pick(part)?;
+        let head: TaskHead = reader.decode_subset(part)?;
         Some(Self {
             part: part.clone(),
             created_at: WallTime::parse(&head.created_at),
@@ -245,7 +245,8 @@ pub(super) fn read(
             continue;
         }
 
-        let spec = spec_of(spec_text).and_then(|spec| service.spec_of(spec, input.created_at));
+        let spec =
+            spec_of(spec_text).and_then(|spec| service.intern_task_spec(spec, input.created_at));
         tasks.push(TaskRead::new(input, node.cloned(), spec));
     }
     tasks
@@ -266,11 +267,12 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
     let Some(policy) = policy.filter(|it| it.max_attempts > 0) else {
         return;
     };
-    let is_of_nodes = service.spec.mode.to_model().is_of_nodes();
+    let is_global = service.spec.mode.to_model().is_of_nodes();
 
+    // Go from new to old. The newest task of a slot never expires, and dates the older ones.
     let mut latest_by_slot: FlatMap<(u64, Option<String>), LatestAttempt> = FlatMap::new();
     for read in tasks.iter_mut().rev() {
-        let (slot, node) = read.slot_key(is_of_nodes);
+        let (slot, node) = read.slot_key(is_global);
         let key = (slot, node.cloned());
         let is_wanted = read.task.desired_state() <= TaskState::Complete;
         let Some(latest) = latest_by_slot.get(&key) else {

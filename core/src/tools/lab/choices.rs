@@ -175,6 +175,7 @@ fn constant_choices(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice>
         let slot_count = match service.spec.mode {
             ServiceMode::Replicated { replicas } => replicas.min(SLOTS_MAX),
             ServiceMode::Global | ServiceMode::GlobalJob => continue,
+            // A job gets no order of slots or tasks, but the other choices.
             ServiceMode::ReplicatedJob { .. } => 0,
         };
         let name = service.name();

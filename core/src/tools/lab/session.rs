@@ -95,7 +95,7 @@ impl Session {
 
         let typed_at_ns = self.now_ns();
         let failed_count = self.simulation().failed_lines().len();
-        let typed = self.console.state_mut().enter(node, line.into());
+        let result = self.console.state_mut().enter(node, line.into());
 
         // Other commands, such as the scenario's, may have failed while this one ran.
         let mut new_failures = self.simulation().failed_lines()[failed_count..].iter();
@@ -103,7 +103,7 @@ impl Session {
             return Err(Error::Command(Box::new(FailedLine::clone(failed))));
         }
 
-        if typed.is_stuck {
+        if result.is_stuck {
             return Err(Error::Command(Box::new(FailedLine {
                 line: None,
                 column: None,
@@ -113,15 +113,15 @@ impl Session {
                 exit_code: None,
                 failure: None,
                 error: "it never returns".to_owned(),
-                message: typed.note,
+                message: result.note,
                 hint: None,
                 missing_files: Vec::new(),
             })));
         }
 
         Ok(Output {
-            stdout: typed.stdout,
-            stderr: typed.stderr,
+            stdout: result.stdout,
+            stderr: result.stderr,
         })
     }
 

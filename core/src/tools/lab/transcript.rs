@@ -27,6 +27,8 @@ impl Lab {
         }
     }
 
+    /// Applies `operations` to a new session, and appends the machines, the commands and each
+    /// resulting placement to `lines`. After an error, `lines` has all that led to it.
     fn transcribe(&self, operations: &[Operation], lines: &mut Vec<String>) -> Result<(), Error> {
         let mut session = self.start()?;
         let scenario = session.initial_scenario();

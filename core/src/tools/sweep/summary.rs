@@ -94,6 +94,7 @@ impl Summary {
         Self { answer, ..self }
     }
 
+    /// Summarizes a run. The answer and the facts stay empty, for the caller to add.
     pub(super) fn of(seed: u64, outcome: &Outcome) -> Self {
         // Leave out failed expectations, which have columns of their own.
         let findings = outcome

@@ -73,27 +73,28 @@ impl Sweep {
         parts
     }
 
-    fn rows(&self, played: &[Summary]) -> Vec<OutcomeRow> {
+    /// Returns the rows that compare the variants. `summaries` has their runs, variant by variant.
+    fn rows(&self, summaries: &[Summary]) -> Vec<OutcomeRow> {
         // If one run has no stored facts, all runs use their totals, so that they can be compared.
-        let lacks_facts = played.iter().any(|run| run.facts.is_empty());
-        let totals = lacks_facts.then(|| facts::from_totals(played));
+        let lacks_facts = summaries.iter().any(|run| run.facts.is_empty());
+        let totals = lacks_facts.then(|| facts::from_totals(summaries));
         let facts = |number: usize| {
             let kept: &[KeptFact] = match &totals {
                 Some(totals) => &totals[number],
-                None => &played[number].facts,
+                None => &summaries[number].facts,
             };
             kept.iter().map(|it| &*it.0).collect()
         };
 
         let per_variant = self.runs_per_variant();
-        let variants = (0..played.len())
+        let variants = (0..summaries.len())
             .step_by(per_variant)
             .map(|first| VariantRuns {
                 name: "",
                 first_run: facts(first),
-                sampled: (first..played.len().min(first + per_variant))
+                sampled: (first..summaries.len().min(first + per_variant))
                     .map(|number| FactsOfSeed {
-                        seed: played[number].seed,
+                        seed: summaries[number].seed,
                         facts: facts(number),
                     })
                     .collect(),

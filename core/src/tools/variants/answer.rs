@@ -121,6 +121,7 @@ impl<'f> AnswerWriter<'_, 'f> {
 
         let mut statements = self.statements(variants, &grid, runs.len());
         let mut sentences = self.opening(variants, runs);
+        // A baseline in which nothing happens is only there for comparison with the other variants.
         let is_idle = !is_bad
             && sentences.is_empty()
             && runs.iter().all(|it| it.is_baseline && !it.is_eventful())
@@ -380,9 +381,9 @@ impl<'f> AnswerWriter<'_, 'f> {
 
     /// Names the services that a change leaves alone, if there is no line on tasks to say so.
     fn on_unaffected(&self) -> Option<AnswerSentence> {
-        let is_change =
+        let differs_from_baseline =
             self.groups.groups.len() > 1 && self.first_runs.iter().any(|it| it.is_baseline);
-        if !is_change || self.first_runs.iter().any(VariantOutcome::is_eventful) {
+        if !differs_from_baseline || self.first_runs.iter().any(VariantOutcome::is_eventful) {
             return None;
         }
 

@@ -131,8 +131,12 @@ fn indexes_of(sentences: &[AnswerSentence], weights: &[SentenceWeight]) -> Vec<u
 
 /// Returns a variant's run with the scenario's own seed, and a run for each outcome that this one
 /// does not stand for.
-fn runs_of(result: &ExperimentResult, played: &[VariantOutcome], variant: usize) -> Vec<BoardRun> {
-    let mut variant_runs = runs_of_variant(played, variant, result.variants.len());
+fn runs_of(
+    result: &ExperimentResult,
+    all_runs: &[VariantOutcome],
+    variant: usize,
+) -> Vec<BoardRun> {
+    let mut variant_runs = runs_of_variant(all_runs, variant, result.variants.len());
     let Some(first_run) = variant_runs.next() else {
         return Vec::new();
     };

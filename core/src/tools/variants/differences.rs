@@ -17,8 +17,8 @@ pub(super) struct VariantGroups {
     /// The rows that tell the groups apart. Every answer states them.
     pub(super) deciding: Vec<usize>,
     /// The other rows that every answer states.
-    further: Vec<usize>,
-    /// The rows of `further` that are left to the table, because many services have such a row.
+    always_stated: Vec<usize>,
+    /// The rows of `always_stated` that are left to the table, because many services have such a row.
     pub(super) tabled: FlatSet<usize>,
     /// Whether the variants differ in their managers, and a leader is lost.
     pub(super) asks_for_quorum: bool,
@@ -28,8 +28,8 @@ impl VariantGroups {
     /// Groups the variants, given one run of each, and chooses the rows that their answers state.
     pub(super) fn new(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Self {
         let (groups, deciding) = group_variants(rows, variants.len());
-        let further = further_rows(rows, variants);
-        let tabled = tabled_rows(rows, variants, &further, &deciding);
+        let always_stated = always_stated_rows(rows, variants);
+        let tabled = tabled_rows(rows, variants, &always_stated, &deciding);
 
         let has_row = |holds: fn(&OutcomeRow) -> bool| rows.iter().any(|it| holds(&it.row));
         let asks_for_quorum = has_row(|it| it.topic == FactTopic::Leader)
@@ -37,7 +37,7 @@ impl VariantGroups {
         Self {
             groups,
             deciding,
-            further,
+            always_stated,
             tabled,
             asks_for_quorum,
         }
@@ -85,12 +85,12 @@ impl VariantGroups {
         let topic = |row: usize| rows[row].row.topic;
         // A swarm without a quorum has no leader either.
         let lacks_quorum = stated.iter().any(|&row| topic(row) == FactTopic::Quorum);
-        let further = self
-            .further
+        let always_stated = self
+            .always_stated
             .iter()
             .filter(|&&row| !(lacks_quorum && topic(row) == FactTopic::Leader));
 
-        let required: FlatSet<usize> = self.deciding.iter().chain(further).copied().collect();
+        let required: FlatSet<usize> = self.deciding.iter().chain(always_stated).copied().collect();
         let mut unstated: Vec<usize> = required.difference(stated).copied().collect();
         unstated.order_by_key(|&row| topic(row));
         unstated
@@ -106,17 +106,17 @@ fn can_share_sentence(earlier: &FactGroup<'_>, later: &FactGroup<'_>, run_count:
     earlier.facts[0].is_like(later.facts[0]) && is_constant(earlier) && is_constant(later)
 }
 
-/// Returns the `further` rows that are left to the table, because many services have such a row.
+/// Returns the `always_stated` rows that are left to the table, because many services have such a row.
 fn tabled_rows(
     rows: &[RowFacts<'_>],
     variants: &[VariantOutcome],
-    further: &[usize],
+    always_stated: &[usize],
     deciding: &[usize],
 ) -> FlatSet<usize> {
     use FactTopic::{Fewest, Nodes, Shortage};
 
     let mut counts: FlatMap<FactTopic, usize> = FlatMap::new();
-    for &row in further {
+    for &row in always_stated {
         *counts.entry(rows[row].row.topic).or_default() += 1;
     }
 
@@ -128,7 +128,7 @@ fn tabled_rows(
             counts[&topic] > NAME_COUNT_MAX || (is_of_replicas && has_many_services);
         topic.is_of_service() && is_one_of_many && !deciding.contains(row)
     };
-    further.iter().copied().filter(is_tabled).collect()
+    always_stated.iter().copied().filter(is_tabled).collect()
 }
 
 /// Returns the groups of `count` variants, and the rows that tell them apart. Small differences,
@@ -168,7 +168,7 @@ fn group_variants(rows: &[RowFacts<'_>], count: usize) -> (Vec<Vec<usize>>, Vec<
 }
 
 /// Returns the rows that all answers state, whether or not they tell the variants apart.
-fn further_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize> {
+fn always_stated_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize> {
     use FactTopic as Topic;
 
     let has_many_services = variants.iter().any(VariantOutcome::has_many_services);
@@ -180,7 +180,7 @@ fn further_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize
         .collect();
     let affects_managers = affects_managers(rows, variants);
 
-    let is_further = |RowFacts { row, is_shown, .. }: &RowFacts<'_>| {
+    let is_always_stated = |RowFacts { row, is_shown, .. }: &RowFacts<'_>| {
         let subject = row.subject.as_str();
         let is_lost = |topic| lost.contains(&(topic, subject));
         match row.topic {
@@ -200,7 +200,7 @@ fn further_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize
             Topic::Fewest => *is_shown && row.has_bad_outcome(),
             Topic::Shortage => !down.contains(subject) && (*is_shown || !has_many_services),
             Topic::Failed => !is_lost(Topic::Tasks),
-            // Nothing else would say what becomes of a container.
+            // No other sentence covers standalone containers.
             Topic::Container => row.cells.iter().any(|it| it.value != message::removed()),
             _ => {
                 *is_shown
@@ -212,7 +212,7 @@ fn further_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize
     };
 
     (0..rows.len())
-        .filter(|&it| is_further(&rows[it]))
+        .filter(|&it| is_always_stated(&rows[it]))
         .collect()
 }
 

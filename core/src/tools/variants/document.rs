@@ -23,7 +23,7 @@ const WAIT_COUNT_MAX: usize = 5;
 /// How much evidence a document has.
 #[derive(Clone, Copy)]
 struct EvidenceLimits {
-    is_whole: bool,
+    is_full_report: bool,
     strips: usize,
     causes: usize,
     /// The rows of the table. The first row of each of up to twice as many services is shown in any
@@ -32,13 +32,13 @@ struct EvidenceLimits {
 }
 
 const WHOLE: EvidenceLimits = EvidenceLimits {
-    is_whole: true,
+    is_full_report: true,
     strips: 100,
     causes: 100,
     rows: 100,
 };
 const SHORT: EvidenceLimits = EvidenceLimits {
-    is_whole: false,
+    is_full_report: false,
     strips: 5,
     causes: 3,
     rows: 3,
@@ -77,11 +77,13 @@ impl ExperimentResult {
         [self.answer_parts(), self.evidence(WHOLE)].concat()
     }
 
+    /// Renders the experiment with as much evidence as `limits` allows.
     fn report(&self, limits: EvidenceLimits) -> Document {
-        // A short report only counts the assumptions that do not stand beside the answers.
+        // A short report has no list of assumptions. Those that limit an answer are shown beside it,
+        // and the others are only counted.
         let mut verdict = self.verdict.clone();
         let mut hidden_count = 0;
-        if !limits.is_whole {
+        if !limits.is_full_report {
             let assumed = std::mem::take(&mut verdict.assumed);
             hidden_count = assumed.iter().filter(|it| !limits_answer(it)).count();
         }
@@ -177,7 +179,7 @@ impl ExperimentResult {
 
     fn shown_runs(&self, limits: EvidenceLimits) -> impl Iterator<Item = &ShownRun> {
         let runs = self.answers.iter().flat_map(|it| &it.runs);
-        runs.filter(move |it| limits.is_whole || it.is_in_answer)
+        runs.filter(move |it| limits.is_full_report || it.is_in_answer)
     }
 
     fn evidence(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
@@ -190,7 +192,7 @@ impl ExperimentResult {
         let mut parts = verbatim(None, strip::lines(&lanes));
         parts.extend(titled("Why", self.causes(limits)));
         parts.extend(self.tables(&self.table_rows(limits), limits));
-        if limits.is_whole {
+        if limits.is_full_report {
             parts.extend(self.machine_changes());
             parts.extend(self.replay_commands(limits));
         }
@@ -235,7 +237,8 @@ impl ExperimentResult {
             // The first cause that has waits always shows them.
             let is_first = wait_count == 0;
             wait_count += cause.item.details.len();
-            if limits.is_whole || is_first || (cause.is_harm && wait_count <= WAIT_COUNT_MAX) {
+            if limits.is_full_report || is_first || (cause.is_harm && wait_count <= WAIT_COUNT_MAX)
+            {
                 item = item.with(cause.item.details.iter().cloned());
             }
             items.push(item);
@@ -248,7 +251,7 @@ impl ExperimentResult {
         let mut causes: Vec<_> = self
             .shown_runs(limits)
             .flat_map(|run| run.causes.iter().map(move |cause| (run, cause)))
-            .filter(|(_, cause)| limits.is_whole || cause.is_in_answer)
+            .filter(|(_, cause)| limits.is_full_report || cause.is_in_answer)
             .collect();
         causes.order_by_key(|(_, cause)| (!cause.is_harm, cause.rank));
 
@@ -275,7 +278,7 @@ impl ExperimentResult {
     /// Returns the rows for the table. A short one has a row for each of many services that is hit,
     /// and else only what the answers leave out.
     fn table_rows(&self, limits: EvidenceLimits) -> Vec<OutcomeRow> {
-        if limits.is_whole {
+        if limits.is_full_report {
             return self.notable_rows().take(limits.rows).cloned().collect();
         }
 
@@ -311,7 +314,7 @@ impl ExperimentResult {
     /// takes fewer tables.
     fn tables(&self, rows: &[OutcomeRow], limits: EvidenceLimits) -> Vec<DocumentPart> {
         let names: Vec<String> = self.variants.iter().map(|it| it.label.clone()).collect();
-        let cell_lines = if limits.is_whole {
+        let cell_lines = if limits.is_full_report {
             OutcomeCell::lines
         } else {
             OutcomeCell::brief_lines
@@ -336,7 +339,7 @@ impl ExperimentResult {
             0 | 1 => "Each variant has one run, and a real swarm may decide otherwise.".to_owned(),
             runs => format!("Each variant has {runs} runs."),
         };
-        if limits.is_whole {
+        if limits.is_full_report {
             return text;
         }
 

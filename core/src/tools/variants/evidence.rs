@@ -281,10 +281,10 @@ fn cause_item(fact: &OutcomeFact) -> Option<ListItem> {
         Some(chain) if !chain.parts.is_empty() => {
             ListItem::new(chain.message.to_string()).with(chain.part_lines())
         }
-        // Without a chain, only the cause of an election names its effect.
+        // The cause of an election names its effect itself. Other bare causes need the fact first.
         None if fact.topic != FactTopic::Leader => {
             ListItem::new(format!("{}: {text}", sentence::for_fact(fact)))
         }
-        _ => ListItem::new(text.to_string()),
+        Some(_) | None => ListItem::new(text.to_string()),
     })
 }

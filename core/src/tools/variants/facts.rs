@@ -296,6 +296,7 @@ pub(super) fn collect(
     source.add_services(outcome, &finder);
     source.add_expectations(outcome);
 
+    // The steps above take the findings that they report. Each remaining one becomes its own fact.
     let mut facts = source.facts;
     facts.extend(source.unreported.into_values().map(finding_fact));
     facts.order_by_key(|it| it.topic);
@@ -375,7 +376,7 @@ impl<'r> FactSource<'r> {
     fn add_commands(&mut self) {
         let run = self.simulation;
         // These are only the commands that failed or succeeded against what their step expects.
-        let surprises: FlatMap<_, _> = run
+        let unexpected_results: FlatMap<_, _> = run
             .failed_lines()
             .iter()
             .map(|line| ((line.at_ns, line.command.trim()), &**line))
@@ -391,15 +392,16 @@ impl<'r> FactSource<'r> {
                 continue;
             }
 
-            let shown = &run.mask().text(line);
-            let title = compare::value(&shortened(shown));
-            let mut fact = OutcomeFact::new(FactTopic::Command, shown, title, message::works());
+            let masked_line = &run.mask().text(line);
+            let title = compare::value(&shortened(masked_line));
+            let mut fact =
+                OutcomeFact::new(FactTopic::Command, masked_line, title, message::works());
             fact.place = step.at.as_nanos();
 
-            let surprise = surprises.get(&(step.at, line)).copied();
-            let has_failed = surprise.map_or(step.fails, |it| it.failure.is_some());
+            let unexpected = unexpected_results.get(&(step.at, line)).copied();
+            let has_failed = unexpected.map_or(step.fails, |it| it.failure.is_some());
             if has_failed {
-                fact = self.refused_command(fact, step.at, surprise);
+                fact = self.refused_command(fact, step.at, unexpected);
             } else if waiting.contains(&line) {
                 fact = fact.bad(message::hangs(), 0, Some(message::never_converges()));
             }
@@ -457,6 +459,7 @@ impl<'r> FactSource<'r> {
         }
     }
 
+    /// Adds for each expectation whether it holds, fails or was not judged.
     fn add_expectations(&mut self, outcome: &Outcome) {
         let mut seen_counts: FlatMap<&str, u64> = FlatMap::new();
         let totals =

@@ -121,7 +121,7 @@ impl OutcomeFact {
 
 /// Groups runs by their worst harm in `rows`, the worst group first. Runs without such a harm are
 /// in no group.
-pub(super) fn by_worst<'f>(
+pub(super) fn group_by_worst_harm<'f>(
     grid: &FactGrid<'f>,
     rows: &[usize],
     run_count: usize,
@@ -140,15 +140,20 @@ pub(super) fn by_worst<'f>(
         };
 
         // Several services can have the worst harm of a run.
-        let (rows, facts): (Vec<_>, Vec<_>) = harms.filter(|(_, fact)| fact.is_like(worst)).unzip();
+        let (worst_rows, facts): (Vec<_>, Vec<_>) =
+            harms.filter(|(_, fact)| fact.is_like(worst)).unzip();
+        let run_rows = RunRows {
+            run,
+            rows: worst_rows,
+        };
         match groups.iter_mut().find(|it| it.facts[0].is_like(worst)) {
             Some(group) => {
                 group.facts.extend(facts);
-                group.runs.push(RunRows { run, rows });
+                group.runs.push(run_rows);
             }
             None => groups.push(FactGroup {
                 facts,
-                runs: vec![RunRows { run, rows }],
+                runs: vec![run_rows],
             }),
         }
     }
@@ -160,7 +165,7 @@ pub(super) fn by_worst<'f>(
 /// Returns the outcomes of the runs with these `seeds`, the worst first.
 pub(super) fn outcomes(grid: &FactGrid<'_>, seeds: &[Option<u64>]) -> Vec<RunOutcome> {
     let every_row: Vec<usize> = (0..grid.len()).collect();
-    let mut outcomes: Vec<RunOutcome> = by_worst(grid, &every_row, seeds.len())
+    let mut outcomes: Vec<RunOutcome> = group_by_worst_harm(grid, &every_row, seeds.len())
         .iter()
         .map(|group| RunOutcome {
             worst: group.sentence(),

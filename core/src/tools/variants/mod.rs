@@ -401,8 +401,8 @@ fn answer_groups(
             variants[index].is_bad = answer.is_bad;
         }
 
-        let tabled = answer.statements.iter().filter(|it| !it.is_in_answer);
-        left_out.extend(tabled.flat_map(Statement::rows));
+        let only_in_table = answer.statements.iter().filter(|it| !it.is_in_answer);
+        left_out.extend(only_in_table.flat_map(Statement::rows));
         answers.push(ShownAnswer::new(&answer, rows, &counted, runs.first));
     }
 
@@ -469,8 +469,8 @@ fn verdict(
     verdict
 }
 
-/// Counts the runs of a variant that fail in more ways than its first run, and those that leave
-/// more open. Each note quotes one example.
+/// Returns up to two notes on a variant's runs with other seeds: how many have more failures than
+/// its first run, and how many have more unanswered questions. Each note quotes one example.
 fn notes_on_other_runs(
     first_run: &VariantOutcome,
     other_runs: &[&VariantOutcome],

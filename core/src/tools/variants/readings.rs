@@ -94,6 +94,7 @@ pub(super) fn facts(swarm: &Swarm, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
             place: step.at.as_nanos(),
             amount: shown.lines().count() as u64,
             shape: Some(message::various_output()),
+            // The hash tells outputs apart that differ only in masked values.
             unmasked_hash: is_masked
                 .then(|| Box::new(blake3::hash(in_one_line(output).as_bytes()))),
             ..OutcomeFact::new(

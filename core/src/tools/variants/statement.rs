@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use super::answer::{NAME_COUNT_MAX, in_runs};
 use super::cell::is_frequent;
-use super::harms::{FactGrid, FactGroup, RunRows, by_worst};
+use super::harms::{FactGrid, FactGroup, RunRows, group_by_worst_harm};
 use super::label::AnswerLabel;
 use super::{FactTopic, OutcomeFact, sentence};
 use crate::base::collections::{FlatMap, StableSort as _};
@@ -115,14 +115,16 @@ fn harm_groups<'f>(grid: &FactGrid<'f>, rows: &[usize], run_count: usize) -> Vec
 
     let mut groups = Vec::new();
     while groups.len() < HARM_COUNT_MAX
-        && let Some(worst) = by_worst(grid, &constant, run_count).into_iter().next()
+        && let Some(worst) = group_by_worst_harm(grid, &constant, run_count)
+            .into_iter()
+            .next()
     {
         let stated_rows = &worst.runs[0].rows;
         constant.retain(|row| !stated_rows.contains(row));
         groups.push(worst);
     }
 
-    let (frequent, rare): (Vec<_>, Vec<_>) = by_worst(grid, &varying, run_count)
+    let (frequent, rare): (Vec<_>, Vec<_>) = group_by_worst_harm(grid, &varying, run_count)
         .into_iter()
         .partition(|it| is_frequent(it.runs.len(), run_count));
     groups.extend(frequent.into_iter().take(HARM_COUNT_MAX));
@@ -133,14 +135,13 @@ fn harm_groups<'f>(grid: &FactGrid<'f>, rows: &[usize], run_count: usize) -> Vec
 /// Returns the statement on the services that are up in every run, if there are any.
 pub(super) fn on_services_up<'f>(grid: &FactGrid<'f>, run_count: usize) -> Option<Statement<'f>> {
     let facts = |row: usize| grid[row].iter().flatten().copied();
+    let is_up_in_every_run = |row: usize| {
+        let up_runs = facts(row).filter(|it| !it.is_bad && !it.exits_with_zero);
+        up_runs.count() == run_count
+    };
     let (up, others): (Vec<usize>, Vec<usize>) = (0..grid.len())
         .filter(|&row| facts(row).any(|it| it.topic == FactTopic::Outage))
-        .partition(|&row| {
-            facts(row)
-                .filter(|it| !it.is_bad && !it.exits_with_zero)
-                .count()
-                == run_count
-        });
+        .partition(|&row| is_up_in_every_run(row));
     if up.is_empty() {
         return None;
     }

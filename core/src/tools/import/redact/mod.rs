@@ -307,6 +307,7 @@ impl Redactor {
         self.unless_known("value", word, known::PLATFORMS)
     }
 
+    /// Redacts the node at `index`, and records its new address for the services that name it.
     fn node(&mut self, index: usize, node: &NodeSetup) -> NodeSetup {
         let address = default_address(index);
         self.addresses.insert(node.address.clone(), address.clone());

@@ -90,6 +90,8 @@ impl Redactor {
         redacted
     }
 
+    /// Redacts the past of a service. Its earlier specs are patches of `spec`, so each is applied,
+    /// redacted, and turned into a patch of the redacted `spec`.
     fn service_history(
         &mut self,
         service: &ImportedService,

@@ -117,6 +117,7 @@ fn unique_name(node: &Node, index: usize) -> String {
     }
 }
 
+/// Converts a generated node into a scenario's machine, with defaults for what it does not describe.
 fn machine(node: &Node, name: String, address: String, joined: bool) -> NodeSetup {
     let description = node.description.as_deref();
     let resources = description.and_then(|it| it.resources.as_ref());
@@ -165,6 +166,7 @@ struct PlanPlayer {
 }
 
 impl PlanPlayer {
+    /// Runs a step as a command or fault. Skips it if it has no suitable service or node.
     fn apply(&mut self, step: &PlanStep) {
         match step {
             PlanStep::Create(spec) => {
