@@ -104,15 +104,15 @@ impl<'s> StateFacts<'s> {
         self.is_complete &= condition;
     }
 
-    pub(crate) fn of_swarm(&mut self, what: &str, fact: impl Hash) {
+    pub(crate) fn add_for_swarm(&mut self, what: &str, fact: impl Hash) {
         add(&mut self.swarm, (what, fact));
     }
 
-    pub(crate) fn of_node(&mut self, node: NodeId, what: &str, fact: impl Hash) {
+    pub(crate) fn add_for_node(&mut self, node: NodeId, what: &str, fact: impl Hash) {
         add(self.nodes.entry(node).or_default(), (what, fact));
     }
 
-    pub(crate) fn of_slot(
+    pub(crate) fn add_for_slot(
         &mut self,
         service: ServiceId,
         slot: SlotKey,
@@ -144,7 +144,7 @@ impl<'s> StateFacts<'s> {
         index
     }
 
-    pub(crate) fn of_task(&mut self, task: &Task, what: &str, fact: impl Hash) {
+    pub(crate) fn add_for_task(&mut self, task: &Task, what: &str, fact: impl Hash) {
         let Some(service) = task.service_id else {
             return self.require(false);
         };

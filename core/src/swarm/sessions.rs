@@ -130,11 +130,11 @@ impl Sessions {
 
         for (&node, weights) in remotes {
             if weights.join_address().is_some() {
-                facts.of_node(node, "has its first session", ());
+                facts.add_for_node(node, "has its first session", ());
             }
             // A search asks only which weights are positive, and each session makes all of them so.
             if facts.is_one_draw {
-                facts.of_node(node, "odds", weights.odds());
+                facts.add_for_node(node, "odds", weights.odds());
             }
         }
     }
@@ -152,7 +152,7 @@ fn add_route_facts(
             AgentSession::Held(via) => raft.seat_of(*via).map(|it| it.host),
             AgentSession::Lost(_) => None,
         };
-        facts.of_node(node, "session", via.is_some());
+        facts.add_for_node(node, "session", via.is_some());
         if let Some(via) = via
             && via != node
         {
@@ -164,9 +164,9 @@ fn add_route_facts(
         return;
     };
     for &(node, via) in &remote_routes {
-        facts.of_node(via, "serves a worker", ());
+        facts.add_for_node(via, "serves a worker", ());
         if via != first_via || facts.is_one_draw {
-            facts.of_node(node, "via", via);
+            facts.add_for_node(node, "via", via);
         }
     }
 }

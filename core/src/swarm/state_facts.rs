@@ -85,19 +85,19 @@ impl Swarm {
     fn add_engine_facts(&self, facts: &mut StateFacts<'_>) {
         let store = &self.kernel.store;
         for node in store.nodes().map(|it| it.id) {
-            facts.of_node(node, "power", (self.has_power(node), self.is_up(node)));
+            facts.add_for_node(node, "power", (self.has_power(node), self.is_up(node)));
         }
 
         for task in store.tasks() {
             if task.status.state == TaskState::Running {
                 let serves = (self.is_healthy(task), self.is_available(task));
-                facts.of_task(task, "serves", serves);
+                facts.add_for_task(task, "serves", serves);
             }
         }
 
         for standalone in self.standalones().iter() {
             let runs = standalone.container.runs_at(self.kernel.now);
-            facts.of_swarm("standalone", (&standalone.host, runs));
+            facts.add_for_swarm("standalone", (&standalone.host, runs));
         }
     }
 }
@@ -139,7 +139,7 @@ impl HasStateFacts for Swarm {
         facts.require(frozen.is_empty() && frozen_steps.is_empty() && joining.is_empty());
 
         for seat in copies.keys().filter_map(|&it| kernel.raft.seat_of(it)) {
-            facts.of_node(seat.host, "has a copy", ());
+            facts.add_for_node(seat.host, "has a copy", ());
         }
         self.add_engine_facts(facts);
         kernel.add_facts(facts);

@@ -36,7 +36,7 @@ impl StoredManagers {
     pub(super) fn add_facts(&self, node: NodeId, raft: &Group, facts: &mut StateFacts<'_>) {
         if self.ids().ne(raft.hosts()) {
             for manager in self.ids() {
-                facts.of_node(node, "knows", manager);
+                facts.add_for_node(node, "knows", manager);
             }
         }
     }

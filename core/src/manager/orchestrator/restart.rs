@@ -560,7 +560,7 @@ impl RestartHistory {
         let has_restarts = total > 0 || !ages_ns.is_empty();
         if has_restarts && (applies_to_task || applies_to_service) {
             let fact = ([applies_to_task, applies_to_service], total, ages_ns);
-            facts.of_slot(service.id, slot, "restarts", fact);
+            facts.add_for_slot(service.id, slot, "restarts", fact);
         }
     }
 }

@@ -490,22 +490,22 @@ impl HasStateFacts for Scheduler {
         } = self;
 
         facts.require(debounce.is_none() && !is_timer_armed);
-        facts.of_swarm("tick", is_tick_required);
+        facts.add_for_swarm("tick", is_tick_required);
         if let Some(map) = node_map {
-            facts.of_swarm("node map", digest_all(map.layout()));
+            facts.add_for_swarm("node map", digest_all(map.layout()));
         }
 
         let store = facts.store;
         for task in queue.to_vec().into_iter().filter_map(|id| store.task(id)) {
-            facts.of_task(task, "queued", ());
+            facts.add_for_task(task, "queued", ());
         }
         for task in pending_preassigned.iter().filter_map(|&id| store.task(id)) {
-            facts.of_task(task, "to be confirmed", ());
+            facts.add_for_task(task, "to be confirmed", ());
         }
         // The failure of a preassigned task, such as any task of a global service, is not held
         // against its node.
         for task in ever_preassigned.iter().filter_map(|&id| store.task(id)) {
-            facts.of_task(task, "preassigned", ());
+            facts.add_for_task(task, "preassigned", ());
         }
 
         view.add_facts(facts);

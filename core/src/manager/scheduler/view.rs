@@ -465,7 +465,7 @@ impl HasStateFacts for SchedulerView {
                 info.used_host_ports.len(),
             );
             let fact = (info.is_available, info.active_tasks, room);
-            facts.of_node(info.node.id, "room", fact);
+            facts.add_for_node(info.node.id, "room", fact);
         }
 
         for (&(service, version), by_node) in failures {
@@ -488,7 +488,7 @@ fn add_failure_facts(
         for &failed_at in times {
             let age_ns = facts.now.since(failed_at);
             if age_ns <= FAILURE_WINDOW_NS {
-                facts.of_node(node, "failure", (service, age_ns));
+                facts.add_for_node(node, "failure", (service, age_ns));
             }
         }
     }

@@ -232,7 +232,7 @@ impl HasStateFacts for Chance {
         facts.require(!is_reseeded && !counts_matter);
 
         if let Some(route) = explorer.as_ref().and_then(|it| it.pace.route) {
-            facts.of_node(route, "route", ());
+            facts.add_for_node(route, "route", ());
         }
     }
 }

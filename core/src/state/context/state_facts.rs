@@ -66,12 +66,12 @@ impl HasStateFacts for Context {
         // A task can wait for its network on an engine that has just started. Only requests see the
         // other absences.
         for (node, _) in absences.starting(self.now) {
-            facts.of_node(node, "starting", ());
+            facts.add_for_node(node, "starting", ());
         }
 
         for node in store.nodes() {
             node.add_facts(facts);
-            facts.of_node(node.id, "expired", expired.contains_key(&node.id));
+            facts.add_for_node(node.id, "expired", expired.contains_key(&node.id));
             add_volume_facts(node, volumes, facts);
         }
         for service in store.services() {
@@ -95,14 +95,14 @@ fn add_draw_facts(context: &Context, facts: &mut StateFacts<'_>) {
         raft,
     } = &context.streams;
     let positions = [ties, heartbeats, raft].map(Stream::position);
-    facts.of_swarm("draws", (context.settings.seed, positions));
+    facts.add_for_swarm("draws", (context.settings.seed, positions));
 
     // The lot of a task for crashes and races goes by its ID.
     let mut images = context.settings.images.values();
     let draws_lots = context.is_seeded()
         || images.any(|image| matches!(image.behaviour, Behaviour::Crashes { .. }));
     if draws_lots {
-        facts.of_swarm("lots", context.store.next_task_id());
+        facts.add_for_swarm("lots", context.store.next_task_id());
     }
 }
 
@@ -111,7 +111,7 @@ fn add_volume_facts(node: &Node, volumes: &LocalVolumes, facts: &mut StateFacts<
     for (name, _) in volumes.get(node.hostname()).into_iter().flatten() {
         // Each task gets a new anonymous volume, which nothing uses again.
         if name.len() != ANONYMOUS_NAME_LENGTH {
-            facts.of_node(node.id, "volume", name);
+            facts.add_for_node(node.id, "volume", name);
         }
     }
 }
@@ -124,7 +124,7 @@ fn add_task_facts(store: &Store, facts: &mut StateFacts<'_>) {
     for (rank, task) in tasks.enumerate() {
         task.add_facts(facts);
         if facts.is_one_draw {
-            facts.of_task(task, "age", rank);
+            facts.add_for_task(task, "age", rank);
         }
     }
 }
@@ -158,7 +158,7 @@ impl HasStateFacts for Node {
         let engine_labels = description
             .as_ref()
             .and_then(|description| Some(&description.engine.as_ref()?.labels));
-        facts.of_node(*id, "node", (&annotations.labels, engine_labels, states));
+        facts.add_for_node(*id, "node", (&annotations.labels, engine_labels, states));
     }
 }
 
@@ -191,14 +191,14 @@ impl HasStateFacts for Service {
             .as_ref()
             .filter(|status| status.completed_at.is_none())
             .map(|status| status.state as u8);
-        facts.of_swarm("service", (id, replicas, unfinished_update));
+        facts.add_for_swarm("service", (id, replicas, unfinished_update));
     }
 }
 
 impl HasStateFacts for Task {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
-            // `of_task` takes these.
+            // `add_for_task` takes these.
             service_id,
             slot: _,
             node_id: _,
@@ -226,7 +226,7 @@ impl HasStateFacts for Task {
             .and_then(|service| service.job_status.as_ref())
             .map(|job| Some(job.iteration) == *job_iteration);
         let resource_count = assigned_generic_resources.len();
-        facts.of_task(
+        facts.add_for_task(
             self,
             "version",
             (has_current_spec, is_current_iteration, resource_count),

@@ -224,7 +224,7 @@ impl HasStateFacts for JobsOrchestrator {
             stale_count,
         } = self;
         let has_jobs = facts.store.services().any(|it| it.spec.mode.is_job());
-        facts.of_swarm("stale orchestrators", has_jobs.then_some(stale_count));
+        facts.add_for_swarm("stale orchestrators", has_jobs.then_some(stale_count));
         restart.add_facts(facts);
     }
 }

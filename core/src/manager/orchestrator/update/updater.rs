@@ -669,7 +669,7 @@ impl HasStateFacts for Updater {
         facts.require(due.is_empty() && monitor_timer.is_none());
         facts.require(uncounted.is_empty() && fatal.is_empty() && tolerated.is_empty());
 
-        facts.of_swarm(
+        facts.add_for_swarm(
             "updater",
             (
                 service.id,
@@ -680,12 +680,12 @@ impl HasStateFacts for Updater {
             ),
         );
         for (place, slot) in queue.iter().enumerate() {
-            facts.of_slot(service.id, slot.key, "to be updated", place);
+            facts.add_for_slot(service.id, slot.key, "to be updated", place);
         }
 
         let store = facts.store;
         for task in workers.iter().filter_map(|it| store.task(it.task()?)) {
-            facts.of_task(task, "awaited", ());
+            facts.add_for_task(task, "awaited", ());
         }
         for (&id, created_task) in created {
             let Some(task) = store.task(id) else {
@@ -697,7 +697,7 @@ impl HasStateFacts for Updater {
                 .map(|at| facts.now.since(at))
                 .filter(|&age_ns| age_ns <= self.config.monitor_ns.max(MINUTE));
             let fact = (created_task.seen, created_task.is_counted, monitored_age_ns);
-            facts.of_task(task, "created", fact);
+            facts.add_for_task(task, "created", fact);
         }
     }
 }

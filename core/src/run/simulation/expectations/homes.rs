@@ -169,7 +169,7 @@ impl HasStateFacts for InitialPlacements {
         let Self { claims } = self;
         for (index, placement) in claims.iter().enumerate() {
             for (&(service, slot), place) in &placement.places {
-                facts.of_slot(service, slot, "first place", (index, place));
+                facts.add_for_slot(service, slot, "first place", (index, place));
             }
         }
     }

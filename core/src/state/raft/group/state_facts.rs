@@ -65,9 +65,9 @@ fn add_seat_facts(seat: &Seat, has_jobs: bool, facts: &mut StateFacts<'_>) {
     );
     // A manager that leads a second time runs jobs twice. Nothing else depends on the count.
     let lead_count = has_jobs.then_some(lead_count);
-    facts.of_node(*host, "seat", (state, timeout_ticks, lead_count));
+    facts.add_for_node(*host, "seat", (state, timeout_ticks, lead_count));
 
     if facts.is_one_draw {
-        facts.of_node(*host, "ticks", ticks.phase_ns());
+        facts.add_for_node(*host, "ticks", ticks.phase_ns());
     }
 }

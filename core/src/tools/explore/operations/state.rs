@@ -49,7 +49,7 @@ impl SearchSpace {
         for node in context.store.nodes() {
             // A node without a kind is only equal to itself.
             let kind = kinds.and_then(|kinds| kinds.get(node.hostname()));
-            facts.of_node(node.id, "kind", kind.ok_or(node.id));
+            facts.add_for_node(node.id, "kind", kind.ok_or(node.id));
         }
         for service in context.store.services() {
             self.add_service_facts(swarm, service, &mut facts);
@@ -68,14 +68,14 @@ impl SearchSpace {
             Some(last) => &branch.done[..=last],
             None => &[],
         };
-        facts.of_swarm(
+        facts.add_for_swarm(
             "search",
             (up_to_command, branch.faults.len(), &branch.excused),
         );
 
         for &index in &branch.done {
             if self.operations[index].kind == OperationKind::Join {
-                facts.of_swarm("joined", index);
+                facts.add_for_swarm("joined", index);
             }
         }
 
@@ -83,12 +83,12 @@ impl SearchSpace {
             // Leave the name of a drained node out of the hash, so that equal nodes stay
             // interchangeable. The node's own state shows the drain.
             let grown_service = (!lasting.is_on_nodes()).then_some(&lasting.subject);
-            facts.of_swarm("lasting", grown_service);
+            facts.add_for_swarm("lasting", grown_service);
         }
 
         for (index, monitored) in self.requirements.iter().enumerate() {
             if self.is_waived(monitored, branch) {
-                facts.of_swarm("waived", index);
+                facts.add_for_swarm("waived", index);
             }
         }
     }
@@ -107,7 +107,7 @@ impl SearchSpace {
             .any(|claim| matches!(claim, Claim::Service(it) if it.update.is_some()));
         if expects_update_state {
             let state = service.update_status.as_ref().map(|it| it.state as u8);
-            facts.of_swarm("update", (service.id, state));
+            facts.add_for_swarm("update", (service.id, state));
         }
 
         let has_commands = self
@@ -117,7 +117,7 @@ impl SearchSpace {
         if has_commands {
             let previous = service.previous_spec.as_ref();
             let differs = previous.map(|it| (it.task != *spec, it.mode != service.spec.mode));
-            facts.of_swarm("previous spec", (service.id, differs));
+            facts.add_for_swarm("previous spec", (service.id, differs));
         }
     }
 
@@ -135,7 +135,7 @@ impl SearchSpace {
         for node in context.store.nodes() {
             let images = context.images.of(node.hostname(), context.now);
             let has_image = images.named(&name).is_some();
-            facts.of_node(node.id, "image", (service.id, has_image));
+            facts.add_for_node(node.id, "image", (service.id, has_image));
         }
     }
 
@@ -184,7 +184,7 @@ fn add_slot_facts(swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) 
         newest_tasks.insert(task.slot_key(), task);
         if task.is_wanted() {
             live_slots.insert(task.slot_key());
-            facts.of_task(task, "dirty", is_dirty(task));
+            facts.add_for_task(task, "dirty", is_dirty(task));
         }
     }
 
@@ -196,16 +196,16 @@ fn add_slot_facts(swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) 
         if !live_slots.contains(&slot) && task.desired_state != TaskState::Remove {
             let has_current_spec = task.spec_version == Some(service.spec_version);
             let ended = (task.status.state, is_dirty(task), has_current_spec);
-            facts.of_slot(service.id, slot, "ended", ended);
+            facts.add_for_slot(service.id, slot, "ended", ended);
         }
 
         // Tie a number to its slot only if that can change the result of scaling down. Otherwise
         // hash just which numbers are in use, so that states with exchanged slots are equal.
         match slot {
             SlotKey::Slot(number) if numbers_matter => {
-                facts.of_slot(service.id, slot, "number", number);
+                facts.add_for_slot(service.id, slot, "number", number);
             }
-            SlotKey::Slot(number) => facts.of_swarm("slot", (service.id, number)),
+            SlotKey::Slot(number) => facts.add_for_swarm("slot", (service.id, number)),
             SlotKey::Node(_) => {}
         }
     }
