@@ -161,6 +161,7 @@ impl LineReader<'_> {
         }
     }
 
+    /// Adds what a command may do to the forecast. Returns its entry for [`Forecast::heads`].
     fn read_command(&mut self, command: &Command) -> Vec<String> {
         if !self.allowance.spend(Expense::steps(1)) {
             return self.give_up();
@@ -249,7 +250,7 @@ impl LineReader<'_> {
             }
             return match program.kind {
                 ProgramKind::Outside(outside) => self.test_call(Some(outside), words),
-                ProgramKind::Inside(_) => self.read_inside_call(program.name, words),
+                ProgramKind::Inside(_) => self.read_builtin_call(program.name, words),
             };
         }
 
@@ -276,8 +277,8 @@ impl LineReader<'_> {
         call.words
     }
 
-    /// Follows a program of the shell into the commands that it runs.
-    fn read_inside_call(&mut self, name: &str, words: Vec<String>) -> Vec<String> {
+    /// Follows a builtin into the commands that it runs. Returns its entry for [`Forecast::heads`].
+    fn read_builtin_call(&mut self, name: &str, words: Vec<String>) -> Vec<String> {
         let Some(Ok(options)) = find(name).map(|it| it.options.read(&words[1..])) else {
             return words;
         };

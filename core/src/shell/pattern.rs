@@ -48,13 +48,13 @@ fn match_letter(pattern: &[char], letter: char) -> Option<usize> {
 /// The length of the `[...]` at the start of a pattern, and whether a character is in it.
 fn class(pattern: &[char], letter: char) -> Option<(usize, bool)> {
     let is_negated = matches!(pattern.get(1), Some('!' | '^'));
-    let (length, is_listed) = class_lists(pattern, is_negated, letter)?;
+    let (length, is_listed) = scan_class(pattern, is_negated, letter)?;
     Some((length, is_listed != is_negated))
 }
 
 /// The length of the `[...]` at the start of a pattern, and whether it lists a character. With
 /// `is_negated`, the list begins after the sign of negation.
-pub(super) fn class_lists(
+pub(super) fn scan_class(
     pattern: &[char],
     is_negated: bool,
     letter: char,

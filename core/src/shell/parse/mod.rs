@@ -66,7 +66,7 @@ pub(super) fn parse_script(text: &str) -> ParseResult<Script> {
 /// Parses the commands that begin on the first line, and returns the length of their text.
 pub(super) fn parse_line(text: &str) -> ParseResult<(Script, usize)> {
     let mut parser = Parser {
-        is_line: true,
+        stops_at_newline: true,
         ..Parser::new(text)
     };
     let script = parser.list(&[])?;
@@ -94,7 +94,7 @@ struct Parser<'t> {
     at: usize,
     depth: u32,
     /// Whether the outermost list ends with its line.
-    is_line: bool,
+    stops_at_newline: bool,
     is_in_case: bool,
     /// The end of the here-documents of this line, which follow the line.
     documents_end: Option<usize>,
@@ -106,7 +106,7 @@ impl<'t> Parser<'t> {
             text,
             at: 0,
             depth: 0,
-            is_line: false,
+            stops_at_newline: false,
             is_in_case: false,
             documents_end: None,
         }
@@ -248,14 +248,14 @@ impl<'t> Parser<'t> {
     /// `;;` or the end of the text.
     fn list(&mut self, ends: &[&str]) -> ParseResult<Script> {
         // Only the outermost list may end with its line, so nested ones must not see the flag.
-        let is_line = std::mem::take(&mut self.is_line);
+        let stops_at_newline = std::mem::take(&mut self.is_line);
         self.descend()?;
 
         let mut items: Vec<Item> = Vec::new();
         let mut joint = ListOperator::Then;
         loop {
             // The command after `&&` or `||` may be on the next line.
-            if is_line && joint == ListOperator::Then {
+            if stops_at_newline && joint == ListOperator::Then {
                 self.skip_blanks();
                 if self.peek() == Some(b'\n') {
                     break;
@@ -305,6 +305,7 @@ impl<'t> Parser<'t> {
         Ok(ListOperator::Then)
     }
 
+    /// Parses `[!] COMMAND | ...`. `joint` is the operator between it and the pipeline before.
     fn pipeline(&mut self, joint: ListOperator) -> ParseResult<Item> {
         let start = self.at;
         let mut is_negated = false;
@@ -340,6 +341,7 @@ impl<'t> Parser<'t> {
         }
     }
 
+    /// Parses a simple or compound command with its redirections.
     fn command(&mut self) -> ParseResult<Command> {
         self.refuse_bash_command()?;
         self.refuse_fallthrough()?;
@@ -373,12 +375,12 @@ impl<'t> Parser<'t> {
                 }
                 CommandKind::Subshell(body)
             }
-            _ => return self.simple(),
+            _ => return self.simple_command(),
         };
 
         let mut redirections = Vec::new();
         self.skip_blanks();
-        while self.redirection(&mut redirections)? {
+        while self.eat_redirection(&mut redirections)? {
             self.skip_blanks();
         }
         Ok(Command { kind, redirections })
@@ -494,14 +496,15 @@ impl<'t> Parser<'t> {
         }
     }
 
-    fn simple(&mut self) -> ParseResult<Command> {
+    /// Parses a simple command: assignments, then words, with redirections anywhere among them.
+    fn simple_command(&mut self) -> ParseResult<Command> {
         let mut assignments = Vec::new();
         let mut words = Vec::new();
         let mut redirections = Vec::new();
 
         loop {
             self.skip_blanks();
-            if self.redirection(&mut redirections)? {
+            if self.eat_redirection(&mut redirections)? {
                 continue;
             }
             if self.peek().is_none_or(is_operator) {
@@ -529,8 +532,8 @@ impl<'t> Parser<'t> {
         })
     }
 
-    /// Consumes a redirection, if there is one.
-    fn redirection(&mut self, redirections: &mut Vec<Redirection>) -> ParseResult<bool> {
+    /// Consumes a redirection and appends it to `redirections`. Returns whether there was one.
+    fn eat_redirection(&mut self, redirections: &mut Vec<Redirection>) -> ParseResult<bool> {
         let rest = self.rest();
         let digit_count = rest.bytes().take_while(u8::is_ascii_digit).count();
         let (digits, operator) = rest.split_at(digit_count);

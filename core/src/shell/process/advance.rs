@@ -77,7 +77,8 @@ impl Process {
         }
     }
 
-    /// Like [`Self::next_within`], but also returns at each snag.
+    /// Runs until the script ends or needs its caller, as [`Self::next_within`] does, but also
+    /// returns at each [`Snag`].
     pub(crate) fn advance(
         &mut self,
         files: &mut Files,
@@ -100,7 +101,7 @@ impl Process {
                 self.frames.last(),
                 Some(Frame::WhileEntry(_) | Frame::While(_))
             );
-            if self.steps >= SPIN_STEPS && starts_iteration && self.spins(files) {
+            if self.steps >= SPIN_STEPS && starts_iteration && self.detect_spin(files) {
                 return Err(Snag::Spin);
             }
 
@@ -147,7 +148,7 @@ impl Process {
 
     /// Takes over what was spent of [`Self::allowance`]. False if the step has met a limit, which
     /// ends the process.
-    pub(super) fn settle(&mut self, allowance: &Allowance) -> bool {
+    pub(super) fn charge_allowance(&mut self, allowance: &Allowance) -> bool {
         self.unpaid = allowance.spent();
         if let Some(why) = allowance.reason() {
             self.snag = Some(Snag::Limit(why));
@@ -155,8 +156,9 @@ impl Process {
         allowance.can_continue()
     }
 
-    /// Whether it was in the same state before, at this moment (Brent's cycle detection).
-    fn spins(&mut self, files: &Files) -> bool {
+    /// Whether the process has had the same state before, at the same simulated time. Takes the
+    /// snapshots for that as it goes (Brent's cycle detection).
+    fn detect_spin(&mut self, files: &Files) -> bool {
         match self.earlier_round.take() {
             Some(round) if round.process.is_like(self) && round.files == *files => return true,
             Some(round) if self.steps < round.process.steps * 2 => self.earlier_round = Some(round),

@@ -47,7 +47,7 @@ impl BuiltinOutcome {
             is_mistaken: io.is_mistaken,
             snag,
             input_use: io.input_use,
-            effect: io.next,
+            effect: io.effect,
         }
     }
 }
@@ -62,7 +62,7 @@ impl Process {
         match program.kind {
             ProgramKind::Outside(outside) => self.call_outside(Some(outside), words),
             ProgramKind::Inside(run) => {
-                let effect = self.call_inside(run, program.options, words, files)?;
+                let effect = self.call_builtin(run, program.options, words, files)?;
                 if self.interrupted.is_some() {
                     return None;
                 }
@@ -109,7 +109,7 @@ impl Process {
 
     /// Runs a program that needs only files and the shell. Its changes are undone if it has to wait
     /// for input, or has written to a read-only path.
-    fn call_inside(
+    fn call_builtin(
         &mut self,
         run: fn(&mut Io<'_>) -> u8,
         table: OptionTable,
@@ -193,7 +193,7 @@ impl Process {
             is_mistaken: false,
             snag: None,
             noted: &mut self.noted,
-            next: None,
+            effect: None,
         };
 
         let code = if arguments == ["--help"] && name != "echo" {
@@ -206,7 +206,7 @@ impl Process {
 
         self.reads.files |= !io.paths.get_mut().is_empty();
         let outcome = BuiltinOutcome::new(io, code);
-        self.settle(&allowance).then_some(outcome)
+        self.charge_allowance(&allowance).then_some(outcome)
     }
 
     /// Lets a program run again once more input has arrived.
@@ -223,7 +223,7 @@ impl Process {
         self.snag = Some(Snag::Input);
     }
 
-    /// Does what a program has asked of the shell.
+    /// Does what a program has asked of the shell. Returns a step only if the process has to sleep.
     fn apply_effect(&mut self, effect: ShellEffect, files: &mut Files) -> Option<ProcessStep> {
         match effect {
             ShellEffect::Sleep(ns) => return Some(ProcessStep::Sleep(ns)),
@@ -277,7 +277,7 @@ impl Process {
             }
             ShellEffect::Watch { text, interval_ns } => {
                 let script = self.parse(&text, files)?;
-                self.watch(script, interval_ns, "".into());
+                self.start_watch_round(script, interval_ns, "".into());
             }
         }
         None
@@ -298,7 +298,12 @@ impl Process {
     }
 
     /// Starts a round of `watch`.
-    pub(super) fn watch(&mut self, script: Arc<Script>, interval_ns: u64, last_output: Arc<str>) {
+    pub(super) fn start_watch_round(
+        &mut self,
+        script: Arc<Script>,
+        interval_ns: u64,
+        last_output: Arc<str>,
+    ) {
         self.frames.push(Frame::Watch {
             script: Arc::clone(&script),
             interval_ns,
@@ -328,7 +333,7 @@ impl Process {
 
         let allowance = self.allowance();
         allowance.spend(Expense::passing(text.len() as u64 * GROWTH));
-        if !self.settle(&allowance) {
+        if !self.charge_allowance(&allowance) {
             return None;
         }
 

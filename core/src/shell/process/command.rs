@@ -22,7 +22,7 @@ impl Process {
         let expansion = Expanded::new(&command, &mut expander);
         self.reads.files |= expander.has_listed_files;
         let shell = expander.finish();
-        if !self.settle(&allowance) {
+        if !self.charge_allowance(&allowance) {
             return None;
         }
 
@@ -72,6 +72,8 @@ impl Process {
         }
     }
 
+    /// Applies a command's redirections, then calls its program or pushes the frames of its body.
+    /// Returns what the caller of the process has to do, if anything.
     fn run_expanded(
         &mut self,
         command: Arc<Command>,

@@ -41,7 +41,11 @@ impl Expanded {
                 }
             }
             CommandKind::Case { word, arms } => expanded.arm = matching_arm(word, arms, expander)?,
-            _ => {}
+            // The commands inside these are expanded when they run.
+            CommandKind::Group(_)
+            | CommandKind::Subshell(_)
+            | CommandKind::If(_)
+            | CommandKind::While { .. } => {}
         }
 
         for redirection in &command.redirections {
@@ -50,6 +54,7 @@ impl Expanded {
                 | Target::Write(word)
                 | Target::Append(word)
                 | Target::Text(word) => expander.text(word)?,
+                // `>&2` has no operand, but each redirection needs an entry.
                 Target::Copy(_) => String::new(),
             });
         }

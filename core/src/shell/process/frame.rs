@@ -184,7 +184,7 @@ impl Process {
                 if output != last_output {
                     self.print(files, OutputDescriptor::Stdout, &output);
                 }
-                self.watch(script, interval_ns, output);
+                self.start_watch_round(script, interval_ns, output);
                 return Some(ProcessStep::Watch(interval_ns));
             }
             Frame::Exit => self.exit(),

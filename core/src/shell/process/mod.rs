@@ -306,7 +306,7 @@ impl Process {
         self.printed_bytes += text.len();
         self.unpaid.add(match sink {
             Sink::Null | Sink::Capture(_) => Expense::passing(text.len() as u64),
-            _ => Expense::kept(text.len() as u64),
+            Sink::File(_) | Sink::Out | Sink::Error => Expense::kept(text.len() as u64),
         });
 
         match sink {

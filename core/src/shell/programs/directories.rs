@@ -268,6 +268,7 @@ enum TransferMode {
     Move,
 }
 
+/// Runs `cp` or `mv`, and returns the exit code.
 fn transfer(io: &mut Io<'_>, mode: TransferMode) -> u8 {
     let moves = mode == TransferMode::Move;
     let is_recursive = moves || io.options.has("-r");

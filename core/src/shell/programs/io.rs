@@ -38,7 +38,7 @@ pub(in crate::shell) struct Io<'p> {
     pub(in crate::shell) allowance: &'p Allowance,
     pub(in crate::shell) read_bytes: usize,
     /// What the shell does after the program.
-    pub(in crate::shell) next: Option<ShellEffect>,
+    pub(in crate::shell) effect: Option<ShellEffect>,
 }
 
 /// How much of its standard input a program has needed.

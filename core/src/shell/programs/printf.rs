@@ -139,6 +139,7 @@ impl PrintfRun<'_, '_> {
         push_unescaped(unread, &mut self.io.out)
     }
 
+    /// Prints one conversion such as `%5d`. Breaks if `printf` must print nothing more.
     fn print_conversion(&mut self, conversion: &PrintfConversion<'_>) -> ControlFlow<()> {
         let letter = conversion.letter;
         if conversion.width > WIDTH_MAX {

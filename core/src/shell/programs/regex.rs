@@ -5,7 +5,7 @@
 //! longest. Not supported: back-references in patterns.
 
 use crate::base::budget::{Allowance, Expense};
-use crate::shell::pattern::class_lists;
+use crate::shell::pattern::scan_class;
 
 /// The maximum size of a compiled pattern.
 const STEPS_MAX: usize = 2_000;
@@ -65,7 +65,8 @@ enum RegexBacktrack {
 pub(super) type Captures = Vec<Option<(usize, usize)>>;
 
 impl Regex {
-    /// Compiles a pattern, in the extended or the basic syntax.
+    /// Compiles a pattern, in the extended or the basic syntax. The error is the message for the
+    /// user, which is empty if the allowance is used up.
     pub(super) fn parse(
         text: &str,
         is_extended: bool,
@@ -118,6 +119,7 @@ impl Regex {
             return None;
         }
 
+        // Each character with its byte offset. The last entry stands for the end of the text.
         let letters: Vec<(usize, char)> = rest
             .char_indices()
             .map(|(at, letter)| (start + at, letter))
@@ -158,7 +160,7 @@ impl Regex {
 
     fn class_accepts(&self, class_text: &[char], letter: char) -> bool {
         let is_negated = is_negated_class(class_text);
-        let lists = |letter| matches!(class_lists(class_text, is_negated, letter), Some((_, true)));
+        let lists = |letter| matches!(scan_class(class_text, is_negated, letter), Some((_, true)));
 
         let mut is_listed = lists(letter);
         if self.ignores_case {
@@ -375,7 +377,7 @@ impl RegexParser {
                 let rest = &self.letters[self.at - 1..];
                 // Only the length of the class matters here, so any character will do.
                 let (length, _) =
-                    class_lists(rest, is_negated_class(rest), 'x').ok_or("Unmatched [")?;
+                    scan_class(rest, is_negated_class(rest), 'x').ok_or("Unmatched [")?;
                 let class_text = rest[..length].to_vec();
                 self.at += length - 1;
                 Instruction::Class(class_text)

@@ -10,7 +10,7 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     for name in ["-m", "-A", "-B", "-C"] {
         if let Some(value) = options.value(name)
-            && number(options, name).is_none()
+            && numeric_option(options, name).is_none()
         {
             return io.refuse(format!("{name} {value} is not simulated"));
         }
@@ -70,7 +70,7 @@ struct SearchedFile<'t> {
 /// The indices of the lines that match, or with `-v` of the others.
 fn select_lines(io: &Io<'_>, regexes: &[Regex], lines: &[&str]) -> Vec<usize> {
     let is_inverted = io.options.has("-v");
-    let count_max = number(io.options, "-m").unwrap_or(usize::MAX);
+    let count_max = numeric_option(io.options, "-m").unwrap_or(usize::MAX);
     let is_match = |line: &str| {
         io.allowance.can_continue()
             && regexes
@@ -119,7 +119,7 @@ fn print_file(io: &mut Io<'_>, regexes: &[Regex], file: &SearchedFile<'_>) {
     }
 }
 
-fn number(options: &ParsedOptions, name: &str) -> Option<usize> {
+fn numeric_option(options: &ParsedOptions, name: &str) -> Option<usize> {
     options.value(name)?.parse().ok()
 }
 
@@ -204,9 +204,9 @@ fn print_matches(
 /// Prints the selected lines with the context of `-A`, `-B` and `-C`.
 fn print_lines(io: &mut Io<'_>, file: &SearchedFile<'_>) {
     let options = io.options;
-    let around = number(options, "-C").unwrap_or(0);
-    let before = number(options, "-B").unwrap_or(around);
-    let after = number(options, "-A").unwrap_or(around);
+    let around = numeric_option(options, "-C").unwrap_or(0);
+    let before = numeric_option(options, "-B").unwrap_or(around);
+    let after = numeric_option(options, "-A").unwrap_or(around);
 
     let mut printed_end = 0;
     for selected in &file.selected {

@@ -20,7 +20,7 @@ struct SedCommand {
     is_negated: bool,
     action: SedAction,
     /// Whether the current line is inside its range.
-    is_inside: bool,
+    is_in_range: bool,
 }
 
 enum SedAddress {
@@ -148,7 +148,7 @@ fn edit(
             if !allowance.spend(Expense::work(COMMAND_WORK)) || !allowance.fits(size) {
                 return String::new();
             }
-            if command.addresses(&cycle, allowance) != command.is_negated {
+            if command.match_addresses(&cycle, allowance) != command.is_negated {
                 cycle.apply(command, &mut out, allowance);
             }
             if cycle.is_deleted || cycle.quits {
@@ -203,7 +203,7 @@ impl SedCycle {
             SedAction::Append(text) => push_line(&mut self.appended, text),
             SedAction::Change(text) => {
                 // The text replaces a range as a whole, at its last line.
-                if !command.is_inside {
+                if !command.is_in_range {
                     push_line(&mut self.appended, text);
                 }
                 self.is_deleted = true;
@@ -313,7 +313,7 @@ impl SedSubstitution {
 
 impl SedCommand {
     /// Whether the addresses select a line. Also enters or leaves the range between them.
-    fn addresses(&mut self, cycle: &SedCycle, allowance: &Allowance) -> bool {
+    fn match_addresses(&mut self, cycle: &SedCycle, allowance: &Allowance) -> bool {
         let is_at = |address: &SedAddress| match address {
             SedAddress::Line(number) => *number == cycle.line_number,
             SedAddress::Last => cycle.is_last,
@@ -324,8 +324,8 @@ impl SedCommand {
             return is_at(from);
         };
 
-        if self.is_inside {
-            self.is_inside = !is_at(to);
+        if self.is_in_range {
+            self.is_in_range = !is_at(to);
             return true;
         }
 
@@ -336,7 +336,7 @@ impl SedCommand {
             SedAddress::Last => cycle.is_last,
             SedAddress::Match(_) => false,
         };
-        self.is_inside = begins && !is_over;
+        self.is_in_range = begins && !is_over;
         begins
     }
 }
@@ -372,7 +372,7 @@ impl<'s> SedParser<'s> {
             to,
             is_negated,
             action: self.action()?,
-            is_inside: false,
+            is_in_range: false,
         })
     }
 

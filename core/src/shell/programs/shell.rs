@@ -76,7 +76,7 @@ pub(super) fn sleep(io: &mut Io<'_>) -> u8 {
     if let [time] = io.arguments
         && matches!(time.as_str(), "infinity" | "inf")
     {
-        io.next = Some(ShellEffect::Sleep(None));
+        io.effect = Some(ShellEffect::Sleep(None));
         return 0;
     }
 
@@ -91,7 +91,7 @@ pub(super) fn sleep(io: &mut Io<'_>) -> u8 {
         return io.complain("missing operand");
     }
 
-    io.next = (sum_ns > 0).then_some(ShellEffect::Sleep(Some(sum_ns)));
+    io.effect = (sum_ns > 0).then_some(ShellEffect::Sleep(Some(sum_ns)));
     0
 }
 
@@ -110,7 +110,7 @@ pub(super) fn wait(io: &mut Io<'_>) -> u8 {
         }
     }
 
-    io.next = Some(ShellEffect::Wait);
+    io.effect = Some(ShellEffect::Wait);
     0
 }
 
@@ -139,7 +139,7 @@ pub(super) fn trap(io: &mut Io<'_>) -> u8 {
 pub(super) fn exit(io: &mut Io<'_>) -> u8 {
     let status = io.shell.status;
     let code = io.arguments.first().map(|code| code.parse::<i64>());
-    io.next = Some(ShellEffect::Exit);
+    io.effect = Some(ShellEffect::Exit);
     match code {
         None => status,
         Some(Ok(code)) => u8::try_from(code.rem_euclid(256)).unwrap_or(2),
@@ -154,7 +154,7 @@ pub(super) fn leave(io: &mut Io<'_>) -> u8 {
         return io.complain("a number is needed");
     };
 
-    io.next = Some(match io.name {
+    io.effect = Some(match io.name {
         "continue" => ShellEffect::Continue { loops },
         _ => ShellEffect::Break { loops },
     });
@@ -285,7 +285,7 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
 
     if !program.is_empty() {
         // In a new shell, the variables are set for this program only.
-        io.next = Some(ShellEffect::Script {
+        io.effect = Some(ShellEffect::Script {
             text: ENV_SCRIPT.to_owned(),
             arguments: [&["env".to_owned()], io.arguments].concat(),
             options: ShellOptions::default(),
@@ -302,6 +302,7 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
     0
 }
 
+/// Starts a new shell on the text of `-c`, on a file, or on standard input.
 pub(super) fn sh(io: &mut Io<'_>) -> u8 {
     let options = match apply_options(io, ShellOptions::default()) {
         Ok(options) => options,
@@ -323,13 +324,13 @@ pub(super) fn sh(io: &mut Io<'_>) -> u8 {
         (text.to_string(), operands.to_vec())
     } else if io.is_input_open.is_some() {
         // The commands arrive while the shell runs.
-        io.next = Some(ShellEffect::Interactive(options));
+        io.effect = Some(ShellEffect::Interactive(options));
         return 0;
     } else {
         (io.read_input(), vec![io.name.to_owned()])
     };
 
-    io.next = Some(ShellEffect::Script {
+    io.effect = Some(ShellEffect::Script {
         text,
         arguments,
         options,
@@ -338,22 +339,22 @@ pub(super) fn sh(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn eval(io: &mut Io<'_>) -> u8 {
-    io.next = Some(ShellEffect::Evaluate(io.arguments.join(" ")));
+    io.effect = Some(ShellEffect::Evaluate(io.arguments.join(" ")));
     0
 }
 
 pub(super) fn source(io: &mut Io<'_>) -> u8 {
     let Some(text) = io.arguments.first().and_then(|name| io.read_script(name)) else {
-        io.next = Some(ShellEffect::Exit);
+        io.effect = Some(ShellEffect::Exit);
         return 2;
     };
-    io.next = Some(ShellEffect::Evaluate(text.as_ref().to_owned()));
+    io.effect = Some(ShellEffect::Evaluate(text.as_ref().to_owned()));
     0
 }
 
 pub(super) fn exec(io: &mut Io<'_>) -> u8 {
     if !io.arguments.is_empty() {
-        io.next = Some(ShellEffect::Replace(io.arguments.to_vec()));
+        io.effect = Some(ShellEffect::Replace(io.arguments.to_vec()));
     }
     0
 }
@@ -362,7 +363,7 @@ pub(super) fn sudo(io: &mut Io<'_>) -> u8 {
     if io.arguments.first().is_some_and(|word| word.contains('=')) {
         return env(io);
     }
-    io.next = Some(ShellEffect::Words(io.arguments.to_vec()));
+    io.effect = Some(ShellEffect::Words(io.arguments.to_vec()));
     0
 }
 
@@ -370,7 +371,7 @@ pub(super) fn command(io: &mut Io<'_>) -> u8 {
     if io.options.has("-v") || io.options.has("-V") {
         return which(io);
     }
-    io.next = Some(ShellEffect::Words(io.arguments.to_vec()));
+    io.effect = Some(ShellEffect::Words(io.arguments.to_vec()));
     0
 }
 
@@ -442,7 +443,7 @@ pub(super) fn watch(io: &mut Io<'_>) -> u8 {
         return io.refuse("usage: watch [-n SEC] COMMAND...");
     }
 
-    io.next = Some(ShellEffect::Watch {
+    io.effect = Some(ShellEffect::Watch {
         text: io.arguments.join(" "),
         interval_ns: interval_ns.max(WATCH_INTERVAL_MIN_NS),
     });

@@ -68,6 +68,7 @@ fn fail(io: &mut Io<'_>, name: &str, why: &str) -> u8 {
     FATAL
 }
 
+/// `tar -c`: archives the operands, which are relative to `directory`. Returns the exit code.
 fn pack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
     if options.operands.is_empty() {
         return io.reject("Cowardly refusing to create an empty archive");
@@ -91,6 +92,7 @@ fn pack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
                 let _ = writeln!(listing, "{name}");
             }
 
+            // An entry is a line with two lengths, followed by the name and the content.
             let name = name.trim_start_matches("../").trim_start_matches('/');
             let _ = write!(archive, "{} {}\n{name}{content}", name.len(), content.len());
             if !io.allowance.fits(archive.len()) {

@@ -34,7 +34,7 @@ pub(super) fn head_or_tail(io: &mut Io<'_>) -> u8 {
         if io.arguments != ["/dev/null"] {
             return io.refuse("-f is not simulated");
         }
-        io.next = Some(super::ShellEffect::Sleep(None));
+        io.effect = Some(super::ShellEffect::Sleep(None));
         return 0;
     }
 

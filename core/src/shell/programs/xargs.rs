@@ -23,7 +23,7 @@ pub(super) fn xargs(io: &mut Io<'_>) -> u8 {
     match plan_calls(io) {
         Ok(calls) => {
             let prints_calls = io.options.has("-t");
-            io.next = Some(ShellEffect::Xargs {
+            io.effect = Some(ShellEffect::Xargs {
                 calls,
                 prints_calls,
             });
@@ -61,6 +61,7 @@ fn plan_calls(io: &mut Io<'_>) -> Result<Vec<Vec<String>>, u8> {
 }
 
 impl<'o> XargsSettings<'o> {
+    /// Reads the options. The error is the exit code, after the message has been printed.
     fn read(io: &mut Io<'o>) -> Result<Self, u8> {
         let options = io.options;
         let mut settings = Self {
