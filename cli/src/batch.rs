@@ -37,8 +37,10 @@ pub(crate) fn parse(
     parse_varied(text, path, overrides, &[], color)
 }
 
-/// Parses a text whose overrides may name nodes or images that only its variants have. In that
-/// case, the scenario has the `varied` settings too.
+/// Parses a scenario with its overrides. `None` if it has errors, which have been printed.
+///
+/// An override may name a node or an image that only the variants have, so a text that fails is
+/// parsed again with the `varied` settings.
 pub(crate) fn parse_varied(
     text: String,
     path: &Path,

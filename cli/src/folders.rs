@@ -56,7 +56,8 @@ impl FolderSearch {
             .iter()
             .flat_map(fs::canonicalize)
             .collect();
-        // No link is read, since it may lead out of the project.
+        // No link is read, since it may lead out of the project. A link to a file that the search
+        // has found anyway loses nothing, so only the others count as unreadable.
         for link in std::mem::take(&mut search.links) {
             if link
                 .canonicalize()

@@ -49,7 +49,8 @@ pub(crate) fn is_called(args: &[OsString]) -> bool {
         || args.get(1).is_some_and(|arg| arg == METADATA)
 }
 
-/// Parses docker's command line. `None` if it was a query of docker, which is answered.
+/// Parses docker's command line. `None` if docker only asked for the plugin's metadata or for
+/// completions, which have been printed.
 pub(crate) fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Error> {
     let matches = Docker::command()
         .disable_help_subcommand(true)

@@ -216,7 +216,7 @@ impl Subject {
                 return Ok(None);
             };
             finish(&mut scenario, &budget.into()).map_err(mask::error_of)?;
-            // Settings change the text of a scenario, and a batch is known by it.
+            // Settings are applied to a scenario's text, and the text identifies a batch.
             (scenario.to_yaml(), PathBuf::from(DEPLOYMENT), None)
         };
 

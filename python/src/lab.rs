@@ -146,10 +146,10 @@ impl Lab {
             let chosen = choices::parse(&entries, &scenario)?;
 
             let expectations = std::mem::take(&mut scenario.expectations);
-            let mut always = Vec::new();
+            let mut settling_properties = Vec::new();
             for (index, expectation) in expectations.into_iter().enumerate() {
                 if settling.contains(&index) {
-                    always.push(lab::Property::from(expectation.claim));
+                    settling_properties.push(lab::Property::from(expectation.claim));
                 } else {
                     scenario.expectations.push(expectation);
                 }
@@ -159,7 +159,7 @@ impl Lab {
             for service in &services {
                 lab = lab.service(&cases::service(service)?);
             }
-            for property in always {
+            for property in settling_properties {
                 lab = lab.always(property);
             }
             lab.to_yaml().map_err(error::of_lab)

@@ -54,7 +54,9 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
     };
 
     match Teacher::new(lessons, index, language, arguments.limits.budget()) {
-        Ok(mut teacher) => shell::run_session(teacher.start(), &mut teacher, OnFailedLine::GoOn),
+        Ok(mut teacher) => {
+            shell::run_session(teacher.start(), &mut teacher, OnFailedLine::Continue)
+        }
         Err(error) => {
             complain!("swarmlab: {wanted}: {error}");
             Ok(ExitCode::Input)

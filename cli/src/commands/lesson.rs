@@ -19,6 +19,7 @@ pub(crate) fn run(arguments: &Lesson, color: Color) -> io::Result<ExitCode> {
     }
 }
 
+/// Tests the named lesson files, or the built-in course if there are none.
 fn test_lessons(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
     let mut lessons = Vec::new();
     let mut code = ExitCode::Ok;

@@ -135,7 +135,8 @@ fn build_report(
         }
     }
 
-    let report_subject = ReportSubject::Other(&best.verdict, "");
+    let no_extra_sentence = "";
+    let report_subject = ReportSubject::Other(&best.verdict, no_extra_sentence);
     Ok(
         Report::new(document, review, report_subject, arguments.detail)
             .with_accept_command(accept_command)

@@ -182,6 +182,7 @@ async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> i
         if !arguments.no_publish {
             ports.update(served).await;
         }
+        // Taking the lock at each tick advances the swarm and prints its events.
         tokio::select! {
             _ = ticks.tick() => drop(served.lock_at_present()),
             () = served.changed.notified() => {}

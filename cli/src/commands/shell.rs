@@ -41,7 +41,7 @@ pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
     let on_failure = if arguments.strict {
         OnFailedLine::Stop
     } else {
-        OnFailedLine::GoOn
+        OnFailedLine::Continue
     };
     run_session(console, &mut Unguided, on_failure)
 }
@@ -49,7 +49,7 @@ pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
 /// What a session does after a line has failed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum OnFailedLine {
-    GoOn,
+    Continue,
     /// The session ends with a failure, as `--strict` asks.
     Stop,
 }
@@ -175,7 +175,7 @@ impl Next {
 
 /// Runs a line, and saves or loads files if the console requests it.
 ///
-/// There is a clock on a terminal, whose user is asked before a file is overwritten.
+/// `clock` is `Some` only on a terminal. There, the user is asked before a file is overwritten.
 pub(super) fn enter(
     console: &mut Console,
     line: &str,

@@ -68,8 +68,8 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     {
         cluster::place_cases(&mut document, given.path.as_deref(), &scenario);
     }
-    let subject = ReportSubject::Size(&sizing);
-    let report = Report::new(document, review.as_ref(), subject, arguments.detail);
+    let report_subject = ReportSubject::Size(&sizing);
+    let report = Report::new(document, review.as_ref(), report_subject, arguments.detail);
     let suite = &report.whole.title;
     report::write(suite, &report, &sizing, &arguments.reports, color)?;
     Ok(ExitCode::ok_if(sizing.succeeds()))

@@ -94,6 +94,7 @@ struct PlayedSweep {
     has_failed_run: bool,
 }
 
+/// Plays the runs, and keeps only what the output format needs of them.
 fn play(batch: &SweepBatch, arguments: &args::Sweep) -> io::Result<PlayedSweep> {
     let mut records = String::new();
     let sink: Option<Sink<'_>> = match arguments.format {
@@ -233,22 +234,22 @@ fn rerun_command(
     sweep: &Sweep,
     runs: &[Summary],
 ) -> String {
-    let number = runs
+    let run_index = runs
         .iter()
         .position(|run| !run.failed.is_empty())
         .unwrap_or_default();
 
     let mut overrides = arguments.overrides.clone();
-    overrides.set.extend(sweep.settings(number));
+    overrides.set.extend(sweep.settings(run_index));
     // `--seeds` runs with the tie rule for odds, which a single run has to be told.
     if arguments.seeds.is_some() && overrides.ties.is_none() {
-        let variant = subject.input.parse(&sweep.settings(number)).ok();
+        let variant = subject.input.parse(&sweep.settings(run_index)).ok();
         overrides.ties = variant.and_then(|it| args::Ties::of(it.tie_rule_for_odds()));
     }
 
     let line = input::rerun_command(
         subject.file.as_deref().unwrap_or(Path::new("FILE")),
-        runs[number].seed,
+        runs[run_index].seed,
         &overrides,
     );
     match (&subject.file, &subject.project) {

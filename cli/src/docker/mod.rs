@@ -59,6 +59,7 @@ pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<EngineAnswers> {
     answers
 }
 
+/// Fetches each of [`KINDS`]. An optional kind that the engine forbids is noted and skipped.
 async fn ask_all(endpoint: &Endpoint) -> io::Result<EngineAnswers> {
     let mut connection = Connection::open(endpoint).await?;
     connection.negotiate().await?;

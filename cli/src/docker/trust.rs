@@ -43,6 +43,7 @@ impl Trust {
             roots = certificates(path)?;
         }
 
+        // `YYYYMMDDhhmmssZ`, as certificates write times.
         let now = humantime::format_rfc3339_seconds(SystemTime::now())
             .to_string()
             .replace(['-', 'T', ':'], "");

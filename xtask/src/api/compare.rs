@@ -96,7 +96,8 @@ fn exhaustiveness_breaks(
     }
 
     let mut breaks = Vec::new();
-    // Other types have a fact for each member, so `losses` reports the members that they lose.
+    // `losses` finds lost members by their facts. A hidden type that is listed only because a
+    // signature names it has no facts, so its lost members are reported here.
     if before.is_named_by_signature() {
         for name in old_members.difference(new_members) {
             breaks.push(format!("no longer has `{name}`"));

@@ -139,6 +139,7 @@ impl<'j> Crate<'j> {
                     self.walk(export.id, &format!("{path}::"), is_hidden, paths, listing);
                     "mod"
                 }
+                // An item of another crate is not in the index, so it has no kind.
                 ("", _) | (_, None) => "re-export",
                 (_, Some(id)) => {
                     paths.entry(id).or_default().insert(path, is_hidden);

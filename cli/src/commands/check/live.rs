@@ -90,7 +90,8 @@ impl<S: ListedSearch> Batch for Level<'_, S> {
     }
 }
 
-/// Plays the runs that the search needs to list the others.
+/// Plays the runs that the search needs to list the others. They come in levels: the runs of a
+/// level (its turns) are played in parallel, and their results decide the next level.
 pub(super) fn list_runs(
     search: &mut impl ListedSearch,
     arguments: &args::Check,

@@ -239,6 +239,7 @@ impl Teacher {
     /// Reports new findings and the verdict. A missed goal is not repeated while it stays the same.
     fn report_goals(&mut self, goals: &[Goal], console: &Console) -> String {
         let verdict = LessonVerdict::of(goals);
+        // Only a command that changes something adds or moves an undo step.
         let has_changed = self.open.undo_counts != console.undo_counts();
         self.open.undo_counts = console.undo_counts();
         self.open.is_solved = verdict.is_solved();

@@ -31,7 +31,7 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
     }
 
     if source::is_one_cluster(arguments) {
-        let code = match playable(RunInput::from_cluster(arguments, color), arguments) {
+        let code = match accept_or_report(RunInput::from_cluster(arguments, color), arguments) {
             Some(source) => play_input(source, arguments, color, &mut out)?,
             None => ExitCode::Input,
         };
@@ -60,7 +60,7 @@ fn run_files(arguments: &Run, color: Color, out: &mut SafeStdout) -> io::Result<
         let code = if page::is_page(path) {
             page::run(path, arguments, color, out)?
         } else if let Some(source) =
-            playable(RunInput::from_file(path, arguments, color), arguments)
+            accept_or_report(RunInput::from_file(path, arguments, color), arguments)
         {
             if index > 0 && arguments.format == Format::Text {
                 writeln!(out)?;
@@ -126,7 +126,7 @@ impl std::fmt::Display for Tally {
 
 /// Returns an input that has been loaded and fits the options. Otherwise it prints why not, so that
 /// the command can go on with the next file.
-fn playable(loaded: io::Result<Option<RunInput>>, arguments: &Run) -> Option<RunInput> {
+fn accept_or_report(loaded: io::Result<Option<RunInput>>, arguments: &Run) -> Option<RunInput> {
     let source = match loaded {
         Ok(source) => source?,
         Err(error) => {

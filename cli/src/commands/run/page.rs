@@ -50,6 +50,7 @@ fn play_and_report(
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
     let text = opened.text;
+    // A page that fails is tried again with the machines and the timing of earlier releases.
     let PlayedPage {
         page,
         start,

@@ -92,7 +92,8 @@ impl RunInput {
         }))
     }
 
-    /// Reads stack files, a cluster, or both. The error is also docker's refusal of a stack.
+    /// Builds the scenario from stack files, a cluster, or both, or else uses the default swarm.
+    /// `None` if the input has errors, which have been printed. Fails if docker refuses the stacks.
     pub(super) fn from_cluster(arguments: &Run, color: Color) -> io::Result<Option<Self>> {
         let inputs = &arguments.inputs;
         if inputs.files.is_empty() && !has_input_option(inputs) {
@@ -102,6 +103,8 @@ impl RunInput {
         let budget = arguments.limits.budget();
         let varied = varied_settings(arguments);
         mask::show_varied(&arguments.vary);
+        // `list_when_started` appends a step at the time when the deployment has settled, so that
+        // the steps which settings add find the services running.
         let Some(subject) = Subject::read_with(
             StackProject::list_when_started,
             inputs,

@@ -61,8 +61,8 @@ pub(super) fn events(engine: Engine, uri: String) -> Result<Response<Body>, Core
 
         let now = state.console.simulation().moment().time;
         let to = until.map_or(now, |until| until.min(now));
-        let asked = CoreRequest::new("GET", &between(&uri, from, to), "");
-        let Ok((answer, _)) = state.console.ask(&engine.node, &asked) else {
+        let request = CoreRequest::new("GET", &between(&uri, from, to), "");
+        let Ok((answer, _)) = state.console.ask(&engine.node, &request) else {
             return PolledOutput::END;
         };
         from = now;

@@ -39,8 +39,8 @@ pub(super) fn judge(vector: &Vector) -> Verdict {
         first_differences.get_or_insert(differences);
     }
 
-    // Real runs that differ from each other had a race, which need not have ended as it mostly
-    // does.
+    // Several recorded outcomes of an update mean that it has a race, so the model may also
+    // agree with another seed.
     let has_race = matches!(vector.kind, Kind::Update) && vector.expect.len() > 1;
     if has_race && (1..=DRAWS_MAX).any(|seed| update_agrees_with_seed(vector, seed)) {
         return Verdict::Agree;

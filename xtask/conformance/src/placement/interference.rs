@@ -37,8 +37,8 @@ const WITH_MEMORY: [FilterKind; 6] = [
     FilterKind::MaxReplicas,
 ];
 
-/// The sign that a step shows, if a filter of [`WITH_MEMORY`] took part in it. `by_name` are the
-/// model's outcomes with ties broken by name.
+/// The sign of interference in a step, if a filter of [`WITH_MEMORY`] took part in it. `applied` is
+/// the cluster before the scheduler reacts, and `by_name` its outcomes with ties broken by name.
 pub(super) fn sign(applied: &Cluster, recorded: &Outcomes, by_name: &Outcomes) -> Option<Sign> {
     let context = &applied.swarm.kernel;
     let scheduler = applied.swarm.leader.scheduler.as_ref()?;

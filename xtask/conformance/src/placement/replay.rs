@@ -82,8 +82,9 @@ fn replay(
     Ok(())
 }
 
-/// Runs the scheduler so that the outcome is the recorded one. The error is the outcome with ties
-/// broken by name.
+/// Tries ways to break the scheduler's ties, until the outcome is the recorded one but for an
+/// exchange of tied nodes. Returns the cluster after that exchange. The error is the outcome with
+/// ties broken by name.
 fn reach(applied: &Cluster, recorded: &Outcomes) -> Result<Cluster, Outcomes> {
     let classes = ties::classes(applied);
     let mut by_name = None;

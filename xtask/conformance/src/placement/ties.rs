@@ -123,6 +123,7 @@ pub(super) fn waiting<'k>(context: &'k Context, scheduler: &Scheduler) -> Vec<Wa
     groups.into_values().collect()
 }
 
+/// What the scheduler considers about a node when it places a group of waiting tasks.
 fn standing(
     context: &Context,
     view: &SchedulerView,

@@ -271,13 +271,13 @@ impl StepSearch<'_> {
 
 /// Compares a run, step by step.
 pub fn score(run: &RandomRun) -> Score {
-    let mut best = pass(run, 1);
+    let mut best = play_pass(run, 1);
     for seed in 2..=PASSES_MAX {
         if best.differences.is_empty() {
             break;
         }
 
-        let mut next = pass(run, seed);
+        let mut next = play_pass(run, seed);
         if next.odds.len() > best.odds.len() {
             // The odds are those of the first pass, in which no draw gave the step that differed.
             best.odds.push(Odds {
@@ -321,7 +321,7 @@ fn slot_orders(steps: &[RandomStep]) -> Vec<Choice> {
 
 /// Plays a run from its start, up to the first step that differs. Each step goes on from the best
 /// attempt at the one before.
-fn pass(run: &RandomRun, seed: u64) -> Score {
+fn play_pass(run: &RandomRun, seed: u64) -> Score {
     let mut score = Score::default();
     let mut model = match Model::new(run, seed) {
         Ok(model) => model,

@@ -245,6 +245,7 @@ impl TaskChoiceReader<'_> {
             .has_health_check(&task.service, created_at(task))
     }
 
+    /// Estimates when the agent took a task through each state of its start.
     fn start_times(&self, task: &RecordedTask) -> AgentStartTimes {
         let heard_at = |change: &TaskChange| self.assignments.heard_at(node_of(task), change.t);
         let assigned_at = task

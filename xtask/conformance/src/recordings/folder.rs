@@ -302,6 +302,7 @@ fn add_query_result(silences: &mut Vec<Silence>, t: f64, node: String, error: &s
     }
 }
 
+/// Appends a store write to the changes of its task. The first write adds the task.
 fn add_task_write(
     recording: &mut Recording,
     task_indices: &mut BTreeMap<String, usize>,

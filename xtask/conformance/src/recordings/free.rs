@@ -164,6 +164,7 @@ fn has_ended_by_itself(task: &RecordedTask) -> bool {
         .any(|change| change.state > TaskState::Running && change.state != TaskState::Shutdown)
 }
 
+/// Compares the exit code and the masked output of a command that ran on a settled swarm.
 fn compare_answers(recording: &Recording, step: &Step, answer: &Answer, findings: &mut Findings) {
     let Step::Command {
         t,

@@ -468,14 +468,14 @@ impl Reader {
             RecordKind::Exit { process, code } => {
                 self.answers.entry(*process).or_default().exit_code = Some(*code);
             }
-            RecordKind::Change(Change::Task(delta)) => self.task(at, delta),
-            RecordKind::Change(Change::Service(delta)) => self.service(at, delta),
-            RecordKind::Change(Change::Node(delta)) => self.node(at, delta),
+            RecordKind::Change(Change::Task(delta)) => self.add_task_change(at, delta),
+            RecordKind::Change(Change::Service(delta)) => self.add_service_change(at, delta),
+            RecordKind::Change(Change::Node(delta)) => self.add_node_change(at, delta),
             _ => {}
         }
     }
 
-    fn task(&mut self, at: SimTime, delta: &Delta<Task>) {
+    fn add_task_change(&mut self, at: SimTime, delta: &Delta<Task>) {
         match delta {
             Delta::Created(task) => {
                 self.add_task(task);
@@ -529,7 +529,8 @@ impl Reader {
         }
     }
 
-    fn service(&mut self, at: SimTime, delta: &Delta<Service>) {
+    /// Appends a change of a service in the form that recordings have.
+    fn add_service_change(&mut self, at: SimTime, delta: &Delta<Service>) {
         let (service, action) = match delta {
             Delta::Created(service) => (service, "create"),
             Delta::Updated { new, .. } => (new, "update"),
@@ -563,7 +564,8 @@ impl Reader {
         });
     }
 
-    fn node(&mut self, at: SimTime, delta: &Delta<Node>) {
+    /// Appends a change of a node in the form that recordings have.
+    fn add_node_change(&mut self, at: SimTime, delta: &Delta<Node>) {
         let (node, action) = match delta {
             Delta::Created(node) => (node, "create"),
             Delta::Updated { new, .. } => (new, "update"),

@@ -173,15 +173,15 @@ pub fn of_nodes(changes: &[NodeChange], nodes: &[NodeAtStart]) -> Stories {
         .iter()
         .map(|node| (node.hostname.as_str(), text_at_start(node)))
         .collect();
-    let mut later_node_ids: BTreeSet<&str> = BTreeSet::new();
+    let mut joined_node_ids: BTreeSet<&str> = BTreeSet::new();
 
     for change in changes {
         // A machine that joins again is a new node, and has no story.
         if let Some(id) = change.nid.as_deref() {
             if change.action == "create" && change.t > 0.0 {
-                later_node_ids.insert(id);
+                joined_node_ids.insert(id);
             }
-            if later_node_ids.contains(id) {
+            if joined_node_ids.contains(id) {
                 continue;
             }
         }
