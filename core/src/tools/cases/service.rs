@@ -235,8 +235,8 @@ fn roll_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Se
 }
 
 impl GeneratedService<'_> {
-    /// Returns the service for these machines. Its reservations and constraints are derived from one
-    /// of them, the anchor, which is an active node if there is one.
+    /// Returns the service for these machines. Its reservations and constraints are derived from
+    /// one of them, the anchor, which is an active node if there is one.
     pub(super) fn fitted(&self, name: String, machines: &[Option<NodeSetup>]) -> ServiceBuilder {
         let mut service = ServiceBuilder {
             name,

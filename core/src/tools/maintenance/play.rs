@@ -173,8 +173,8 @@ struct MaintenanceRun<'r> {
 }
 
 impl MaintenanceRun<'_> {
-    /// Drains, reboots and restores a node, and returns the effects. Returns `None` if it is no longer
-    /// in the swarm. `began_at` is the start of the whole maintenance.
+    /// Drains, reboots and restores a node, and returns the effects. Returns `None` if it is no
+    /// longer in the swarm. `began_at` is the start of the whole maintenance.
     fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<NodeMaintenance> {
         let node = Arc::clone(self.node(name)?);
         let turn_began_at = self.now();

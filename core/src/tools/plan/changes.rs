@@ -275,8 +275,8 @@ fn comparable_spec(context: &Context, service: &Service, old: &Service, new: &Se
     value
 }
 
-/// Returns the change between an unset part of a spec and an empty one. `add_differences` misses it,
-/// since it compares only leaves.
+/// Returns the change between an unset part of a spec and an empty one. `add_differences` misses
+/// it, since it compares only leaves.
 fn empty_part(listed: &[Field], path: &str, old_spec: &Value, new_spec: &Value) -> Option<Field> {
     let pointer = format!("/{}", path.replace('.', "/"));
     let before = old_spec.pointer(&pointer).cloned();

@@ -109,7 +109,8 @@ impl HiddenValues {
         }
     }
 
-    /// Masks the secrets in a changed field of `service`: in its old value, its new value and its path.
+    /// Masks the secrets in a changed field of `service`: in its old value, its new value and its
+    /// path.
     fn mask_field(&self, service: &str, field: &mut Field) {
         let plain_before = texts(field.before.as_ref());
         let plain_after = texts(field.after.as_ref());

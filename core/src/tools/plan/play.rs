@@ -601,8 +601,8 @@ struct StackDeployOutput {
 }
 
 impl StackDeployOutput {
-    /// Splits what `docker stack deploy` wrote to stderr into warnings and, if it failed, the error.
-    /// Without `config`, warnings about the files stay part of the error.
+    /// Splits what `docker stack deploy` wrote to stderr into warnings and, if it failed, the
+    /// error. Without `config`, warnings about the files stay part of the error.
     fn read(records: &[Record], config: Option<&StackConfig>) -> Self {
         let mut stderr = String::new();
         let mut exit_code = 0;

@@ -31,8 +31,9 @@ impl Deployment {
     }
 }
 
-/// Returns `cluster` with one more step, which deploys the stacks in order at the first whole second
-/// from `rested_at`. Files in `directory` get names relative to it. See [`Deployment::rehearsal`].
+/// Returns `cluster` with one more step, which deploys the stacks in order at the first whole
+/// second from `rested_at`. Files in `directory` get names relative to it. See
+/// [`Deployment::rehearsal`].
 pub(crate) fn rehearsal_of(
     stacks: &[Deployment],
     cluster: &ParsedScenario,

@@ -120,8 +120,8 @@ fn add_single_node_risk(
     }
 }
 
-/// Adds the risks of a single manager, of a quorum without a spare manager, and of managers that run
-/// tasks.
+/// Adds the risks of a single manager, of a quorum without a spare manager, and of managers that
+/// run tasks.
 fn add_manager_risks(risks: &mut Vec<Risk>, context: &Context) {
     let nodes = context.store.nodes();
     let managers: Vec<_> = nodes

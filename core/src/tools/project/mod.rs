@@ -334,7 +334,8 @@ impl StackProject {
         verdict.assumed
     }
 
-    /// Adds assumptions for unset variables, made-up values and stray dollar signs in the stack files.
+    /// Adds assumptions for unset variables, made-up values and stray dollar signs in the stack
+    /// files.
     fn assume_about_variables(&self, verdict: &mut Verdict) {
         // A variable that the cluster or the command line sets does not count as unset.
         let mut client = self.client.clone();

@@ -86,7 +86,8 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
         .filter(|it| DURABLE_IMAGES.contains(&it.name) && keeps_data(it, container))?;
     let path = image.data_path(container)?;
 
-    // An anonymous volume is lost with its task. A tmpfs is too, but on purpose, so it is not reported.
+    // An anonymous volume is lost with its task. A tmpfs is too, but on purpose, so it is not
+    // reported.
     let is_anonymous = |mount: &Mount| mount.kind == MountType::Volume && mount.source.is_empty();
     if holding_mount(image, container).is_some_and(|it| !is_anonymous(it)) {
         return None;

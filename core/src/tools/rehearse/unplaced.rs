@@ -64,8 +64,8 @@ pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
 }
 
 /// Returns the changes that would place a task without separating it from its data, and whether
-/// only other tasks block it. With `is_node_loss`, the changes have to help while a node is down, so
-/// bringing that node back is not offered.
+/// only other tasks block it. With `is_node_loss`, the changes have to help while a node is down,
+/// so bringing that node back is not offered.
 pub(crate) fn remedies(
     simulation: &Simulation,
     task_name: &str,

@@ -48,8 +48,8 @@ impl<'s> SizeSearch<'s> {
                 };
             }
 
-            // Bisection tries only a few failures at each size. If one of the others shows its result
-            // to be too small, search again above it.
+            // Bisection tries only a few failures at each size. If one of the others shows its
+            // result to be too small, search again above it.
             trial = self.bisect(trial)?;
             trial.try_remaining_losses()?;
             if trial.is_enough_so_far() {

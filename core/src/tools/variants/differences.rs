@@ -18,7 +18,8 @@ pub(super) struct VariantGroups {
     pub(super) deciding: Vec<usize>,
     /// The other rows that every answer states.
     always_stated: Vec<usize>,
-    /// The rows of `always_stated` that are left to the table, because many services have such a row.
+    /// The rows of `always_stated` that are left to the table, because many services have such a
+    /// row.
     pub(super) tabled: FlatSet<usize>,
     /// Whether the variants differ in their managers, and a leader is lost.
     pub(super) asks_for_quorum: bool,
@@ -106,7 +107,8 @@ fn can_share_sentence(earlier: &FactGroup<'_>, later: &FactGroup<'_>, run_count:
     earlier.facts[0].is_like(later.facts[0]) && is_constant(earlier) && is_constant(later)
 }
 
-/// Returns the `always_stated` rows that are left to the table, because many services have such a row.
+/// Returns the `always_stated` rows that are left to the table, because many services have such a
+/// row.
 fn tabled_rows(
     rows: &[RowFacts<'_>],
     variants: &[VariantOutcome],

@@ -79,8 +79,8 @@ impl ExperimentResult {
 
     /// Renders the experiment with as much evidence as `limits` allows.
     fn report(&self, limits: EvidenceLimits) -> Document {
-        // A short report has no list of assumptions. Those that limit an answer are shown beside it,
-        // and the others are only counted.
+        // A short report has no list of assumptions. Those that limit an answer are shown beside
+        // it, and the others are only counted.
         let mut verdict = self.verdict.clone();
         let mut hidden_count = 0;
         if !limits.is_full_report {

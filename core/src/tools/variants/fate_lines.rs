@@ -87,8 +87,8 @@ struct SlotGroup<'r> {
 }
 
 impl SlotGroup<'_> {
-    /// Says how many tasks had this fate, and where they ran. With `names_roles`, the kept tasks are
-    /// known to be on workers and all others on managers (see `do_roles_decide`).
+    /// Says how many tasks had this fate, and where they ran. With `names_roles`, the kept tasks
+    /// are known to be on workers and all others on managers (see `do_roles_decide`).
     fn sentence(&self, names_roles: bool) -> Message {
         let (count, most) = count_range(&self.by_run);
         let tasks = match self.service {

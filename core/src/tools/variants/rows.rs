@@ -294,8 +294,8 @@ impl OutcomeRow {
         }
     }
 
-    /// Builds a row from one sample for each variant. `example` is any fact of the row, and gives it
-    /// its topic, subject and title.
+    /// Builds a row from one sample for each variant. `example` is any fact of the row, and gives
+    /// it its topic, subject and title.
     fn new(
         example: &OutcomeFact,
         samples: &[FactSample<'_>],
@@ -320,7 +320,8 @@ impl OutcomeRow {
         let groups = || samples.iter().flat_map(|it| &it.groups);
         let is_as_created = groups().all(|group| match group.fact() {
             Some(fact) => fact.is_as_created,
-            // A run without a leader cannot list its drained nodes. That does not count as a change.
+            // A run without a leader cannot list its drained nodes. That does not count as a
+            // change.
             None => example.topic == FactTopic::Availability,
         });
         let has_harm = groups()

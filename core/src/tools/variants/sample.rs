@@ -122,8 +122,8 @@ impl<'f> RunGroup<'f> {
 }
 
 impl<'f> FactSample<'f> {
-    /// Groups the `sampled` runs by their kind of outcome, the largest group first. `first_fact` is from
-    /// the run with the scenario's own seed, which is only counted if there are no others.
+    /// Groups the `sampled` runs by their kind of outcome, the largest group first. `first_fact` is
+    /// from the run with the scenario's own seed, which is only counted if there are no others.
     pub(super) fn new(first_fact: MaybeFact<'f>, sampled: &[MaybeFact<'f>]) -> Self {
         let has_seeds = !sampled.is_empty();
         let facts = if has_seeds {

@@ -38,7 +38,8 @@ impl Stage {
 
     /// Remembers a call whose client is gone, if its engine is busy with it.
     pub(super) fn keep_handler(&mut self, process: u32, pending: PendingCall) {
-        let will_force_new_cluster = is_forcing(&pending.call) && self.swarm.takes_lines(pending.node);
+        let will_force_new_cluster =
+            is_forcing(&pending.call) && self.swarm.takes_lines(pending.node);
         if !pending.is_queued_at_engine || will_force_new_cluster {
             self.abandoned.insert(process, pending);
         }

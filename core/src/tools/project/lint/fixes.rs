@@ -130,8 +130,9 @@ impl StackVersion<'_> {
     }
 
     /// Tries the attempts together, and halves each batch that fails. Returns the version with the
-    /// first batch that passes, and adds the attempts that fail by themselves to `rejected`. Returns
-    /// `None` if no batch passes, or as soon as attempts are rejected for a remaining restart loop.
+    /// first batch that passes, and adds the attempts that fail by themselves to `rejected`.
+    /// Returns `None` if no batch passes, or as soon as attempts are rejected for a remaining
+    /// restart loop.
     fn bisect(
         &self,
         attempts: &[FixAttempt],

@@ -100,8 +100,8 @@ impl StackProject {
         Ok(report)
     }
 
-    /// Deploys each stack alone, compares it with the others, and collects the findings. `test_fixes`
-    /// looks for fixes of a stack's findings, and returns the files that they change.
+    /// Deploys each stack alone, compares it with the others, and collects the findings.
+    /// `test_fixes` looks for fixes of a stack's findings, and returns the files that they change.
     fn lint_with(
         mut self,
         mut options: LintOptions,

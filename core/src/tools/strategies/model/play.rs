@@ -117,7 +117,8 @@ fn unique_name(node: &Node, index: usize) -> String {
     }
 }
 
-/// Converts a generated node into a scenario's machine, with defaults for what it does not describe.
+/// Converts a generated node into a scenario's machine, with defaults for what it does not
+/// describe.
 fn machine(node: &Node, name: String, address: String, joined: bool) -> NodeSetup {
     let description = node.description.as_deref();
     let resources = description.and_then(|it| it.resources.as_ref());
