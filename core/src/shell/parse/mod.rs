@@ -248,7 +248,7 @@ impl<'t> Parser<'t> {
     /// `;;` or the end of the text.
     fn list(&mut self, ends: &[&str]) -> ParseResult<Script> {
         // Only the outermost list may end with its line, so nested ones must not see the flag.
-        let stops_at_newline = std::mem::take(&mut self.is_line);
+        let stops_at_newline = std::mem::take(&mut self.stops_at_newline);
         self.descend()?;
 
         let mut items: Vec<Item> = Vec::new();
