@@ -95,10 +95,11 @@ impl Request {
             } else {
                 "-d"
             };
+            let header = format!("Content-Type: {}", self.content_type);
             let _ = write!(
                 line,
-                " -H 'Content-Type: {}' {data_flag} {}",
-                self.content_type,
+                " -H {} {data_flag} {}",
+                quoted(&header),
                 quoted(&self.body)
             );
         }

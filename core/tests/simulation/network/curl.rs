@@ -1,6 +1,7 @@
 //! `curl` takes the same options for a port and for the socket of an engine.
 
 use swarmlab_core::console::Console;
+use swarmlab_core::docker::http::Request;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 
@@ -65,4 +66,14 @@ fn a_frozen_engine_is_given_up_after_the_timeout() {
         answer.text,
         "curl: (28) Operation timed out after 2000 milliseconds with 0 bytes received\n28\n"
     );
+}
+
+#[test]
+fn the_content_type_of_a_saved_request_stays_text() {
+    let mut request = Request::new("POST", "/volumes/create", "{}");
+    request.content_type = "a'; touch marker; echo '".to_owned();
+
+    let mut console = console();
+    console.type_line(&request.to_line());
+    assert_eq!(console.type_line("test -e marker").exit_code, 1);
 }
