@@ -347,22 +347,12 @@ impl ComposeParser<'_> {
         };
 
         let is_plain = style == ScalarStyle::Plain;
-        // Unlike libyaml, go-yaml ends a plain scalar in brackets at a question mark.
-        if let Some(parent) = self.open.last()
-            && let Some(bracket) = parent.closing_bracket
-            && is_plain
-            && value.contains('?')
-        {
-            let problem = format!("did not find expected ',' or '{bracket}'");
-            return Err(self.syntax_error(
-                ErrorKind::Parser,
-                parent.start,
-                event.start_mark,
-                &problem,
-            ));
+        if is_plain {
+            self.check_question_mark(&value, event.start_mark)?;
         }
 
         let text = self.input.restore(&value, event.end_mark.index);
+        // A bare `!` names no type.
         let data = match tag.as_deref().filter(|tag| *tag != "!") {
             None if is_plain => resolve(&text),
             None => ComposeValue::Text(text),
@@ -375,6 +365,19 @@ impl ComposeParser<'_> {
             self.note_not_json(span, &format!("value: {value}"));
         }
         Ok(self.register_anchor(anchor, node))
+    }
+
+    /// Refuses a question mark in a plain scalar in brackets. Unlike libyaml, go-yaml ends the
+    /// scalar there.
+    fn check_question_mark(&self, scalar: &str, at: Mark) -> Result<(), ComposeError> {
+        if let Some(parent) = self.open.last()
+            && let Some(bracket) = parent.closing_bracket
+            && scalar.contains('?')
+        {
+            let problem = format!("did not find expected ',' or '{bracket}'");
+            return Err(self.syntax_error(ErrorKind::Parser, parent.start, at, &problem));
+        }
+        Ok(())
     }
 
     /// Makes a mapping of alternating keys and values. `duplicates_before` is the number of

@@ -166,6 +166,7 @@ impl TextEditor<'_> {
         };
 
         let old = &entry.value;
+        // A key that is not wanted is emptied instead of removed.
         let empty = old.emptied();
         let new = wanted.get(&entry.key).unwrap_or(&empty);
 
@@ -208,20 +209,23 @@ impl TextEditor<'_> {
         }
 
         let is_flow = self.is_flow(list);
-        if wanted.len() >= items.len() {
-            let text = if is_flow {
-                new?.flow_in_brackets()
+        let has_extra_items = items.len() > wanted.len();
+        if has_extra_items {
+            return if is_flow {
+                Some(self.remove_flow_item(range))
+            } else if wanted.is_empty() {
+                self.empty_block_list(range)
             } else {
-                new?.flow()
+                self.remove_block_item(range)
             };
-            Some(Splice::replace(range, text))
-        } else if is_flow {
-            Some(self.remove_flow_item(range))
-        } else if wanted.is_empty() {
-            self.empty_block_list(range)
-        } else {
-            self.remove_block_item(range)
         }
+
+        let text = if is_flow {
+            new?.flow_in_brackets()
+        } else {
+            new?.flow()
+        };
+        Some(Splice::replace(range, text))
     }
 
     /// Removes an item in brackets with the comma after it, or else the one before it.

@@ -44,14 +44,7 @@ pub(in crate::docker) fn usage(swarm: &Swarm, at: NodeId) -> api::DiskUsage {
         },
     });
 
-    let mut images = image::listed(&swarm.kernel, host, &[]).unwrap_or_default();
-    for summary in &mut images {
-        let user_count = image::find(&swarm.kernel, host, &summary.id)
-            .map_or(0, |it| image::users(swarm, at, &it).len());
-        summary.containers = i64::try_from(user_count).unwrap_or(i64::MAX);
-        summary.shared_size = 0;
-    }
-
+    let images = image_usage(swarm, at, host);
     api::DiskUsage {
         layers_size: images.iter().map(|it| it.size).fold(0, u64::saturating_add),
         images,
@@ -59,6 +52,18 @@ pub(in crate::docker) fn usage(swarm: &Swarm, at: NodeId) -> api::DiskUsage {
         volumes: volumes.collect(),
         build_cache: [],
     }
+}
+
+/// The images of a machine, each with the number of its containers. Images share no layers.
+fn image_usage(swarm: &Swarm, at: NodeId, host: &str) -> Vec<api::ImageSummary> {
+    let mut images = image::listed(&swarm.kernel, host, &[]).unwrap_or_default();
+    for summary in &mut images {
+        let user_count = image::find(&swarm.kernel, host, &summary.id)
+            .map_or(0, |it| image::users(swarm, at, &it).len());
+        summary.containers = i64::try_from(user_count).unwrap_or(i64::MAX);
+        summary.shared_size = 0;
+    }
+    images
 }
 
 /// The rows of `docker system df`, with the size of each object and whether it is in use.
@@ -133,12 +138,21 @@ fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Comma
         ));
     }
 
-    let mut text = if command.force {
+    let question = if command.force {
         String::new()
     } else {
         confirm(swarm, command)?
     };
+    Ok(question + &prune_confirmed(swarm, at, command)?)
+}
 
+/// Removes the objects and returns the report. Containers go first, as they keep the others in use.
+fn prune_confirmed(
+    swarm: &mut Swarm,
+    at: NodeId,
+    command: &Prune,
+) -> Result<String, CommandOutput> {
+    let mut text = String::new();
     let kind = command.kind;
     let filters = &command.filters;
     let is_system = matches!(kind, PruneKind::System { .. });

@@ -211,12 +211,14 @@ pub(in crate::docker) fn send_input(
         return Ok(());
     }
 
+    // Unlike the lookup above, this one refuses the container of a task.
     let standalone = super::create::find_standalone(swarm, at, name, "writing to")?;
     let unread_bytes: usize = standalone.input.iter().map(|piece| piece.len()).sum();
     if unread_bytes + input.stdin.len() > INPUT_BYTES_MAX {
-        return Err(Refusal::not_simulated(
-            "more than 8 MiB of unread standard input is not simulated",
-        ));
+        return Err(Refusal::not_simulated(format!(
+            "more than {} MiB of unread standard input is not simulated",
+            INPUT_BYTES_MAX >> 20
+        )));
     }
 
     swarm.with_standalone(standalone.task.id, |_, standalone| {
@@ -296,20 +298,10 @@ impl Attached {
         std::mem::take(&mut self.printed.stdout)
     }
 
-    /// Prints new output, and ends the command if the attachment is over.
+    /// Prints new output, and ends the command if the attachment is over. Updates `is_endless`.
     pub(in crate::docker::daemon) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let (lines, code) = self.attachment.poll(swarm);
-        for line in lines {
-            match &self.purpose {
-                AttachPurpose::Attach { streams, .. } if streams.shows(&line) => {
-                    self.printed.push(line.is_error, &line.text);
-                }
-                AttachPurpose::Logs(options) => {
-                    self.printed.push(line.is_error, &log_text(&line, options));
-                }
-                AttachPurpose::Attach { .. } | AttachPurpose::Wait => {}
-            }
-        }
+        self.print_lines(lines);
         if let Some(code) = code {
             return WaitStep::Answered(self.finish(swarm, code));
         }
@@ -336,6 +328,21 @@ impl Attached {
             .known_output(&swarm.kernel.settings, view.spec);
         let next_output_at = view.container.next_output(output, swarm.kernel.now);
         WaitStep::Background(next_output_at.or(ends_at))
+    }
+
+    /// Prints the lines that the purpose of the command asks for.
+    fn print_lines(&mut self, lines: Vec<LogLine>) {
+        for line in lines {
+            match &self.purpose {
+                AttachPurpose::Attach { streams, .. } if streams.shows(&line) => {
+                    self.printed.push(line.is_error, &line.text);
+                }
+                AttachPurpose::Logs(options) => {
+                    self.printed.push(line.is_error, &log_text(&line, options));
+                }
+                AttachPurpose::Attach { .. } | AttachPurpose::Wait => {}
+            }
+        }
     }
 
     /// The last output of the command, after the container has exited with `code`.

@@ -208,20 +208,7 @@ pub(in crate::docker) fn update(
 
     let mut settings = standalone.settings.clone();
     let host = &mut settings.host;
-    for (field, value) in [
-        (&mut host.memory, change.memory),
-        (&mut host.memory_reservation, change.memory_reservation),
-        (&mut host.nano_cpus, change.nano_cpus),
-    ] {
-        if value != 0 {
-            *field = value;
-        }
-    }
-    host.pids_limit = change.pids_limit.or(host.pids_limit);
-    host.inert.extend(change.inert.clone());
-    if !change.restart_policy.name.is_empty() {
-        host.restart_policy = change.restart_policy.clone();
-    }
+    apply_host_change(host, change);
 
     if host.auto_remove && host.restart_policy.name != "no" {
         let message = format!(
@@ -240,6 +227,24 @@ pub(in crate::docker) fn update(
         standalone.note(context.now, ContainerEvent::Updated);
     });
     Ok(())
+}
+
+/// Copies the limits and the restart policy that `change` sets.
+fn apply_host_change(host: &mut HostConfig, change: &HostConfig) {
+    for (field, value) in [
+        (&mut host.memory, change.memory),
+        (&mut host.memory_reservation, change.memory_reservation),
+        (&mut host.nano_cpus, change.nano_cpus),
+    ] {
+        if value != 0 {
+            *field = value;
+        }
+    }
+    host.pids_limit = change.pids_limit.or(host.pids_limit);
+    host.inert.extend(change.inert.clone());
+    if !change.restart_policy.name.is_empty() {
+        host.restart_policy = change.restart_policy.clone();
+    }
 }
 
 /// What the engine says about settings that it accepts but ignores.

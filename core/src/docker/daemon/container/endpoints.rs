@@ -52,11 +52,13 @@ pub(super) fn normalize(
         .map(|(text, endpoint)| (name_of(&swarm.kernel, at, &text), endpoint))
         .collect_tree();
 
-    // The network of the mode gets the MAC address and the links of the container.
+    // `bridge` is also the default mode, which gives way to any network that is listed.
     let primary_name = name_of(&swarm.kernel, at, mode);
     if settings.networks.is_empty() || mode != "bridge" {
         settings.networks.entry(primary_name.clone()).or_default();
     }
+
+    // The network of the mode gets the MAC address and the links of the container.
     if let Some(primary) = settings.networks.get_mut(&primary_name) {
         if primary.mac_address.is_empty() {
             primary.mac_address.clone_from(&settings.config.mac_address);
@@ -163,7 +165,8 @@ pub(super) fn plan(
     let wanted = settings
         .ipam_config
         .as_ref()
-        .map_or("", |ipam| &ipam.ipv4_address);
+        .map(|ipam| ipam.ipv4_address.as_str())
+        .filter(|address| !address.is_empty());
     let chosen = choose_address(&network, wanted, &taken)?;
     // The networks `host` and `none` have no ranges, and their endpoints no address.
     if chosen.is_none() && !network.ranges.is_empty() {
@@ -302,11 +305,11 @@ fn allocated_addresses(context: &Context, network: &Network) -> Vec<Cidr> {
     attached.chain(virtual_ips).collect()
 }
 
-/// Returns the wanted address, or a free one if `wanted` is empty, with its gateway. `None` if no
+/// Returns the wanted address, or a free one if none is wanted, with its gateway. `None` if no
 /// range has a free address.
 fn choose_address<'n>(
     network: &'n JoinableNetwork,
-    wanted: &str,
+    wanted: Option<&str>,
     taken: &[Cidr],
 ) -> Result<Option<(Cidr, &'n str)>, Refusal> {
     for range in &network.ranges {
@@ -317,21 +320,22 @@ fn choose_address<'n>(
         let reserved = [subnet.address, subnet.last(), gateway];
         let used = taken.iter().map(|it| it.address).chain(reserved);
 
-        let address = if wanted.is_empty() {
+        let address = if let Some(wanted) = wanted {
+            check_wanted_address(wanted, subnet, used)?
+        } else {
             let pool: Cidr = range.range.parse().unwrap_or(subnet);
+            // In an overlay network, the allocator hands out the low addresses.
             let from_top = network.overlay.is_some();
             first_free(pool, used, from_top)
-        } else {
-            check_wanted_address(wanted, subnet, used)?
         };
         if let Some(address) = address {
             return Ok(Some((Cidr { address, ..subnet }, &range.gateway)));
         }
     }
 
-    if wanted.is_empty() {
+    let Some(wanted) = wanted else {
         return Ok(None);
-    }
+    };
     Err(Refusal::invalid(format!(
         "no configured subnet contains IP address {wanted}"
     )))

@@ -171,7 +171,8 @@ fn plan_start(swarm: &Swarm, standalone: &Standalone) -> Result<NetworkingPlan, 
 }
 
 /// Starts the process of a standalone container. Returns the time from which it runs: after
-/// `delay_ns`, or else after the time that a start takes.
+/// `delay_ns`, or else after the time that a start takes. A container that fails to start keeps the
+/// error, or with `--rm` is removed.
 pub(super) fn launch(
     swarm: &mut Swarm,
     id: TaskId,
@@ -240,41 +241,59 @@ pub(super) fn signal(
     number: u32,
     grace_ns: Option<u64>,
 ) -> Completion {
-    // Other signals have no effect here.
-    let ends_process = matches!(number, SIGINT | SIGQUIT | KILL | TERM);
-    let stops_container = ends_process || grace_ns.is_some();
-    let signal = number.to_string();
+    let ends_at = swarm
+        .with_standalone(id, |context, standalone| {
+            signal_standalone(context, standalone, number, grace_ns)
+        })
+        .unwrap_or_else(|| signal_task(swarm, at, id, number, grace_ns));
+    ends_at.map_or(Completion::Never, Completion::At)
+}
 
-    let standalone_end = swarm.with_standalone(id, |context, standalone| {
-        standalone.is_stopped_by_hand |= stops_container;
-        if standalone.is_stopped_by_hand && matches!(standalone.phase, Phase::Backoff(_)) {
-            // The container has no process, so only its pending restart is cancelled.
-            standalone.phase = Phase::Idle;
-        } else if ends_process {
-            standalone.stop(context, &signal, grace_ns);
-        } else if let Some(grace_ns) = grace_ns {
-            standalone.end_by(context.now + grace_ns, KILLED);
-        }
-        standalone.container.end.map(|(at, _)| at)
-    });
-    if let Some(ends_at) = standalone_end {
-        return ends_at.map_or(Completion::Never, Completion::At);
+/// Whether a signal asks a process to end. Other signals have no effect here.
+fn is_terminating(number: u32) -> bool {
+    matches!(number, SIGINT | SIGQUIT | KILL | TERM)
+}
+
+/// Signals a standalone container. Returns when its process exits, if it does.
+fn signal_standalone(
+    context: &Context,
+    standalone: &mut Standalone,
+    number: u32,
+    grace_ns: Option<u64>,
+) -> Option<SimTime> {
+    standalone.is_stopped_by_hand |= is_terminating(number) || grace_ns.is_some();
+    if standalone.is_stopped_by_hand && matches!(standalone.phase, Phase::Backoff(_)) {
+        // The container has no process, so only its pending restart is cancelled.
+        standalone.phase = Phase::Idle;
+    } else if is_terminating(number) {
+        standalone.stop(context, &number.to_string(), grace_ns);
+    } else if let Some(grace_ns) = grace_ns {
+        standalone.end_by(context.now + grace_ns, KILLED);
     }
+    standalone.container.end.map(|(at, _)| at)
+}
 
-    // The container belongs to a task.
+/// Signals the container of a task, and logs the cause. Returns when its process exits, if it does.
+fn signal_task(
+    swarm: &mut Swarm,
+    at: NodeId,
+    id: TaskId,
+    number: u32,
+    grace_ns: Option<u64>,
+) -> Option<SimTime> {
     if number == KILL {
         swarm.note_struck(id, ContainerSetback::Killed);
-    } else if stops_container {
+    } else if is_terminating(number) || grace_ns.is_some() {
         swarm.note_struck(id, ContainerSetback::Signalled);
     }
-    let ends_at = swarm.with_agent(at, |context, agent| {
-        if ends_process {
-            agent.stop(context, id, &signal, grace_ns)
+
+    swarm.with_agent(at, |context, agent| {
+        if is_terminating(number) {
+            agent.stop(context, id, &number.to_string(), grace_ns)
         } else {
             grace_ns.and_then(|grace_ns| agent.kill_after(context, id, grace_ns))
         }
-    });
-    ends_at.map_or(Completion::Never, Completion::At)
+    })
 }
 
 fn parse_signal(text: &str) -> Result<u32, Refusal> {
@@ -366,6 +385,7 @@ pub(in crate::docker) fn restart(
 
     // The process is still stopping. The supervisor starts the container once it has exited.
     let mut standalone = as_standalone(swarm, at, &view)?;
+    // Only a check: addresses and ports are chosen again at the start.
     plan_start(swarm, &standalone).map_err(explain)?;
     standalone.phase = Phase::Replacing;
     standalone.restart_count = 0;

@@ -43,6 +43,12 @@ pub(super) fn prepare(
         }
     }
 
+    create_volumes(swarm, at, &mut mounts)?;
+    Ok(mounts)
+}
+
+/// Creates the volumes of the mounts, unless they exist.
+fn create_volumes(swarm: &mut Swarm, at: NodeId, mounts: &mut [Mount]) -> Result<(), Refusal> {
     for mount in mounts.iter_mut().filter(|it| it.kind == MountType::Volume) {
         let wanted = VolumeCreate {
             name: mount.source.clone(),
@@ -54,7 +60,7 @@ pub(super) fn prepare(
         // An anonymous volume gets its name here.
         mount.source = volume::create_one(&mut swarm.kernel, at, &wanted)?;
     }
-    Ok(mounts)
+    Ok(())
 }
 
 /// The mounts that count only if no earlier one has their target: those of `--tmpfs` and
@@ -126,6 +132,12 @@ fn parse(text: &str, driver: &str) -> Result<Mount, String> {
         volume_driver: driver.to_owned(),
         ..Mount::default()
     };
+    apply_options(&mut mount, options)?;
+    Ok(mount)
+}
+
+/// Applies the comma-separated options of `--volume`.
+fn apply_options(mount: &mut Mount, options: &str) -> Result<(), String> {
     for option in options.split(',') {
         match option {
             "ro" => mount.read_only = true,
@@ -137,5 +149,5 @@ fn parse(text: &str, driver: &str) -> Result<Mount, String> {
             _ => return Err(format!("invalid mode: {options}")),
         }
     }
-    Ok(mount)
+    Ok(())
 }

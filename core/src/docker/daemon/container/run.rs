@@ -83,7 +83,7 @@ fn print_id(swarm: &Swarm, id: TaskId, at: SimTime) -> Execution {
 }
 
 /// Pulls the image if necessary and creates the container. Returns it, and when its image is
-/// complete.
+/// complete. Progress and warnings go to `printed`, also if it fails; the id goes to `--cidfile`.
 fn pull_and_create(
     swarm: &mut Swarm,
     at: NodeId,

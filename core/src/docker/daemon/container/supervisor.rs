@@ -137,27 +137,35 @@ impl Supervisor {
             news.has_network_changed = true;
         }
 
+        self.visit_due(swarm, node_of);
+
+        // Only edits by the user count for `undo`, so those of the containers are taken off again.
+        swarm.kernel.edit_count = self.edit_count;
+
+        // An engine that starts again makes its containers due.
+        if let Some(host) = self.engine_to_start(swarm).cloned() {
+            self.restarting.remove(&host);
+            self.advance(swarm, node_of);
+        }
+    }
+
+    /// Visits the containers that are due, in rounds, until no visit wakes another container.
+    fn visit_due(&mut self, swarm: &mut Swarm, node_of: &dyn Fn(&str) -> Option<NodeId>) {
         // The containers to visit, each with whether an awaited change has woken it.
         let mut due: FlatMap<TaskId, bool> = self
             .take_due(swarm, node_of)
             .into_iter()
             .map(|id| (id, false))
             .collect();
+        // The effects of changes from outside of the containers are always awaited.
         self.take_news(swarm, true, &mut due);
+
         while !due.is_empty() {
             for (id, is_awaited) in std::mem::take(&mut due) {
                 self.ambience.is_write_awaited = is_awaited;
                 let was_awaited = self.visit(swarm, id, node_of);
                 self.take_news(swarm, was_awaited, &mut due);
             }
-        }
-
-        // Only edits by the user count for `undo`, so those of the containers are taken off again.
-        swarm.kernel.edit_count = self.edit_count;
-
-        if let Some(host) = self.engine_to_start(swarm).cloned() {
-            self.restarting.remove(&host);
-            self.advance(swarm, node_of);
         }
     }
 
@@ -393,20 +401,32 @@ impl SupervisedContainer {
                 return Some(Wake::at(Some(at), is_finite));
             }
 
-            // A container that starts or exits changes what the others can reach.
-            swarm.kernel.container_news.has_network_changed |= self.processes.is_none();
-            let wakes = self
-                .processes
-                .get_or_insert_with(|| ContainerProcesses::new(swarm, site, ambience))
-                .run(swarm, site, ambience);
+            let wakes = self.run_processes(swarm, site, ambience);
             let Some(code) = swarm.standalones().get(id)?.container.exit_code_at(now) else {
                 let mut wake = self.keep_running(swarm, id, wakes)?;
                 wake.is_awaited &= is_finite;
                 return Some(wake);
             };
+
+            // The others can no longer reach the container.
             swarm.kernel.container_news.has_network_changed = true;
             self.handle_exit(swarm, id, code);
         }
+    }
+
+    /// Runs the processes of a standalone container, and creates them first if it has just started.
+    fn run_processes(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        ambience: &mut Ambience,
+    ) -> ProcessWakes {
+        let processes = self.processes.get_or_insert_with(|| {
+            // A container that starts changes what the others can reach.
+            swarm.kernel.container_news.has_network_changed = true;
+            ContainerProcesses::new(swarm, site, ambience)
+        });
+        processes.run(swarm, site, ambience)
     }
 
     /// Notes whether a running standalone container is expected to end. Returns what it waits for.

@@ -49,6 +49,7 @@ pub(crate) fn remove(
     }
 
     let mut steps = untag(&mut image, &local_name(text));
+    // The image is put back with its remaining names, or without any for a running container.
     let store = swarm.kernel.images.of_mut(&host, swarm.kernel.now);
     store.images.retain(|other| other.content != image.content);
     if image.names.is_empty() && !is_running {

@@ -55,6 +55,25 @@ struct Runner {
     assumed_absent: Option<String>,
 }
 
+/// The files of a container until the next edit. Assembling them from their layers is the main cost
+/// of a health probe.
+#[derive(Default)]
+struct ContainerFilesCache {
+    files: Option<Files>,
+    edit_count: u64,
+}
+
+impl ContainerFilesCache {
+    fn current(&mut self, swarm: &Swarm, site: ContainerSite) -> &Files {
+        if self.edit_count != swarm.kernel.edit_count {
+            self.edit_count = swarm.kernel.edit_count;
+            self.files = None;
+        }
+        self.files
+            .get_or_insert_with(|| container_files(swarm, site.id))
+    }
+}
+
 /// Why a runner has returned.
 enum RunnerStep {
     Ended(u8),
@@ -124,20 +143,13 @@ impl Runner {
     /// Runs the process until it ends, has to wait, or needs something unknown.
     fn run(&mut self, swarm: &mut Swarm, site: ContainerSite) -> RunnerStep {
         let now = swarm.kernel.now;
-        // Assembling the files from their layers is the main cost of a health probe, so they are
-        // cached until the next edit.
-        let mut cached_files: Option<Files> = None;
-        let mut cached_edit_count = swarm.kernel.edit_count;
+        let mut cache = ContainerFilesCache::default();
         loop {
             if let Some(step) = self.poll(swarm, site) {
                 return step;
             }
 
-            if cached_edit_count != swarm.kernel.edit_count {
-                cached_edit_count = swarm.kernel.edit_count;
-                cached_files = None;
-            }
-            let files = cached_files.get_or_insert_with(|| container_files(swarm, site.id));
+            let files = cache.current(swarm, site);
             let call_output = self.call_output.take();
             let step = advance_with(swarm, site, &mut self.process, call_output.as_ref(), files);
 

@@ -135,7 +135,7 @@ impl HealthMonitor {
         Wake::at(Some(self.next_at), !self.is_adopted)
     }
 
-    /// Counts the result of a probe, and schedules the next.
+    /// Counts the result of a probe, schedules the next, and updates the health of the container.
     fn record(&mut self, swarm: &mut Swarm, site: ContainerSite, probe: &Probe, passes: bool) {
         let now = swarm.kernel.now;
         let config = &self.config;
@@ -213,18 +213,9 @@ impl Probe {
     ) -> HealthProbeStatus {
         while self.sleeps_until <= swarm.kernel.now {
             match self.runner.run(swarm, site) {
-                RunnerStep::Ended(0) => {
-                    *has_own_files = true;
-                    self.runner.note_assumed_absent(swarm, site);
-                    return HealthProbeStatus::Passed;
-                }
-                RunnerStep::Ended(_) => {
-                    // The failure may be due to a file that the real image has.
-                    if !*has_own_files && let Some(name) = self.runner.assumed_absent.take() {
-                        return assume(swarm, site, &name);
-                    }
-                    self.runner.note_assumed_absent(swarm, site);
-                    return HealthProbeStatus::Failed;
+                RunnerStep::Ended(code) => {
+                    *has_own_files |= code == 0;
+                    return self.judge_exit(swarm, site, code, *has_own_files);
                 }
                 RunnerStep::Sleeps(until) => self.sleeps_until = until.unwrap_or(SimTime::MAX),
                 RunnerStep::Waits(wake) => {
@@ -239,6 +230,27 @@ impl Probe {
             }
         }
         HealthProbeStatus::PausedUntil(self.sleeps_until)
+    }
+
+    /// The result of a probe that has exited. Notes a gap for a file that it has missed.
+    fn judge_exit(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        code: u8,
+        has_own_files: bool,
+    ) -> HealthProbeStatus {
+        // Until a probe has passed, a failure may be due to a file that the real image has.
+        if !has_own_files && let Some(name) = self.runner.assumed_absent.take() {
+            return assume(swarm, site, &name);
+        }
+
+        self.runner.note_assumed_absent(swarm, site);
+        if code == 0 {
+            HealthProbeStatus::Passed
+        } else {
+            HealthProbeStatus::Failed
+        }
     }
 
     /// Returns the assumed result of the probe, or `None` if it can go on without the unknown.

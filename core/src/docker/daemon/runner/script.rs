@@ -284,26 +284,7 @@ impl ContainerScript {
                 self.publish(swarm, site);
                 self.state = ScriptPhase::Pings;
             }
-
-            // The rest of a start script is skipped.
-            Unknown::Tool(what) | Unknown::Syntax(what) | Unknown::Feature(what)
-                if starts_server =>
-            {
-                self.become_server(swarm, site, &what);
-            }
-            Unknown::Internet { host, .. } if starts_server => {
-                self.become_server(swarm, site, &format!("needs {host}"));
-            }
-            Unknown::Answer(image) if starts_server => {
-                self.become_server(swarm, site, &format!("needs an answer of {image}"));
-            }
-            Unknown::Content { name, is_needed } if starts_server => {
-                if is_needed {
-                    // The error about the missing content stays out of the log.
-                    self.runner.printed.pop_if(|(is_error, _)| *is_error);
-                }
-                self.become_server(swarm, site, &format!("needs {name}"));
-            }
+            _ if starts_server => self.skip_to_server(swarm, site, unknown),
 
             // Other scripts go on if they can, and are refused otherwise.
             Unknown::Content { name, .. } => self.runner.continue_without(swarm, site, name),
@@ -320,6 +301,30 @@ impl ContainerScript {
             }
             Unknown::Limit(why) => self.refuse(swarm, site, GapKind::Limit, why),
         }
+    }
+
+    /// Skips the rest of a start script, as if it had got past the unknown. A limit still ends it.
+    fn skip_to_server(&mut self, swarm: &mut Swarm, site: ContainerSite, unknown: Unknown) {
+        let detail = match unknown {
+            Unknown::Program(what)
+            | Unknown::Tool(what)
+            | Unknown::Syntax(what)
+            | Unknown::Feature(what) => what,
+            Unknown::Internet { host, .. } => format!("needs {host}"),
+            Unknown::Answer(image) => format!("needs an answer of {image}"),
+            Unknown::Content { name, is_needed } => {
+                if is_needed {
+                    // The error about the missing content stays out of the log.
+                    self.runner.printed.pop_if(|(is_error, _)| *is_error);
+                }
+                format!("needs {name}")
+            }
+            Unknown::Limit(why) => {
+                self.refuse(swarm, site, GapKind::Limit, why);
+                return;
+            }
+        };
+        self.become_server(swarm, site, &detail);
     }
 
     /// In an interactive shell, whoever types the commands sees the error, and goes on.
@@ -555,9 +560,13 @@ impl Rounds {
             return;
         }
 
-        // This pause becomes the mark.
+        self.move_mark(runner, files, until);
+    }
+
+    /// Makes the current pause the mark, and forgets what the script has read and printed.
+    fn move_mark(&mut self, runner: &mut Runner, files: Files, until: SimTime) {
         self.mark = Some(MarkedPause {
-            process: process.clone(),
+            process: runner.process.clone(),
             files,
             ended_at: until,
         });

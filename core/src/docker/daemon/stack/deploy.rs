@@ -263,23 +263,12 @@ impl StackDeployer<'_> {
         }
 
         self.print_line(&format!("Creating network {name}"));
-        let subnets = network.subnets.iter().map(|subnet| IpamConfig {
-            subnet: subnet.clone(),
-            ..IpamConfig::default()
-        });
-        let spec = NetworkSpec {
-            annotations: network.annotations.clone(),
-            driver_name: network.driver.clone(),
-            driver_options: network.driver_opts.clone(),
-            ipam: subnets.collect(),
-            internal: network.internal,
-            attachable: network.attachable,
-            ingress: false,
-        };
-        let created = network::create_one(&mut self.swarm.kernel, self.at, &spec, "");
-        created.map(|_| ()).map_err(|refusal| {
-            CommandOutput::from(refusal).after(&format!("failed to create network {name}: "))
-        })
+        network::create_one(&mut self.swarm.kernel, self.at, &network_spec(network), "").map_err(
+            |refusal| {
+                CommandOutput::from(refusal).after(&format!("failed to create network {name}: "))
+            },
+        )?;
+        Ok(())
     }
 
     /// Creates secrets or configs. Existing ones are updated, which the manager refuses if the data
@@ -412,6 +401,7 @@ impl StackDeployer<'_> {
             let is_same_image = existing.spec.annotations.labels.get(LABEL_IMAGE)
                 == spec.annotations.labels.get(LABEL_IMAGE);
             if is_same_image && self.resolve != "always" {
+                // The service keeps the digest that it is pinned to.
                 resolves_image = false;
                 task.container
                     .set_reference(&old_task.container.reference());
@@ -483,6 +473,22 @@ impl StackDeployer<'_> {
             }
             _ => None,
         }
+    }
+}
+
+fn network_spec(network: &StackNetwork) -> NetworkSpec {
+    let subnets = network.subnets.iter().map(|subnet| IpamConfig {
+        subnet: subnet.clone(),
+        ..IpamConfig::default()
+    });
+    NetworkSpec {
+        annotations: network.annotations.clone(),
+        driver_name: network.driver.clone(),
+        driver_options: network.driver_opts.clone(),
+        ipam: subnets.collect(),
+        internal: network.internal,
+        attachable: network.attachable,
+        ingress: false,
     }
 }
 

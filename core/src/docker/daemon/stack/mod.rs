@@ -253,18 +253,10 @@ pub(super) fn remove_networks(
     for (stack, names, failed_before) in stacks {
         let mut has_failed = *failed_before;
         for name in names {
-            let id = network::inspected(context, at, name).map(|network| network.id);
-            let removal = NetworkRm {
-                networks: vec![name.clone()],
-                force: false,
-            };
-            let removed = network::rm(context, at, &removal);
             let _ = writeln!(printed.stdout, "Removing network {name}");
-            if removed.exit_code != 0 {
+            if let Err(message) = remove_network(context, at, name) {
                 has_failed = true;
-                let why = removed.error;
-                let id = id.unwrap_or_default();
-                let _ = write!(printed.stderr, "Failed to remove network {id}: {why}");
+                printed.stderr += &message;
             }
         }
 
@@ -274,4 +266,20 @@ pub(super) fn remove_networks(
         }
     }
     printed
+}
+
+/// Removes a network of a stack. The error is the client's message, which has no line feed.
+fn remove_network(context: &mut Context, at: NodeId, name: &str) -> Result<(), String> {
+    let id = network::inspected(context, at, name).map(|network| network.id);
+    let removal = NetworkRm {
+        networks: vec![name.to_owned()],
+        force: false,
+    };
+    let removed = network::rm(context, at, &removal);
+    if removed.exit_code == 0 {
+        return Ok(());
+    }
+
+    let id = id.unwrap_or_default();
+    Err(format!("Failed to remove network {id}: {}", removed.error))
 }

@@ -409,6 +409,19 @@ impl Fetch {
             return Ok(Fetched::Page(page));
         }
 
+        self.poll_unanswered(swarm, task, done_at, cuts_at)
+    }
+
+    /// Ends a request without a response if its connection is closed, or else if it has timed out.
+    /// Otherwise `Err` has the time of the next poll.
+    fn poll_unanswered(
+        &self,
+        swarm: &Swarm,
+        task: TaskId,
+        done_at: SimTime,
+        cuts_at: SimTime,
+    ) -> Result<Fetched, SimTime> {
+        let now = swarm.kernel.now;
         let node = swarm.task_of(task).and_then(|task| task.node_id);
         let has_power = node.is_some_and(|node| swarm.has_power(node));
         let deadline = self.began_at + self.max_ns;

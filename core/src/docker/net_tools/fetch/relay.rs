@@ -114,7 +114,6 @@ impl Fetch {
             return Ok(Some(page));
         }
 
-        let is_proxy = matches!(*handling, Handling::Forwards(_));
         while let Some(call) = handling.calls().get(self.calls.done) {
             if self.calls.hops >= HOP_COUNT_MAX || self.calls.count > CALL_COUNT_MAX {
                 return Ok(Some(error_page(LOOP_STATUS)));
@@ -127,24 +126,18 @@ impl Fetch {
             let result = fetch.advance(swarm);
             self.calls.count = fetch.calls.count;
 
-            match result {
+            let fetched = match result {
+                Ok(fetched) => fetched,
                 Err(next_at) => {
                     self.calls.current = Some(fetch);
                     self.calls.has_waited = true;
                     return Err(next_at);
                 }
-                Ok(Fetched::Page(page)) if is_proxy || page.status == LOOP_STATUS => {
-                    return Ok(Some(page));
-                }
-                // What a dependency really answers is not known, so only its server errors count.
-                Ok(Fetched::Page(page)) if page.status < 500 => self.calls.done += 1,
-                Ok(
-                    Fetched::SynTimeout | Fetched::ConnectTimeout | Fetched::RequestTimeout { .. },
-                ) => {
-                    return Ok(Some(error_page(GATEWAY_TIMEOUT)));
-                }
-                Ok(_) => return Ok(Some(error_page(BAD_GATEWAY))),
+            };
+            if let Some(page) = response_after_call(fetched, &handling) {
+                return Ok(Some(page));
             }
+            self.calls.done += 1;
         }
         Ok(None)
     }
@@ -194,6 +187,20 @@ impl Fetch {
             },
             ..Self::new(swarm, asker, url, call.timeout_ns)
         }))
+    }
+}
+
+/// The response that the result of a call decides. `None` if the task goes on to its next call.
+fn response_after_call(fetched: Fetched, handling: &Handling) -> Option<Page> {
+    let is_proxy = matches!(handling, Handling::Forwards(_));
+    match fetched {
+        Fetched::Page(page) if is_proxy || page.status == LOOP_STATUS => Some(page),
+        // What a dependency really answers is not known, so only its server errors count.
+        Fetched::Page(page) if page.status < 500 => None,
+        Fetched::SynTimeout | Fetched::ConnectTimeout | Fetched::RequestTimeout { .. } => {
+            Some(error_page(GATEWAY_TIMEOUT))
+        }
+        _ => Some(error_page(BAD_GATEWAY)),
     }
 }
 
