@@ -76,7 +76,6 @@ impl<'s> SwarmCauseIndex<'s> {
 
     /// Returns the loss of a mount that has been wiped or removed since a task ran with it.
     fn destroyed_data(&self, life: &TaskLifecycle<'s>, mount: &Mount) -> Option<DataLoss<'s>> {
-        let context = &self.swarm.kernel;
         let node = self.hostname(life.node);
         let ran_at = life.ran_at()?;
 
@@ -84,21 +83,10 @@ impl<'s> SwarmCauseIndex<'s> {
             .setbacks(life.node)
             .iter()
             .find(|it| it.kind == NodeSetback::DiskLost && it.time.start >= ran_at);
-        let at = if let Some(disk_loss) = disk_loss {
-            disk_loss.time.start
-        } else if is_local_volume(mount) {
-            // The volume was removed if it is missing, or has been created anew since.
-            match context
-                .volumes
-                .get(node)
-                .and_then(|it| it.get(&mount.source))
-            {
-                None => context.now,
-                Some(volume) if volume.created_at > ran_at => volume.created_at,
-                Some(_) => return None,
-            }
-        } else {
-            return None;
+        let at = match disk_loss {
+            Some(disk_loss) => disk_loss.time.start,
+            None if is_local_volume(mount) => self.volume_removed_by(node, mount, ran_at)?,
+            None => return None,
         };
 
         Some(DataLoss {
@@ -107,6 +95,17 @@ impl<'s> SwarmCauseIndex<'s> {
             message: message::data_destroyed(&self.task_name(life), &mount.source, node),
             triggers: Vec::from_iter(disk_loss.map(Trigger::from)),
         })
+    }
+
+    /// Returns by when a volume that a task used at `used_at` was removed: now if it is missing, or
+    /// when it was created anew. Returns `None` if it is still the same volume.
+    fn volume_removed_by(&self, node: &str, mount: &Mount, used_at: SimTime) -> Option<SimTime> {
+        let context = &self.swarm.kernel;
+        let volumes = context.volumes.get(node);
+        match volumes.and_then(|it| it.get(&mount.source)) {
+            None => Some(context.now),
+            Some(volume) => (volume.created_at > used_at).then_some(volume.created_at),
+        }
     }
 
     /// Returns a data loss if the `successor` of a task no longer has `mount` or runs on

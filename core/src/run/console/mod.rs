@@ -230,10 +230,7 @@ impl Console {
         };
         self.state.ending.exit_code = exit_code;
         self.steps.command = None;
-
-        let was_stopped = exit_code == INTERRUPTED || text.contains("stopped: ");
-        self.tips.has_failed = exit_code != 0 && !was_stopped;
-        self.tips.was_silent = text.is_empty() || text.starts_with("(Ctrl-C");
+        self.note_result_for_tips(&text, exit_code);
 
         Answer {
             text,
@@ -242,6 +239,14 @@ impl Console {
             to: self.now(),
             request: self.request.take(),
         }
+    }
+
+    /// Notes whether a line has failed or printed nothing. Being stopped is no failure, and the
+    /// console's own note about Ctrl-C is no output.
+    fn note_result_for_tips(&mut self, text: &str, exit_code: u8) {
+        let was_stopped = exit_code == INTERRUPTED || text.contains("stopped: ");
+        self.tips.has_failed = exit_code != 0 && !was_stopped;
+        self.tips.was_silent = text.is_empty() || text.starts_with("(Ctrl-C");
     }
 
     /// Runs the commands of a line as `;`, `&&` and `||` between them ask.
@@ -271,10 +276,7 @@ impl Console {
                 return LineReply::refused(text + &route::not_last(requester));
             }
             // The output so far comes before what this command shows live.
-            if let Some(terminal) = self.state.terminal() {
-                let is_screen = false;
-                terminal.show(&std::mem::take(&mut text), is_screen);
-            }
+            self.flush_to_terminal(&mut text);
 
             self.steps.command = Some(command.text().clone());
             let reply = self.answer(&command).unwrap_or_else(LineReply::refused);
@@ -293,6 +295,14 @@ impl Console {
         }
 
         LineReply { text, exit_code }
+    }
+
+    /// Shows and empties `text`, if there is a live terminal.
+    fn flush_to_terminal(&self, text: &mut String) {
+        if let Some(terminal) = self.state.terminal() {
+            let is_screen = false;
+            terminal.show(&std::mem::take(text), is_screen);
+        }
     }
 
     /// Starts over with the text of a scenario, as requested by [`CallerRequest::Load`].

@@ -131,31 +131,41 @@ impl<'s> PitfallFinder<'s> {
         names.order();
         names.dedup();
 
-        let Some(early_stop) = last_container.early_stop(&self.swarm.kernel.settings, spec) else {
-            return Some(Pitfall {
-                message: message::turned_unhealthy(&names),
-                remedy: message::fix_health_check(),
-            });
-        };
-        let EarlyStop {
-            stopped_after_ns,
-            ready_after_ns,
-        } = early_stop;
+        Some(
+            match last_container.early_stop(&self.swarm.kernel.settings, spec) {
+                Some(EarlyStop {
+                    stopped_after_ns,
+                    ready_after_ns,
+                }) => self.early_stop_pitfall(&names, Duration(stopped_after_ns), ready_after_ns),
+                None => Pitfall {
+                    message: message::turned_unhealthy(&names),
+                    remedy: message::fix_health_check(),
+                },
+            },
+        )
+    }
 
-        let stopped_after = Duration(stopped_after_ns);
+    /// Describes tasks that were stopped before their first successful health check. A longer start
+    /// period helps only if they would have become ready.
+    fn early_stop_pitfall(
+        &self,
+        names: &[String],
+        stopped_after: Duration,
+        ready_after_ns: Option<u64>,
+    ) -> Pitfall {
         let Some(ready_after_ns) = ready_after_ns else {
-            return Some(Pitfall {
-                message: message::never_healthy(&names, stopped_after),
+            return Pitfall {
+                message: message::never_healthy(names, stopped_after),
                 remedy: message::fix_health_check(),
-            });
+            };
         };
 
         let period_s = ready_after_ns.div_ceil(SECOND);
         let command = self.update_command(&format!("--health-start-period {period_s}s"));
-        Some(Pitfall {
-            message: message::stopped_before_ready(&names, stopped_after, Duration(ready_after_ns)),
+        Pitfall {
+            message: message::stopped_before_ready(names, stopped_after, Duration(ready_after_ns)),
             remedy: message::start_period(command),
-        })
+        }
     }
 
     /// Whether a newer task in the slot of `old` is healthy now.
@@ -261,16 +271,24 @@ impl<'s> PitfallFinder<'s> {
             message::rollback_changes_nothing(image)
         };
 
+        Some(Pitfall {
+            message,
+            remedy: self.restore_image_remedy(),
+        })
+    }
+
+    /// Advises going back to the last other image that a task of the service has had, if any.
+    fn restore_image_remedy(&self) -> Message {
+        let image = &self.service.spec.task.container.image;
         let last_other_image = self
             .tasks()
             .map(|task| &task.spec.container.image)
             .filter(|other| *other != image)
             .last();
-        let remedy = match last_other_image {
+        match last_other_image {
             Some(other) => message::set_image(self.update_command(&format!("--image {other}"))),
             None => message::set_working_version(),
-        };
-        Some(Pitfall { message, remedy })
+        }
     }
 
     /// Detects tasks on lost nodes, which docker still counts as running besides their

@@ -111,23 +111,26 @@ impl Stage {
         };
 
         self.swarm.enter_home(terminal.node);
-        // Move the clock from one poll to the next, without processing the events in between.
         for wait in &mut terminal.waits {
-            loop {
-                match wait.poll(&mut self.swarm) {
-                    WaitStep::At(Some(at)) if at > self.swarm.kernel.now => {
-                        self.swarm.kernel.now = at;
-                    }
-                    WaitStep::Answered(answer) => {
-                        terminal.printed.append(&answer);
-                        break;
-                    }
-                    _ => break,
-                }
-            }
+            self.skip_to_answer(wait, &mut terminal.printed);
         }
 
-        self.end(process, &terminal.printed);
+        self.end_program(process, &terminal.printed);
         true
+    }
+
+    /// Moves the clock from one poll of a request to the next, without processing the events in
+    /// between. Appends the answer, if one comes, to `printed`.
+    fn skip_to_answer(&mut self, wait: &mut Wait, printed: &mut CommandOutput) {
+        loop {
+            match wait.poll(&mut self.swarm) {
+                WaitStep::At(Some(at)) if at > self.swarm.kernel.now => self.swarm.kernel.now = at,
+                WaitStep::Answered(answer) => {
+                    printed.append(&answer);
+                    return;
+                }
+                _ => return,
+            }
+        }
     }
 }

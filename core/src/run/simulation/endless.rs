@@ -6,11 +6,11 @@
 
 use super::{End, HaltReason, Simulation};
 use crate::base::collections::StableSort as _;
-use crate::base::ids::TaskId;
+use crate::base::ids::{ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::{exits_everywhere, lacks_image_everywhere};
 use crate::state::context::{Context, Event};
-use crate::state::model::TaskState;
+use crate::state::model::{Task, TaskSpec, TaskState};
 
 /// A slot is in a restart loop once this many of its tasks have ended by themselves.
 pub(crate) const LOOP_COUNT_MIN: usize = 3;
@@ -59,26 +59,35 @@ fn restarts_forever(context: &Context, task: TaskId) -> bool {
     };
     let spec = &task.spec;
     let policy = spec.restart.unwrap_or_default();
-    if service.spec.mode.is_job() || policy.max_attempts > 0 || *spec != service.spec.task {
-        return false;
-    }
+    let has_unlimited_restarts = !service.spec.mode.is_job() && policy.max_attempts == 0;
 
-    let ended = store
-        .tasks_of_slot(service.id, task.slot_key())
-        .filter(|other| {
-            use TaskState::{Complete, Failed, Rejected};
-            other.spec_version == task.spec_version
-                && matches!(other.status.state, Complete | Failed | Rejected)
-        });
-    let mut created_at: Vec<SimTime> = ended.map(|it| it.meta.created_at).collect();
+    has_unlimited_restarts
+        && *spec == service.spec.task
+        && is_in_steady_loop(context, service.id, task)
+        && ends_alike_everywhere(context, spec)
+}
+
+/// Whether enough earlier attempts of a task have ended, with the restart delay between them.
+fn is_in_steady_loop(context: &Context, service: ServiceId, task: &Task) -> bool {
+    use TaskState::{Complete, Failed, Rejected};
+
+    let mut created_at: Vec<SimTime> = context
+        .store
+        .tasks_of_slot(service, task.slot_key())
+        .filter(|other| other.spec_version == task.spec_version)
+        .filter(|other| matches!(other.status.state, Complete | Failed | Rejected))
+        .map(|other| other.meta.created_at)
+        .collect();
     created_at.order();
-    // The first attempt had no delay, and falsifies the reported interval until it is reaped.
-    let is_steady =
-        created_at.is_sorted_by(|earlier, later| later.since(*earlier) >= policy.delay_ns);
-    if created_at.len() < LOOP_COUNT_MIN || !is_steady {
-        return false;
-    }
 
+    // The first attempt had no delay, and falsifies the reported interval until it is reaped.
+    let delay_ns = task.spec.restart.unwrap_or_default().delay_ns;
+    created_at.len() >= LOOP_COUNT_MIN
+        && created_at.is_sorted_by(|earlier, later| later.since(*earlier) >= delay_ns)
+}
+
+/// Whether a task ends on every node, and moving to another one shows nothing new.
+fn ends_alike_everywhere(context: &Context, spec: &TaskSpec) -> bool {
     // A process with mounts leaves its data behind when its loop moves on to another node.
     lacks_image_everywhere(context, spec)
         || (spec.container.mounts.is_empty() && exits_everywhere(context, spec))

@@ -64,13 +64,9 @@ impl IncrementalView {
             .nodes
             .iter()
             .any(|old| find_node(&nodes, old.node.id).is_none());
+        // A list of changed nodes cannot say that one is gone.
         let is_whole = self.surroundings.is_none() || has_lost_node;
-        let changed_nodes: Vec<NodeView> = nodes
-            .iter()
-            .filter(|&new| is_whole || find_node(&self.nodes, new.node.id) != Some(new))
-            .map(NodeViewInputs::view)
-            .collect();
-        self.nodes = nodes;
+        let changed_nodes = self.replace_nodes(nodes, is_whole);
 
         let key = ViewCacheKey::new(simulation, scenario);
         if changed_nodes.is_empty()
@@ -92,6 +88,17 @@ impl IncrementalView {
             ..current
         };
         Some(News { is_whole, view })
+    }
+
+    /// Remembers the nodes, and returns the views of the changed ones, or of all with `is_whole`.
+    fn replace_nodes(&mut self, nodes: Vec<NodeViewInputs>, is_whole: bool) -> Vec<NodeView> {
+        let views = nodes
+            .iter()
+            .filter(|&new| is_whole || find_node(&self.nodes, new.node.id) != Some(new))
+            .map(NodeViewInputs::view)
+            .collect();
+        self.nodes = nodes;
+        views
     }
 
     /// The tasks at the current time as rows of numbers (see [`view::task_rows`]). Absent if they

@@ -195,27 +195,29 @@ impl<'s> SwarmObserver<'s> {
             _ => None,
         };
 
+        let with_remedy = |finding: SwarmFinding| SwarmFinding {
+            remedy: remedy.clone(),
+            ..finding
+        };
+        let cannot_recover = shortage.is_some() || is_unresponsive;
+
         let mut findings = Vec::new();
         for outage in &ServiceOutage::between(history, self.since, swarm.kernel.now) {
-            let is_permanent = outage.until_ns.is_none() && (shortage.is_some() || is_unresponsive);
-            let finding = if is_permanent {
-                SwarmFinding::permanent_outage(name, outage)
-            } else {
-                // The part of the outage that waiting for a network has added is a finding of its
-                // own.
-                let network_wait_ns = added.added_ns(id, outage);
-                if network_wait_ns > 0 {
-                    findings.push(SwarmFinding::network_wait(name, outage, network_wait_ns));
-                    if network_wait_ns == outage.lasting_ns {
-                        continue;
-                    }
-                }
-                SwarmFinding::temporary_outage(name, outage, network_wait_ns)
-            };
-            findings.push(SwarmFinding {
-                remedy: remedy.clone(),
-                ..finding
-            });
+            if outage.until_ns.is_none() && cannot_recover {
+                findings.push(with_remedy(SwarmFinding::permanent_outage(name, outage)));
+                continue;
+            }
+
+            // The part of the outage that waiting for a network has added is a finding of its own.
+            let network_wait_ns = added.added_ns(id, outage);
+            if network_wait_ns > 0 {
+                findings.push(SwarmFinding::network_wait(name, outage, network_wait_ns));
+            }
+            let is_only_network_wait = network_wait_ns > 0 && network_wait_ns == outage.lasting_ns;
+            if !is_only_network_wait {
+                let finding = SwarmFinding::temporary_outage(name, outage, network_wait_ns);
+                findings.push(with_remedy(finding));
+            }
         }
         findings
     }
@@ -275,10 +277,8 @@ impl<'s> SwarmObserver<'s> {
                 let message =
                     message::two_writers(service, storage, lasting).masked(self.simulation.mask());
                 let mut finding = SwarmFinding::new(FindingKind::TwoWriters, service, message);
-
-                let store = &self.simulation.swarm().kernel.store;
-                let update = store.service_by_name(service).and_then(|it| it.spec.update);
-                if update.unwrap_or_default().order == UpdateOrder::StopFirst {
+                // Without start-first, the order of updates is not what needs to change.
+                if self.update_order(service) == UpdateOrder::StopFirst {
                     finding.remedy = Some(message::lock_storage());
                 }
                 finding
@@ -295,6 +295,12 @@ impl<'s> SwarmObserver<'s> {
                 }
             }
         }
+    }
+
+    fn update_order(&self, service: &str) -> UpdateOrder {
+        let store = &self.simulation.swarm().kernel.store;
+        let update = store.service_by_name(service).and_then(|it| it.spec.update);
+        update.unwrap_or_default().order
     }
 }
 

@@ -9,6 +9,7 @@ use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::shell::is_inert_system_file;
 use crate::state::context::{Context, GapKind, NotedGap};
+use crate::state::model::TaskSpec;
 use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
 use crate::swarm::Swarm;
@@ -62,12 +63,7 @@ impl Verdict {
         let unknown_images = store
             .services()
             .map(|service| &service.spec.task)
-            .filter(|spec| {
-                spec.container.command.is_empty()
-                    && spec.container.args.is_empty()
-                    && !is_well_known(spec)
-                    && image_of(&context.settings, spec).is_none()
-            })
+            .filter(|spec| has_unknown_behaviour(context, spec))
             .map(|spec| spec.container.image.clone());
         self.assume(AssumptionKind::Image, unknown_images);
 
@@ -170,4 +166,11 @@ impl Verdict {
         verdict.setup = setup.iter().map(ToString::to_string).collect();
         verdict
     }
+}
+
+/// Whether nothing says what a container does: it has no command, and its image is neither well
+/// known nor described.
+fn has_unknown_behaviour(context: &Context, spec: &TaskSpec) -> bool {
+    let has_command = !spec.container.command.is_empty() || !spec.container.args.is_empty();
+    !has_command && !is_well_known(spec) && image_of(&context.settings, spec).is_none()
 }

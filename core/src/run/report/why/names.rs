@@ -37,28 +37,35 @@ pub fn ask_about(run: &Simulation, name: &str) -> Result<AnyExplanation, String>
         return ask_about_node(run, node).map(AnyExplanation::Node);
     }
 
-    let store = &run.swarm().kernel.store;
-    let mut meanings = Vec::new();
+    let meanings = qualified_names(&run.swarm().kernel.store, name);
+    let is_task = run.find_task(name).is_some();
+    match &meanings[..] {
+        [only] if !is_task => ask_about(run, only),
+        [service, node] if !is_task => Err(format!(
+            "{name} is a service and a node; write {service} or {node}"
+        )),
+        _ => explain_as_task(run, name, meanings),
+    }
+}
+
+/// Returns those of `service:NAME` and `node:NAME` that exist, in this order.
+fn qualified_names(store: &Store, name: &str) -> Vec<String> {
+    let mut names = Vec::new();
     if store.service_by_name(name).is_some() {
-        meanings.push(format!("service:{name}"));
+        names.push(format!("service:{name}"));
     }
     if find_node(store, name).is_some() {
-        meanings.push(format!("node:{name}"));
+        names.push(format!("node:{name}"));
     }
+    names
+}
 
-    if run.find_task(name).is_none() {
-        match &meanings[..] {
-            [] => {}
-            [only] => return ask_about(run, only),
-            both => {
-                return Err(format!(
-                    "{name} is a service and a node; write {}",
-                    both.join(" or ")
-                ));
-            }
-        }
-    }
-
+/// Explains a task and mentions the other `meanings` of its name, or says that the name is unknown.
+fn explain_as_task(
+    run: &Simulation,
+    name: &str,
+    meanings: Vec<String>,
+) -> Result<AnyExplanation, String> {
     match ask_with_causes(run, name) {
         Ok(mut answer) => {
             answer.other_meanings = meanings;

@@ -305,6 +305,18 @@ fn why_there(episode: &Episode, replay: &mut DecisionReplay) -> Option<String> {
 
 /// Names the rules by which a setting of the service does less than it seems to.
 fn unexpected_rules(episode: &Episode, ids: &IdTexts) -> Vec<String> {
+    let mut rules = rules_of_spreads(episode);
+    rules.extend(rules_of_constraints(episode, ids));
+
+    let resources = &episode.service.spec.task.resources;
+    if !resources.limits.is_empty() && resources.reservations.is_empty() {
+        rules.push("The scheduler ignores limits; only reservations count.".to_owned());
+    }
+    rules
+}
+
+/// Names the spread labels that some nodes have, but a node with tasks lacks.
+fn rules_of_spreads(episode: &Episode) -> Vec<String> {
     let mut rules = Vec::new();
     let loads = &episode.after.loads;
     for spread in &episode.after.spreads {
@@ -318,7 +330,13 @@ fn unexpected_rules(episode: &Episode, ids: &IdTexts) -> Vec<String> {
             ));
         }
     }
+    rules
+}
 
+/// Names the `!=` constraints that a node with tasks meets only because it lacks their key.
+fn rules_of_constraints(episode: &Episode, ids: &IdTexts) -> Vec<String> {
+    let mut rules = Vec::new();
+    let loads = &episode.after.loads;
     for constraint in parse_constraints(&episode.service.spec.task.placement.constraints) {
         let lacks_key = |load: &NodeLoad| {
             let mut id = String::new();
@@ -333,11 +351,6 @@ fn unexpected_rules(episode: &Episode, ids: &IdTexts) -> Vec<String> {
                 constraint.key()
             ));
         }
-    }
-
-    let resources = &episode.service.spec.task.resources;
-    if !resources.limits.is_empty() && resources.reservations.is_empty() {
-        rules.push("The scheduler ignores limits; only reservations count.".to_owned());
     }
     rules
 }
@@ -489,6 +502,7 @@ fn locations(placement: &Distribution) -> String {
         ..placement.clone()
     };
     let mut groups = placement.top_groups();
+    // Nodes say more than the groups of a spread preference if there is only one group or task.
     let is_by_node =
         placement.spreads.is_empty() || groups.len() == 1 || placement.task_count() == 1;
     if is_by_node {

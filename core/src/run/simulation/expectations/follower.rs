@@ -109,6 +109,7 @@ impl PlacementFollower {
         let recounted = swarm.take_recounted_tasks();
         let store = &swarm.kernel.store;
 
+        // A change of the network can affect any task, whatever was written to the store.
         let reach = NetworkReach {
             change_count: swarm.kernel.network.changes(),
             has_intact_node: swarm.has_intact_node(),
@@ -129,13 +130,23 @@ impl PlacementFollower {
         order_hot(&mut changed.nodes);
         changed.nodes.dedup();
 
-        // A task also counts as changed if its node or its container has, or its recount is due.
+        changed.tasks.extend(touched.into_iter().chain(recounted));
+        self.add_affected_tasks(swarm, &mut changed);
+        for task in changed.tasks.iter().filter_map(|&id| store.task(id)) {
+            self.schedule_recount(swarm, task);
+        }
+        Some(changed)
+    }
+
+    /// Adds the tasks on changed nodes and those whose recount is due. Leaves the tasks sorted and
+    /// without repetitions.
+    fn add_affected_tasks(&mut self, swarm: &Swarm, changed: &mut ChangedObjects) {
+        let store = &swarm.kernel.store;
         let on_changed_nodes = changed
             .nodes
             .iter()
             .flat_map(|&node| store.tasks_of_node(node));
         changed.tasks.extend(on_changed_nodes.map(|task| task.id));
-        changed.tasks.extend(touched.into_iter().chain(recounted));
         while let Some(&(due_at, task)) = self.due.first()
             && due_at <= swarm.kernel.now
         {
@@ -144,11 +155,6 @@ impl PlacementFollower {
         }
         order_hot(&mut changed.tasks);
         changed.tasks.dedup();
-
-        for task in changed.tasks.iter().filter_map(|&id| store.task(id)) {
-            self.schedule_recount(swarm, task);
-        }
-        Some(changed)
     }
 
     /// Returns the nodes that have lost or regained power since the last call.

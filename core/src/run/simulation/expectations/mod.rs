@@ -177,18 +177,29 @@ impl WatchedExpectations {
 
     /// Takes the expectations whose result may have changed, in order.
     fn take_dirty(&mut self, swarm: &mut Swarm) -> Vec<usize> {
+        // These services are evaluated again only once something requests it, for them or for all.
         let touched = swarm.take_touched_tasks().into_iter();
         self.suspects
             .extend(touched.filter_map(|task| swarm.kernel.store.task(task)?.service_id));
 
+        self.mark_changed_dirty(&swarm.kernel.store);
+        self.mark_expired_dirty(swarm.kernel.now);
+
+        self.dirty.order();
+        self.dirty.dedup();
+        std::mem::take(&mut self.dirty)
+    }
+
+    /// Marks the expectations about services that have changed.
+    fn mark_changed_dirty(&mut self, store: &Store) {
         // Claims name their services, so `by_service` is out of date once the names change.
-        let names = Some(swarm.kernel.store.names_stamp());
+        let names = Some(store.names_stamp());
         if self.names != names {
             self.names = names;
             self.mark_all_dirty();
         }
         if std::mem::take(&mut self.may_any_have_changed) {
-            self.find_changed_services(&swarm.kernel.store);
+            self.find_changed_services(store);
         }
 
         for service in self.touched.drain(..) {
@@ -197,18 +208,16 @@ impl WatchedExpectations {
                 watch.mark_dirty(&mut self.dirty);
             }
         }
+    }
 
-        // A container can also change its state merely because time has passed.
+    /// Marks the expectations about a container whose state has changed merely with time.
+    fn mark_expired_dirty(&mut self, now: SimTime) {
         while let Some(&(until, index)) = self.expiring.first()
-            && until <= swarm.kernel.now
+            && until <= now
         {
             self.expiring.pop_first();
             self.dirty.push(index);
         }
-
-        self.dirty.order();
-        self.dirty.dedup();
-        std::mem::take(&mut self.dirty)
     }
 
     /// Notes on what the result of a claim that was just evaluated depends. Claims other than those
@@ -261,6 +270,26 @@ fn next_serving_change(swarm: &Swarm, service: ServiceId, serving: Count) -> Opt
     change_at
 }
 
+/// The times at which expectations are due, each with its index. The earliest comes last, where it
+/// can be popped.
+fn evaluation_times(expectations: &[Expectation]) -> Vec<(SimTime, usize)> {
+    let mut due: Vec<(SimTime, usize)> = Vec::new();
+    for (index, expectation) in expectations.iter().enumerate() {
+        match expectation.when {
+            When::At(at) | When::Eventually(at) => due.push((at, index)),
+            When::Always { from, to } | When::Within { from, to } => {
+                due.push((from, index));
+                if let Some(to) = to {
+                    due.push((to, index));
+                }
+            }
+            When::End => {}
+        }
+    }
+    due.order_by(|a, b| b.cmp(a));
+    due
+}
+
 /// The term of the leader, if there is one that can act.
 fn acting_leader_term(swarm: &Swarm) -> Option<u64> {
     let term = swarm.kernel.raft.leader_term()?;
@@ -284,26 +313,10 @@ impl Expectations {
             failing_ns: 0,
         };
 
-        let mut due: Vec<(SimTime, usize)> = Vec::new();
-        for (index, expectation) in expectations.iter().enumerate() {
-            match expectation.when {
-                When::At(at) | When::Eventually(at) => due.push((at, index)),
-                When::Always { from, to } | When::Within { from, to } => {
-                    due.push((from, index));
-                    if let Some(to) = to {
-                        due.push((to, index));
-                    }
-                }
-                When::End => {}
-            }
-        }
-        // The earliest comes last, where it can be popped.
-        due.order_by(|a, b| b.cmp(a));
-
         Self {
             judgements: vec![open; expectations.len()].into(),
             list: expectations.into(),
-            due,
+            due: evaluation_times(expectations),
             evaluated: None,
             failing: FlatMap::new(),
             tolerated: FlatMap::new(),
@@ -422,7 +435,15 @@ impl Expectations {
         }
 
         let claim_holds = self.evaluate_watched(stage, index);
-        if outcome == Fails {
+        self.apply_watched_result(stage, index, claim_holds);
+    }
+
+    /// Decides an open expectation if the result of its claim allows that. For one that has already
+    /// failed, only keeps track of how long the claim is false.
+    fn apply_watched_result(&mut self, stage: &mut Stage, index: usize, claim_holds: bool) {
+        let now = stage.swarm.kernel.now;
+        let when = self.list[index].when;
+        if self.judgements[index].outcome == ExpectationOutcome::Fails {
             if claim_holds {
                 self.stop_failing(index, now);
             } else {
@@ -444,8 +465,7 @@ impl Expectations {
     /// Whether the claim of a watched expectation holds. Also notes when it has to be evaluated
     /// again.
     fn evaluate_watched(&mut self, stage: &Stage, index: usize) -> bool {
-        let expectation = &self.list[index];
-        let claim = &expectation.claim;
+        let claim = &self.list[index].claim;
         let Some(tally_holds) = self.follower.holds(stage, index, claim) else {
             // The follower keeps no running counts for this claim, so evaluate it from scratch.
             self.watched.note_dependencies(&stage.swarm, index, claim);
@@ -463,18 +483,27 @@ impl Expectations {
             kernel.now
         );
 
-        let would_decide = match (expectation.when, claim) {
-            _ if self.judgements[index].outcome != ExpectationOutcome::Open => false,
-            (When::Always { .. }, Claim::Tolerant(_)) => false,
-            (When::Always { .. }, _) => !tally_holds,
-            _ => tally_holds,
-        };
         // The history of availability catches up only after the last event of a moment, so count
         // afresh before deciding.
-        if would_decide {
+        if self.would_decide(index, tally_holds) {
             holds(stage, claim)
         } else {
             tally_holds
+        }
+    }
+
+    /// Whether this result of its claim decides a watched expectation at once. A violation with a
+    /// tolerance does not, because the claim may still recover.
+    fn would_decide(&self, index: usize, claim_holds: bool) -> bool {
+        if self.judgements[index].outcome != ExpectationOutcome::Open {
+            return false;
+        }
+
+        let expectation = &self.list[index];
+        match (expectation.when, &expectation.claim) {
+            (When::Always { .. }, Claim::Tolerant(_)) => false,
+            (When::Always { .. }, _) => !claim_holds,
+            _ => claim_holds,
         }
     }
 

@@ -176,22 +176,23 @@ impl PlacementTally {
         for node in store.nodes() {
             tally.observe_node(stage, node.id);
         }
-
-        let tasks: Vec<TaskId> = if tally.claim.each_node.is_some() {
-            store.tasks().map(|it| it.id).collect()
-        } else {
-            tally
-                .services
-                .ids()
-                .chain(tally.related.ids())
-                .flat_map(|service| store.tasks_of_service(service))
-                .map(|task| task.id)
-                .collect()
-        };
-        for task in tasks {
+        for task in tally.relevant_tasks(store) {
             tally.observe_task(stage, task);
         }
         tally
+    }
+
+    /// Returns the tasks that can matter for the claim. Any task adds to the load of its node.
+    fn relevant_tasks(&self, store: &Store) -> Vec<TaskId> {
+        if self.claim.each_node.is_some() {
+            return store.tasks().map(|task| task.id).collect();
+        }
+        self.services
+            .ids()
+            .chain(self.related.ids())
+            .flat_map(|service| store.tasks_of_service(service))
+            .map(|task| task.id)
+            .collect()
     }
 
     /// Counts again what has changed.
@@ -275,27 +276,41 @@ impl PlacementTally {
         }
 
         // Only the first and the last user of a list of constraints change what is eligible.
-        let mut has_changed = false;
-        if let Some(old_constraints) = self.constraints.remove(&id)
-            && let Some(users) = self.services_by_constraints.get_mut(&old_constraints)
-        {
-            users.remove(&id);
-            if users.is_empty() {
-                has_changed = self
-                    .services_by_constraints
-                    .remove(&old_constraints)
-                    .is_some();
-            }
+        let was_last_user = self.remove_constraints(id);
+        let is_first_user = match new_constraints {
+            Some(constraints) => self.add_constraints(id, constraints),
+            None => false,
+        };
+        was_last_user || is_first_user
+    }
+
+    /// Forgets the constraints of a service. Returns whether it was the last one with that list.
+    fn remove_constraints(&mut self, id: ServiceId) -> bool {
+        let Some(constraints) = self.constraints.remove(&id) else {
+            return false;
+        };
+        let Some(users) = self.services_by_constraints.get_mut(&constraints) else {
+            return false;
+        };
+
+        users.remove(&id);
+        let was_last_user = users.is_empty();
+        if was_last_user {
+            self.services_by_constraints.remove(&constraints);
         }
-        if let Some(new_constraints) = new_constraints {
-            has_changed |= !self.services_by_constraints.contains_key(new_constraints);
-            self.services_by_constraints
-                .entry(new_constraints.clone())
-                .or_default()
-                .insert(id);
-            self.constraints.insert(id, new_constraints.clone());
-        }
-        has_changed
+        was_last_user
+    }
+
+    /// Notes the constraints of a service. Returns whether it is the first one with that list.
+    fn add_constraints(&mut self, id: ServiceId, constraints: &[String]) -> bool {
+        self.constraints.insert(id, constraints.to_vec());
+        let users = self
+            .services_by_constraints
+            .entry(constraints.to_vec())
+            .or_default();
+        let is_first_user = users.is_empty();
+        users.insert(id);
+        is_first_user
     }
 
     fn observe_node(&mut self, stage: &Stage, id: NodeId) {

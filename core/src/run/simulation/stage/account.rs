@@ -82,9 +82,7 @@ impl Stage {
     /// Charges the budget for `steps` of work and for the records since the last payment, and
     /// updates the estimate of the memory that the run holds.
     pub(in crate::run::simulation) fn pay(&mut self, steps: u64) {
-        // The weight is the number of tasks, nodes and standalone containers.
-        let weight = self.swarm.weight();
-        let context = &mut self.swarm.kernel;
+        let context = &self.swarm.kernel;
         let account = &mut self.account;
 
         let record_count = context.trace.count();
@@ -100,18 +98,25 @@ impl Stage {
         let oversize_bytes = new_bytes.saturating_sub(new_count * OBJECT_BYTES);
         expense.add(Expense::memory(oversize_bytes));
 
-        let object_count = weight + context.store.service_count() as u64;
-        let history_bytes = if self.lines.are_all_steps {
-            record_count * PAGE_RECORD_BYTES
-        } else if account.keeps_records {
-            record_count * RECORD_BYTES
+        let held_bytes = self.held_bytes();
+        let meter = &mut self.swarm.kernel.meter;
+        meter.hold(held_bytes);
+        meter.spend(expense);
+    }
+
+    /// Estimates the memory that the objects and the history of the run take.
+    fn held_bytes(&self) -> u64 {
+        let context = &self.swarm.kernel;
+        // The weight is the number of tasks, nodes and standalone containers.
+        let object_count = self.swarm.weight() + context.store.service_count() as u64;
+        let bytes_per_record = if self.lines.are_all_steps {
+            PAGE_RECORD_BYTES
+        } else if self.account.keeps_records {
+            RECORD_BYTES
         } else {
             0
         };
-        context
-            .meter
-            .hold(object_count * OBJECT_BYTES + history_bytes);
-        context.meter.spend(expense);
+        object_count * OBJECT_BYTES + context.trace.count() * bytes_per_record
     }
 
     /// Charges the budget at the end of an event or an input, and records it if the budget has run

@@ -26,7 +26,7 @@ impl Stage {
                 self.continue_command(process, node, &text, launch);
             }
             _ if !self.swarm.is_up(node) || !self.swarm.takes_lines(node) => {
-                self.end(process, &CommandOutput::refused(NO_ENGINE));
+                self.end_program(process, &CommandOutput::refused(NO_ENGINE));
             }
             ClientCall::Copy {
                 container,
@@ -36,12 +36,12 @@ impl Stage {
                 let copied =
                     cp::write_tree(&mut self.swarm, node, container, ".", path, tree.clone());
                 self.swarm.kernel.edit_count += 1;
-                self.end(process, &copied.err().unwrap_or_default());
+                self.end_program(process, &copied.err().unwrap_or_default());
             }
             ClientCall::Exec { command, input, .. } => {
                 let mut started = match exec::start(&self.swarm, node, command) {
                     Ok(started) => started,
-                    Err(refusal) => return self.end(process, &refusal.into()),
+                    Err(refusal) => return self.end_program(process, &refusal.into()),
                 };
                 started.process = match input {
                     Some(input) => started.process.with_input(Some(input.as_str().into())),

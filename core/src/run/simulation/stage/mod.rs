@@ -318,10 +318,28 @@ impl Stage {
     /// Records the start of a command, and returns its process number and its machine. If the
     /// machine is unknown or has no power, ends the command with an error and returns `None`.
     fn open_terminal(&mut self, on: &str, line: &str) -> Option<(u32, Machine)> {
-        let process = self.process_count;
-        self.process_count += 1;
         let machine = self.machines.find(on);
         let node = machine.and_then(|machine| self.machines.node(machine));
+        let process = self.record_command(on, node, line);
+
+        let Some(machine) = machine else {
+            let refusal = CommandOutput::refused(format!("there is no node called {on}"));
+            self.end_program(process, &refusal.as_mistake());
+            return None;
+        };
+        if node.is_some_and(|node| !self.swarm.has_power(node)) {
+            self.note_refusal(process, node, RefusalCause::NoEngine);
+            let refusal = CommandOutput::refused(format!("{on} is switched off"));
+            self.end_program(process, &refusal);
+            return None;
+        }
+        Some((process, machine))
+    }
+
+    /// Records the start of a command for the report and the trace. Returns its new process number.
+    fn record_command(&mut self, on: &str, node: Option<NodeId>, line: &str) -> u32 {
+        let process = self.process_count;
+        self.process_count += 1;
 
         let now = self.swarm.kernel.now;
         let step = self
@@ -329,6 +347,7 @@ impl Stage {
             .and_then(|index| self.steps.get(index))
             .map(|staged| &staged.step);
         self.lines.begin(process, now, on, line, step);
+
         let command = RecordKind::Command {
             process,
             node,
@@ -336,19 +355,7 @@ impl Stage {
             line: line.to_owned(),
         };
         self.swarm.kernel.trace.record(now, command);
-
-        let Some(machine) = machine else {
-            let refusal = CommandOutput::refused(format!("there is no node called {on}"));
-            self.end(process, &refusal.as_mistake());
-            return None;
-        };
-        if node.is_some_and(|node| !self.swarm.has_power(node)) {
-            self.note_refusal(process, node, RefusalCause::NoEngine);
-            let refusal = CommandOutput::refused(format!("{on} is switched off"));
-            self.end(process, &refusal);
-            return None;
-        }
-        Some((process, machine))
+        process
     }
 
     /// Executes a docker command or API request on a machine.
@@ -356,14 +363,14 @@ impl Stage {
         self.attribute_to_command(process);
         self.enter_at(machine);
         if let Err(why) = self.charge_call(call) {
-            return self.end(process, &CommandOutput::not_simulated(why));
+            return self.end_program(process, &CommandOutput::not_simulated(why));
         }
 
         // The machine may have left or rejoined since the command started.
         let node = self.machines.node(machine);
         if !self.has_engine(machine) && !matches!(call, ParsedCall::Refused(_)) {
             self.note_refusal(process, node, RefusalCause::NoEngine);
-            return self.end(process, &CommandOutput::refused(NO_ENGINE));
+            return self.end_program(process, &CommandOutput::refused(NO_ENGINE));
         }
 
         match node {
@@ -420,7 +427,7 @@ impl Stage {
         self.swarm.settle();
 
         match launch {
-            Launch::Runs(Execution::Ended(outcome)) => self.end(process, &outcome),
+            Launch::Runs(Execution::Ended(outcome)) => self.end_program(process, &outcome),
             Launch::Runs(Execution::Process(started)) => {
                 self.enter_container(process, node, *started);
             }
@@ -432,7 +439,7 @@ impl Stage {
                     self.defer_result(process, node, line, DeferredResult::new(at, execution));
                 } else {
                     let outcome = self.deliver_result(process, execution);
-                    self.end(process, &outcome);
+                    self.end_program(process, &outcome);
                 }
             }
             // The command has a second part, such as the removal of networks in `docker stack rm`.
@@ -441,7 +448,7 @@ impl Stage {
                     daemon::go_on(&mut self.swarm.kernel, node, printed, &second_part);
                 self.swarm.settle();
                 if waits.is_empty() {
-                    self.end(process, &printed);
+                    self.end_program(process, &printed);
                 } else {
                     self.start_waiting(process, node, line, printed, waits);
                 }
@@ -486,31 +493,51 @@ impl Stage {
     /// Processes the next event. At equal times, requests come first, then events, then
     /// expectations. Returns false if nothing is left.
     fn process_next(&mut self) -> bool {
-        let traffic_at = self.swarm.traffic.next_at();
-        if self.swarm.traffic.has_clients()
-            && let Some(at) = self.next_at()
-        {
-            if !self.play_traffic(at) {
-                // The requests have used up the budget.
-                return true;
-            }
-            if traffic_at == Some(at) {
-                self.swarm.kernel.now = self.swarm.kernel.now.max(at);
-                self.expectations.invalidate();
-                self.watch_expectations();
-                return true;
-            }
-        }
+        self.try_traffic_step() || self.try_expectation_step() || self.try_event_step()
+    }
 
-        let event_at = self.swarm.kernel.queue.next_at();
-        if let Some(at) = self.expectations.next_at()
-            && event_at.is_none_or(|event_at| event_at > at)
-        {
-            self.swarm.kernel.now = self.swarm.kernel.now.max(at);
-            self.judge(|expectations, stage| expectations.judge(stage, at));
+    /// Plays the requests of clients up to the next moment. Returns whether that makes a whole
+    /// step, because the traffic itself was due or has used up the budget.
+    fn try_traffic_step(&mut self) -> bool {
+        let traffic_at = self.swarm.traffic.next_at();
+        if !self.swarm.traffic.has_clients() {
+            return false;
+        }
+        let Some(at) = self.next_at() else {
+            return false;
+        };
+
+        let is_within_budget = self.play_traffic(at);
+        if !is_within_budget {
             return true;
         }
+        if traffic_at != Some(at) {
+            return false;
+        }
 
+        self.swarm.kernel.now = self.swarm.kernel.now.max(at);
+        self.expectations.invalidate();
+        self.watch_expectations();
+        true
+    }
+
+    /// Evaluates an expectation that is due before the next event. Returns whether there was one.
+    fn try_expectation_step(&mut self) -> bool {
+        let event_at = self.swarm.kernel.queue.next_at();
+        let Some(at) = self.expectations.next_at() else {
+            return false;
+        };
+        if event_at.is_some_and(|event_at| event_at <= at) {
+            return false;
+        }
+
+        self.swarm.kernel.now = self.swarm.kernel.now.max(at);
+        self.judge(|expectations, stage| expectations.judge(stage, at));
+        true
+    }
+
+    /// Processes the first event in the queue. Returns whether there was one.
+    fn try_event_step(&mut self) -> bool {
         // With several swarms, switch to the one that the next event belongs to.
         if self.swarm.has_others() {
             self.swarm.enter_for_next_event();

@@ -341,7 +341,7 @@ impl Stage {
         std::mem::swap(&mut self.swarm.kernel.store, &mut copy);
 
         let outcome = self.deliver_result(process, execution);
-        self.end(process, &outcome);
+        self.end_program(process, &outcome);
     }
 
     /// Runs a call at the leader. On a slow link the answer arrives later.
@@ -512,7 +512,7 @@ impl Stage {
         if outcome.exit_code != 0 {
             self.note_refusal(process, Some(pending.node), RefusalCause::NoLeader);
         }
-        self.end(process, &outcome);
+        self.end_program(process, &outcome);
     }
 
     /// Ends all commands on a node that has lost its power or its engine.

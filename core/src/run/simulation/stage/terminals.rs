@@ -255,7 +255,7 @@ impl Stage {
             .then
             .and_then(|then| self.complete_membership_change(then));
         let outcome = self.deliver_result(process, refusal.unwrap_or(deferred.execution));
-        self.end(process, &outcome);
+        self.end_program(process, &outcome);
     }
 
     /// Lets a waiting program check its condition.
@@ -279,7 +279,7 @@ impl Stage {
             && let Some(mut terminal) = self.terminals.remove(&process)
         {
             terminal.cancel_poll(&mut self.swarm.kernel);
-            self.end(process, &terminal.into_shown());
+            self.end_program(process, &terminal.into_shown());
         }
     }
 

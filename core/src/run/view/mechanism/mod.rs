@@ -25,7 +25,7 @@ use serde::Serialize;
 use crate::base::time::SimTime;
 use crate::run::simulation::Simulation;
 use crate::state::message::Message;
-use crate::state::model::{PortProtocol, Task, TaskState};
+use crate::state::model::{PortConfig, PortProtocol, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
 
@@ -146,14 +146,9 @@ impl Mechanism {
             .chain(self.changes_at_ns)
             .min();
 
-        let mut ports = task
-            .endpoint
-            .iter()
-            .flat_map(|endpoint| &endpoint.ports)
-            .filter(|it| it.protocol == PortProtocol::Tcp)
-            .peekable();
         // A task without published ports need not be a server, so it only counts as refusing if it
         // is going to listen later.
+        let mut ports = published_tcp_ports(task).peekable();
         let refuses = if ports.peek().is_some() {
             !ports.any(|port| cluster.accepts(task.id, port.target_port))
         } else {
@@ -163,4 +158,11 @@ impl Mechanism {
             self.refusing.push(task.id.0);
         }
     }
+}
+
+fn published_tcp_ports(task: &Task) -> impl Iterator<Item = &PortConfig> {
+    task.endpoint
+        .iter()
+        .flat_map(|endpoint| &endpoint.ports)
+        .filter(|port| port.protocol == PortProtocol::Tcp)
 }

@@ -323,6 +323,7 @@ impl<'s> SwarmCauseIndex<'s> {
             let start_causes = predecessor
                 .map_or_else(Vec::new, |predecessor| self.why_replaced(predecessor, life));
 
+            // A round of a restart loop is a failure that is followed by a task with the same spec.
             let is_retry = predecessor
                 .is_some_and(|it| it.task.spec_version == life.task.spec_version)
                 && start_causes.iter().any(Trigger::is_failure);

@@ -125,6 +125,27 @@ impl RunningScript {
             .unwrap_or(self.machine)
     }
 
+    /// Adds an innermost shell that is ready to run.
+    fn push_shell(&mut self, shell: RunningShell) {
+        self.shells.push(shell);
+        // A script without a result is taken to wait, so give it an empty one.
+        self.returned = Some(CommandOutput::default());
+    }
+
+    /// Whether the report has to show a failed call. A script can handle a refusal by the cluster,
+    /// as with `|| true`. A command that is invalid or not simulated is reported regardless.
+    fn must_report_failure(&self, call: &ParsedCall, outcome: &CommandOutput) -> bool {
+        match call {
+            _ if outcome.failure == Failure::NotSimulated => true,
+            ParsedCall::Refused(_) => true,
+            ParsedCall::Docker(..) if !outcome.error.is_empty() => self
+                .shells
+                .last()
+                .is_some_and(|shell| !shell.process.handles_failure()),
+            _ => false,
+        }
+    }
+
     /// Whether the output of the first `shell_count` shells reaches the terminal instead of a pipe
     /// or a file.
     fn reaches_terminal(&self, shell_count: usize) -> bool {
@@ -138,7 +159,7 @@ impl Stage {
     pub(super) fn run_line(&mut self, process: u32, machine: Machine, line: &Line) {
         let script = match script_of(line) {
             Ok(script) => script,
-            Err(refusal) => return self.end(process, &refusal),
+            Err(refusal) => return self.end_program(process, &refusal),
         };
         self.begin_script(process, machine, line.text(), script);
         self.resume_script(process);
@@ -179,7 +200,11 @@ impl Stage {
     }
 
     /// Ends the current program of a script, or the command itself if no script was started.
-    pub(in crate::run::simulation) fn end(&mut self, process: u32, outcome: &CommandOutput) {
+    pub(in crate::run::simulation) fn end_program(
+        &mut self,
+        process: u32,
+        outcome: &CommandOutput,
+    ) {
         // The next program must see what this one has done to containers.
         self.supervise();
         match self.scripts.get_mut(&process) {
@@ -212,7 +237,7 @@ impl Stage {
                 shell.process.interrupt(outcome.exit_code);
             }
         }
-        self.end(process, outcome);
+        self.end_program(process, outcome);
     }
 
     /// Whether the output of the current program is shown as it arrives.
@@ -249,7 +274,7 @@ impl Stage {
                 Err(_) => continue,
             }
 
-            // Without a result, the script waits until `end` resumes it.
+            // Without a result, the script waits until `end_program` resumes it.
             if let Some(script) = self.scripts.get_mut(&process)
                 && script.returned.is_none()
             {
@@ -354,13 +379,7 @@ impl Stage {
                 script.missing_files.extend(missing);
             }
 
-            // A script can handle a refusal by the cluster, as with `|| true`. A command that is
-            // invalid or not simulated is reported regardless.
-            let is_invalid =
-                outcome.failure == Failure::NotSimulated || matches!(call, ParsedCall::Refused(_));
-            let is_docker_error =
-                matches!(call, ParsedCall::Docker(..)) && !outcome.error.is_empty();
-            if is_invalid || (is_docker_error && !script.shells.last()?.process.handles_failure()) {
+            if script.must_report_failure(&call, &outcome) {
                 self.lines.note_program_failure(process, outcome.clone());
             }
         }
@@ -415,15 +434,7 @@ impl Stage {
             }
         }
 
-        // Other commands may have changed the machine's shell meanwhile, so it gets only what this
-        // script has changed.
-        let shell = client
-            .shell()
-            .with_changes(&script.began_with, ended.shell().clone());
-        if !client.shell().has_same_state(&shell) {
-            self.swarm.kernel.edit_count += 1;
-        }
-        client.keep_shell(shell);
+        self.keep_shell_changes(&script.began_with, ended.shell());
 
         let has_only_read = !script.has_written && exit_code == 0;
         if has_only_read
@@ -438,6 +449,17 @@ impl Stage {
 
         let outcome = script.printed.with_exit_code(exit_code);
         self.exit(process, &outcome, missing_files);
+    }
+
+    /// Applies to the machine's shell only what a script has changed in its copy, because other
+    /// commands may have changed that shell meanwhile.
+    fn keep_shell_changes(&mut self, before: &Shell, after: &Shell) {
+        let client = &mut self.swarm.kernel.client;
+        let shell = client.shell().with_changes(before, after.clone());
+        if !client.shell().has_same_state(&shell) {
+            self.swarm.kernel.edit_count += 1;
+        }
+        client.keep_shell(shell);
     }
 
     /// The last shell that ended in a container.
@@ -495,7 +517,7 @@ impl Stage {
             call @ ParsedCall::Refused(_) => self.call(process, machine, &text, &call),
             call => match engine {
                 Ok(engine) => self.call(process, engine, &text, &call),
-                Err(refusal) => self.end(process, &refusal),
+                Err(refusal) => self.end_program(process, &refusal),
             },
         }
 
@@ -537,7 +559,7 @@ impl Stage {
         {
             self.hang_up(process);
             let printed = self.finish_curl(process, None).unwrap_or_default();
-            self.end(process, &printed);
+            self.end_program(process, &printed);
         }
     }
 
@@ -581,14 +603,14 @@ impl Stage {
         };
         if started.is_detached {
             self.supervisor.detach(&self.swarm, site, started.process);
-            return self.end(process, &CommandOutput::default());
+            return self.end_program(process, &CommandOutput::default());
         }
 
         let Some(script) = self.scripts.get_mut(&process) else {
             return;
         };
         self.execs.insert(process, site);
-        script.shells.push(RunningShell {
+        script.push_shell(RunningShell {
             process: started.process,
             caller: None,
             container: Some(site),
@@ -598,8 +620,6 @@ impl Stage {
             printed: CommandOutput::default(),
         });
 
-        // Lets the new shell start immediately.
-        script.returned = Some(CommandOutput::default());
         if !script.is_busy {
             self.resume_script(process);
         }
@@ -646,7 +666,7 @@ impl Stage {
                     .hang_up(process)
                     .map(Terminal::into_shown)
                     .unwrap_or_default();
-                self.end(process, &shown.with_exit_code(KILLED));
+                self.end_program(process, &shown.with_exit_code(KILLED));
             }
         }
     }

@@ -1,11 +1,14 @@
 //! How a script goes on after `ssh`, `systemctl` and the other programs that act on machines.
 
+use std::sync::Arc;
+
 use super::{RunningShell, Stage, script_of};
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::daemon::Wait;
 use crate::run::scenario::{EngineControl, SshCall};
+use crate::run::simulation::machines::Machine;
 use crate::run::simulation::stage::machine_programs::{MachineReply, no_connection};
-use crate::shell::{self, Process};
+use crate::shell::{self, Line, Process};
 
 impl Stage {
     /// Continues a script that has called a program which acts on machines.
@@ -13,8 +16,8 @@ impl Stage {
         let Some(script) = self.scripts.get_mut(&process) else {
             return;
         };
-        script.has_written |= EngineControl::parse(&call.words)
-            .is_some_and(|control| control != Ok(EngineControl::Status));
+        // The cause log notes a step as a mere reading only if none of its programs may write.
+        script.has_written |= may_change_engine(call);
 
         match reply {
             MachineReply::Ended(output) => {
@@ -22,7 +25,7 @@ impl Stage {
                 if output.exit_code != 0 && is_invalid {
                     self.lines.note_program_failure(process, output.clone());
                 }
-                self.end(process, &output);
+                self.end_program(process, &output);
             }
             MachineReply::AwaitsEngine => {
                 script.awaited_engine = Some(script.machine);
@@ -30,31 +33,39 @@ impl Stage {
                 self.suspend_script(process, Wait::sleep(None));
             }
             MachineReply::Runs { .. } if script.shells.len() > SshCall::DEPTH_MAX => {
-                self.end(process, &no_connection("too many connections are open"));
+                self.end_program(process, &no_connection("too many connections are open"));
             }
-            // The script continues in a nested shell on the other machine, as with `ssh`.
             MachineReply::Runs {
                 machine,
                 line,
                 input,
-            } => {
-                let commands = match script_of(&line) {
-                    Ok(commands) => commands,
-                    Err(refusal) => return self.end(process, &refusal),
-                };
-                let client = &mut self.swarm.kernel.client;
-                client.stand_at(&self.machines.setup(machine).name);
-                let shell = Process::new(commands, client.shell().clone()).with_input(input);
-
-                let caller = std::mem::replace(&mut script.machine, machine);
-                script
-                    .shells
-                    .push(RunningShell::on_machine(shell, Some(caller)));
-                // Lets the new shell start immediately.
-                script.returned = Some(CommandOutput::default());
-                self.open_swarm_directory(machine, line.text());
-            }
+            } => self.enter_machine(process, machine, &line, input),
         }
+    }
+
+    /// Continues a script in a nested shell that runs `line` on a machine, as with `ssh`.
+    fn enter_machine(
+        &mut self,
+        process: u32,
+        machine: Machine,
+        line: &Line,
+        input: Option<Arc<str>>,
+    ) {
+        let commands = match script_of(line) {
+            Ok(commands) => commands,
+            Err(refusal) => return self.end_program(process, &refusal),
+        };
+        let Some(script) = self.scripts.get_mut(&process) else {
+            return;
+        };
+
+        let client = &mut self.swarm.kernel.client;
+        client.stand_at(&self.machines.setup(machine).name);
+        let shell = Process::new(commands, client.shell().clone()).with_input(input);
+
+        let caller = std::mem::replace(&mut script.machine, machine);
+        script.push_shell(RunningShell::on_machine(shell, Some(caller)));
+        self.open_swarm_directory(machine, line.text());
     }
 
     /// Lets `systemctl start` and `reboot` return where the engine now runs.
@@ -67,7 +78,15 @@ impl Stage {
             .collect();
         for process in ready {
             self.hang_up(process);
-            self.end(process, &CommandOutput::default());
+            self.end_program(process, &CommandOutput::default());
         }
+    }
+}
+
+/// Whether a call is `reboot`, or a `systemctl` that is not known to only ask for the status.
+fn may_change_engine(call: &shell::Call) -> bool {
+    match EngineControl::parse(&call.words) {
+        None | Some(Ok(EngineControl::Status)) => false,
+        Some(Ok(_) | Err(_)) => true,
     }
 }
