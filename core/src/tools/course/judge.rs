@@ -304,15 +304,13 @@ impl<'e> LessonGrader<'e> {
     /// seen.
     fn grading_runs(&self, work: &LearnerWork) -> Vec<GradingRun> {
         let scenario = self.exercise.source();
-        let teaching = &scenario.teaching;
-        let begins = self.begins();
         let mut counted = work.typed.clone();
 
         if self.rules == Rules::First {
             // Drop commands from before the start of the lesson, unless the seed was changed. In
             // earlier releases, the `seed` command restarted at 0s instead of at the start of the
             // lesson.
-            counted.retain(|step| step.at >= begins || work.seed != scenario.seed);
+            counted.retain(|step| step.at >= self.begins() || work.seed != scenario.seed);
             return vec![GradingRun::new(scenario.steps.clone(), &counted, None)];
         }
 
@@ -328,16 +326,26 @@ impl<'e> LessonGrader<'e> {
             ));
         }
 
-        // Add a run for each other node that the lesson may fail.
-        if let Some(struck) = teaching.failing_node(&scenario.steps, begins) {
-            for other in teaching.any_of.iter().filter(|it| *it != struck) {
-                let mut steps = scenario.steps.clone();
-                for step in steps.iter_mut().filter(|step| step.at >= begins) {
-                    step.action = step.action.with_node(struck, other);
-                }
-                let difference = GradingRunDifference::OtherNodeFails(other.clone());
-                runs.push(GradingRun::new(steps, &counted, Some(difference)));
+        runs.extend(self.runs_with_other_failing_nodes(&counted));
+        runs
+    }
+
+    /// Returns a run with the `typed` steps for each other node that the lesson may fail.
+    fn runs_with_other_failing_nodes(&self, typed: &[Step]) -> Vec<GradingRun> {
+        let scenario = self.exercise.source();
+        let begins = self.begins();
+        let Some(struck) = scenario.teaching.failing_node(&scenario.steps, begins) else {
+            return Vec::new();
+        };
+
+        let mut runs = Vec::new();
+        for other in scenario.teaching.any_of.iter().filter(|it| *it != struck) {
+            let mut steps = scenario.steps.clone();
+            for step in steps.iter_mut().filter(|step| step.at >= begins) {
+                step.action = step.action.with_node(struck, other);
             }
+            let difference = GradingRunDifference::OtherNodeFails(other.clone());
+            runs.push(GradingRun::new(steps, typed, Some(difference)));
         }
         runs
     }
@@ -416,6 +424,16 @@ impl<'e> LessonGrader<'e> {
         }
     }
 
+    /// Runs to the end of the lesson. The current rules also wait for a change in progress.
+    fn finish_run(&self, run: &mut Simulation, work: &LearnerWork) {
+        let end = self.end(work);
+        if self.rules == Rules::Current {
+            await_change(run, work.now, end);
+        }
+        run.run_until(end.max(run.moment().time));
+        run.finish();
+    }
+
     /// Runs the lesson to its end with `steps`, and calls `observe` with the finished run.
     fn play(
         &self,
@@ -449,12 +467,7 @@ impl<'e> LessonGrader<'e> {
             .map(|goal| only_limits_failures(&goal.claim) && !run.holds(&goal.claim))
             .collect();
 
-        let end = self.end(work);
-        if self.rules == Rules::Current {
-            await_change(&mut run, work.now, end);
-        }
-        run.run_until(end.max(run.moment().time));
-        run.finish();
+        self.finish_run(&mut run, work);
         observe(&run);
         if let Some((at, why)) = run.over_budget() {
             return Err(format!("at {at}, {why}"));

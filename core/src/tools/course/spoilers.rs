@@ -15,6 +15,8 @@ use crate::state::registry::familiar;
 const SERVICE_COUNT_MAX: usize = 3;
 /// The port that a broken health check asks.
 const WRONG_PORT: u32 = 9999;
+/// The name under which a lesson knows the swarm, which has none of its own.
+const SWARM_NAME: &str = "";
 
 /// Returns harmful commands for a session that has solved a lesson and waited for its end, each
 /// with the kind of wrong answer that it makes.
@@ -57,24 +59,35 @@ pub(super) fn harmful_commands(
         }
     }
 
-    if is_fixed(lesson, LessonObjectKind::Swarm, "", EXISTS) {
+    if is_fixed(lesson, LessonObjectKind::Swarm, SWARM_NAME, EXISTS) {
         let line = "docker swarm leave --force && docker swarm init";
         add(AnswerKind::NewSwarm, manager, line);
     }
 
-    // Overwrite each stack file that the solution deploys.
-    let solution = lesson
+    // Grading reads the files on the lesson's first manager, which need not be `manager`.
+    for line in stack_file_overwrites(lesson, solved) {
+        add(AnswerKind::OtherFile, lesson.first_manager(), &line);
+    }
+    commands
+}
+
+/// Returns a command for each stack file that the solution deploys, which overwrites that file.
+fn stack_file_overwrites(scenario: &ParsedScenario, solved: &Console) -> Vec<String> {
+    let solution = scenario
         .lesson
         .iter()
         .flat_map(|lesson| super::commands(&lesson.solution));
+
+    let mut overwrites = Vec::new();
     for line in solution.filter(|it| it.starts_with("docker stack deploy")) {
         if let Some(file) = solved.files_of(&line).first() {
             let file = quoted(file);
-            let overwrite = format!("echo 'services: {{other: {{image: nginx}}}}' > {file}");
-            add(AnswerKind::OtherFile, lesson.first_manager(), &overwrite);
+            overwrites.push(format!(
+                "echo 'services: {{other: {{image: nginx}}}}' > {file}"
+            ));
         }
     }
-    commands
+    overwrites
 }
 
 /// Returns `docker service update` commands that each break `service`, or change something that the

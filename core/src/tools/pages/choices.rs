@@ -214,19 +214,8 @@ impl<'c> ChoiceFinder<'c> {
         may_move: bool,
     ) -> Vec<PlaceholderChoice> {
         let kind = piece.placeholder.unwrap_or(PlaceholderKind::Other);
-
-        // These placeholders need no look at the cluster.
-        match (kind, &piece.target) {
-            (PlaceholderKind::Port, Some(PlaceholderTarget::Leader)) => {
-                return vec![PlaceholderChoice::new(MANAGER_PORT, "")];
-            }
-            (PlaceholderKind::Other, Some(PlaceholderTarget::Named(name)))
-                if piece.text.starts_with('<') =>
-            {
-                return vec![PlaceholderChoice::new(name, "")];
-            }
-            (PlaceholderKind::Other, _) => return Vec::from_iter(invented_name(&piece.text)),
-            _ => {}
+        if let Some(choices) = values_without_lookup(piece, kind) {
+            return choices;
         }
 
         let console = self.console;
@@ -249,13 +238,8 @@ impl<'c> ChoiceFinder<'c> {
             // A name can match several tasks of a slot. Keep the newest, which is listed first.
             choices.truncate(1);
         }
-
-        // The `about` of a node is its ID. If the text is as long as that, offer the ID as the
-        // value, because a `node.id` constraint takes no hostname.
-        for choice in &mut choices {
-            if kind == PlaceholderKind::Node && piece.text.len() == choice.about.len() {
-                std::mem::swap(&mut choice.value, &mut choice.about);
-            }
+        if kind == PlaceholderKind::Node {
+            offer_node_ids(&piece.text, &mut choices);
         }
         choices
     }
@@ -431,6 +415,35 @@ impl<'c> ChoiceFinder<'c> {
             .chain(&others)
             .map(|node| PlaceholderChoice::new(node.hostname(), &kernel.ids.text(node.id)))
             .collect()
+    }
+}
+
+/// Returns the values of a placeholder that needs no look at the cluster, and `None` for any other.
+fn values_without_lookup(
+    piece: &CommandPiece,
+    kind: PlaceholderKind,
+) -> Option<Vec<PlaceholderChoice>> {
+    match (kind, &piece.target) {
+        (PlaceholderKind::Port, Some(PlaceholderTarget::Leader)) => {
+            Some(vec![PlaceholderChoice::new(MANAGER_PORT, "")])
+        }
+        (PlaceholderKind::Other, Some(PlaceholderTarget::Named(name)))
+            if piece.text.starts_with('<') =>
+        {
+            Some(vec![PlaceholderChoice::new(name, "")])
+        }
+        (PlaceholderKind::Other, _) => Some(Vec::from_iter(invented_name(&piece.text))),
+        _ => None,
+    }
+}
+
+/// Makes the ID of each node its value if the `written` text is as long as that, because a
+/// `node.id` constraint takes no hostname. The ID comes from `about`, which gets the hostname.
+fn offer_node_ids(written: &str, nodes: &mut [PlaceholderChoice]) {
+    for node in nodes {
+        if written.len() == node.about.len() {
+            std::mem::swap(&mut node.value, &mut node.about);
+        }
     }
 }
 

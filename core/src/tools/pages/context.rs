@@ -243,15 +243,7 @@ impl<'p> ContextReader<'p> {
                 self.note_stated_place(entry, &placement, &machines, &mut context);
             }
 
-            // Track the files, members and names that the command leaves behind.
-            let succeeds = !block.fails && context.error.is_none();
-            if succeeds && context.shell != Some(PageShell::Container) {
-                self.files.follow(entry, &mut context);
-            }
-            if succeeds && entry.call.is_swarm("join") {
-                self.follow_join(entry, &draft.prose, &placement, &mut machines);
-            }
-            self.note_names(entry);
+            self.follow_command(draft, entry, &placement, &mut machines, &mut context);
 
             // Find the placeholders, and add the command. One that is meant to fail stays literal.
             let has_wrong_token = context
@@ -276,18 +268,41 @@ impl<'p> ContextReader<'p> {
 
             self.learn_from(entry);
             if entry.call.creates_swarm() && !block.fails {
-                // All other machines have yet to join the new swarm. By default the first founds
-                // it.
-                let founder = placement.marked.or(machines.inferred).unwrap_or(0);
-                self.outside = (0..self.machines.len())
-                    .filter(|&machine| machine != founder)
-                    .collect();
+                self.follow_new_swarm(placement.marked.or(machines.inferred));
             }
             placement.is_logged_in |= entry.call.changes_machine();
         }
 
         self.files.add_block(&block);
         Ok(with_guesses(block))
+    }
+
+    /// Tracks the files, members and names that a command leaves behind. Also adds the files that
+    /// it reads to `context`, and chooses the `machines` of a join.
+    fn follow_command(
+        &mut self,
+        draft: &DraftBlock,
+        entry: &'p TranscriptEntry,
+        placement: &BlockPlacement,
+        machines: &mut CommandMachines,
+        context: &mut CommandContext,
+    ) {
+        let succeeds = !draft.marks.block.fails && context.error.is_none();
+        if succeeds && context.shell != Some(PageShell::Container) {
+            self.files.follow(entry, context);
+        }
+        if succeeds && entry.call.is_swarm("join") {
+            self.follow_join(entry, &draft.prose, placement, machines);
+        }
+        self.note_names(entry);
+    }
+
+    /// Notes that all machines but the `founder`, by default the first, have yet to join.
+    fn follow_new_swarm(&mut self, founder: Option<usize>) {
+        let founder = founder.unwrap_or(0);
+        self.outside = (0..self.machines.len())
+            .filter(|&machine| machine != founder)
+            .collect();
     }
 
     fn find_machine(&self, name: &str) -> Option<usize> {
@@ -323,6 +338,7 @@ impl<'p> ContextReader<'p> {
     ) -> CommandMachines {
         let entry = &draft.entries[index];
         let in_prompt_or_comment = places::machine_of_command(entry, self.machines);
+        // A comment that names any machine overrides what the prose has stated.
         if !entry.comment.is_empty() {
             let stated = places::stated_machines(&entry.comment, self.machines);
             if !stated.is_empty() || in_prompt_or_comment.is_some() {
@@ -331,6 +347,8 @@ impl<'p> ContextReader<'p> {
         }
         self.follow_place(entry, in_prompt_or_comment, &mut placement.place);
 
+        // The node that the page removes next comes first, then the prompt or the comment. The text
+        // before the block places only its first command.
         let inferred = if !placement.is_logged_in
             && let Some(leaver) = self.leaver(entry, draft)
         {
@@ -445,6 +463,7 @@ impl<'p> ContextReader<'p> {
                 .explicit
                 .or(node)
                 .is_some_and(|machine| self.machines[machine].is_manager);
+            // The command's token decides the role. If it does not tell, the machine's role does.
             finder.joins_as_manager = self
                 .tokens
                 .joins_as_manager(entry)
@@ -654,10 +673,9 @@ impl<'p> ContextReader<'p> {
     /// command once, so the last join for a role stands for all machines of that role that are
     /// still outside of the swarm.
     fn joiners(&self, entry: &TranscriptEntry, prose: &str) -> Vec<Option<usize>> {
-        let adds_manager =
-            |join: &TranscriptEntry| self.tokens.joins_as_manager(join) == Some(true);
-        let is_manager = adds_manager(entry);
+        let is_manager = self.adds_manager(entry);
 
+        // The comment comes first, then the prose, then the role, and then any one machine.
         let mut joiners = self.outside_and_named_in(&entry.comment);
         if joiners.is_empty() {
             joiners = self.outside_and_named_in(prose);
@@ -670,6 +688,16 @@ impl<'p> ContextReader<'p> {
             return vec![self.outside.first().copied()];
         }
 
+        let count = self.joiner_count_max(is_manager);
+        joiners.into_iter().take(count).map(Some).collect()
+    }
+
+    fn adds_manager(&self, join: &TranscriptEntry) -> bool {
+        self.tokens.joins_as_manager(join) == Some(true)
+    }
+
+    /// Returns for how many machines the current join, of a manager or a worker, may stand.
+    fn joiner_count_max(&self, is_manager: bool) -> usize {
         let later_joins: Vec<_> = self
             .later
             .iter()
@@ -678,14 +706,13 @@ impl<'p> ContextReader<'p> {
             .collect();
         let is_last_for_role = later_joins
             .iter()
-            .all(|join| adds_manager(join) != is_manager);
-        let count = if is_last_for_role {
-            // Leave a machine for each later join.
-            self.outside.len().saturating_sub(later_joins.len()).max(1)
-        } else {
-            1
-        };
-        joiners.into_iter().take(count).map(Some).collect()
+            .all(|join| self.adds_manager(join) != is_manager);
+        if !is_last_for_role {
+            return 1;
+        }
+
+        // Leave a machine for each later join.
+        self.outside.len().saturating_sub(later_joins.len()).max(1)
     }
 
     fn outside_and_named_in(&self, text: &str) -> Vec<usize> {

@@ -164,14 +164,8 @@ impl<'p> PagePlayer<'p> {
 
         let mut runs = Vec::new();
         for (index, block) in page.blocks.iter().enumerate() {
-            let home = self.console.machine().to_owned();
             self.block_index = index;
-            let result = self.run_block(block);
-            self.note_failure(result);
-            if self.run.has_moved {
-                self.console.type_line(&format!("on {}", quoted(&home)));
-            }
-
+            self.run_block_and_return(block);
             if !self.is_over_budget() {
                 let is_last = index + 1 == page.blocks.len();
                 let result = self.pause(block, is_last);
@@ -189,6 +183,17 @@ impl<'p> PagePlayer<'p> {
         self.run.failure = Some(BlockFailure::NotReached);
         runs.resize(page.blocks.len(), self.run);
         runs
+    }
+
+    /// Runs a block and notes its failure. If the player has moved the console for the block, takes
+    /// it back to the machine at which it was.
+    fn run_block_and_return(&mut self, block: &PageBlock) {
+        let home = self.console.machine().to_owned();
+        let result = self.run_block(block);
+        self.note_failure(result);
+        if self.run.has_moved {
+            self.console.type_line(&format!("on {}", quoted(&home)));
+        }
     }
 
     const fn is_over_budget(&self) -> bool {
@@ -265,7 +270,12 @@ impl<'p> PagePlayer<'p> {
                 original.extended_file.as_ref().unwrap_or(&original.text),
             );
         }
+        self.run_commands(original)
+    }
 
+    /// Runs the commands of a block. An error ends the block at once. A command with the wrong
+    /// outcome is only noted, and the next ones still run.
+    fn run_commands(&mut self, original: &PageBlock) -> Result<(), BlockFailure> {
         // This copy collects the values that are chosen on the way.
         let mut block = original.clone();
         let mut has_failed = false;
@@ -275,7 +285,9 @@ impl<'p> PagePlayer<'p> {
             let result = self.run_command(&mut block, index);
             let was_typed = self.typed_line.is_some();
             self.record_reached_command(original);
-            result?;
+            if let Some(failure) = result? {
+                self.note_failure(Err(failure));
+            }
 
             // In a block marked `fails`, following a log counts as the failure, because version 0.3
             // required that setting if the log was quiet.
@@ -307,56 +319,80 @@ impl<'p> PagePlayer<'p> {
         });
     }
 
-    /// Runs the command at `index`. An error ends the block.
-    fn run_command(&mut self, block: &mut PageBlock, index: usize) -> Result<(), BlockFailure> {
+    /// Runs the command at `index`. Returns its failure, if the page neither expects nor excuses
+    /// it. An error means that the block cannot go on.
+    fn run_command(
+        &mut self,
+        block: &mut PageBlock,
+        index: usize,
+    ) -> Result<Option<BlockFailure>, BlockFailure> {
         let context = block.contexts[index].clone();
-        let may_repair = !block.fails && !block.is_exact && context.error.is_none();
         self.wait(context.delay_ns)?;
-        if context.needs_nodes && may_repair {
-            // No line is planned yet, so there is none that these repairs could replace.
-            self.offer(PageRepair::joins(self.console), &mut String::new())?;
+        if context.needs_nodes && may_repair(block, &context) {
+            self.offer(PageRepair::joins(self.console))?;
         }
 
+        // A page is not at fault if it cannot log in to its author's machines, list them or show
+        // their addresses.
         let written = block.written(index);
         let call = WrittenCall::parse(&written);
+        let is_excusable = call.is_about_machines();
+
         let mut step = match self.wait_and_fill(block, index) {
-            Err(BlockFailure::Unfilled(_)) if call.is_about_machines() => {
+            Err(BlockFailure::Unfilled(_)) if is_excusable => {
                 self.excuse_unfilled(&call, written);
-                return Ok(());
+                return Ok(None);
             }
             step => step?,
         };
         self.go_to(&step, block)?;
         self.warn(&step.warnings);
         if context.is_added {
-            return self.type_added(step.line);
+            // The line comes from a mark, so the page prints nothing to compare it with.
+            self.type_added(step.line)?;
+            return Ok(None);
         }
 
-        // A file counts as missing only after those of the page and the caller have been written.
-        if may_repair {
-            self.offer_swarm_repairs(&mut step)?;
-        }
-        self.provide_files(&step, block)?;
-        if may_repair {
-            self.offer_missing_files(&mut step)?;
-        }
-
+        self.provide_prerequisites(&mut step, block, &context)?;
         self.typed_line = Some(step.line.clone());
         self.type_line(&step.line)?;
         self.warn(&block.compare(index, self.console, self.last_output()));
 
-        let is_excused = call.is_about_machines() && self.console.has_failed();
-        if !is_excused {
-            let result = self.check_outcome(step.line, block, &context);
-            self.note_failure(result);
-        } else if !call.logs_in() && !block.fails {
-            self.run.excused.push(step.line);
+        if is_excusable && self.console.has_failed() {
+            self.excuse_failed(&call, step.line, block);
+            return Ok(None);
         }
-        Ok(())
+        Ok(self.check_outcome(step.line, block, &context).err())
     }
 
-    /// Notes that a command which is only about machines is skipped, because a placeholder has no
-    /// value.
+    /// Writes the files that a step reads, and offers repairs for what it still lacks. A repair may
+    /// replace the step's line.
+    fn provide_prerequisites(
+        &mut self,
+        step: &mut PageStep,
+        block: &PageBlock,
+        context: &CommandContext,
+    ) -> Result<(), BlockFailure> {
+        if !may_repair(block, context) {
+            return self.provide_files(step, block);
+        }
+
+        self.offer_swarm_repairs(step)?;
+        // A file counts as missing only after those of the page and the caller have been written.
+        self.provide_files(step, block)?;
+        self.offer_missing_files(step)
+    }
+
+    /// Lists a failed command as excused, unless its block is meant to fail. A failed login gets a
+    /// warning from [`PageBlock::compare`] instead.
+    fn excuse_failed(&mut self, call: &WrittenCall, line: String, block: &PageBlock) {
+        if !call.logs_in() && !block.fails {
+            self.run.excused.push(line);
+        }
+    }
+
+    /// Lists a command as excused that is skipped because a placeholder has no value. A login gets
+    /// a warning instead, because later commands then run on another machine than the page says.
     fn excuse_unfilled(&mut self, call: &WrittenCall, written: String) {
         if call.logs_in() {
             let warning = page::not_logged_in(first_line(&written), self.console.machine());
@@ -372,7 +408,9 @@ impl<'p> PagePlayer<'p> {
         for _ in 0..2 {
             let mut repairs = PageRepair::of_line(self.console, step.machine(), &step.line);
             repairs.retain(|repair| repair.file.is_none());
-            self.offer(repairs, &mut step.line)?;
+            if let Some(replacement) = self.offer(repairs)? {
+                step.line = replacement;
+            }
         }
         Ok(())
     }
@@ -380,7 +418,10 @@ impl<'p> PagePlayer<'p> {
     fn offer_missing_files(&mut self, step: &mut PageStep) -> Result<(), BlockFailure> {
         let mut repairs = PageRepair::of_line(self.console, step.machine(), &step.line);
         repairs.retain(|repair| repair.file.is_some());
-        self.offer(repairs, &mut step.line)
+        if let Some(replacement) = self.offer(repairs)? {
+            step.line = replacement;
+        }
+        Ok(())
     }
 
     fn last_output(&self) -> &str {
@@ -570,9 +611,10 @@ impl<'p> PagePlayer<'p> {
         self.write(&file.name, &file.text)
     }
 
-    /// Records the steps that the page leaves out, and runs those that the policy takes. That may
-    /// replace `line`.
-    fn offer(&mut self, repairs: Vec<PageRepair>, line: &mut String) -> Result<(), BlockFailure> {
+    /// Records the steps that the page leaves out, and runs those that the policy takes. Returns
+    /// the line to type instead of the page's, if one of those has a replacement.
+    fn offer(&mut self, repairs: Vec<PageRepair>) -> Result<Option<String>, BlockFailure> {
+        let mut replacement = None;
         for repair in repairs {
             if !self.run.repairs.contains(&repair) {
                 self.run.repairs.push(repair.clone());
@@ -591,11 +633,9 @@ impl<'p> PagePlayer<'p> {
             for line in repair.lines {
                 self.type_added(line)?;
             }
-            if let Some(replacement) = repair.replacement {
-                *line = replacement;
-            }
+            replacement = repair.replacement.or(replacement);
         }
-        Ok(())
+        Ok(replacement)
     }
 
     /// Types a line that the page does not show. The block ends if that fails.
@@ -650,6 +690,12 @@ impl<'p> PagePlayer<'p> {
             None => self.pay(expense),
         }
     }
+}
+
+/// Returns whether a command gets repairs. It gets none if it is meant to fail, or if its block is
+/// exact, and so runs only as its marks say.
+const fn may_repair(block: &PageBlock, context: &CommandContext) -> bool {
+    !block.fails && !block.is_exact && context.error.is_none()
 }
 
 /// Returns the given and the filled values of the command at `index`, by their keys in a mark.

@@ -92,16 +92,28 @@ impl PageBlock {
         console: &Console,
         expense: &mut Expense,
     ) -> PageStep {
-        let simulation = console.simulation();
         let immediate = self.immediate_step(index, console, expense);
-        if simulation.is_settled()
+        // Waiting changes nothing in a settled cluster, and is needless if the reader has values to
+        // choose from already.
+        if console.simulation().is_settled()
             || !immediate.choices.is_empty()
             || !self.may_wait(index, &immediate)
         {
             return immediate;
         }
+        self.step_after_best_wait(index, console, expense)
+            .unwrap_or(immediate)
+    }
 
-        // Take the shortest wait that gives the printed output, or else the shortest that works.
+    /// Tries the command at `index` after each of [`WAIT_SECONDS`], in copies of the console.
+    /// Returns the first step that gives the printed output, or else the first that works.
+    fn step_after_best_wait(
+        &self,
+        index: usize,
+        console: &Console,
+        expense: &mut Expense,
+    ) -> Option<PageStep> {
+        let simulation = console.simulation();
         let spent_before = simulation.swarm().kernel.meter.spent();
         let mut first_working = None;
         for wait_seconds in WAIT_SECONDS {
@@ -118,12 +130,13 @@ impl PageBlock {
             };
             let trial = self.try_step(index, &step, &mut copy);
 
+            // Pay for the work in the copy, and for copying the records.
             let meter = &copy.simulation().swarm().kernel.meter;
             let work = meter.work_bytes_since(spent_before);
             expense.add(Expense::work(work + simulation.record_count() as u64));
 
             match trial {
-                StepTrial::AsPrinted => return step,
+                StepTrial::AsPrinted => return Some(step),
                 StepTrial::OtherOutput => first_working = first_working.or(Some(step)),
                 StepTrial::Fails => {}
             }
@@ -131,7 +144,7 @@ impl PageBlock {
                 break;
             }
         }
-        first_working.unwrap_or(immediate)
+        first_working
     }
 
     /// Tries a step in `copy`. If the reader has yet to fill a placeholder, it is enough that there
@@ -224,20 +237,14 @@ impl PageBlock {
     fn immediate_step(&self, index: usize, console: &Console, expense: &mut Expense) -> PageStep {
         let context = self.contexts.get(index).cloned().unwrap_or_default();
         let call = WrittenCall::parse(&self.written(index));
-        let is_placed = self.is_placed();
         let mut step = PageStep {
             home: console.machine().to_owned(),
             node: self.stated_machine(index, &context, console),
             ..PageStep::default()
         };
 
-        // Move to a machine on which the command can work, unless the page has fixed the machine or
-        // expects a failure.
-        let may_move = !is_placed
-            && !self.is_exact
-            && !self.fails
-            && !context.is_logged_in
-            && call.remote.is_none();
+        // An error that the page prints may be due to the machine, so such a command stays there.
+        let may_move = self.may_move(&call, &context);
         if may_move
             && context.error.is_none()
             && let Some(machine) = suitable_machine(console, &call, &context, step.machine())
@@ -249,23 +256,38 @@ impl PageBlock {
         step.fill_line(self, index, &mut finder, may_move);
         expense.add(finder.expense);
 
-        if !is_placed {
+        if !self.is_placed() {
             step.warn_of_place(console, &call, &context);
         }
         step.warn_of_joins(console, &context);
 
-        // Compare the shell that the page shows with whether the console is inside a container.
-        match (context.shell, console.is_inside()) {
-            (Some(PageShell::Container), false) => step.lacks_container = true,
-            (Some(PageShell::Machine), true) => step.leaves_container = !self.fails || is_placed,
-            (Some(PageShell::Second), true) => {
+        self.reach_shell(&mut step, context.shell, console);
+        step.add_missing_files(console, context);
+        step
+    }
+
+    /// Returns whether a command may move to a machine on which it can work. It may not if a mark,
+    /// a login or the command itself has fixed the machine, or if the block is meant to fail.
+    fn may_move(&self, call: &WrittenCall, context: &CommandContext) -> bool {
+        let has_fixed_machine =
+            self.is_placed() || self.is_exact || context.is_logged_in || call.remote.is_some();
+        !has_fixed_machine && !self.fails
+    }
+
+    /// Notes in `step` how to get from the console's current shell to the one that the page shows.
+    fn reach_shell(&self, step: &mut PageStep, shell: Option<PageShell>, console: &Console) {
+        let is_in_container = console.is_inside();
+        match shell {
+            Some(PageShell::Container) if !is_in_container => step.lacks_container = true,
+            Some(PageShell::Machine) if is_in_container => {
+                step.leaves_container = !self.fails || self.is_placed();
+            }
+            Some(PageShell::Second) if is_in_container => {
+                // `@` runs one line on the machine, and leaves the container's shell open.
                 step.line = format!("@{} {}", quoted(step.machine()), step.line);
             }
             _ => {}
         }
-
-        step.add_missing_files(console, context);
-        step
     }
 }
 
@@ -411,6 +433,7 @@ impl PageStep {
 
     /// Sets `line` to the command at `index` with its placeholders filled, up to the first one for
     /// which the reader has to choose. With `may_move`, a container can be on another machine.
+    /// Also records the values in `filled`, `remembered` and `kept`.
     fn fill_line(
         &mut self,
         block: &PageBlock,
@@ -423,20 +446,24 @@ impl PageStep {
         };
 
         for (position, piece) in pieces.iter().enumerate() {
-            // `None` keeps the text of the piece as it is written.
-            let value = match block.value(index, &piece.text) {
-                _ if piece.placeholder.is_none() => None,
-                Some(value) => {
-                    if !block.is_exact && piece.placeholder == Some(PlaceholderKind::Container) {
-                        self.move_to_given_container(piece, value, finder, may_move);
-                    }
-                    Some(value.clone())
+            // A given value comes first, then for a part of a name its earlier value, and then what
+            // the cluster has. `None` keeps the text of the piece as it is written.
+            let value = if piece.placeholder.is_none() {
+                None
+            } else if let Some(given) = block.value(index, &piece.text) {
+                if !block.is_exact && piece.placeholder == Some(PlaceholderKind::Container) {
+                    self.move_to_given_container(piece, given, finder, may_move);
                 }
-                None if !block.is_exact && is_inside_word(pieces, position) => self
-                    .fill_as_before(block, piece)
-                    .or_else(|| self.fill(block, piece, finder, may_move)),
-                None => self.fill(block, piece, finder, may_move),
+                Some(given.clone())
+            } else if !block.is_exact
+                && is_inside_word(pieces, position)
+                && let Some(earlier) = self.fill_as_before(block, piece)
+            {
+                Some(earlier)
+            } else {
+                self.fill(block, piece, finder, may_move)
             };
+
             if piece.target.is_none()
                 && let Some(value) = &value
             {
@@ -467,6 +494,7 @@ impl PageStep {
 
     /// Looks up the value of a placeholder in the cluster. Returns `None` if the text stays as
     /// written, or if the reader has to choose, in which case `open` and `choices` are set.
+    /// Records a value in `filled`, and moves the step to the machine of a container.
     fn fill(
         &mut self,
         block: &PageBlock,
@@ -474,6 +502,7 @@ impl PageStep {
         finder: &mut ChoiceFinder<'_>,
         may_move: bool,
     ) -> Option<String> {
+        // An ID or a name from the author's cluster stays if it is valid here too.
         let is_bracketed = piece.text.starts_with(['<', '[', '{']);
         if !is_bracketed && !block.is_exact && finder.exists(piece, self.machine()) {
             return None;

@@ -8,6 +8,8 @@ use crate::run::console::Console;
 /// The maximum number of times that a page is played to find the block before which machines have
 /// to join.
 const TRIAL_COUNT_MAX: usize = 6;
+/// A block index that no page reaches, so that no machine joins from it on.
+const NO_BLOCK: usize = usize::MAX;
 
 fn is_join(repair: &PageRepair) -> bool {
     repair.kind == PageRepairKind::Join
@@ -76,7 +78,7 @@ impl MarkdownPage {
             let policy = RepairPolicy::Taken { joins_from };
             PagePlayer::new(&mut start.clone(), load_files, policy).play(self)
         };
-        let without_joins = play(usize::MAX);
+        let without_joins = play(NO_BLOCK);
         let with_joins = without_joins.iter().any(has_joins).then(|| play(0));
         let mut search = JoinSearch {
             play: &mut play,

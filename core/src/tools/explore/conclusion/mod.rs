@@ -25,7 +25,7 @@ use serde::Serialize;
 use self::failures::document::document;
 use self::failures::findings::{Findings, ZONE_BOUND};
 pub use self::listed::ListedSearch;
-use self::odds::note_slow_nodes;
+use self::odds::measure_slow_node_odds;
 use self::operations::findings::SequenceFindings;
 use self::report::Extent;
 use crate::run::report::document::Document;
@@ -205,7 +205,7 @@ impl PlayedSearch for Check {
     fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
         findings.measure_odds(request.extent());
         let mut runner = CaseRunner::new(&findings.check, CheckPlayer::default(), None);
-        note_slow_nodes(&mut findings.verdict, &findings.origins, &mut runner);
+        measure_slow_node_odds(&mut findings.verdict, &findings.origins, &mut runner);
 
         findings.note_counterexamples();
         if shows_causes(&findings.verdict, request.extent()) {
@@ -261,7 +261,7 @@ impl PlayedSearch for SequenceBatch {
         request: &impl ReportRequest,
     ) {
         self.complete_shown(findings, results, request.extent());
-        note_slow_nodes(
+        measure_slow_node_odds(
             &mut findings.verdict,
             &findings.origins,
             &mut self.runner(results),

@@ -49,8 +49,9 @@ impl OddsMeter {
     }
 }
 
-/// Measures the odds of the findings that need a healthy node to be marked down.
-pub(crate) fn note_slow_nodes(
+/// Measures the odds of the findings that need a healthy node to be marked down, and writes them to
+/// the reviews of those findings in `verdict`.
+pub(crate) fn measure_slow_node_odds(
     verdict: &mut Verdict,
     origins: &[FindingOrigin],
     runner: &mut dyn RecipeRunner,

@@ -243,6 +243,28 @@ pub(crate) fn play_trial<S: ListedSearch>(
     Ok(search.evaluate(&results, Extent::BRIEF))
 }
 
+/// Returns a copy of `counterexample` in which the steps from `first_step` on, and the end, come
+/// `delay_ns` later. What has always to hold is checked only from `resumes_at` on.
+fn postpone(
+    counterexample: &ParsedScenario,
+    first_step: usize,
+    delay_ns: u64,
+    resumes_at: SimTime,
+) -> ParsedScenario {
+    counterexample.edited(|scenario| {
+        for step in &mut scenario.steps[first_step..] {
+            step.at = step.at + delay_ns;
+        }
+        for expectation in &mut scenario.expectations {
+            if let When::Always { from, to } = &mut expectation.when {
+                *from = resumes_at.max(*from);
+                *to = to.map(|to| to + delay_ns);
+            }
+        }
+        scenario.until = scenario.until.map(|until| until + delay_ns);
+    })
+}
+
 /// The scenario of a search, with its cluster after all steps have run and the swarm has settled.
 struct SearchedCluster<'s> {
     scenario: &'s ParsedScenario,
@@ -321,19 +343,7 @@ impl<'s> SearchedCluster<'s> {
         let command_at = next_second(&self.settled);
         let resumes_at = (command_at + PATIENCE_NS).max(counterexample.steps[first_added].at);
         let delay_ns = resumes_at.since(counterexample.steps[first_added].at) + SECOND;
-        let mut postponed = counterexample.edited(|scenario| {
-            for step in &mut scenario.steps[first_added..] {
-                step.at = step.at + delay_ns;
-            }
-            for expectation in &mut scenario.expectations {
-                if let When::Always { from, to } = &mut expectation.when {
-                    *from = resumes_at.max(*from);
-                    *to = to.map(|to| to + delay_ns);
-                }
-            }
-            scenario.until = scenario.until.map(|until| until + delay_ns);
-        });
-
+        let mut postponed = postpone(counterexample, first_added, delay_ns, resumes_at);
         change.make(&mut postponed, command_at)?;
         Some((postponed, resumes_at))
     }

@@ -261,10 +261,7 @@ pub(crate) fn cases(
         .collect();
     let is_sampled = singles.len() > left_count;
     if is_sampled {
-        rng.shuffle(&mut singles);
-        singles = order_by_diversity(singles);
-        singles.order_by_key(|(_, fault)| unrelated.has_failure(&fault.mishap));
-        singles.truncate(left_count);
+        singles = sample(singles, left_count, unrelated, &mut rng);
     }
     cases.extend(singles.into_iter().map(|(seed, fault)| Case {
         seed,
@@ -285,7 +282,7 @@ pub(crate) fn cases(
         combined.order_by(Case::report_order);
         cases.extend(combined);
     } else {
-        cases.extend(stored_combinations(
+        cases.extend(legacy_combinations(
             single_faults,
             seeds,
             search,
@@ -295,6 +292,22 @@ pub(crate) fn cases(
         ));
     }
     cases
+}
+
+/// Picks `count` pairs of a seed and a fault. Faults that bear on a requirement come first. Among
+/// those, [diversity](order_by_diversity) decides, and then chance.
+fn sample<'f>(
+    mut singles: Vec<(u64, &'f TimedFault)>,
+    count: usize,
+    unrelated: &Unrelated,
+    rng: &mut Stream,
+) -> Vec<(u64, &'f TimedFault)> {
+    // The sorts are stable, so the last one takes precedence.
+    rng.shuffle(&mut singles);
+    let mut ranked = order_by_diversity(singles);
+    ranked.order_by_key(|(_, fault)| unrelated.has_failure(&fault.mishap));
+    ranked.truncate(count);
+    ranked
 }
 
 /// Returns up to `count_max` cases with several faults. They come in turn from several sources: one
@@ -373,7 +386,8 @@ fn combination_rng(seed: u64, fault_count: usize) -> Stream {
 }
 
 /// Returns the up to `count_max` cases with several faults that an earlier version has listed.
-fn stored_combinations(
+/// Its stored batches are resumed with them, so the order of the random draws must not change.
+fn legacy_combinations(
     single_faults: &[TimedFault],
     seeds: &[u64],
     search: &Search,

@@ -78,33 +78,23 @@ pub(super) fn add(
         Some(loops) if list == CaseList::Current => loops.rests_at,
         _ => ended.moment().time,
     };
-    let (mut waiting, mut notes) = entrances_to_test(ended.swarm(), list);
+    let (entrances, mut notes) = entrances_to_test(ended.swarm(), list);
 
     // Wait until the proxies have discovered their routes, which show the services behind them.
     let discovered_at = idle_at + proxy_wait_ns(ended.swarm()) + SECOND;
     ended.run_until(discovered_at.max(ended.moment().time));
 
     // Play the set-up again, to see when each port or route begins to work.
+    let (working, never_working) = poll_entrances(&mut run, entrances, discovered_at);
     let until = traffic_end(discovered_at, search);
-    let poll_ns = (discovered_at.0 / POLL_COUNT_MAX)
-        .max(1)
-        .next_multiple_of(SECOND);
     let mut groups = ClientGroups::default();
-    let mut now = run.moment().time;
-    while !waiting.is_empty() && now < discovered_at {
-        now = now + poll_ns;
-        run.run_until(now);
-
-        let working = complete_entrances(run.swarm());
-        let works = |entrance: &mut Entrance| working.iter().any(|it| it.name == entrance.name);
-        for entrance in waiting.extract_if(.., works) {
-            groups.add(scenario.traffic.len(), &entrance, ended.swarm());
-            let client = ClientProfile::PATIENT.client(&entrance, now + SECOND, until);
-            scenario.traffic.push(client);
-        }
+    for (entrance, works_at) in working {
+        groups.add(scenario.traffic.len(), &entrance, ended.swarm());
+        let client = ClientProfile::PATIENT.client(&entrance, works_at + SECOND, until);
+        scenario.traffic.push(client);
     }
 
-    for entrance in waiting {
+    for entrance in never_working {
         notes.push(format!(
             "{} was not tested, because its services never have all their tasks",
             entrance.name
@@ -115,6 +105,31 @@ pub(super) fn add(
         period: period_with_all_clients(scenario),
         notes,
     })
+}
+
+/// Advances `run` until all ports and routes in `waiting` work, or `deadline` has passed. Returns
+/// those that work, each with the time at which that was first seen, and the others.
+fn poll_entrances(
+    run: &mut Simulation,
+    mut waiting: Vec<Entrance>,
+    deadline: SimTime,
+) -> (Vec<(Entrance, SimTime)>, Vec<Entrance>) {
+    let poll_ns = (deadline.0 / POLL_COUNT_MAX)
+        .max(1)
+        .next_multiple_of(SECOND);
+    let mut working = Vec::new();
+    let mut now = run.moment().time;
+    while !waiting.is_empty() && now < deadline {
+        now = now + poll_ns;
+        run.run_until(now);
+
+        let complete = complete_entrances(run.swarm());
+        let works = |entrance: &mut Entrance| complete.iter().any(|it| it.name == entrance.name);
+        for entrance in waiting.extract_if(.., works) {
+            working.push((entrance, now));
+        }
+    }
+    (working, waiting)
 }
 
 /// Returns the ports and routes that are to get a client, and notes on those that are left out.

@@ -51,16 +51,7 @@ pub(crate) fn perform(
             operator.type_at(AT_ONCE, format!("docker service rollback --detach {name}"));
         }
         OperationKind::Scale | OperationKind::Grow => {
-            let service = swarm.kernel.store.service_by_name(&subject);
-            let count = service.and_then(|it| replicas(it)).unwrap_or(0);
-            let scale = |count| format!("docker service scale --detach {name}={count}");
-            if operation.is_lasting() {
-                operator.type_at(at, scale(count.saturating_add(1)));
-            } else {
-                operator.type_at(at, scale(count.saturating_mul(2)));
-                has_settled = wait_halfway(operator, patience);
-                operator.type_at(AT_ONCE, scale(count));
-            }
+            has_settled = scale(operator, operation, at, patience);
         }
         OperationKind::Join => operator.act_at(at, Action::Join { node: subject }),
         OperationKind::Run => operator.type_at(at, subject),
@@ -72,6 +63,30 @@ pub(crate) fn perform(
     });
     // Check the nodes again after waiting, because with autolock a restarted manager stays locked.
     has_settled && are_back(operator.simulation())
+}
+
+/// Adds one replica if the operation is lasting. Otherwise doubles the replicas and scales back,
+/// and returns false if the cluster does not settle in between.
+fn scale(
+    operator: &mut dyn SwarmOperator,
+    operation: &Operation,
+    at: SimTime,
+    patience: &ConvergenceRule,
+) -> bool {
+    let store = &operator.simulation().swarm().kernel.store;
+    let service = store.service_by_name(&operation.subject);
+    let count = service.and_then(|it| replicas(it)).unwrap_or(0);
+    let name = quoted(&operation.subject);
+    let scale_to = |count| format!("docker service scale --detach {name}={count}");
+    if operation.is_lasting() {
+        operator.type_at(at, scale_to(count.saturating_add(1)));
+        return true;
+    }
+
+    operator.type_at(at, scale_to(count.saturating_mul(2)));
+    let has_settled = wait_halfway(operator, patience);
+    operator.type_at(AT_ONCE, scale_to(count));
+    has_settled
 }
 
 /// Waits between the two commands of an operation. Returns false if the cluster does not settle.

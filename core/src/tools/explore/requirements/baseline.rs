@@ -120,7 +120,8 @@ impl BaselineRun {
         limits.fill(&mut chosen, scenario);
         let moments = chosen
             .into_iter()
-            .map(|at| FaultMoment::reach(&mut simulation, at));
+            .map(|at| FaultMoment::reach(&mut simulation, at))
+            .collect();
 
         // Note in the verdict what the search cannot test.
         let cut_short = &mut outcome.verdict.cut_short;
@@ -130,7 +131,7 @@ impl BaselineRun {
         cut_short.extend(unfinished_jobs(ended.swarm(), None));
 
         Ok(Self {
-            moments: moments.collect(),
+            moments,
             settled_at: changes.last().copied(),
             findings: explained_findings(&ended, end, &outcome),
             stateful: stateful_services(&ended),
