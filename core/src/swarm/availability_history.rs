@@ -97,6 +97,27 @@ impl ServiceHistory {
         latest.is_none_or(|(_, counts)| counts.expected == 0)
     }
 
+    /// Returns [`TaskCounts::expected`] for new counts, before it is limited to the desired number.
+    fn uncapped_expected(&self, available: u64, desired: u64) -> u64 {
+        let before = self.past.last().map_or(0, |(_, counts)| counts.expected);
+        let most_available = before.max(available);
+
+        // A start from 0 replicas becomes an outage once every replica is held up.
+        let is_held_up = self.has_started && self.delayed_slots.len() as u64 >= desired;
+        if is_held_up {
+            most_available.max(1)
+        } else {
+            most_available
+        }
+    }
+
+    /// Notes that the service's first task has become available, and whether its slot was delayed.
+    fn note_start(&mut self, task: &Task) {
+        self.has_started = true;
+        let delayed_slots = std::mem::take(&mut self.delayed_slots);
+        self.has_delayed_start = delayed_slots.contains(&task.slot_key());
+    }
+
     /// Records the counts from a moment on. `service` is none if it has been removed.
     fn record_counts(
         &mut self,
@@ -123,22 +144,16 @@ impl ServiceHistory {
             }
         };
 
+        // Delays only count while a start is under way.
         let is_scaled_to_zero = desired == 0 && self.has_started;
         if is_scaled_to_zero || available > 0 {
             self.delayed_slots.clear();
         }
 
-        let before = self.past.last().map(|(_, counts)| counts);
-        let mut expected = before.map_or(0, |it| it.expected).max(available);
-        // A start from 0 replicas becomes an outage once every replica is held up.
-        if self.has_started && self.delayed_slots.len() as u64 >= desired {
-            expected = expected.max(1);
-        }
-
         let counts = TaskCounts {
             available,
             desired,
-            expected: expected.min(expected_max),
+            expected: self.uncapped_expected(available, desired).min(expected_max),
             isolated: if available == 0 {
                 isolated.cloned()
             } else {
@@ -146,6 +161,8 @@ impl ServiceHistory {
             },
         };
         self.has_had_outage |= counts.is_outage();
+
+        let before = self.past.last().map(|(_, counts)| counts);
         if before != Some(&counts) {
             self.latest = Some((at, counts));
         }
@@ -328,7 +345,7 @@ impl AvailabilityHistory {
         }
     }
 
-    /// Records whether a task is available at a moment, and when that changes next.
+    /// Records whether a task is available at a moment, logs a change, and schedules the next one.
     fn update_task(&mut self, swarm: &Swarm, id: TaskId, at: SimTime, log: &mut CauseLog) {
         if let Some(tasks) = &mut self.unjudged_tasks {
             tasks.push(id);
@@ -437,9 +454,7 @@ impl AvailabilityHistory {
         if !history.has_started && is_unreachable {
             history.delayed_slots.insert(task.slot_key());
         } else if !history.has_started && is_available {
-            history.has_started = true;
-            let delayed_slots = std::mem::take(&mut history.delayed_slots);
-            history.has_delayed_start = delayed_slots.contains(&task.slot_key());
+            history.note_start(task);
         }
 
         if change == TaskChange::Availability {

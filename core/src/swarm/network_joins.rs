@@ -29,6 +29,12 @@ struct NetworkJoin<'t> {
     is_out_of_order: bool,
 }
 
+impl NetworkJoin<'_> {
+    fn is_among(&self, networks: &FlatSet<NetworkId>) -> bool {
+        networks.contains(&self.network)
+    }
+}
+
 /// The nodes, grouped by the networks that they are in. All nodes that get tasks at one moment
 /// share one reading, because a deployment would otherwise look at each pair of nodes.
 #[derive(Debug, Default)]
@@ -64,15 +70,12 @@ impl Swarm {
         node: NodeId,
         rivals: &[NetworkJoin<'t>],
     ) -> Vec<NetworkJoin<'t>> {
-        // Peers differ if one of them is in some of the rivals' networks, but not in all.
-        let peers_differ = self.networks_of_peers(node).any(|networks| {
-            let is_on_peer = |join: &NetworkJoin<'_>| networks.contains(&join.network);
-            rivals.iter().any(is_on_peer) && !rivals.iter().all(is_on_peer)
-        });
+        let peers_differ = self.has_partial_peer(node, rivals);
 
         let mut has_winner = false;
         let mut losers = Vec::new();
         for (index, join) in rivals.iter().enumerate() {
+            // Each situation is a race with odds of its own. An upset means that the join loses.
             let next = rivals.get(index + 1);
             let race = if has_winner && join.is_out_of_order {
                 &race::JOIN_OUT_OF_ORDER
@@ -83,7 +86,7 @@ impl Swarm {
             } else if next.is_some_and(|it| !it.is_out_of_order) {
                 &race::JOIN_WITHOUT_WINNER
             } else {
-                // One join always gets its answer.
+                // One join always gets its answer, and no usual one is left after this.
                 has_winner = true;
                 continue;
             };
@@ -103,13 +106,21 @@ impl Swarm {
         losers
     }
 
+    /// Whether a peer of `node` is in some of the networks of `joins`, but not in all.
+    fn has_partial_peer(&self, node: NodeId, joins: &[NetworkJoin<'_>]) -> bool {
+        self.networks_of_peers(node).any(|networks| {
+            joins.iter().any(|join| join.is_among(networks))
+                && !joins.iter().all(|join| join.is_among(networks))
+        })
+    }
+
     /// Lets joins wait for their timeouts. Each further peer that they share answers only one more.
     fn stall_joins(&mut self, node: NodeId, losers: &[NetworkJoin<'_>]) {
         let peer_count = self
             .network_members
             .groups
             .iter()
-            .filter(|(networks, _)| losers.iter().all(|join| networks.contains(&join.network)))
+            .filter(|(networks, _)| losers.iter().all(|join| join.is_among(networks)))
             .flat_map(|(_, peers)| peers)
             .filter(|&&peer| self.answers_join(node, peer))
             .take(losers.len())
@@ -185,7 +196,7 @@ impl Swarm {
     ) -> Vec<NetworkJoin<'t>> {
         let mut largest = Vec::new();
         for networks in self.networks_of_peers(node) {
-            let shared = || joins.iter().filter(|join| networks.contains(&join.network));
+            let shared = || joins.iter().filter(|join| join.is_among(networks));
             if shared().count() > largest.len() {
                 largest = shared().copied().collect();
             }

@@ -130,17 +130,15 @@ impl Swarm {
         self.set_session(node, AgentSession::Lost(lost));
     }
 
-    /// Schedules the next step of an agent without a session, if it can get one.
+    /// Schedules the next step of an agent without a session. If it cannot get a session now, the
+    /// planned step is dropped instead.
     pub(super) fn seek_session(&mut self, node: NodeId) {
         let Some(mut lost) = self.sessions.lost(node) else {
             return;
         };
 
         let now = self.kernel.now;
-        // A recording does not say which manager a node has used. If a manager's agent calls its
-        // own manager, the recorded times hold.
-        let is_starting = lost.retries.is_starting(node, now) && self.kernel.followed.is_none();
-        let may_call_others = is_starting || !self.runs_manager(node);
+        let may_call_others = self.may_call_others(node, &lost);
         let routes = self.routes_of(node, may_call_others);
         if routes.is_empty() || !self.can_act() {
             self.note_if_stranded(node);
@@ -172,6 +170,16 @@ impl Swarm {
 
         lost.timer = Some(self.kernel.queue.push(at, Event::AgentRegisters { node }));
         self.sessions.by_node.insert(node, AgentSession::Lost(lost));
+    }
+
+    /// Whether an agent may call managers on other nodes. A manager's agent does so only while it
+    /// starts.
+    fn may_call_others(&self, node: NodeId, lost: &LostSession) -> bool {
+        // A recording does not say which manager a node has used. If a manager's agent calls its
+        // own manager, the recorded times hold.
+        let is_starting =
+            lost.retries.is_starting(node, self.kernel.now) && self.kernel.followed.is_none();
+        is_starting || !self.runs_manager(node)
     }
 
     /// Picks the manager and the pause of the next attempt. Returns when the call arrives.
@@ -445,11 +453,7 @@ impl Swarm {
         };
 
         let call = lost.retries.call;
-        let mut via = call.and_then(|it| self.route_through(node, it.manager));
-        // A recording has only the attempts that succeeded.
-        if via.is_none() && self.kernel.followed.is_some() {
-            via = self.first_route(node);
-        }
+        let via = self.route_of_call(node, call);
         if via.is_some() && self.take_up_session(node, via) {
             let reports = self.agents.get_mut(node).report_all(node);
             return self.report(node, reports);
@@ -469,14 +473,29 @@ impl Swarm {
 
             lost.retries.fail(failed_at);
             lost.failure_count += 1;
-            let mut remotes = self.remotes(node);
-            remotes.note_failure(manager);
-            self.sessions.remotes.insert(node, remotes);
+            self.lower_weight(node, manager);
         }
 
         lost.timer = None;
         self.set_session(node, AgentSession::Lost(lost));
         self.seek_session(node);
+    }
+
+    /// Returns the member through which a node's call gets to the leader, if it does.
+    fn route_of_call(&mut self, node: NodeId, call: Option<SessionCall>) -> Option<MemberId> {
+        let via = call.and_then(|it| self.route_through(node, it.manager));
+        // A recording has only the attempts that succeeded, so any working manager will do.
+        if via.is_none() && self.kernel.followed.is_some() {
+            return self.first_route(node);
+        }
+        via
+    }
+
+    /// Makes a node less likely to pick a manager again, after a failed call.
+    fn lower_weight(&mut self, node: NodeId, manager: NodeId) {
+        let mut remotes = self.remotes(node);
+        remotes.note_failure(manager);
+        self.sessions.remotes.insert(node, remotes);
     }
 
     /// Connects an agent that has just started, if its first call reaches the leader without delay.

@@ -184,27 +184,45 @@ fn reject(context: &mut Context, rejected: Vec<Arc<Task>>) {
 /// Puts the tasks of a node in the order in which they get its resources. Upstream's is that of
 /// their random IDs, so a task that runs can lose against one that merely waits. If ties are
 /// decided by name, the older one wins.
+///
+/// Each step starts from the result of the one before, so the last one that applies takes
+/// precedence.
 fn order_tasks(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
-    // The sooner a followed swarm rejected a task, the later it comes here.
+    order_as_recorded(context, tasks);
+    order_by_search(context, node, tasks);
+    order_by_seed_or_choice(context, node, tasks);
+}
+
+/// If the run follows the recording of a real swarm, puts the tasks that were rejected there last.
+/// The sooner a task was rejected, the later it comes.
+fn order_as_recorded(context: &Context, tasks: &mut [Arc<Task>]) {
     if let Some(followed) = &context.followed {
         tasks.order_by_key(|task| {
             let at = followed.rejected_at(&context.store, task);
             Reverse(at.unwrap_or(SimTime::MAX))
         });
     }
+}
 
-    // A search tries other orders only if tasks compete, and those that reserve nothing are alike.
+/// If the run is part of a search, lets that pick the order of tasks that compete for resources.
+fn order_by_search(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
     if tasks.len() > 1
         && let Some(explorer) = context.chance.explorer()
         && !has_room_for_all(node, tasks)
     {
+        // Tasks without reservations share a digest, so the search does not try to swap them.
         explorer.reorder(tasks, |_, task| {
             let reserves = !task.spec.resources.reservations.is_empty();
             Alike::of(digest(reserves.then_some(task.id)))
         });
     }
+}
 
-    // With a seed, a random number (a lot) stands for the random ID of each task.
+/// Applies the order that the user has chosen, or else a random one if ties are seeded. With
+/// neither, the order stays.
+fn order_by_seed_or_choice(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
+    // A random number (a lot) stands for upstream's random ID, so a task gets the same one in each
+    // check. The chooser only asks for lots if ties are seeded.
     let ids: Vec<u32> = tasks.iter().map(|task| task.id.0).collect();
     let lots = context
         .is_seeded()
@@ -309,11 +327,7 @@ fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
     let mut rejected = Vec::new();
     let mut completed: Vec<&Task> = Vec::new();
     for task in &tasks {
-        // Upstream uses the current constraints of the service, not those of the task.
-        let service = task.service_id.and_then(|service| store.service(service));
-        let spec = service.map_or(&task.spec, |service| &service.spec.task);
-        let constraints = parse_constraints(&spec.placement.constraints);
-        if !node_meets(&constraints, node, &context.ids) {
+        if !meets_current_constraints(context, node, task) {
             rejected.push(Arc::clone(task));
             continue;
         }
@@ -346,6 +360,15 @@ fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
         generic::consume(&mut available.generic, held);
     }
     rejected
+}
+
+/// Whether a node meets the constraints of a task's service. Upstream uses those of the task only
+/// if it has no service.
+fn meets_current_constraints(context: &Context, node: &Node, task: &Task) -> bool {
+    let service = task.service_id.and_then(|id| context.store.service(id));
+    let spec = service.map_or(&task.spec, |service| &service.spec.task);
+    let constraints = parse_constraints(&spec.placement.constraints);
+    node_meets(&constraints, node, &context.ids)
 }
 
 /// Returns the job whose completed tasks hold the most of what a task lacks, if the task would fit

@@ -375,6 +375,8 @@ impl<O: Observer> Descent<'_, '_, O> {
     }
 
     /// Chooses the order of one pass over the branches that have room, as indices into `branches`.
+    /// A search, the seed or a chosen order, and wishes for nodes apply in turn; the last one takes
+    /// precedence.
     fn visit_order(
         &mut self,
         branches: &[SpreadBranch],
@@ -405,7 +407,13 @@ impl<O: Observer> Descent<'_, '_, O> {
             &|_, &index| branches[index].value.to_string(),
         );
 
-        // Branches that are wished more than their share come first, to get the remainder.
+        self.put_wished_first(&mut visits, branches, share);
+        visits
+    }
+
+    /// Moves the branches that are wished more than their share to the front, where they get the
+    /// remainder.
+    fn put_wished_first(&self, visits: &mut [usize], branches: &[SpreadBranch], share: EvenShare) {
         if let Some(wishes) = &self.wishes {
             visits.order_by_key(|&index| {
                 let vertex = branches[index].vertex;
@@ -413,7 +421,6 @@ impl<O: Observer> Descent<'_, '_, O> {
                 Reverse(wishes.below(&self.tree, vertex) - missing)
             });
         }
-        visits
     }
 
     /// Asks a branch to take some tasks, and tells the observer. Returns how many it took.

@@ -7,6 +7,8 @@
 //! without an address in one of the task's networks checks again only once, at the end of the
 //! timeout, instead of ten times a second.
 
+use std::ops::ControlFlow;
+
 use super::EngineEnd;
 use super::container::{Container, KILLED, StopRequest};
 use super::controller::Controller;
@@ -98,13 +100,8 @@ impl TaskManager {
         let has_changed = desired_state > self.desired_state;
         self.desired_state = self.desired_state.max(desired_state);
 
-        // Each change makes the agent inspect the container, even if the task has ended.
-        if has_changed
-            && self.controller.is_restarted
-            && let Some(status) = &mut self.status.container
-        {
-            status.exit_code = 0;
-            self.report(reports);
+        if has_changed {
+            self.report_if_restarted(reports);
         }
 
         match self.operation {
@@ -122,6 +119,17 @@ impl TaskManager {
                 }
                 self.pause(context);
             }
+        }
+    }
+
+    /// Reports that `docker restart` has reset the container's exit code, if it has. The agent
+    /// inspects the container at each change of the desired state, even if the task has ended.
+    fn report_if_restarted(&mut self, reports: &mut Vec<StatusReport>) {
+        if self.controller.is_restarted
+            && let Some(status) = &mut self.status.container
+        {
+            status.exit_code = 0;
+            self.report(reports);
         }
     }
 
@@ -173,62 +181,83 @@ impl TaskManager {
         reports: &mut Vec<StatusReport>,
     ) {
         self.timer = None;
+        if self.finish_operation(context, busy, reports).is_break() {
+            return;
+        }
 
-        // An arm returns if it has begun the next operation. Otherwise `proceed` chooses one.
+        self.proceed(context, reports);
+        if self.status.state > TaskState::Running {
+            self.controller.notify_runner(context);
+        }
+    }
+
+    /// Applies the result of the current operation. Continues if [`Self::proceed`] has to choose
+    /// the next one.
+    fn finish_operation(
+        &mut self,
+        context: &mut Context,
+        busy: &[BoundPort],
+        reports: &mut Vec<StatusReport>,
+    ) -> ControlFlow<()> {
         match self.operation.take() {
             Some(TaskOperation::AwaitAddress) if !self.controller.has_addresses(context) => {
                 let err = "node is missing network attachments, ip addresses may be exhausted";
                 self.fail(context, TaskState::Rejected, err.to_owned(), reports);
             }
             Some(TaskOperation::AwaitAddress) => {
-                return self.prepare(context);
+                self.prepare(context);
+                return ControlFlow::Break(());
             }
             Some(TaskOperation::Prepare) => match self.controller.create(context) {
                 Ok(()) => self.reach(context, TaskState::Ready, "prepared", reports),
                 Err(why) => self.fail(context, TaskState::Rejected, why, reports),
             },
-            Some(TaskOperation::Start)
-                if let Err(why) = self.controller.finish_start(context, busy) =>
-            {
-                self.fail(context, TaskState::Failed, why, reports);
-            }
-            Some(TaskOperation::Start)
-                if self.has_health_check() && self.desired_state >= TaskState::Shutdown =>
-            {
-                // The task should no longer run, so its health check does not matter.
-                return self.pause(context);
-            }
-            Some(TaskOperation::Start) if self.has_health_check() => {
-                self.watch(context, TaskOperation::AwaitHealth, reports);
-                // After an early exit with 0, the task is RUNNING now, and has yet to complete.
-                if self.status.state != TaskState::Running {
-                    return;
-                }
-            }
-            Some(TaskOperation::Start) => self.on_started(context, reports),
+            Some(TaskOperation::Start) => match self.controller.finish_start(context, busy) {
+                Err(why) => self.fail(context, TaskState::Failed, why, reports),
+                Ok(()) if self.has_health_check() => return self.await_health(context, reports),
+                Ok(()) => self.on_started(context, reports),
+            },
             Some(TaskOperation::StartAgain) => {
                 self.reach(context, TaskState::Running, "started", reports);
             }
             Some(operation @ (TaskOperation::AwaitHealth | TaskOperation::Wait)) => {
                 self.watch(context, operation, reports);
                 if self.operation.is_some() {
-                    return;
+                    return ControlFlow::Break(());
                 }
             }
             Some(TaskOperation::Shutdown) => {
                 // Its process may still be finishing requests.
                 let container = self.controller.container.as_ref();
                 if let Some(at) = container.and_then(|it| it.finishes_at(context.now)) {
-                    return self.begin(context, TaskOperation::Shutdown, at);
+                    self.begin(context, TaskOperation::Shutdown, at);
+                    return ControlFlow::Break(());
                 }
                 self.reach(context, TaskState::Shutdown, "shutdown", reports);
             }
             Some(TaskOperation::Pause) | None => {}
         }
+        ControlFlow::Continue(())
+    }
 
-        self.proceed(context, reports);
-        if self.status.state > TaskState::Running {
-            self.controller.notify_runner(context);
+    /// Begins to wait for the health check of a started container. Continues only if the task is
+    /// RUNNING at once, as after an early exit with 0, when it has yet to complete.
+    fn await_health(
+        &mut self,
+        context: &mut Context,
+        reports: &mut Vec<StatusReport>,
+    ) -> ControlFlow<()> {
+        if self.desired_state >= TaskState::Shutdown {
+            // The task should no longer run, so its health check does not matter.
+            self.pause(context);
+            return ControlFlow::Break(());
+        }
+
+        self.watch(context, TaskOperation::AwaitHealth, reports);
+        if self.status.state == TaskState::Running {
+            ControlFlow::Continue(())
+        } else {
+            ControlFlow::Break(())
         }
     }
 
@@ -246,8 +275,8 @@ impl TaskManager {
         container.is_some_and(|container| container.health.is_some())
     }
 
-    /// Checks the running container and waits for its next change. If the task has reached another
-    /// state, no operation is left.
+    /// Checks the running container, stops it if it has become unhealthy, and waits for its next
+    /// change. If the task has reached another state, no operation is left.
     fn watch(
         &mut self,
         context: &mut Context,
@@ -274,6 +303,7 @@ impl TaskManager {
                 let err = exit_error(container, code);
                 self.fail(context, TaskState::Failed, err, reports);
             } else if awaits_health {
+                // The start counts as a success. The next operation finds the task complete.
                 self.reach(context, TaskState::Running, "started", reports);
             } else {
                 self.reach(context, TaskState::Complete, "finished", reports);

@@ -106,6 +106,13 @@ struct SharedReading<'p> {
 }
 
 impl SharedReading<'_> {
+    /// Returns the table that another task of the same service has read from this version of the
+    /// store, if `task` would read the same.
+    fn table_of_sibling(&self, task: &Task, version: Version) -> Option<Arc<RouteTable>> {
+        let sibling = self.last_read.get(&task.service_id?)?;
+        sibling.table_for(task, version)
+    }
+
     fn current_labels(&mut self, store: &Store) -> Arc<ServiceLabels> {
         if !self.are_labels_current {
             *self.labels = self.labels.current(store);
@@ -314,8 +321,10 @@ impl Proxy {
         let now = context.now;
         self.next_at = self.next_at.max(started_at);
 
+        // Readings are due at whole periods after the start. Only the last due one is made.
         let due_at = self.reads_at.max(started_at);
-        let last_read_at = started_at + now.since(started_at) / self.period_ns * self.period_ns;
+        let period_count = now.since(started_at) / self.period_ns;
+        let last_read_at = started_at + period_count * self.period_ns;
         if due_at <= now {
             self.reads_at = last_read_at + self.period_ns;
             self.update_table(context, agents, shared);
@@ -338,6 +347,7 @@ impl Proxy {
     }
 
     /// Reads its routes, or takes those that a sibling has read from the same version of the store.
+    /// Notes the doubts of a new table as gaps, and leaves the table for its siblings.
     fn update_table(
         &mut self,
         context: &mut Context,
@@ -349,16 +359,13 @@ impl Proxy {
         let gets_new_answer =
             is_answered && self.traefik.is_some() && self.read_from != Some(version);
 
-        let table = if gets_new_answer
-            && let Some(service) = self.task.service_id
-            && let Some(sibling) = shared.last_read.get(&service)
-            && let Some(table) = sibling.table_for(&self.task, version)
-        {
-            table
-        } else {
-            let cluster = MeshView { context, agents };
-            self.read(cluster, &mut || shared.current_labels(&context.store))
-        };
+        let table =
+            if gets_new_answer && let Some(table) = shared.table_of_sibling(&self.task, version) {
+                table
+            } else {
+                let cluster = MeshView { context, agents };
+                self.read(cluster, &mut || shared.current_labels(&context.store))
+            };
 
         let old_table = self.table.as_ref();
         if old_table.is_none_or(|old| !Arc::ptr_eq(old, &table)) {
@@ -570,6 +577,7 @@ impl Proxies {
         request: &HttpTarget,
         port: Option<u32>,
     ) -> Arc<Handling> {
+        // An empty path stands for a connection without a request, which is not passed on.
         if request.path.is_empty() {
             return Arc::new(Handling::Own);
         }

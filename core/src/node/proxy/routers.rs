@@ -153,6 +153,14 @@ fn stripped_length(prefixes: &[&str], matchers: &[Matcher]) -> usize {
     prefix.map_or(0, |it| it.trim_end_matches('/').len())
 }
 
+/// Returns the priority of a router. If its label is missing or 0, that is the length of its rule.
+fn priority_of(router: LabelSection<'_>, rule: &str) -> Option<i64> {
+    match router.keys.get("priority").map(str::parse::<i64>) {
+        Some(Ok(priority)) if priority != 0 => Some(priority),
+        _ => rule.len().try_into().ok(),
+    }
+}
+
 /// Adds a route for each alternative of a router's rule.
 fn add_routes(
     routes: &mut Vec<(RouteRank, ProxyRoute)>,
@@ -161,11 +169,7 @@ fn add_routes(
     mut effect: RouterEffect<'_>,
 ) {
     let text = router.keys.get("rule").unwrap_or_default();
-    let priority = match router.keys.get("priority").map(str::parse::<i64>) {
-        Some(Ok(priority)) if priority != 0 => Some(priority),
-        // By default, the longest rule wins.
-        _ => text.len().try_into().ok(),
-    };
+    let priority = priority_of(router, text);
 
     let is_dropped = matches!(effect.handling, Handling::Fails(_));
     let alternatives = rule::parse(text);
@@ -177,6 +181,7 @@ fn add_routes(
 
     for matchers in alternatives {
         let is_rule_unknown = matchers.contains(&Matcher::Unknown);
+        // A dropped router only explains the 404 of requests that are known to match it.
         if is_rule_unknown && is_dropped {
             continue;
         }
@@ -469,8 +474,7 @@ impl<'s> DynamicConfig<'s> {
     ) -> Result<(), Message> {
         let mut index = 0;
         while let Some(&reference) = references.get(index) {
-            let mut is_understood = false;
-            if index < MIDDLEWARE_COUNT_MAX
+            let is_understood = if index < MIDDLEWARE_COUNT_MAX
                 && let Some(name) = self.local_name(reference)
             {
                 let definitions = self.middlewares.get(name).map(Vec::as_slice);
@@ -478,13 +482,14 @@ impl<'s> DynamicConfig<'s> {
                     return Err(message::no_middleware(router, reference));
                 };
 
-                let keys = middleware.keys;
                 effect.doubts.extend_from_slice(&middleware.owner.doubts);
-                references.extend(items(keys.get("chain.middlewares")));
-                is_understood = apply_middleware(keys, has_tls, effect)
-                    && duplicates.iter().all(|it| it.keys.agrees_with(keys))
-                    && !self.has_odd_labels(*middleware);
-            }
+                references.extend(items(middleware.keys.get("chain.middlewares")));
+                let works = apply_middleware(middleware.keys, has_tls, effect);
+                works && self.is_unambiguous(*middleware, duplicates)
+            } else {
+                // The chains may form a cycle, or another provider defines the middleware.
+                false
+            };
 
             if !is_understood {
                 let doubt = format!("the middleware {reference} lets requests pass");
@@ -493,6 +498,18 @@ impl<'s> DynamicConfig<'s> {
             index += 1;
         }
         Ok(())
+    }
+
+    /// Whether all labels of a middleware are understood, and its other definitions agree.
+    fn is_unambiguous(
+        &self,
+        middleware: LabelSection<'_>,
+        duplicates: &[LabelSection<'_>],
+    ) -> bool {
+        duplicates
+            .iter()
+            .all(|it| it.keys.agrees_with(middleware.keys))
+            && !self.has_odd_labels(middleware)
     }
 
     /// Whether a middleware has a label that is not understood.

@@ -238,18 +238,19 @@ impl<'s> Exposed<'s> {
             .is_some_and(is_true)
     }
 
-    /// Adds its servers to the groups that its labels name.
+    /// Adds its servers to the groups that its labels name. Notes in each group's `doubts` what is
+    /// only assumed about it, and in `risks` what may break the routes on a real swarm.
     pub(super) fn add_servers(
         &self,
         groups: &mut FlatMap<&'s str, ServerGroup<'s>>,
         risks: &mut Vec<RouteRisk>,
         proxy: TraefikTask<'_>,
     ) {
-        let service = self.service.name();
+        let service_name = self.service.name();
         if mixes_providers(self.labels) && proxy.traefik.options.version.major() > 2 {
             risks.push(RouteRisk {
                 service: self.service.id,
-                what: finding::mixed_labels(service),
+                what: finding::mixed_labels(service_name),
                 remedy: finding::keep_swarm_labels(),
             });
         }
@@ -268,7 +269,7 @@ impl<'s> Exposed<'s> {
                 None => false,
             };
             if !is_merged || !group.keys.agrees_with(keys) {
-                let doubt = format!("the service {name} of {service}");
+                let doubt = format!("the service {name} of {service_name}");
                 group.doubts.push(doubt);
             }
 
@@ -276,7 +277,7 @@ impl<'s> Exposed<'s> {
             let is_check_in_doubt = keys.has_below("loadbalancer.healthcheck.")
                 && (!self.answers_health_check(proxy.context, keys) || group.has_virtual_ip());
             if is_check_in_doubt {
-                let doubt = format!("{service} answers the health check of Traefik");
+                let doubt = format!("{service_name} answers the health check of Traefik");
                 group.doubts.push(doubt);
             }
         }
@@ -350,6 +351,7 @@ impl<'s> Exposed<'s> {
 
     /// The network of the service in which Traefik takes its addresses: the one that a label or an
     /// option names, else one that Traefik is in, else the first.
+    /// Notes a doubt and a risk if the real Traefik could pick one that it is not in.
     fn pick_network(
         &self,
         doubts: &mut Vec<String>,
@@ -357,17 +359,8 @@ impl<'s> Exposed<'s> {
         proxy: TraefikTask<'_>,
         networks: &[NetworkId],
     ) -> Option<NetworkId> {
-        let options = &proxy.traefik.options;
-        let wanted = self
-            .labels
-            .of_provider(options.version, "network")
-            .or_else(|| options.of_provider("network"));
-        let named = networks.iter().copied().find(|&id| {
-            let network = proxy.context.store.network(id);
-            network.is_some_and(|it| Some(it.name()) == wanted)
-        });
-        if named.is_some() {
-            return named;
+        if let Some(named) = self.named_network(proxy, networks) {
+            return Some(named);
         }
 
         let is_shared = |id: &NetworkId| {
@@ -394,5 +387,19 @@ impl<'s> Exposed<'s> {
             }
         }
         Some(shared)
+    }
+
+    /// Returns the one of `networks` that the service's label names, or without a label, Traefik's
+    /// option.
+    fn named_network(&self, proxy: TraefikTask<'_>, networks: &[NetworkId]) -> Option<NetworkId> {
+        let options = &proxy.traefik.options;
+        let wanted = self
+            .labels
+            .of_provider(options.version, "network")
+            .or_else(|| options.of_provider("network"));
+        networks.iter().copied().find(|&id| {
+            let network = proxy.context.store.network(id);
+            network.is_some_and(|it| Some(it.name()) == wanted)
+        })
     }
 }

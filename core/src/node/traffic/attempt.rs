@@ -187,7 +187,8 @@ impl Traffic {
             return self.expire_later(attempt.because(Cause::Busy));
         }
         if let Some(id) = attempt.parent {
-            return self.schedule(answered_ns, ScheduledAction::Work(id), *attempt);
+            self.schedule(answered_ns, ScheduledAction::Work(id), *attempt);
+            return;
         }
 
         let backend = &mut self.backends[backend as usize];
@@ -209,12 +210,14 @@ impl Traffic {
         );
     }
 
+    /// Schedules an action, and returns the key with which it can be cancelled. If the action
+    /// holds up a call, the requests that depend on that call learn why.
     pub(super) fn schedule(
         &mut self,
         at_ns: u64,
         action: ScheduledAction,
         attempt: RequestAttempt,
-    ) {
+    ) -> ScheduleKey {
         let is_held_up = matches!(
             action,
             ScheduledAction::ResendSyn | ScheduledAction::Answer(_) | ScheduledAction::Expire
@@ -229,6 +232,7 @@ impl Traffic {
         };
         self.scheduled.insert(key, (action, attempt));
         self.scheduled_count += 1;
+        key
     }
 }
 

@@ -23,7 +23,8 @@ pub(super) struct AcceptedTimes {
 }
 
 impl Traffic {
-    /// Makes an attempt to send a request.
+    /// Makes an attempt to send a request: over a persistent TCP connection if one is open, and
+    /// otherwise through an entry point to a backend. Each step deals with its own failure.
     pub(super) fn send(
         &mut self,
         mut attempt: RequestAttempt,
@@ -52,6 +53,7 @@ impl Traffic {
             }
         }
 
+        // A repeated SYN and a reused UDP socket stay with their entry point.
         let client = &mut self.clients[attempt.client as usize];
         let entry_point = if let Some(chosen) = attempt.entry_point {
             chosen
@@ -240,7 +242,8 @@ impl Traffic {
         }
     }
 
-    /// Queues a request at a backend.
+    /// Queues a request at a backend. Starts its relay if it needs one, or else schedules its
+    /// timeout if the answer cannot arrive.
     #[inline]
     pub(super) fn accept(
         &mut self,
@@ -269,21 +272,31 @@ impl Traffic {
             return self.backends[path.backend as usize].accept(request);
         }
 
-        // Why the client will not get the answer, if that is already certain.
-        let loss = if times.done_ns.saturating_add(times.network_ns) > self.deadline_ns(attempt) {
-            Some(Cause::Busy)
-        } else if self.ipvs_forgets(attempt.client, path, times.done_ns - attempt.began_ns) {
-            Some(Cause::Idle)
-        } else {
-            let entry_point = &self.entry_points[request.entry_point as usize];
-            entry_point.wipes(&request).then_some(Cause::NoEngine)
-        };
-
+        let loss = self.certain_loss(attempt, path, &request);
         request.is_abandoned = loss.is_some();
         self.backends[path.backend as usize].accept(request);
         if let Some(cause) = loss {
             self.expire_later(attempt.because(cause));
         }
+    }
+
+    /// Returns why the client will not get the answer to a request, if that is already certain.
+    #[inline]
+    fn certain_loss(
+        &self,
+        attempt: &RequestAttempt,
+        path: BackendPath,
+        request: &ActiveRequest,
+    ) -> Option<Cause> {
+        let answered_ns = request.done_ns.saturating_add(request.network_ns);
+        if answered_ns > self.deadline_ns(attempt) {
+            return Some(Cause::Busy);
+        }
+        if self.ipvs_forgets(attempt.client, path, request.done_ns - attempt.began_ns) {
+            return Some(Cause::Idle);
+        }
+        let entry_point = &self.entry_points[request.entry_point as usize];
+        entry_point.wipes(request).then_some(Cause::NoEngine)
     }
 }
 

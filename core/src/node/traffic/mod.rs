@@ -100,6 +100,15 @@ struct SwarmAccess<'a> {
     cluster: MeshView<'a>,
 }
 
+/// Why [`Traffic::send_until`] has returned.
+enum SendingEnd {
+    LimitReached,
+    /// A call has found new backends, which may exit before the limit.
+    NewBackends {
+        at_ns: u64,
+    },
+}
+
 impl Traffic {
     /// The clients of a scenario at the start of the run.
     pub(crate) fn new(setups: &[ClientSetup], seed: u64) -> Self {
@@ -381,8 +390,8 @@ impl Traffic {
                 proxies,
                 cluster: MeshView { context, agents },
             };
-            if let Some(interrupted_ns) = self.send_until(limit_ns, &mut swarm) {
-                self.now_ns = interrupted_ns;
+            if let SendingEnd::NewBackends { at_ns } = self.send_until(limit_ns, &mut swarm) {
+                self.now_ns = at_ns;
                 continue;
             }
             self.now_ns = limit_ns;
@@ -400,9 +409,9 @@ impl Traffic {
         }
     }
 
-    /// Processes everything before a limit, without changes in between. Returns the time if it
-    /// stops earlier, because a call has found backends whose exits the limit does not know.
-    fn send_until(&mut self, limit_ns: u64, swarm: &mut SwarmAccess<'_>) -> Option<u64> {
+    /// Performs the scheduled actions and sends the requests before a limit, in order of time. The
+    /// cluster must not change in between.
+    fn send_until(&mut self, limit_ns: u64, swarm: &mut SwarmAccess<'_>) -> SendingEnd {
         let mut senders = NextSender::among(self.senders());
         loop {
             let request = senders.before(limit_ns);
@@ -417,13 +426,15 @@ impl Traffic {
                 let backend_count = self.backends.len();
                 self.perform(action, attempt, key.at_ns, swarm);
                 if self.backends.len() > backend_count {
-                    return Some(key.at_ns);
+                    return SendingEnd::NewBackends { at_ns: key.at_ns };
                 }
                 continue;
             }
 
-            // Without an action or a request, the limit is reached.
-            let client_index = request?.client;
+            let Some(request) = request else {
+                return SendingEnd::LimitReached;
+            };
+            let client_index = request.client;
             let client = &mut self.clients[client_index as usize];
             client.arrivals.advance();
             senders.update(client, client_index);
@@ -460,10 +471,17 @@ impl Traffic {
         }
     }
 
-    /// Records the statistics since the last call.
+    /// Ends the current interval of statistics, records it, and begins the next one.
     pub(crate) fn close(&mut self, context: &mut Context) {
         self.count_all_answers();
+        self.record_interval(context);
+        self.interval_ns = self.now_ns;
+        self.forget_finished_backends();
+    }
 
+    /// Adds each client's results in the current interval to its sums, and to the trace if that is
+    /// on.
+    fn record_interval(&mut self, context: &mut Context) {
         let entry_points = &self.entry_points;
         let is_recorded = !context.trace.is_off();
         for (client, client_index) in self.clients[..self.sender_count].iter_mut().zip(0..) {
@@ -485,15 +503,16 @@ impl Traffic {
             context.trace.record(SimTime(self.now_ns), record);
         }
 
+        // Without a trace, the answers of each task keep adding up, and `sums_at` reads them.
         if is_recorded {
             for backend in &mut self.backends {
                 backend.answered.fill(0);
             }
         }
+    }
 
-        self.interval_ns = self.now_ns;
-
-        // Stop tracking the backends that have dropped their requests and have none open.
+    /// Stops tracking the backends that have dropped their requests and have none open.
+    fn forget_finished_backends(&mut self) {
         let backends = &self.backends;
         self.live.retain(|&backend_index| {
             let backend = &backends[backend_index as usize];

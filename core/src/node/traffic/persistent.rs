@@ -99,15 +99,10 @@ impl Traffic {
         now_ns: u64,
         swarm: &mut SwarmAccess<'_>,
     ) -> bool {
+        // The connection returns to its slot only if the request arrives.
         self.clients[attempt.client as usize].connections[slot] = None;
 
-        // IPVS may have forgotten the connection before the server closed it.
-        let backend = &self.backends[connection.path.backend as usize];
-        let open_until_ns = now_ns.min(backend.reception.closes_at.0);
-        let idle_ns = open_until_ns.saturating_sub(connection.used_ns);
-        let is_forgotten = self.ipvs_forgets(attempt.client, connection.path, idle_ns)
-            && self.entry_points[connection.entry_point as usize].is_reached;
-
+        let is_forgotten = self.is_forgotten_while_open(attempt.client, connection, now_ns);
         let network = &swarm.cluster.context.network;
         if !is_forgotten && self.is_seen_closed(connection, network, now_ns) {
             return false;
@@ -131,6 +126,17 @@ impl Traffic {
         true
     }
 
+    /// Whether a reachable entry point has forgotten an idle connection before the server closed
+    /// it. The client then takes the connection to be open.
+    #[inline]
+    fn is_forgotten_while_open(&self, client: u32, connection: Connection, now_ns: u64) -> bool {
+        let backend = &self.backends[connection.path.backend as usize];
+        let open_until_ns = now_ns.min(backend.reception.closes_at.0);
+        let idle_ns = open_until_ns.saturating_sub(connection.used_ns);
+        self.ipvs_forgets(client, connection.path, idle_ns)
+            && self.entry_points[connection.entry_point as usize].is_reached
+    }
+
     /// Whether the server has closed a connection, and the client has seen that.
     #[inline]
     fn is_seen_closed(&self, connection: Connection, network: &HostNetwork, now_ns: u64) -> bool {
@@ -144,6 +150,7 @@ impl Traffic {
     }
 
     /// Sends a request on an open connection. Returns when it will be done, if it arrives.
+    /// Otherwise the attempt is reset, sent again later, or left to time out.
     pub(super) fn send_on(
         &mut self,
         attempt: RequestAttempt,

@@ -49,9 +49,25 @@ pub(super) struct Relay {
     obstacle: Option<UpstreamFault>,
 }
 
+impl Relay {
+    /// Returns the HTTP status with which the task answers after one of its calls has failed.
+    fn status_after(&self, outcome: RequestResult, fault: Option<&UpstreamFault>) -> u16 {
+        // A proxy passes on the status of an error. Any task passes on that of a cycle.
+        let is_proxy = matches!(*self.handling, Handling::Forwards(_));
+        match (outcome, fault) {
+            (RequestResult::Error, Some(fault)) if is_proxy || fault.status == LOOP_STATUS => {
+                fault.status
+            }
+            (RequestResult::TimedOut, _) => GATEWAY_TIMEOUT,
+            _ => BAD_GATEWAY,
+        }
+    }
+}
+
 impl Traffic {
-    /// Starts a relay for a request that a backend has accepted, if the request is a call from
-    /// another task or the backend does not answer it itself. Returns whether a relay was started.
+    /// Starts a relay for a request that a backend has accepted, and returns whether it did. A call
+    /// from another task always gets one. A client's request gets none if it uses UDP, or if the
+    /// backend answers it itself.
     pub(super) fn try_start_relay(
         &mut self,
         attempt: &RequestAttempt,
@@ -59,26 +75,13 @@ impl Traffic {
         times: AcceptedTimes,
         swarm: &SwarmAccess<'_>,
     ) -> bool {
-        let backend = &mut self.backends[path.backend as usize];
-        let client = &self.clients[attempt.client as usize];
-        if backend.handling_cache_revision != swarm.proxies.revision() {
-            backend.handling_cache_revision = swarm.proxies.revision();
-            backend.handling_cache = FlatMap::new();
-        }
-        let handling = backend
-            .handling_cache
-            .entry(attempt.client)
-            .or_insert_with(|| {
-                swarm
-                    .proxies
-                    .handling(swarm.cluster, &backend.stored, &client.request, path.port)
-            });
-
+        let is_udp = self.clients[attempt.client as usize].setup.is_udp();
+        let handling = self.cached_handling(attempt.client, path, swarm);
         let answers_itself = matches!(
             **handling,
             Handling::Own | Handling::Unknown | Handling::Fixed(..)
         );
-        if attempt.parent.is_none() && (answers_itself || client.setup.is_udp()) {
+        if attempt.parent.is_none() && (answers_itself || is_udp) {
             return false;
         }
         let handling = Arc::clone(handling);
@@ -86,13 +89,11 @@ impl Traffic {
         // The count of scheduled actions never repeats, so it also serves as the ID of the relay.
         let id = self.scheduled_count;
         self.schedule(times.done_ns, ScheduledAction::Work(id), *attempt);
-        let timeout = ScheduleKey {
-            at_ns: self.deadline_ns(attempt).max(times.accepted_at.0),
-            sequence: self.scheduled_count,
-        };
-        self.schedule(timeout.at_ns, ScheduledAction::GiveUp(id), *attempt);
+        let give_up_ns = self.deadline_ns(attempt).max(times.accepted_at.0);
+        let timeout = self.schedule(give_up_ns, ScheduledAction::GiveUp(id), *attempt);
 
         let relay = Relay {
+            // The request has arrived. If the answer has to be resent, its backoff starts anew.
             attempt: RequestAttempt {
                 retransmissions: 0,
                 ..*attempt
@@ -108,6 +109,29 @@ impl Traffic {
         };
         self.relays.insert(id, relay);
         true
+    }
+
+    /// Returns how the backend of a path handles a client's requests. The backend caches that until
+    /// any route or declared call changes.
+    #[inline]
+    fn cached_handling(
+        &mut self,
+        client: u32,
+        path: BackendPath,
+        swarm: &SwarmAccess<'_>,
+    ) -> &Arc<Handling> {
+        let backend = &mut self.backends[path.backend as usize];
+        if backend.handling_cache_revision != swarm.proxies.revision() {
+            backend.handling_cache_revision = swarm.proxies.revision();
+            backend.handling_cache = FlatMap::new();
+        }
+
+        let request = &self.clients[client as usize].request;
+        backend.handling_cache.entry(client).or_insert_with(|| {
+            swarm
+                .proxies
+                .handling(swarm.cluster, &backend.stored, request, path.port)
+        })
     }
 
     /// Whether a call is no longer awaited.
@@ -330,15 +354,7 @@ impl Traffic {
             return;
         };
 
-        // A proxy passes on the status of an error. Any task passes on that of a cycle.
-        let is_passed_on = matches!(*relay.handling, Handling::Forwards(_));
-        let status = match (outcome, &fault) {
-            (RequestResult::Error, Some(fault)) if is_passed_on || fault.status == LOOP_STATUS => {
-                fault.status
-            }
-            (RequestResult::TimedOut, _) => GATEWAY_TIMEOUT,
-            _ => BAD_GATEWAY,
-        };
+        let status = relay.status_after(outcome, fault.as_ref());
 
         // The called service is to blame, unless the fault names another one.
         let fault = match fault {
@@ -347,6 +363,7 @@ impl Traffic {
             None => self.fault_of(attempt, status),
         };
 
+        // `advance_relay` sends the error, because that needs access to the swarm.
         if let Some(relay) = self.relays.get_mut(&id) {
             relay.handling = Arc::new(Handling::Fails(fault));
             self.schedule(

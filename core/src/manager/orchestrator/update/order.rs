@@ -21,19 +21,15 @@ pub enum SlotOrder {
 }
 
 /// Orders the slots of an update. Nothing else decides this order.
+///
+/// A recording, a search, and a seed or a user's choice apply in turn, each only if the run has
+/// one. The last one takes precedence.
 pub(super) fn order_slots(context: &mut Context, slots: &mut [Slot], order: SlotOrder) {
     if order == SlotOrder::Given {
         return;
     }
 
-    // A run that follows a real swarm starts from the order in which that replaced the tasks.
-    if let Some(followed) = &context.followed {
-        slots.order_by_key(|slot| {
-            let task = slot.tasks.first();
-            let next_at = task.and_then(|task| followed.next_created_at(&context.store, task));
-            next_at.unwrap_or(SimTime::MAX)
-        });
-    }
+    order_as_recorded(context, slots);
 
     let first = slots.first().and_then(|slot| slot.tasks.first());
     let service = ChoiceSubject::Service(first.and_then(|task| task.service_id));
@@ -57,6 +53,17 @@ pub(super) fn order_slots(context: &mut Context, slots: &mut [Slot], order: Slot
         &mut streams.ties,
         &slot_name,
     );
+}
+
+/// If the run follows the recording of a real swarm, sorts slots by when that replaced their tasks.
+fn order_as_recorded(context: &Context, slots: &mut [Slot]) {
+    if let Some(followed) = &context.followed {
+        slots.order_by_key(|slot| {
+            let task = slot.tasks.first();
+            let next_at = task.and_then(|task| followed.next_created_at(&context.store, task));
+            next_at.unwrap_or(SimTime::MAX)
+        });
+    }
 }
 
 /// Tells a search which slots it can exchange. Slots of one kind have equal tasks on nodes that can

@@ -191,37 +191,40 @@ impl Contest {
         Some(reason)
     }
 
-    /// Compares the winner's group, which has `count` tasks, with the group of a rival.
+    /// Compares the winner's group, which has `count` tasks so far, with the group of a rival:
+    /// first with what that has now, then with what it has once the whole batch is placed.
     fn compare_groups(
         &self,
         level: usize,
         count: u64,
         rival: &Contestant,
-        load: &GroupLoad,
+        rival_load: &GroupLoad,
     ) -> RivalNode {
         let spread = &self.spreads[level];
         let label = spread.label();
         let group = spread.group(&self.winner().path[level]);
-        let other = spread.group(&rival.path[level]);
-        let other_total = load.final_count;
+        let rival_group = spread.group(&rival.path[level]);
+        let rival_final = rival_load.final_count;
 
-        if count < load.count {
-            let why = message::emptier_group(label, group, count, other, load.count);
+        if count < rival_load.count {
+            let why = message::emptier_group(label, group, count, rival_group, rival_load.count);
             rival.loses(PlacementRule::Share, why)
-        } else if count < other_total {
-            let why = message::share(label, group, count, other, other_total);
+        } else if count < rival_final {
+            let why = message::share(label, group, count, rival_group, rival_final);
             rival.loses(PlacementRule::Share, why)
-        } else if !load.has_room_left {
-            let why = message::group_full(other, other_total);
+        } else if !rival_load.has_room_left {
+            let why = message::group_full(rival_group, rival_final);
             rival.loses(PlacementRule::FullGroup, why)
-        } else if count == other_total {
-            let why = message::group_tie(label, group, count, other);
+        } else if count == rival_final {
+            let why = message::group_tie(label, group, count, rival_group);
             rival.loses(PlacementRule::GroupTie, why)
         } else if let Some(source) = &self.handed_on_from[level] {
-            let why = message::handed_on(spread.group(source), group, count, other, other_total);
+            // Here and below, the winner's group already has more than the rival's will get.
+            let why =
+                message::handed_on(spread.group(source), group, count, rival_group, rival_final);
             rival.loses(PlacementRule::HandedOnShare, why)
         } else {
-            let why = message::filled_first(group, count, other, other_total);
+            let why = message::filled_first(group, count, rival_group, rival_final);
             rival.loses(PlacementRule::FilledFirst, why)
         }
     }
