@@ -138,12 +138,17 @@ impl DryRun {
         let mut names = vec![name];
         names.extend(at_home);
 
+        self.note_folders(&names);
+        names
+    }
+
+    /// Records the names that are folders, for [`Self::outer_folder`].
+    fn note_folders(&mut self, names: &[String]) {
         for name in names.iter().filter(|name| name.ends_with('/')) {
             if !self.folders.contains(name) {
                 self.folders.push(name.clone());
             }
         }
-        names
     }
 
     /// The folder on the disk for a directory that is not below the first one.

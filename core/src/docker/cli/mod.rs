@@ -312,7 +312,11 @@ fn missing_subcommand_output(spec: &CommandSpec, path: &str, matches: &Matches) 
             ..CommandOutput::default()
         };
     };
+    unknown_command_output(spec, path, word)
+}
 
+/// The error for a word that names no command of a group, with a hint.
+fn unknown_command_output(spec: &CommandSpec, path: &str, word: &str) -> CommandOutput {
     let names = spec.children.iter().map(|child| child.name);
     let hint = if spec.name == ROOT.name && word == "compose" {
         Some("a swarm runs stacks: docker stack deploy -c FILE STACK".to_owned())

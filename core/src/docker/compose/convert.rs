@@ -186,9 +186,8 @@ pub(crate) fn convert_service(
         }
     };
 
-    let mut refusal = None;
-    let spec = spec(stack, service, config, &mut refusal).map_err(at_service)?;
-    let refusal = refusal
+    let spec = spec(stack, service, config).map_err(at_service)?;
+    let refusal = invalid_keyword(service.body.at("deploy"))
         .map(Classified::from)
         .or_else(|| negative_duration(&service.body));
 
@@ -199,6 +198,27 @@ pub(crate) fn convert_service(
         image: service.body.text_of("image"),
         refusal,
     })
+}
+
+/// Returns the engine's error for the first unknown restart condition, failure action or endpoint
+/// mode. The client does not check these, and the spec has the default in their place.
+fn invalid_keyword(deploy: &ComposeNode) -> Option<String> {
+    let policy = deploy.at("restart_policy");
+    if let Some(word) = policy.at("condition").text()
+        && RestartCondition::parse(word).is_none()
+    {
+        return Some(format!("invalid RestartCondition: {word:?}"));
+    }
+
+    for section in ["update_config", "rollback_config"] {
+        if let Some(word) = deploy.at(section).at("failure_action").text()
+            && FailureAction::parse(word).is_none()
+        {
+            return Some(format!("unrecognized update failure action {word}"));
+        }
+    }
+
+    endpoint_mode(deploy).err()
 }
 
 /// Returns the engine's error for the first duration of a service that is below zero.
@@ -229,13 +249,11 @@ fn form(deploy: &ComposeNode) -> SpecForm {
     })
 }
 
-/// Returns the spec of a service, or the client's error. `refusal` gets the first error that only
-/// the engine reports.
+/// Returns the spec of a service, or the client's error.
 fn spec(
     stack: &str,
     service: &ServiceConfig,
     config: &StackConfig,
-    refusal: &mut Option<String>,
 ) -> Result<ServiceSpec, ConvertError> {
     let body = &service.body;
     let deploy = body.at("deploy");
@@ -252,7 +270,7 @@ fn spec(
         limits: amounts(deploy.at("resources").at("limits"))?,
         reservations: amounts(deploy.at("resources").at("reservations"))?,
     };
-    let restart = restart(body, refusal)?;
+    let restart = restart(body)?;
     let healthcheck = health(body)?;
     let networks = attachments(stack, service, config)?;
     let credential_spec = credential_spec(body.at("credential_spec"))?;
@@ -282,9 +300,9 @@ fn spec(
         },
         task: Arc::new(task),
         mode,
-        update: update_config(deploy.get("update_config"), refusal),
-        rollback: update_config(deploy.get("rollback_config"), refusal),
-        endpoint: Some(Arc::new(endpoint(body, refusal))),
+        update: deploy.get("update_config").map(update_config),
+        rollback: deploy.get("rollback_config").map(update_config),
+        endpoint: Some(Arc::new(endpoint(body))),
     })
 }
 
@@ -506,25 +524,18 @@ fn amounts(amounts: &ComposeNode) -> Result<ResourceAmounts, String> {
 }
 
 /// `deploy.restart_policy`, or else `restart`.
-fn restart(
-    body: &ComposeNode,
-    refusal: &mut Option<String>,
-) -> Result<Option<RestartPolicy>, String> {
+fn restart(body: &ComposeNode) -> Result<Option<RestartPolicy>, String> {
     match body.at("deploy").get("restart_policy") {
-        Some(policy) => Ok(Some(restart_policy(policy, refusal))),
+        Some(policy) => Ok(Some(restart_policy(policy))),
         None => parse_restart(&body.text_of("restart")),
     }
 }
 
-fn restart_policy(policy: &ComposeNode, refusal: &mut Option<String>) -> RestartPolicy {
+fn restart_policy(policy: &ComposeNode) -> RestartPolicy {
     let condition = match policy.at("condition").text() {
         None => Some(RestartCondition::Any),
         Some(word) => RestartCondition::parse(word),
     };
-    if condition.is_none() {
-        let word = policy.text_of("condition");
-        refusal.get_or_insert(format!("invalid RestartCondition: {word:?}"));
-    }
 
     let default = RestartPolicy::default();
     RestartPolicy {
@@ -670,23 +681,15 @@ fn ulimits(limits: &ComposeNode) -> Vec<Ulimit> {
     limits.collect()
 }
 
-fn update_config(
-    config: Option<&ComposeNode>,
-    refusal: &mut Option<String>,
-) -> Option<UpdateConfig> {
-    let config = config?;
+fn update_config(config: &ComposeNode) -> UpdateConfig {
     let default = UpdateConfig::default();
-    let failure_action = match config.at("failure_action").text() {
-        None => Some(FailureAction::default()),
-        Some(word) => FailureAction::parse(word),
-    };
-    if failure_action.is_none() {
-        let word = config.text_of("failure_action");
-        refusal.get_or_insert(format!("unrecognized update failure action {word}"));
-    }
+    let failure_action = config
+        .at("failure_action")
+        .text()
+        .and_then(FailureAction::parse);
 
     let ratio = config.at("max_failure_ratio").printed();
-    Some(UpdateConfig {
+    UpdateConfig {
         parallelism: config.count_of("parallelism").unwrap_or(1),
         delay_ns: config.at("delay").duration().unwrap_or_default(),
         failure_action: failure_action.unwrap_or_default(),
@@ -696,7 +699,7 @@ fn update_config(
             .unwrap_or(default.monitor_ns),
         max_failure_ratio: ratio.and_then(|text| text.parse().ok()).unwrap_or_default(),
         order: UpdateOrder::parse(&config.text_of("order")).unwrap_or_default(),
-    })
+    }
 }
 
 /// Sorts ports as clients from 29.3 do. Older ones sort only by the published port, as
@@ -712,20 +715,20 @@ pub(crate) fn sort_ports_fully(ports: &mut [PortConfig]) {
     });
 }
 
-fn endpoint(body: &ComposeNode, refusal: &mut Option<String>) -> EndpointSpec {
-    let word = body.at("deploy").text_of("endpoint_mode").to_lowercase();
-    let mode = match word.as_str() {
-        "" => Some(EndpointMode::Vip),
-        word => EndpointMode::parse(word),
-    };
-    if mode.is_none() {
-        refusal.get_or_insert(format!("invalid resolution mode: {word:?}"));
+/// Parses `endpoint_mode`. The error is that of the engine.
+fn endpoint_mode(deploy: &ComposeNode) -> Result<EndpointMode, String> {
+    let word = deploy.text_of("endpoint_mode").to_lowercase();
+    if word.is_empty() {
+        return Ok(EndpointMode::Vip);
     }
+    EndpointMode::parse(&word).ok_or_else(|| format!("invalid resolution mode: {word:?}"))
+}
 
+fn endpoint(body: &ComposeNode) -> EndpointSpec {
     let mut ports: Vec<PortConfig> = body.at("ports").items().iter().map(port_config).collect();
     ports.order_by_key(|port| port.published_port);
     EndpointSpec {
-        mode: mode.unwrap_or_default(),
+        mode: endpoint_mode(body.at("deploy")).unwrap_or_default(),
         ports,
     }
 }

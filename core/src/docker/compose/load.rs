@@ -308,6 +308,21 @@ fn load_file(
     }
     config.services.order_by(|a, b| a.name.cmp(&b.name));
 
+    load_objects(&mut config, root, minor, context, notices)?;
+    if let ComposeValue::Map(entries) = normalize("", root, &EXTENSIONS, notices)?.data {
+        config.extensions = entries;
+    }
+    Ok(config)
+}
+
+/// Adds the networks, volumes, secrets and configs of a file of version 3.`minor` to `config`.
+fn load_objects(
+    config: &mut StackConfig,
+    root: &ComposeNode,
+    minor: u8,
+    context: &LoadContext<'_>,
+    notices: &mut String,
+) -> Result<(), ComposeError> {
     for (kind, map, objects) in [
         ("network", &tables::NETWORK, &mut config.networks),
         ("volume", &tables::VOLUME, &mut config.volumes),
@@ -319,11 +334,7 @@ fn load_file(
             objects.insert(entry.key.clone(), object);
         }
     }
-
-    if let ComposeValue::Map(entries) = normalize("", root, &EXTENSIONS, notices)?.data {
-        config.extensions = entries;
-    }
-    Ok(config)
+    Ok(())
 }
 
 /// Replaces the variables of a file and validates it. Returns the minor version of its format.

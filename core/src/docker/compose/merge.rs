@@ -7,7 +7,7 @@ use super::error::ComposeError;
 use super::normal::{Form, order};
 use super::schema::{Map, Others, Schema};
 use super::types::{ServiceConfig, StackConfig, WrittenPort};
-use super::value::{ComposeNode, ComposeValue};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::yaml::order_names;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::state::model::PortProtocol;
@@ -105,15 +105,7 @@ fn merge_map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
         return;
     };
 
-    // Docker sorts these lists even if only the earlier file has them.
-    for key in schema.keys {
-        if let Schema::As(Form::References | Form::Ports | Form::Mounts, _) = key.value
-            && let Some(earlier) = entries.iter_mut().find(|earlier| earlier.key == key.name)
-        {
-            let no_items = ComposeNode::new(ComposeValue::List(Vec::new()));
-            merge_value(&mut earlier.value, no_items, &key.value);
-        }
-    }
+    sort_keyed_lists(entries, schema);
 
     for entry in later {
         let key = schema.keys.iter().find(|key| key.name == entry.key);
@@ -130,6 +122,19 @@ fn merge_map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
         }
     }
     order(entries, schema);
+}
+
+/// Sorts the lists that are merged by key, and drops their duplicates, by merging an empty list
+/// into each. Docker does that even if only the earlier file has them.
+fn sort_keyed_lists(entries: &mut [ComposeEntry], schema: &Map) {
+    for key in schema.keys {
+        if let Schema::As(Form::References | Form::Ports | Form::Mounts, _) = key.value
+            && let Some(entry) = entries.iter_mut().find(|entry| entry.key == key.name)
+        {
+            let no_items = ComposeNode::new(ComposeValue::List(Vec::new()));
+            merge_value(&mut entry.value, no_items, &key.value);
+        }
+    }
 }
 
 fn merge_value(base: &mut ComposeNode, over: ComposeNode, schema: &Schema) {

@@ -253,8 +253,8 @@ fn push_resolv_footer(text: &mut String, dns: &DnsConfig, is_embedded: bool) {
     let _ = writeln!(text, "# Overrides: [{}]", overridden.join(" "));
 }
 
-/// Stores the files of a container after a change. What is read-only stays as it was, with an
-/// error.
+/// Stores the files of a container after a change, and notes the writes for the supervisor. A file
+/// that cannot be written stays as it was; the others are stored, and the last error is returned.
 pub(crate) fn set_container_files(
     swarm: &mut Swarm,
     id: TaskId,
@@ -273,14 +273,11 @@ pub(crate) fn set_container_files(
             continue;
         }
 
-        // Only standalone containers are refused a change to the system files of their host. A
-        // service that tunes its host this way works, so its tasks must not fail.
         let on_host = path_on_host(&mounts, name);
         if let Some(PathOnHost { path, .. }) = &on_host
-            && swarm.kernel.store.task(id).is_none()
-            && let Err(why) = PathChange::Write.check(path)
+            && let Err(why) = check_host_write(swarm, id, path)
         {
-            result = Err(Classified::unsupported(why));
+            result = Err(why);
             continue;
         }
 
@@ -301,6 +298,17 @@ pub(crate) fn set_container_files(
 
     swarm.mesh.set_files(id, container_layer);
     result
+}
+
+/// Refuses a standalone container a change to the system files of its host. A service that tunes
+/// its host this way works, so its tasks must not fail.
+fn check_host_write(swarm: &Swarm, id: TaskId, path: &str) -> Result<(), Classified> {
+    if swarm.kernel.store.task(id).is_none() {
+        PathChange::Write
+            .check(path)
+            .map_err(Classified::unsupported)?;
+    }
+    Ok(())
 }
 
 /// Where the innermost mount around a path of a container keeps it, if that is on a machine.

@@ -169,6 +169,21 @@ fn events_between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec
         events.extend(changes.filter_map(|(time, change)| swarm_event(context, time, change)));
     }
 
+    events.extend(container_events_between(swarm, at, from, end));
+
+    // The sort is stable: within one moment, the events of the swarm come first.
+    events.order_by_key(|event| event.at);
+    events
+}
+
+/// The events of an engine's present and removed containers, one container after the other.
+fn container_events_between(
+    swarm: &Swarm,
+    at: NodeId,
+    from: SimTime,
+    end: SimTime,
+) -> Vec<EngineEvent> {
+    let mut events = Vec::new();
     let present = swarm.containers(at).map(|view| (None, view));
     let removed = swarm
         .removed_containers(at)
@@ -176,7 +191,7 @@ fn events_between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec
     for (removed_at, view) in present.chain(removed) {
         let mut past = view.past(removed_at.unwrap_or(end));
         past.extend(removed_at.map(|time| (time, ContainerEvent::Removed)));
-        past.retain(|(time, _)| is_within(*time));
+        past.retain(|(time, _)| (from..end).contains(time));
         if past.is_empty() {
             continue;
         }
@@ -189,8 +204,6 @@ fn events_between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec
             events.push(container_event(time, event, &id, &attributes));
         }
     }
-
-    events.order_by_key(|event| event.at);
     events
 }
 

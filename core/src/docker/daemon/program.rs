@@ -30,34 +30,15 @@ pub fn ask_network(
         Ok(options) => options,
         Err(refusal) => return refusal.into(),
     };
-    let arguments: Vec<&str> = options.operands.iter().map(String::as_str).collect();
 
     match program.program {
         Some(Outside::Curl) => begin(curl::start(asker, options).map(Wait::fetch), swarm),
         Some(Outside::Wget) => begin(wget::start(swarm, asker, options).map(Wait::fetch), swarm),
         Some(Outside::Nc) => begin(nc::start(swarm, asker, options).map(Wait::fetch), swarm),
         Some(Outside::Ping) => begin(ping::start(swarm, asker, options).map(Wait::ping), swarm),
-        // On a machine, only the names in `/etc/hosts` can be looked up.
-        Some(Outside::Getent)
-            if let (None, ["hosts", name]) = (container, &arguments[..])
-                && let Some(address) = swarm.listed_address(at, name) =>
-        {
-            CommandOutput::printed(format!("{address:<15} {name}\n")).into()
-        }
-        Some(Outside::Nslookup | Outside::Getent) if container.is_none() => {
-            let why = "the names of services are known in containers: docker exec CONTAINER";
-            CommandOutput::not_simulated(format!("{name} is not simulated here; {why} {name} ..."))
-                .into()
-        }
-        Some(Outside::Getent) => {
-            let output = look_up::getent(swarm, container, &arguments);
-            note_lookup(swarm, asker, arguments.last().copied(), &output);
-            output.into()
-        }
-        Some(Outside::Nslookup) => {
-            let output = look_up::nslookup(swarm, container, &arguments);
-            note_lookup(swarm, asker, arguments.first().copied(), &output);
-            output.into()
+        Some(Outside::Getent | Outside::Nslookup) => {
+            let arguments: Vec<&str> = options.operands.iter().map(String::as_str).collect();
+            run_lookup(swarm, asker, program, &arguments).into()
         }
         Some(Outside::Top) => {
             CommandOutput::not_simulated("top is not simulated: docker ps lists what runs").into()
@@ -68,6 +49,36 @@ pub fn ask_network(
         }
         .into(),
     }
+}
+
+/// Runs `getent` or `nslookup`. On a machine, only the names in `/etc/hosts` can be looked up.
+fn run_lookup(swarm: &mut Swarm, asker: Asker, call: &Call, arguments: &[&str]) -> CommandOutput {
+    let is_getent = call.program == Some(Outside::Getent);
+    if asker.container.is_none() {
+        if is_getent
+            && let ["hosts", host] = arguments
+            && let Some(address) = swarm.listed_address(asker.node, host)
+        {
+            return CommandOutput::printed(format!("{address:<15} {host}\n"));
+        }
+        let name = call.words.first().map_or("", String::as_str);
+        let why = "the names of services are known in containers: docker exec CONTAINER";
+        let message = format!("{name} is not simulated here; {why} {name} ...");
+        return CommandOutput::not_simulated(message);
+    }
+
+    let output = if is_getent {
+        look_up::getent(swarm, asker.container, arguments)
+    } else {
+        look_up::nslookup(swarm, asker.container, arguments)
+    };
+    let host = if is_getent {
+        arguments.last()
+    } else {
+        arguments.first()
+    };
+    note_lookup(swarm, asker, host.copied(), &output);
+    output
 }
 
 /// The first flag or address with which `curl`, `wget` or `ping` asks for IPv6.

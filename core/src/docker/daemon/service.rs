@@ -269,26 +269,25 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> CommandO
     join(std::iter::once(table).chain(missing))
 }
 
-/// `docker service scale`
+/// `docker service scale`. A failure does not keep the other services from being scaled.
 pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution {
     let mut printed = CommandOutput::default();
     let mut waits = Vec::new();
     let mut errors = Vec::new();
     for (name, count) in &command.services {
-        let count = match count {
-            Ok(count) => *count,
-            Err(why) => {
-                errors.push(Classified::from(why.clone()));
-                continue;
-            }
+        let result = match count {
+            Ok(count) => scale_one(context, name, *count)
+                .map(|id| (id, count))
+                .map_err(|why| why.after(name)),
+            Err(why) => Err(Classified::from(why.clone())),
         };
-        match scale_one(context, name, count) {
-            Ok(id) => {
+        match result {
+            Ok((id, count)) => {
                 let _ = writeln!(printed.stdout, "{name} scaled to {count}");
                 let quiet = false;
                 waits.push(Wait::new(id, name.clone(), quiet));
             }
-            Err(why) => errors.push(why.after(name)),
+            Err(why) => errors.push(why),
         }
     }
 

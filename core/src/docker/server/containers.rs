@@ -87,13 +87,7 @@ pub(super) fn write(
     let empty = |status| Response::plain(status, "");
 
     let response = match (method, &*target.path()) {
-        ("POST", ["containers", "create"]) => {
-            let settings = ContainerSettings::from_body(request.body)?;
-            let warnings = create::warnings(&settings);
-            let id = create::create(swarm, at, target.value("name"), settings, swarm.kernel.now)?;
-            let id = container_id(swarm.kernel.settings.seed, id);
-            Response::json(201, &api::ContainerCreated { id, warnings })
-        }
+        ("POST", ["containers", "create"]) => create_container(swarm, request)?,
         ("POST", ["containers", name, action]) => return run_action(swarm, request, name, action),
         ("DELETE", ["containers", ..]) if target.flag("link") => {
             return Err(Refusal::not_simulated("removing a link is not simulated"));
@@ -184,16 +178,20 @@ fn run_action(
         "wait" => return Ok(Some(wait(swarm, request, name)?.into())),
         _ => return Ok(None),
     };
+    Ok(Some(response_on(completion)))
+}
 
+/// The empty response that is sent when an action is complete; "Not Modified" if it did nothing.
+fn response_on(completion: Completion) -> TimedResponse {
     let (status, sent_at) = match completion {
         Completion::Already => (304, None),
         Completion::At(at) => (204, Some(at)),
         Completion::Never => (204, Some(SimTime::MAX)),
     };
-    Ok(Some(TimedResponse {
+    TimedResponse {
         response: Response::plain(status, ""),
         sent_at,
-    }))
+    }
 }
 
 /// `POST /containers/{name}/wait`, if its condition holds already.
@@ -207,6 +205,15 @@ fn wait(swarm: &Swarm, request: &ParsedRequest<'_>, name: &str) -> Result<Respon
             "curl cannot wait for a container here; use docker wait",
         )),
     }
+}
+
+fn create_container(swarm: &mut Swarm, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let settings = ContainerSettings::from_body(request.body)?;
+    let warnings = create::warnings(&settings);
+    let name = request.target.value("name");
+    let task = create::create(swarm, request.at, name, settings, swarm.kernel.now)?;
+    let id = container_id(swarm.kernel.settings.seed, task);
+    Ok(Response::json(201, &api::ContainerCreated { id, warnings }))
 }
 
 fn create_volume(swarm: &mut Swarm, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {

@@ -55,15 +55,13 @@ pub(super) fn parse_duration(text: &str) -> Result<i64, String> {
 /// and allows underscores. The error is only the reason.
 pub(super) fn parse_unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'static str> {
     let allows_underscores = base == 0;
-    let (base, digits) = match (base, text.as_bytes()) {
-        (0, [b'0', b'x' | b'X', ..]) => (16, &text[2..]),
-        (0, [b'0', b'o' | b'O', ..]) => (8, &text[2..]),
-        (0, [b'0', b'b' | b'B', ..]) => (2, &text[2..]),
-        (0, [b'0', _, ..]) => (8, &text[1..]),
-        (0, _) => (10, text),
-        (base, _) => (base, text),
+    let (base, digits) = if base == 0 {
+        split_base_prefix(text)
+    } else {
+        (base, text)
     };
 
+    // An underscore may follow a prefix, but cannot begin a number.
     let has_prefix = text.starts_with('0');
     if digits.is_empty() || (digits.starts_with('_') && !has_prefix) {
         return Err(SYNTAX);
@@ -97,6 +95,17 @@ pub(super) fn parse_unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &
         return Err(RANGE);
     }
     Ok(value)
+}
+
+/// Returns the base that the prefix of a number chooses, and the digits after the prefix.
+fn split_base_prefix(text: &str) -> (u32, &str) {
+    match text.as_bytes() {
+        [b'0', b'x' | b'X', ..] => (16, &text[2..]),
+        [b'0', b'o' | b'O', ..] => (8, &text[2..]),
+        [b'0', b'b' | b'B', ..] => (2, &text[2..]),
+        [b'0', _, ..] => (8, &text[1..]),
+        _ => (10, text),
+    }
 }
 
 /// `strconv.ParseFloat(text, 32)` for decimals; infinities and NaN are rejected.
