@@ -123,20 +123,8 @@ fn add_to(
         }
         last_event_count = event_count;
 
-        let complete: FlatSet<String> = complete_entrances(run.swarm())
-            .into_iter()
-            .map(|it| it.name)
-            .collect();
-        let open = open_entrances(run.swarm(), ProxyRoutes::InUse).open;
-        for entrance in open {
-            let opened_at = *first_open_at.entry(entrance.name.clone()).or_insert(now);
-            let is_deployed = complete.contains(&entrance.name)
-                || run.is_settled()
-                || now.since(opened_at) >= DEPLOYMENT_MAX_NS;
-            if is_deployed
-                && with_client.len() < CLIENT_COUNT_MAX
-                && with_client.insert(entrance.name.clone())
-            {
+        for entrance in deployed_entrances(run, now, &mut first_open_at) {
+            if with_client.len() < CLIENT_COUNT_MAX && with_client.insert(entrance.name.clone()) {
                 let starts_at = (now + SECOND + warm_up_ns(run, &entrance)).min(until);
                 let client = ClientProfile::STRICT.client(&entrance, starts_at, until);
                 column.scenario.traffic.push(client);
@@ -145,6 +133,28 @@ fn add_to(
         }
     }
     with_client
+}
+
+/// Returns the open entrances whose deployment is over, or has taken `DEPLOYMENT_MAX_NS`. Adds
+/// those that are open for the first time to `first_open_at`.
+fn deployed_entrances(
+    run: &Simulation,
+    now: SimTime,
+    first_open_at: &mut FlatMap<String, SimTime>,
+) -> Vec<Entrance> {
+    let complete: FlatSet<String> = complete_entrances(run.swarm())
+        .into_iter()
+        .map(|it| it.name)
+        .collect();
+
+    let mut entrances = open_entrances(run.swarm(), ProxyRoutes::InUse).open;
+    entrances.retain(|entrance| {
+        let opened_at = *first_open_at.entry(entrance.name.clone()).or_insert(now);
+        complete.contains(&entrance.name)
+            || run.is_settled()
+            || now.since(opened_at) >= DEPLOYMENT_MAX_NS
+    });
+    entrances
 }
 
 fn note_unserved_entrances(column: &mut ExperimentColumn, swarm: &Swarm, served: &FlatSet<String>) {

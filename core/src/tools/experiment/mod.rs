@@ -58,7 +58,7 @@ use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::report::what_if::{AMENDMENTS, Cases, WhatIfCase};
-use crate::run::scenario::{ParsedScenario, VARIANT_COUNT_MAX};
+use crate::run::scenario::{ExistingTask, ParsedScenario, VARIANT_COUNT_MAX};
 use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
 use crate::swarm::Swarm;
 use crate::tools::batch::{BatchInput, Invalid};
@@ -96,6 +96,23 @@ impl PreparedColumn {
         })
     }
 
+    /// Adds the notes on what the variant's run with the scenario's own seed has shown.
+    fn add_notes(
+        &mut self,
+        run: &ExperimentRun,
+        loops_until: SimTime,
+        imported_tasks: &[ExistingTask],
+    ) {
+        let column = &mut self.column;
+        // Another variant may have taken so long that this one has now reached its usual end.
+        if loops::was_stopped(run) {
+            column.notes.push(loops::note(loops_until));
+        }
+        column.note_lost_data(imported_tasks, run.simulation.swarm());
+        column.note_unused_start_delay(run.simulation.swarm());
+        column.note_idle_changes(&run.simulation);
+    }
+
     /// Runs the variant with the scenario's own seed.
     fn first_run(&self, loops_until: SimTime, budget: Budget) -> Result<ExperimentRun, Invalid> {
         let options = self.column.options_with_loops_until(loops_until, budget);
@@ -117,6 +134,12 @@ impl ExperimentRun {
         let tasks = self.simulation.swarm().kernel.store.task_count() as u64;
         self.outcome.events + requests / REQUESTS_PER_EVENT + tasks * TASK_WORK
     }
+}
+
+/// Returns how many further seeds fit into `WORK_MAX`, given one run of each variant.
+fn default_seed_count(first_runs: &[ExperimentRun]) -> usize {
+    let work_per_seed = 1 + first_runs.iter().map(ExperimentRun::work).sum::<u64>();
+    usize::try_from((WORK_MAX / work_per_seed).min(SEED_COUNT)).unwrap_or(0)
 }
 
 /// The runs of an experiment. Each variant runs first with the scenario's own seed, and then with
@@ -228,18 +251,10 @@ impl Experiment {
             if loops::was_stopped(run) {
                 *run = variant.first_run(loops_until, budget)?;
             }
-
-            let column = &mut variant.column;
-            // Another variant may have taken so long that this one has now reached its usual end.
-            if loops::was_stopped(run) {
-                column.notes.push(loops::note(loops_until));
-            }
-            column.note_lost_data(&imported_tasks, run.simulation.swarm());
-            column.note_unused_start_delay(run.simulation.swarm());
-            column.note_idle_changes(&run.simulation);
+            variant.add_notes(run, loops_until, &imported_tasks);
         }
 
-        let work_per_seed = 1 + first_runs.iter().map(ExperimentRun::work).sum::<u64>();
+        let seed_count = default_seed_count(&first_runs);
         Ok(Self {
             question,
             description,
@@ -249,7 +264,7 @@ impl Experiment {
             first_runs,
             budget,
             loops_until,
-            seed_count: usize::try_from((WORK_MAX / work_per_seed).min(SEED_COUNT)).unwrap_or(0),
+            seed_count,
             is_strict: false,
             shared_changes: Vec::new(),
         })
@@ -487,23 +502,25 @@ impl Experiment {
             .collect();
         result.story = story::sentences(&variants, &self.shared_changes);
 
-        for column in self.columns() {
-            // A note on a spec names its variant, unless all variants have it.
-            let spec_notes = column.spec_notes.iter().map(|note| {
-                if self.columns().all(|it| it.spec_notes.contains(note)) {
-                    note.clone()
-                } else {
-                    format!("{}: {note}", column.name)
-                }
-            });
-            for note in column.notes.iter().cloned().chain(spec_notes) {
-                if !result.notes.contains(&note) {
-                    result.notes.push(note);
-                }
+        for note in self.columns().flat_map(|column| self.notes_of(column)) {
+            if !result.notes.contains(&note) {
+                result.notes.push(note);
             }
         }
         result.notes.extend(self.note_on_favourite(played));
         result
+    }
+
+    /// Returns the notes of a variant. A note on a spec names the variant, unless all have it.
+    fn notes_of(&self, column: &ExperimentColumn) -> Vec<String> {
+        let spec_notes = column.spec_notes.iter().map(|note| {
+            if self.columns().all(|it| it.spec_notes.contains(note)) {
+                note.clone()
+            } else {
+                format!("{}: {note}", column.name)
+            }
+        });
+        column.notes.iter().cloned().chain(spec_notes).collect()
     }
 
     /// Performs all runs one after the other, and returns the result.

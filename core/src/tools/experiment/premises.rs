@@ -67,13 +67,8 @@ pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<Va
     premises
 }
 
-/// Returns the times of a variant's events. A step that sets a service up counts as one unless it
-/// `is_shared` by all variants.
-fn event_times(
-    column: &ExperimentColumn,
-    run: &ExperimentRun,
-    is_shared: &dyn Fn(&Step) -> bool,
-) -> Vec<SimTime> {
+/// Returns when each service of a run was created, including those that were removed since.
+fn service_creation_times(run: &ExperimentRun) -> Vec<SimTime> {
     let swarm = run.simulation.swarm();
 
     // A service that was removed is only known from its uptime.
@@ -85,9 +80,20 @@ fn event_times(
         .filter(|it| swarm.kernel.store.service(it.id).is_none());
     let mut creation_times: Vec<SimTime> = removed.filter_map(|it| it.desired_at_ns).collect();
     creation_times.extend(swarm.kernel.store.services().map(|it| it.meta.created_at));
+    creation_times
+}
+
+/// Returns the times of a variant's events. A step that sets a service up counts as one unless it
+/// `is_shared` by all variants.
+fn event_times(
+    column: &ExperimentColumn,
+    run: &ExperimentRun,
+    is_shared: &dyn Fn(&Step) -> bool,
+) -> Vec<SimTime> {
+    let creation_times = service_creation_times(run);
 
     let mut read_only_commands = FlatSet::new();
-    for (_, entry) in swarm.causes.entries() {
+    for (_, entry) in run.simulation.swarm().causes.entries() {
         if let CauseEntry::Read { step, command, .. } = entry {
             read_only_commands.insert((step.at, command.trim()));
         }

@@ -162,10 +162,20 @@ fn failure_of_spec(
         slots.entry(key).or_default().push(task);
     }
 
+    let evidence = slots.values().map(|slot| evaluator.evidence(slot));
+    failure_from_evidence(evidence, spec_index)
+}
+
+/// Combines the evidence of all slots of a spec into one failure, modelled on the latest. The
+/// failure applies to all nodes, unless the spec works on some.
+fn failure_from_evidence<'t>(
+    slots: impl Iterator<Item = SlotEvidence<'t>>,
+    spec_index: Option<usize>,
+) -> Option<ImportedFailure> {
     let mut failing_slots = Vec::new();
     let mut working_nodes = FlatSet::new();
-    for slot in slots.values() {
-        match evaluator.evidence(slot) {
+    for evidence in slots {
+        match evidence {
             SlotEvidence::Failing(failures) => failing_slots.push(failures),
             SlotEvidence::WorksOn(node) => {
                 working_nodes.insert(node);

@@ -40,7 +40,8 @@ struct NetworkHead {
 
 /// Reads a swarm-scoped network, unless every swarm has it or it was read before. If the swarm has
 /// custom address pools (`has_custom_pools`), even the ingress network is imported, because the
-/// simulation would give it another subnet.
+/// simulation would give it another subnet. Adds the ID of each predefined or swarm-scoped network
+/// to `ids`, even if the network is not imported.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     part: &InputPart,
@@ -70,28 +71,48 @@ pub(super) fn read(
 
     network.options.remove(VXLAN_IDS);
     network.ipam.driver.clear();
+    drop_ipv6_ranges(reader, part, &head.name, &mut network);
+    replace_unknown_driver(reader, part, &head.name, &mut network);
+    Some(network)
+}
 
+/// Removes the IPv6 ranges of a network, with a warning.
+fn drop_ipv6_ranges(
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    name: &str,
+    network: &mut api::Network,
+) {
     let range_count = network.ipam.config.len();
     network
         .ipam
         .config
         .retain(|range| !range.subnet.contains(':'));
     if network.ipam.config.len() < range_count {
-        let message = format!("the IPv6 addresses of `{}` are left out", head.name);
+        let message = format!("the IPv6 addresses of `{name}` are left out");
         reader.leave_out(part, message);
+    }
+}
+
+/// Turns a network of another driver into a plain overlay network, with a warning.
+fn replace_unknown_driver(
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    name: &str,
+    network: &mut api::Network,
+) {
+    if network.driver == OVERLAY {
+        return;
     }
 
-    if network.driver != OVERLAY {
-        let message = format!(
-            "the driver {} of the network `{}` is not known: it is simulated as an overlay network",
-            network.driver, head.name
-        );
-        reader.leave_out(part, message);
-        OVERLAY.clone_into(&mut network.driver);
-        network.ipam = api::Ipam::default();
-        network.options.clear();
-    }
-    Some(network)
+    let message = format!(
+        "the driver {} of the network `{name}` is not known: it is simulated as an overlay network",
+        network.driver
+    );
+    reader.leave_out(part, message);
+    OVERLAY.clone_into(&mut network.driver);
+    network.ipam = api::Ipam::default();
+    network.options.clear();
 }
 
 /// Reads a network that only a task's attachment shows. This also resolves the IDs of the

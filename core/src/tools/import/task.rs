@@ -190,9 +190,24 @@ pub(super) fn by_service<'t>(
     groups
 }
 
+/// Returns each task of a service once, oldest first. For a job, only the last run counts.
+fn tasks_to_import<'t>(service: &ServiceRead, inputs: &[&'t InputTask]) -> Vec<&'t InputTask> {
+    let mut inputs = inputs.to_vec();
+    if service.spec.mode.to_model().is_job() {
+        let iterations = inputs.iter().map(|it| it.head.job_iteration.index);
+        let latest = iterations.chain(service.iteration).max();
+        inputs.retain(|it| Some(it.head.job_iteration.index) == latest);
+    }
+
+    inputs.order_by(|a, b| (a.created_at, &a.head.id).cmp(&(b.created_at, &b.head.id)));
+    // Remove duplicates, because two input files can have the same task.
+    inputs.dedup_by(|a, b| a.head.is_same_task(&b.head));
+    inputs
+}
+
 /// Reads the tasks of a service, oldest first. For a job, only the last run counts. If the
 /// service's spec has defaults filled in (`shows_defaults`), the specs of the tasks are first used
-/// to remove them.
+/// to remove them. Earlier specs that the tasks have are added to `service`.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     service: &mut ServiceRead,
@@ -201,15 +216,7 @@ pub(super) fn read(
     shows_defaults: bool,
 ) -> Vec<TaskRead> {
     let mode = service.spec.mode.to_model();
-    let mut inputs = inputs.to_vec();
-    if mode.is_job() {
-        let iterations = inputs.iter().map(|it| it.head.job_iteration.index);
-        let latest = iterations.chain(service.iteration).max();
-        inputs.retain(|it| Some(it.head.job_iteration.index) == latest);
-    }
-    inputs.order_by(|a, b| (a.created_at, &a.head.id).cmp(&(b.created_at, &b.head.id)));
-    // Remove duplicates, because two input files can have the same task.
-    inputs.dedup_by(|a, b| a.head.is_same_task(&b.head));
+    let inputs = tasks_to_import(service, inputs);
 
     // Decode each distinct spec only once, because most tasks share theirs and decoding is slow.
     let mut specs: FlatMap<&str, Option<TaskSpec>> = FlatMap::new();
@@ -241,6 +248,7 @@ pub(super) fn read(
             reader.leave_out(&input.part, "the node of this task is in none of the files");
             continue;
         }
+        // A task of a global service is identified by its node.
         if node.is_none() && mode.is_of_nodes() {
             continue;
         }
@@ -296,8 +304,8 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
             && service
                 .spec_changed_at
                 .is_some_and(|at| read.changed_at < at && at < latest.created_at);
-        read.task.expired =
-            !is_wanted && read.task.spec.is_none() && (is_before_window || is_before_reset);
+        let has_current_spec = read.task.spec.is_none();
+        read.task.expired = !is_wanted && has_current_spec && (is_before_window || is_before_reset);
     }
 }
 

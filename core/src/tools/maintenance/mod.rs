@@ -40,6 +40,8 @@ use clients::MaintenanceClients;
 
 /// The version of the JSON format of [`Maintenance`].
 pub const SCHEMA_VERSION: u32 = 1;
+/// An estimate of how long the maintenance of a node takes apart from its reboot.
+const TURN_OVERHEAD_NS: u64 = MINUTE;
 
 /// The settings of a simulated maintenance, which drains and reboots the nodes one after the other.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -254,26 +256,18 @@ impl Rehearsal {
         let began_at = settled.moment().time + proxy_wait_ns(settled.swarm());
         let orders = maintenance_options.order.candidates(settled.swarm())?;
 
-        let turns = orders.first().map_or(&[][..], |(_, nodes)| nodes);
-        let turn_ns = maintenance_options.reboot_ns.saturating_add(MINUTE);
+        // All orders have the same nodes, so any of them serves to plan the clients.
+        let nodes = orders.first().map_or(&[][..], |(_, nodes)| nodes);
+        let estimated_turn_ns = maintenance_options
+            .reboot_ns
+            .saturating_add(TURN_OVERHEAD_NS);
         let (mut clients, untested) =
-            MaintenanceClients::add_to(&mut scenario, &settled, began_at, turn_ns, turns);
+            MaintenanceClients::add_to(&mut scenario, &settled, began_at, estimated_turn_ns, nodes);
         let restarting_services = rehearse::restarting_services(&settled);
         clients.always_watch(&restarting_services);
 
-        // Run the scenario again up to the start of the maintenance, now with the clients.
-        let options = RunOptions {
-            hand_over_records: true,
-            ..options
-        };
-        let mut simulation = Simulation::start(&scenario, &options).map_err(Error::Scenario)?;
-        simulation.run_until(began_at);
-
-        let mut watch = AvailabilityWatch::default();
-        for record in simulation.take_records() {
-            watch.see(&record);
-        }
-        watch.begin_anew(began_at);
+        // Run the scenario again, now with the clients.
+        let (simulation, watch) = run_until_maintenance(&scenario, options, began_at)?;
 
         Ok(Self {
             simulation,
@@ -292,6 +286,25 @@ impl Rehearsal {
     pub fn orders(&self) -> &[(OrderBy, Vec<String>)] {
         &self.orders
     }
+}
+
+/// Runs a scenario until `began_at`, and returns it with a watch that counts from that moment on.
+fn run_until_maintenance(
+    scenario: &ParsedScenario,
+    mut options: RunOptions,
+    began_at: SimTime,
+) -> Result<(Simulation, AvailabilityWatch), Error> {
+    options.hand_over_records = true;
+    let mut simulation = Simulation::start(scenario, &options).map_err(Error::Scenario)?;
+    simulation.run_until(began_at);
+
+    // The earlier records tell the watch which tasks are running.
+    let mut watch = AvailabilityWatch::default();
+    for record in simulation.take_records() {
+        watch.see(&record);
+    }
+    watch.begin_anew(began_at);
+    Ok((simulation, watch))
 }
 
 pub use crate::compat::in_tools_maintenance::*;

@@ -29,11 +29,9 @@ pub struct Loss {
     pub unplaced: Vec<Unplaced>,
 }
 
-/// Simulates the failure of each ready node that runs tasks, up to `NODES_TRIED_MAX`. Returns the
-/// results, and notes on what was not simulated. Managers that the quorum needs are skipped,
-/// because a separate risk covers them.
-fn simulate_losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
-    let store = &simulation.swarm().kernel.store;
+/// Returns the ready nodes that run tasks. If there are too many, returns those with the most
+/// tasks, and a note that says so.
+fn nodes_to_lose(store: &Store) -> (Vec<&Arc<Node>>, Option<String>) {
     let running_task_count = |node: &Node| {
         store
             .tasks_of_node(node.id)
@@ -44,18 +42,27 @@ fn simulate_losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
         .nodes()
         .filter(|node| node.status.state == NodeState::Ready);
     let mut nodes: Vec<&Arc<Node>> = ready.filter(|node| running_task_count(node) > 0).collect();
-
-    let mut unknown = Vec::new();
-    if nodes.len() > NODES_TRIED_MAX {
-        unknown.push(format!(
-            "what the loss of {} of {} nodes does: \
-             only the {NODES_TRIED_MAX} with the most tasks were tried",
-            nodes.len() - NODES_TRIED_MAX,
-            nodes.len()
-        ));
-        nodes.order_by_key(|node| std::cmp::Reverse(running_task_count(node)));
-        nodes.truncate(NODES_TRIED_MAX);
+    if nodes.len() <= NODES_TRIED_MAX {
+        return (nodes, None);
     }
+
+    let note = format!(
+        "what the loss of {} of {} nodes does: \
+         only the {NODES_TRIED_MAX} with the most tasks were tried",
+        nodes.len() - NODES_TRIED_MAX,
+        nodes.len()
+    );
+    nodes.order_by_key(|node| std::cmp::Reverse(running_task_count(node)));
+    nodes.truncate(NODES_TRIED_MAX);
+    (nodes, Some(note))
+}
+
+/// Simulates the failure of each ready node that runs tasks, up to `NODES_TRIED_MAX`. Returns the
+/// results, and notes on what was not simulated. Managers that the quorum needs are skipped,
+/// because a separate risk covers them.
+fn simulate_losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
+    let (nodes, note_on_untried) = nodes_to_lose(&simulation.swarm().kernel.store);
+    let mut unknown: Vec<String> = note_on_untried.into_iter().collect();
 
     let waiting_before = unplaced(simulation.swarm(), None);
     let mut losses = Vec::new();

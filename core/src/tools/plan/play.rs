@@ -179,25 +179,37 @@ impl StackPlanner<'_> {
         }
 
         // Turn it into a verdict.
-        if let Some(config) = config {
-            judge::assume_unseen(&mut plan, before, self.scenario, config, self.options);
-        }
-        routes::compare(&mut plan, self.before.swarm(), after.swarm());
-        judge::judge(
-            &mut plan,
-            &problems,
-            run.findings(self.before),
-            after.mask(),
-        );
-        plan.verdict
-            .note_causes(after.swarm(), run.begun_at, uptime);
-        judge::add_spec_findings(&mut plan, after, self.scenario, config);
+        self.complete_verdict(&mut plan, &run, &problems, uptime);
 
+        // Chance only matters if tasks change, and the scenario leaves the ties open.
         if plan.refusal.is_none() && run.changes_tasks() && !self.before.fixes_ties {
             let verdict = &mut plan.verdict;
             chance::repeat(verdict, self.before, &run, stack, repeat_count, &deploy);
         }
         (plan, run.fork)
+    }
+
+    /// Adds the assumptions, broken routes and findings of a settled run to its plan.
+    fn complete_verdict(
+        &self,
+        plan: &mut DeploymentPlan,
+        run: &DeploymentRun,
+        problems: &[ServiceProblem],
+        uptime: Vec<ServiceUptime>,
+    ) {
+        let config = self.config.as_ref().ok();
+        let before = self.before.swarm();
+        let after = &run.fork;
+
+        if let Some(config) = config {
+            judge::assume_unseen(plan, &before.kernel, self.scenario, config, self.options);
+        }
+        // Compare the routes first, because `judge` turns them into findings and masks their names.
+        routes::compare(plan, before, after.swarm());
+        judge::judge(plan, problems, run.findings(self.before), after.mask());
+        plan.verdict
+            .note_causes(after.swarm(), run.begun_at, uptime);
+        judge::add_spec_findings(plan, after, self.scenario, config);
     }
 
     /// Returns a plan with the facts of a run that has settled. It has no routes, findings, picture

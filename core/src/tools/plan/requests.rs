@@ -84,26 +84,8 @@ pub(super) fn send(
     let working_before = names(old_entrances.iter().filter(|it| !it.is_broken));
     let broken_before = names(old_entrances.iter().filter(|it| it.is_broken));
 
-    // Each entrance gets two clients: one counts the failed requests, and one probes at the end.
-    let RequestSchedule {
-        begins_at,
-        probes_from,
-        ends_at,
-    } = RequestSchedule::new(before, after, settled_at);
-    let mut clients = Vec::new();
-    for entrance in &entrances {
-        // An entrance that did not work before the deployment is only tested after it.
-        let worked = working_before.contains(&entrance.unmasked_name.as_str());
-        let from = if worked { begins_at } else { probes_from };
-        clients.push(ClientProfile::STRICT.client(entrance, from, ends_at));
-        clients.push(ClientProfile::STRICT.client(entrance, probes_from, ends_at));
-    }
-
-    let timeout_ns = clients.iter().map(|it| it.timeout.0).max().unwrap_or(0);
-    let mut run = before.with_clients(&clients);
-    run.run_until(begins_at);
-    deploy(&mut run);
-    run.run_until(SimTime(ends_at.as_nanos().saturating_add(timeout_ns)));
+    let schedule = RequestSchedule::new(before, after, settled_at);
+    let run = deploy_with_clients(before, &entrances, &working_before, &schedule, deploy);
 
     let client_sums = traffic::sums(&run);
     let (pairs, _) = client_sums.as_chunks::<2>();
@@ -126,6 +108,37 @@ pub(super) fn send(
             });
         }
     }
+}
+
+/// Deploys to a fork of `before`, and runs it until the last request has ended. Each entrance gets
+/// two clients, in this order: one counts the failed requests, and one probes at the end.
+fn deploy_with_clients(
+    before: &Simulation,
+    entrances: &[Entrance],
+    working_before: &FlatSet<&str>,
+    schedule: &RequestSchedule,
+    deploy: impl FnOnce(&mut Simulation),
+) -> Simulation {
+    let RequestSchedule {
+        begins_at,
+        probes_from,
+        ends_at,
+    } = *schedule;
+    let mut clients = Vec::new();
+    for entrance in entrances {
+        // An entrance that did not work before the deployment is only tested after it.
+        let worked = working_before.contains(&entrance.unmasked_name.as_str());
+        let from = if worked { begins_at } else { probes_from };
+        clients.push(ClientProfile::STRICT.client(entrance, from, ends_at));
+        clients.push(ClientProfile::STRICT.client(entrance, probes_from, ends_at));
+    }
+
+    let timeout_ns = clients.iter().map(|it| it.timeout.0).max().unwrap_or(0);
+    let mut run = before.with_clients(&clients);
+    run.run_until(begins_at);
+    deploy(&mut run);
+    run.run_until(SimTime(ends_at.as_nanos().saturating_add(timeout_ns)));
+    run
 }
 
 fn names<'e>(entrances: impl Iterator<Item = &'e Entrance>) -> FlatSet<&'e str> {

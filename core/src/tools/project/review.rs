@@ -262,9 +262,26 @@ impl<'p> StackReview<'p> {
     }
 
     /// Gives a finding its line and its review, and fits it to what the files say of its service.
+    /// That can change its remedy, lower its severity, and keep it from failing the command.
     fn mark_finding(&self, finding: &mut RatedFinding) {
-        // Of the services behind a route, blame one that runs on a single node.
         let services = self.services_of(finding);
+        self.assign_blame(finding, &services);
+
+        // The first service is the one that the finding is about, even if its proxy is blamed.
+        let Some(service) = services.first() else {
+            return;
+        };
+        adapt_remedy(finding, service);
+        if finding.kind == FindingKind::Route && self.may_deploy_with_other_labels(service) {
+            finding.fails = false;
+        }
+        self.mark_if_intended(finding, service);
+        self.restore_relative_paths(finding, service);
+    }
+
+    /// Sets the place and the review of a finding. Blames the first of its `services` that runs on
+    /// a single node, or else the first of all.
+    fn assign_blame(&self, finding: &mut RatedFinding, services: &[&Service]) {
         let single_node_service = services.iter().find(|it| self.runs_on_one_node(it));
         let blamed = single_node_service.or(services.first()).map(|it| it.name());
 
@@ -278,23 +295,17 @@ impl<'p> StackReview<'p> {
             may_scale: single_node_service.is_some_and(|it| self.may_scale(it)),
             ..FindingReview::default()
         }));
+    }
 
-        let Some(service) = services.first() else {
-            return;
-        };
-        adapt_remedy(finding, service);
-
-        // A variable that is unset here may be set for the real deployment, so its label does not
-        // fail the command. `plan` is the exception: it tests a deployment from this shell.
-        if finding.kind == FindingKind::Route && !self.is_of_deployment {
-            let labels = self.written_items(service, &["deploy", "labels"]);
-            if labels.iter().any(|label| self.has_unset_variable(label)) {
-                finding.fails = false;
-            }
+    /// Whether a label of a service has a variable that is unset here, but may be set for the real
+    /// deployment. This never holds for `plan`, which tests a deployment from this shell.
+    fn may_deploy_with_other_labels(&self, service: &Service) -> bool {
+        if self.is_of_deployment {
+            return false;
         }
 
-        self.mark_if_intended(finding, service);
-        self.restore_relative_paths(finding, service);
+        let labels = self.written_items(service, &["deploy", "labels"]);
+        labels.iter().any(|label| self.has_unset_variable(label))
     }
 
     /// Whether a service could have another replica on another node.
@@ -350,8 +361,8 @@ impl<'p> StackReview<'p> {
         unset.any(|name| text.contains(&format!("${name}")) || text.contains(&format!("${{{name}")))
     }
 
-    /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off
-    /// task.
+    /// Marks a finding as intended if the stack files ask for the behaviour. The finding of a
+    /// one-off task also stops failing, and that of a password from the shell gets other advice.
     fn mark_if_intended(&self, finding: &mut RatedFinding, service: &Service) {
         use FindingKind as Kind;
 
@@ -515,14 +526,7 @@ impl<'p> StackReview<'p> {
             ReportSubject::Other(verdict, _) => verdict,
         };
 
-        let refused_count = self.project.refusals().count();
-        if refused_count > 0 {
-            let total = self.project.stacks.len() + refused_count;
-            document.headline = format!(
-                "Without {refused_count} of {total} stacks: {}",
-                document.headline
-            );
-        }
+        self.note_refusals_in_headline(&mut document);
         self.place_test_cases(&mut document);
 
         let kept_parts = |is_tight| match subject {
@@ -538,6 +542,18 @@ impl<'p> StackReview<'p> {
             verdict.with_worst_first(document)
         };
         (full, short)
+    }
+
+    /// Begins the headline with the number of stacks that were left out, if there are any.
+    fn note_refusals_in_headline(&self, document: &mut Document) {
+        let refused_count = self.project.refusals().count();
+        if refused_count > 0 {
+            let total = self.project.stacks.len() + refused_count;
+            document.headline = format!(
+                "Without {refused_count} of {total} stacks: {}",
+                document.headline
+            );
+        }
     }
 
     /// Lists the stacks that were left out at the top of a report.

@@ -59,13 +59,9 @@ impl StackReview<'_> {
         let written_service = self.services.get(service)?;
         let keys = self.keys_to_write(service, edit, shown)?;
 
-        // Follow the last key of each mapping down to the value that the edit sets.
         let mut path = vec!["services", written_service.name.as_str()];
-        let mut leaf = &keys;
-        while let Some((key, value)) = leaf.as_object().and_then(|it| it.iter().next_back()) {
-            path.push(key);
-            leaf = value;
-        }
+        let (leaf_path, leaf) = last_leaf(&keys);
+        path.extend(leaf_path);
 
         let file = self.file_to_edit(&written_service.stack.files, &path[1..])?;
         let shared_files = &self.project.shared_files;
@@ -162,6 +158,18 @@ impl StackReview<'_> {
     }
 }
 
+/// Follows the last key of each mapping down to a value that has no keys. Returns the path to that
+/// value, and the value.
+fn last_leaf(tree: &Value) -> (Vec<&str>, &Value) {
+    let mut path = Vec::new();
+    let mut leaf = tree;
+    while let Some((key, value)) = leaf.as_object().and_then(|it| it.iter().next_back()) {
+        path.push(key.as_str());
+        leaf = value;
+    }
+    (path, leaf)
+}
+
 /// Whether an item of `volumes`, such as `data:/var/lib/mysql:ro`, is mounted at `target`.
 pub(super) fn mounts_at(item: &str, target: &str) -> bool {
     item.split(':').skip(1).any(|part| part == target)
@@ -239,7 +247,10 @@ impl EditWriter<'_> {
             .as_ref()
             .and_then(|it| self.text.get(it.value_start..))
             .is_some_and(|it| it.starts_with(['[', '{']));
-        let yaml = if is_flow || *value == json!([]) {
+        let yaml = if *value == json!([]) {
+            // The edit only removes an item, so there is nothing to type.
+            String::new()
+        } else if is_flow {
             flow_entries(value)
         } else {
             serde_yaml::to_string(value).unwrap_or_default()
@@ -259,6 +270,7 @@ impl EditWriter<'_> {
             yaml: yaml.trim_end().to_owned(),
             is_flow,
             is_list: value.is_array(),
+            // Reports number the items from 1.
             removed_item: removed.map(|index| index + 1),
             is_shared,
         });

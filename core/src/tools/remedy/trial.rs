@@ -190,23 +190,12 @@ impl TrialCluster<'_> {
         change: &RemedyChange,
         changed: &Simulation,
     ) -> Result<Vec<String>, TrialFailure> {
-        use FindingKind as Kind;
-
         let Some(service) = change.service() else {
             return Ok(Vec::new());
         };
 
         let with_change = ServiceProbe::run(changed, service);
-        if !with_change.ends {
-            return Err(rejected_for("an update or a drain would not end"));
-        }
-        let has_gap = with_change
-            .update_findings
-            .iter()
-            .any(|it| it.kind == Kind::Outage && it.subject.name == service);
-        if has_gap && matches!(finding.kind, Kind::UpdateGap | Kind::UpdateStopsAll) {
-            return Err(TrialFailure::Rejected);
-        }
+        check_probe(&with_change, service, finding)?;
 
         let command_outages = match change.command() {
             Some(command) => probe::outages_of(self.settled, command)
@@ -257,6 +246,7 @@ impl TrialCluster<'_> {
             return true;
         };
 
+        // The quorum depends on the managers alone, and not on any service.
         if finding.kind == FindingKind::Quorum {
             return false;
         }
@@ -364,16 +354,17 @@ impl TrialCluster<'_> {
     ) -> bool {
         use FindingKind as Kind;
 
-        if self
+        let was_reported = self
             .old_findings(added.severity)
-            .any(|old| old.id == added.id)
-        {
+            .any(|old| old.id == added.id);
+        if was_reported {
             return false;
         }
-        if matches!(
+        let is_never_acceptable = matches!(
             added.kind,
             Kind::Expected | Kind::Short | Kind::Loop | Kind::UpdateStuck
-        ) {
+        );
+        if is_never_acceptable {
             return true;
         }
 
@@ -389,6 +380,28 @@ impl TrialCluster<'_> {
             && !added.is_single_point_of_failure()
             && added.severity >= removed.severity.max(FindingSeverity::Medium)
     }
+}
+
+/// Rejects a change if the probe of its service hangs, or still shows the outage during an update
+/// that `finding` is about.
+fn check_probe(
+    with_change: &ServiceProbe,
+    service: &str,
+    finding: &RatedFinding,
+) -> Result<(), TrialFailure> {
+    use FindingKind as Kind;
+
+    if !with_change.ends {
+        return Err(rejected_for("an update or a drain would not end"));
+    }
+    let has_gap = with_change
+        .update_findings
+        .iter()
+        .any(|it| it.kind == Kind::Outage && it.subject.name == service);
+    if has_gap && matches!(finding.kind, Kind::UpdateGap | Kind::UpdateStopsAll) {
+        return Err(TrialFailure::Rejected);
+    }
+    Ok(())
 }
 
 fn rejected_for(reason: impl Into<String>) -> TrialFailure {

@@ -231,14 +231,7 @@ pub(crate) fn size_and_deploy(
     };
 
     let (unavoidable, mut findings): (_, Vec<_>) = trial.unavoidable()?.into_iter().unzip();
-    // Findings about specs have no bearing on the size, so they do not fail the verdict.
-    let of_specs = spec_findings(trial.simulation.swarm(), &present_scenario, &|_| true);
-    findings.extend(
-        of_specs
-            .into_iter()
-            .filter(|it| it.kind.is_of_specs())
-            .map(|it| it.failing(false)),
-    );
+    findings.extend(spec_warnings(&trial.simulation, &present_scenario));
 
     let sizing = Sizing {
         schema_version: SCHEMA_VERSION,
@@ -253,6 +246,15 @@ pub(crate) fn size_and_deploy(
         verdict: size_verdict(&present_scenario, &trial.simulation, &cluster.options)?,
     };
     Ok((sizing.with_findings(findings), trial.simulation))
+}
+
+/// Returns the findings about specs. They have no bearing on the size, so none of them fails.
+fn spec_warnings(simulation: &Simulation, scenario: &ParsedScenario) -> Vec<RatedFinding> {
+    spec_findings(simulation.swarm(), scenario, &|_| true)
+        .into_iter()
+        .filter(|it| it.kind.is_of_specs())
+        .map(|it| it.failing(false))
+        .collect()
 }
 
 /// Returns the initial [`Verdict`] of a sizing, to which the caller adds the findings. The

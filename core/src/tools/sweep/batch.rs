@@ -33,6 +33,23 @@ pub struct SweepPlayer {
     facts: FactPool,
 }
 
+impl SweepPlayer {
+    /// Returns the summary of a run, and moves all facts of `variant` into it. The variant, which
+    /// goes into the record, keeps only the facts that show a problem.
+    fn summarize(&mut self, seed: u64, outcome: &Outcome, variant: &mut VariantOutcome) -> Summary {
+        let mut summary = Summary::of(seed, outcome).with_answer(variant);
+        let bad_facts = variant
+            .facts
+            .iter()
+            .filter(|it| it.is_bad)
+            .cloned()
+            .collect();
+        let facts = std::mem::replace(&mut variant.facts, bad_facts);
+        summary.facts = facts.into_iter().map(|it| self.facts.keep(it)).collect();
+        summary
+    }
+}
+
 /// The scenario with one combination of values.
 #[derive(Debug)]
 struct PreparedSweepVariant {
@@ -195,17 +212,8 @@ impl Batch for SweepBatch {
         let (outcome, simulation) =
             Outcome::with_simulation(scenario, prepared, &options).map_err(invalid)?;
 
-        // The summary keeps all facts, and the variant in the record only those of problems.
         let mut variant = self.variant_outcome(number, scenario, &simulation, &outcome);
-        let mut summary = Summary::of(seed, &outcome).with_answer(&variant);
-        let bad_facts = variant
-            .facts
-            .iter()
-            .filter(|it| it.is_bad)
-            .cloned()
-            .collect();
-        let facts = std::mem::replace(&mut variant.facts, bad_facts);
-        summary.facts = facts.into_iter().map(|it| player.facts.keep(it)).collect();
+        let summary = player.summarize(seed, &outcome, &mut variant);
 
         if let Some(records) = records {
             records.push_str(&to_line(&SweepRecord {

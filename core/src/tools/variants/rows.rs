@@ -255,6 +255,18 @@ fn cells(samples: &[FactSample<'_>], variants: &[VariantRuns<'_>]) -> Vec<Outcom
         .collect()
 }
 
+/// Adds the nodes to the cells of placements that would otherwise all read the same.
+fn name_nodes_if_alike(cells: &mut [OutcomeCell], samples: &[FactSample<'_>]) {
+    let read_alike = cells
+        .iter()
+        .all(|it| it.usual().value == cells[0].usual().value);
+    if read_alike {
+        for (cell, sample) in cells.iter_mut().zip(samples) {
+            cell.name_usual_nodes(sample);
+        }
+    }
+}
+
 /// Whether the variants clearly differ in their runs with the scenario's own seed.
 fn do_first_runs_differ(samples: &[FactSample<'_>]) -> bool {
     let facts = || samples.iter().map(|sample| sample.first_fact);
@@ -305,16 +317,9 @@ impl OutcomeRow {
         let differs = gap == OutcomeGap::Clear || do_first_runs_differ(samples);
 
         let mut cells = cells(samples, variants);
-        // Placements that differ only in their nodes would otherwise read the same.
-        let read_alike = || {
-            cells
-                .iter()
-                .all(|it| it.usual().value == cells[0].usual().value)
-        };
-        if gap == OutcomeGap::Clear && example.shape.is_some() && read_alike() {
-            for (cell, sample) in cells.iter_mut().zip(samples) {
-                cell.name_usual_nodes(sample);
-            }
+        let is_placement = example.shape.is_some();
+        if gap == OutcomeGap::Clear && is_placement {
+            name_nodes_if_alike(&mut cells, samples);
         }
 
         let groups = || samples.iter().flat_map(|it| &it.groups);
@@ -342,6 +347,7 @@ impl OutcomeRow {
             is_left_out: false,
         };
         row.cause = if differs && gap < OutcomeGap::Small {
+            // The first runs differ, but the other seeds do not bear that out.
             Some(message::only_chance(samples[0].run_count() as u64))
         } else {
             causes::for_row(&row, variants)

@@ -22,6 +22,14 @@ struct FixAttempt {
     advice: Advice,
 }
 
+/// What a batch has at most one attempt for.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum AttemptScope<'s> {
+    /// All databases that share their data. One can keep it, so they are fixed one at a time.
+    SharedData,
+    Service(&'s str),
+}
+
 /// A version of a stack's files.
 struct StackVersion<'s> {
     /// None for the files as they were given.
@@ -220,17 +228,15 @@ impl StackVersion<'_> {
             verdict: &verdict,
         };
 
-        let mut attempts: FlatMap<&str, FixAttempt> = FlatMap::new();
+        let mut attempts: FlatMap<AttemptScope<'_>, FixAttempt> = FlatMap::new();
         for finding in self.mistakes.iter().filter(|it| is_selected(&weakness(it))) {
             let service = finding.subject.name.as_str();
-            // Of the databases that share their data, one can keep it. So they share one key, and
-            // are fixed one at a time.
-            let key = if finding.kind == FindingKind::SharedData {
-                ""
+            let scope = if finding.kind == FindingKind::SharedData {
+                AttemptScope::SharedData
             } else {
-                service
+                AttemptScope::Service(service)
             };
-            let has_attempt = attempts.contains_key(key)
+            let has_attempt = attempts.contains_key(&scope)
                 || attempts.values().any(|it| it.mistake.subject == service);
             if has_attempt {
                 continue;
@@ -246,7 +252,7 @@ impl StackVersion<'_> {
                 })
                 .find(|attempt| !rejected.contains(attempt));
             if let Some(attempt) = untried {
-                attempts.insert(key, attempt);
+                attempts.insert(scope, attempt);
             }
         }
         attempts.into_values().collect()
@@ -308,31 +314,7 @@ impl StackVersion<'_> {
     /// Types the attempts into the files, each with its comment, and lints the result. Returns
     /// `None` if an edit has to be typed by hand.
     fn apply_and_lint(&self, attempts: &[FixAttempt], options: &LintOptions) -> Option<Self> {
-        let mut lone = self.stack().lone.clone();
-        let edits: Vec<_> = attempts
-            .iter()
-            .flat_map(|attempt| &attempt.advice.edits)
-            .map(|edit| StackEdit {
-                yaml: lone.with_variables(&edit.yaml),
-                ..edit.clone()
-            })
-            .collect();
-        let mut files = lone.project.edited_files(&edits)?;
-
-        for FixAttempt { advice, .. } in attempts {
-            let edit = advice.edits.first()?;
-            // The path is `services`, the service's name, and then its keys.
-            let service = edit.path.get(1)?;
-            let lines = comment_lines(advice, &lone);
-            let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
-            let text = compose::comment_on(files.get(&edit.file)?, service, &lines)?;
-            files.insert(edit.file.clone(), text);
-        }
-
-        for (file, text) in files {
-            lone.project
-                .give(&absolute(&lone.project.folder, &file), text);
-        }
+        let lone = edited_stack(self.stack().lone.clone(), attempts)?;
         let edited = DeployedStack::deploy(lone, options);
         Some(Self {
             mistakes: mistakes(&edited),
@@ -342,6 +324,36 @@ impl StackVersion<'_> {
             is_for_patch: self.is_for_patch,
         })
     }
+}
+
+/// Returns a stack with the edits and comments of the attempts in its files, or `None` if one of
+/// them has to be typed by hand.
+fn edited_stack(mut lone: LoneStack, attempts: &[FixAttempt]) -> Option<LoneStack> {
+    let edits: Vec<_> = attempts
+        .iter()
+        .flat_map(|attempt| &attempt.advice.edits)
+        .map(|edit| StackEdit {
+            yaml: lone.with_variables(&edit.yaml),
+            ..edit.clone()
+        })
+        .collect();
+    let mut files = lone.project.edited_files(&edits)?;
+
+    for FixAttempt { advice, .. } in attempts {
+        let edit = advice.edits.first()?;
+        // The path is `services`, the service's name, and then its keys.
+        let service = edit.path.get(1)?;
+        let lines = comment_lines(advice, &lone);
+        let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
+        let text = compose::comment_on(files.get(&edit.file)?, service, &lines)?;
+        files.insert(edit.file.clone(), text);
+    }
+
+    for (file, text) in files {
+        lone.project
+            .give(&absolute(&lone.project.folder, &file), text);
+    }
+    Some(lone)
 }
 
 /// Whether the service of a mistake gets through an update and a drain after its fix. If it did

@@ -107,12 +107,7 @@ impl StackProject {
         mut options: LintOptions,
         test_fixes: FixTest<'_>,
     ) -> Result<LintReport, String> {
-        options.node_size = NodeSizing::for_option(options.nodes);
-        options.nodes = options.nodes.or(self.stated_nodes());
-        // Refuse impossible numbers of nodes once, and not for each stack.
-        cluster_for(&[], options.nodes, options.node_size)
-            .map_err(|it| format!("--nodes: {it}"))?;
-
+        self.choose_nodes(&mut options)?;
         let stacks = self.deploy_each_alone(&options)?;
         // A missing config is a finding, and not an assumption.
         self.stand_ins
@@ -133,14 +128,7 @@ impl StackProject {
             }
             add_stack_findings(&mut verdict, stack, findings);
         }
-
-        remove_duplicates(&mut verdict.findings);
-        if let Some(severity) = options.fail_on {
-            fail_from(severity, &mut verdict.findings);
-        }
-        advise_without_scenario(&mut verdict);
-        verdict.fail(self.refusals().map(str::to_owned));
-        verdict.update_result();
+        self.conclude_lint(&mut verdict, &options);
 
         let files = self
             .stacks
@@ -155,6 +143,27 @@ impl StackProject {
             guessed_facts: guesses::as_facts(&self, &options),
             options,
         })
+    }
+
+    /// Sets the nodes of the generated swarms. `--nodes` takes precedence over what the project
+    /// states. Refuses impossible numbers here, so that not every stack reports them.
+    fn choose_nodes(&self, options: &mut LintOptions) -> Result<(), String> {
+        options.node_size = NodeSizing::for_option(options.nodes);
+        options.nodes = options.nodes.or(self.stated_nodes());
+        cluster_for(&[], options.nodes, options.node_size)
+            .map_err(|it| format!("--nodes: {it}"))?;
+        Ok(())
+    }
+
+    /// Tidies the findings and assumptions of all stacks, and decides whether the verdict passes.
+    fn conclude_lint(&self, verdict: &mut Verdict, options: &LintOptions) {
+        remove_duplicates(&mut verdict.findings);
+        if let Some(severity) = options.fail_on {
+            fail_from(severity, &mut verdict.findings);
+        }
+        advise_without_scenario(verdict);
+        verdict.fail(self.refusals().map(str::to_owned));
+        verdict.update_result();
     }
 
     /// Deploys each stack that is meant for a swarm to a swarm of its own, in the order of their

@@ -113,15 +113,8 @@ impl DeployedStack {
         ]
         .concat();
 
-        // Drop the warnings that repeat a finding, as those about an image can.
-        let mut warnings = doubts::warnings(&self.lone, &swarm.kernel);
-        warnings.retain(|warning| {
-            observed
-                .findings
-                .iter()
-                .all(|it| it.message != warning.message)
-        });
-        observed.findings.extend(warnings);
+        let warnings = doubts::warnings(&self.lone, &swarm.kernel);
+        add_new_warnings(&mut observed.findings, warnings);
 
         observed
             .findings
@@ -176,6 +169,12 @@ impl DeployedStack {
     pub(super) fn review<'s>(&'s self, deployed: &LintSwarm) -> StackReview<'s> {
         StackReview::new(&self.lone.project, deployed.simulation.fork())
     }
+}
+
+/// Adds the warnings, except for those that repeat a finding, as those about an image can.
+fn add_new_warnings(findings: &mut Vec<RatedFinding>, mut warnings: Vec<RatedFinding>) {
+    warnings.retain(|warning| findings.iter().all(|it| it.message != warning.message));
+    findings.extend(warnings);
 }
 
 /// Drops repeated findings, and those about the bind mounts of a service that already has a finding
@@ -310,21 +309,11 @@ impl StackRating<'_> {
             return None;
         }
 
-        // Shortages and routes were rated when the run showed them, and are not made stricter here.
-        let comes_from_run = finding.kind.is_shortage() || finding.kind == Kind::Route;
-        let is_tolerated_by_run = comes_from_run && !finding.fails;
-        finding.fails = MISTAKES.contains(&finding.kind)
-            && !is_tolerated_by_run
-            && !self.may_be_wanted(&finding, service);
+        finding.fails = self.is_mistake(&finding, service);
 
         self.restate(&mut finding, service);
         if finding.kind == Kind::IgnoredKey {
-            finding.place = match text_argument(&finding.message, "key") {
-                Some(key) => self.review.place(service.name(), &[&key]),
-                None => self
-                    .review
-                    .place(service.name(), &["deploy", "placement", "preferences"]),
-            };
+            finding.place = self.place_of_ignored_key(service, &finding.message);
         }
 
         if finding.fails {
@@ -332,6 +321,16 @@ impl StackRating<'_> {
         }
         finding.text = finding.message.to_string().replace('\n', " / ");
         Some(finding)
+    }
+
+    /// Whether a finding is a mistake, and not only a warning.
+    fn is_mistake(&self, finding: &RatedFinding, service: &Service) -> bool {
+        // Shortages and routes were rated when the run showed them, and are not made stricter here.
+        let comes_from_run = finding.kind.is_shortage() || finding.kind == FindingKind::Route;
+        let is_tolerated_by_run = comes_from_run && !finding.fails;
+        MISTAKES.contains(&finding.kind)
+            && !is_tolerated_by_run
+            && !self.may_be_wanted(finding, service)
     }
 
     /// Turns a mistake into a warning if it depends on an unset variable, or on how many nodes have
@@ -381,6 +380,16 @@ impl StackRating<'_> {
         finding.message = restated;
         if place.is_some() {
             finding.place = place;
+        }
+    }
+
+    /// Returns the line of the key that a message names, or else that of the placement preferences.
+    fn place_of_ignored_key(&self, service: &Service, message: &Message) -> Option<FileLocation> {
+        match text_argument(message, "key") {
+            Some(key) => self.review.place(service.name(), &[&key]),
+            None => self
+                .review
+                .place(service.name(), &["deploy", "placement", "preferences"]),
         }
     }
 
