@@ -116,6 +116,13 @@ enum FieldSplitting {
     Off,
 }
 
+/// The shell in which a nested script runs.
+enum ScriptShell {
+    Current,
+    /// A new shell with these arguments, beginning with `$0`.
+    New(Vec<String>),
+}
+
 impl LineReader<'_> {
     /// Returns the heads of the pipelines of a script.
     fn read_script(&mut self, script: &Script) -> Vec<Vec<String>> {
@@ -184,6 +191,7 @@ impl LineReader<'_> {
                 condition, body, ..
             } => self.read_loop(&[condition, body]),
             CommandKind::For { name, words, body } => {
+                // Expanding reads the substitutions and records the texts; the values are unused.
                 self.expand_fields(words);
                 self.forget(name);
                 self.read_loop(&[body]);
@@ -260,7 +268,7 @@ impl LineReader<'_> {
             return self.give_up();
         }
         match find_script(name, shell, self.files) {
-            Some(text) => self.read_text(text, Some(words)),
+            Some(text) => self.read_text(text, ScriptShell::New(words)),
             None => self.test_call(None, words),
         }
     }
@@ -286,20 +294,21 @@ impl LineReader<'_> {
         let first_operand = operands.first().filter(|it| *it != "-");
 
         match (name, first_operand) {
+            // The shell takes its commands from its input, which only a run can tell.
             ("ash" | "bash" | "dash" | "sh", None) if self.place.has_input => self.give_up(),
             ("ash" | "bash" | "dash" | "sh", Some(text)) if options.has("-c") => {
-                self.read_text(text, Some(operands[1..].to_vec()))
+                self.read_text(text, ScriptShell::New(operands[1..].to_vec()))
             }
             ("ash" | "bash" | "dash" | "sh", Some(file)) => {
-                self.read_file(file, Some(operands.clone()))
+                self.read_file(file, ScriptShell::New(operands.clone()))
             }
-            ("." | "source", Some(file)) => self.read_file(file, None),
-            ("eval" | "watch", _) => self.read_text(&operands.join(" "), None),
+            ("." | "source", Some(file)) => self.read_file(file, ScriptShell::Current),
+            ("eval" | "watch", _) => self.read_text(&operands.join(" "), ScriptShell::Current),
             ("trap", Some(text)) => {
                 // The handler runs after all other commands, which may change anything.
                 self.state.knows_variables = false;
                 self.state.knows_files = false;
-                self.read_text(text, None)
+                self.read_text(text, ScriptShell::Current)
             }
             ("command", _) if options.has("-v") || options.has("-V") => words,
             ("command" | "env" | "exec" | "sudo" | "xargs", Some(_)) => {
@@ -336,22 +345,22 @@ impl LineReader<'_> {
     }
 
     /// Reads the commands of a file, as [`Self::read_text`] does.
-    fn read_file(&mut self, name: &str, arguments: Option<Vec<String>>) -> Vec<String> {
+    fn read_file(&mut self, name: &str, shell: ScriptShell) -> Vec<String> {
         if !self.state.knows_files || name.contains(UNKNOWN) || name.starts_with("/dev/") {
             return self.give_up();
         }
         let path = super::absolute(&self.state.shell.directory, name);
-        self.read_text(self.files.read(&path).map_or("", |it| it), arguments)
+        self.read_text(self.files.read(&path).map_or("", |it| it), shell)
     }
 
-    /// Reads commands: in a new shell if they have arguments. They have no head.
-    fn read_text(&mut self, text: &str, arguments: Option<Vec<String>>) -> Vec<String> {
+    /// Reads the commands of a text. They have no head.
+    fn read_text(&mut self, text: &str, shell: ScriptShell) -> Vec<String> {
         if !self.allowance.spend(Expense::work(text.len() as u64)) {
             return self.give_up();
         }
 
         let mut outer_shell = None;
-        if let Some(arguments) = arguments {
+        if let ScriptShell::New(arguments) = shell {
             let inner_shell = self.state.shell.inherited(arguments);
             outer_shell = Some(std::mem::replace(&mut self.state.shell, inner_shell));
             self.place.is_certain = true;

@@ -94,10 +94,13 @@ fn ends_prompt(before: &str, sign: char, after: &str) -> bool {
         let is_heading = after.trim_start().starts_with(char::is_uppercase);
         return !matches!(sign, '#' | '>') && !is_heading;
     }
-    if is_windows || has_user {
-        return true;
-    }
+    is_windows || has_user || ends_unfamiliar_prompt(before, sign, after)
+}
 
+/// Guesses whether a sign ends a prompt that has neither `user@host` nor a Windows path. Unless the
+/// prompt is a directory, a known program has to follow.
+fn ends_unfamiliar_prompt(before: &str, sign: char, after: &str) -> bool {
+    let first_word = before.split_whitespace().next().unwrap_or_default();
     let is_one_word = before.trim_end() == first_word;
     let precedes_command = begins_with_program(after) || after.starts_with(" docker-");
     match sign {

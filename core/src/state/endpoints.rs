@@ -118,6 +118,30 @@ pub(crate) struct ServiceEndpoints {
     pub(crate) rows: FlatMap<TaskId, EndpointRow>,
 }
 
+impl ServiceEndpoints {
+    /// Marks the row of a task as held by its agent, and adds the row if there is none.
+    fn hold_row(&mut self, store: &Store, node: NodeId, task: &Task) {
+        if let Some(row) = self.rows.get_mut(&task.id) {
+            row.is_held = true;
+            return;
+        }
+
+        // Sharing the stored task saves a copy.
+        let task = match store.task(task.id) {
+            Some(stored) => Arc::clone(stored),
+            None => Arc::new(task.clone()),
+        };
+        let row = EndpointRow {
+            ports: RowPorts::for_task(&task, &self.rows),
+            task,
+            node,
+            past: None,
+            is_held: true,
+        };
+        self.rows.insert(row.task.id, row);
+    }
+}
+
 /// The rows of all services.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Endpoints {
@@ -163,6 +187,7 @@ impl Endpoints {
         };
 
         let service = Arc::make_mut(self.services.entry(id).or_default());
+        // A new entry has no name yet. It gets a copy, since it may outlive the stored service.
         if service.name.is_empty()
             && let Some(stored) = store.service(id)
         {
@@ -173,23 +198,7 @@ impl Endpoints {
             .ports
             .extend(ports().map(|it| (it.published_port, it.protocol)));
 
-        if let Some(row) = service.rows.get_mut(&task.id) {
-            row.is_held = true;
-            return;
-        }
-
-        let task = match store.task(task.id) {
-            Some(stored) => Arc::clone(stored),
-            None => Arc::new(task.clone()),
-        };
-        let row = EndpointRow {
-            ports: RowPorts::for_task(&task, &service.rows),
-            task,
-            node,
-            past: None,
-            is_held: true,
-        };
-        service.rows.insert(row.task.id, row);
+        service.hold_row(store, node, task);
     }
 
     /// Notes that a node no longer has the container of a task. Returns whether it is time to

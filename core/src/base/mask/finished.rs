@@ -37,6 +37,7 @@ impl ValueMask {
     }
 
     /// Masks the strings of a JSON text, except for the keys and values that swarmlab generates.
+    /// A key must be followed directly by its colon, as `serde_json` writes it.
     fn json_with<'t>(&self, json: &'t str, hide: HideValues) -> Cow<'t, str> {
         if self.is_empty() {
             return json.into();
@@ -51,8 +52,11 @@ impl ValueMask {
             let string = &unread[range];
 
             let is_key = after.starts_with(':');
-            let is_generated = if is_key {
+            if is_key {
                 last_key = &string[1..string.len() - 1];
+            }
+
+            let is_generated = if is_key {
                 // Mask a key only if it has a dot, which marks it as a user's label key and not one
                 // of swarmlab's own.
                 !last_key.contains('.')

@@ -1,12 +1,10 @@
 //! Collects the values to hide and the names to keep visible from stack files.
 
-use std::ops::Range;
-
 use super::ordinary;
 use super::values::{ExistingServiceTexts, KnownValues, ValueSource, route_parts};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::credentials;
-use crate::docker::compose::{self, StackText};
+use crate::docker::compose::{self, StackText, VariableInText};
 use crate::shell::HostShells;
 
 /// The keys of a service whose values stay visible, because they name an image, a number, a port or
@@ -50,6 +48,37 @@ impl StackWords {
             .is_ok()
     }
 
+    /// Records the key of a string and its words as they are written, unless it is under
+    /// `environment` or a top-level extension field.
+    fn add_literal_words(&mut self, text: &StackText) {
+        let path = text.path.as_slice();
+        let is_environment = service_key(path) == Some("environment");
+        if is_environment || path.first().is_some_and(|section| is_extension(section)) {
+            return;
+        }
+
+        let unescaped = text.written.replace("$$", "$");
+        let words = unescaped.split(is_word_separator).chain([last_key(path)]);
+        self.literal.extend(words.map(str::to_owned));
+    }
+
+    fn add_hidden_use(&mut self, variable: &VariableInText, text: &StackText, stack: &str) {
+        // The variables of extension fields are recorded where a service uses them.
+        if is_in_extension(&text.path) {
+            return;
+        }
+
+        let place = service_key(&text.path).map(|key| KeyOfService {
+            service: compose::scoped(stack, &text.path[1]),
+            key: key.to_owned(),
+        });
+        self.hidden.push(HiddenUse {
+            place,
+            name: variable.name.clone(),
+            value: text.expanded[variable.range.clone()].to_owned(),
+        });
+    }
+
     /// Whether a service uses a hidden variable under `deploy`, where its labels are.
     fn hides_variable_in_deploy(&self, service: &str) -> bool {
         self.hidden
@@ -88,12 +117,29 @@ impl KnownValues {
         }
         let services = self.add_stack_names(stack, files, &texts);
 
+        let words = self.add_texts(&texts, stack);
+        self.add_commands(&texts);
+        self.add_redeployed_services(&services, &texts, &words);
+        words
+    }
+
+    /// Adds the values and names in all strings of a stack's files, and returns their words.
+    fn add_texts(&mut self, texts: &[StackText], stack: &str) -> StackWords {
         let mut words = StackWords::default();
         let mut visible_variables = Vec::new();
-        for text in &texts {
-            self.add_text(text, stack, &mut words, &mut visible_variables);
+        for text in texts {
+            for variable in &text.variables {
+                if is_visible_variable(variable, text) {
+                    visible_variables.push(variable.name.clone());
+                    self.add_name(&text.expanded[variable.range.clone()]);
+                } else {
+                    self.hide_variable(variable, text);
+                    words.add_hidden_use(variable, text, stack);
+                }
+            }
+            self.add_text(text);
+            words.add_literal_words(text);
         }
-        self.add_commands(&texts);
 
         words.literal.order();
         words.literal.dedup();
@@ -104,21 +150,28 @@ impl KnownValues {
         words
             .hidden
             .retain(|variable| visible_variables.binary_search(&variable.name).is_err());
+        words
+    }
 
-        // For each existing service that this stack redeploys, hide the words that the new files
-        // lack. The other services are kept for a later stack.
+    /// For each existing service among the sorted `services`, hides the words that the new files
+    /// lack. The other existing services are kept for a later stack.
+    fn add_redeployed_services(
+        &mut self,
+        services: &[String],
+        texts: &[StackText],
+        words: &StackWords,
+    ) {
         let routes: FlatSet<&str> = texts
             .iter()
             .flat_map(|text| route_parts(&text.expanded))
             .collect();
         for existing in std::mem::take(&mut self.existing_services) {
             if services.binary_search(&existing.service).is_ok() {
-                self.add_replaced_words(&existing, &words, &routes);
+                self.add_replaced_words(&existing, words, &routes);
             } else {
                 self.existing_services.push(existing);
             }
         }
-        words
     }
 
     /// Keeps the names of a stack, its files, its unset variables and its objects visible. Returns
@@ -218,30 +271,11 @@ impl KnownValues {
         }
     }
 
-    /// Adds the values and names in one string of a stack file. Variables whose values stay visible
-    /// are added to `visible_variables`.
-    fn add_text(
-        &mut self,
-        text: &StackText,
-        stack: &str,
-        words: &mut StackWords,
-        visible_variables: &mut Vec<String>,
-    ) {
+    /// Adds one string of a stack file as a whole: as a value to hide, as a name, or as a text that
+    /// may contain credentials.
+    fn add_text(&mut self, text: &StackText) {
         let path = text.path.as_slice();
         let key = service_key(path);
-
-        let mut has_hidden_variable = false;
-        for compose::VariableInText { name, range } in &text.variables {
-            let value = &text.expanded[range.clone()];
-            if is_visible(path) && !is_misplaced_password(key, name, value) {
-                visible_variables.push(name.clone());
-                self.add_name(value);
-            } else {
-                has_hidden_variable = true;
-                self.hide_variable(name, range.clone(), text, stack, words);
-            }
-        }
-
         if key == Some("environment") {
             self.add_environment_entry(path, &text.expanded);
             if text.is_refused {
@@ -251,56 +285,30 @@ impl KnownValues {
             return;
         }
 
-        let last_key = path.last().map_or("", String::as_str);
+        let is_name = is_visible(path)
+            && text
+                .variables
+                .iter()
+                .all(|variable| is_visible_variable(variable, text));
         let is_literal_mount = key == Some("volumes") && text.variables.is_empty();
-        if (is_visible(path) && !has_hidden_variable) || is_literal_mount {
+        if is_name || is_literal_mount {
             self.add_name(&text.expanded);
         } else if !is_visible(path) {
-            self.add_label(last_key, &text.expanded);
+            self.add_label(last_key(path), &text.expanded);
         }
         if text.variables.is_empty() {
             self.add_route(&text.expanded);
         }
-
-        if !path.first().is_some_and(|section| is_extension(section)) {
-            let unescaped = text.written.replace("$$", "$");
-            let literal = unescaped.split(is_word_separator).chain([last_key]);
-            words.literal.extend(literal.map(str::to_owned));
-        }
     }
 
-    /// Hides the value of a variable, which fills `range` of the expanded text, and records its
-    /// use.
-    fn hide_variable(
-        &mut self,
-        name: &str,
-        range: Range<usize>,
-        text: &StackText,
-        stack: &str,
-        words: &mut StackWords,
-    ) {
+    /// Hides the value of a variable, both alone and with the text around it.
+    fn hide_variable(&mut self, variable: &VariableInText, text: &StackText) {
+        let VariableInText { name, range } = variable;
         let before = &text.expanded[..range.start];
         let after = &text.expanded[range.end..];
-        let value = &text.expanded[range];
+        let value = &text.expanded[range.clone()];
         self.add(ValueSource::Variable, name, value);
         self.add_with_context(ValueSource::Variable, name, before, value, after);
-
-        // The variables of extension fields are recorded where a service uses them.
-        if is_in_extension(&text.path) {
-            return;
-        }
-        let place = service_key(&text.path).map(|key| {
-            let service = compose::scoped(stack, &text.path[1]);
-            KeyOfService {
-                service,
-                key: key.to_owned(),
-            }
-        });
-        words.hidden.push(HiddenUse {
-            place,
-            name: name.to_owned(),
-            value: value.to_owned(),
-        });
     }
 
     /// Adds an entry of a service's `environment`, which is a mapping or a list of `NAME=VALUE`.
@@ -320,6 +328,16 @@ fn is_extension(key: &str) -> bool {
 
 fn is_in_extension(path: &[String]) -> bool {
     path.iter().any(|key| is_extension(key))
+}
+
+fn last_key(path: &[String]) -> &str {
+    path.last().map_or("", String::as_str)
+}
+
+/// Whether the value of a variable stays visible where `text` uses it.
+fn is_visible_variable(variable: &VariableInText, text: &StackText) -> bool {
+    let value = &text.expanded[variable.range.clone()];
+    is_visible(&text.path) && !is_misplaced_password(service_key(&text.path), &variable.name, value)
 }
 
 /// Whether a variable under `ports` or `deploy` holds a password. Docker would refuse it there, and

@@ -281,24 +281,30 @@ impl KnownValue {
         // Hide it after its option or its name, if the search everywhere will miss it.
         let is_missed = is_ordinary || value.len() < SEARCHED_BYTES_MIN || needles.is_kept(value);
         if is_missed {
-            match self.source {
-                ValueSource::Pattern => needles.add_after_word(&self.before, value, &placeholder),
-                ValueSource::Variable if is_sensitive => self.hide_in_assignments(needles),
-                ValueSource::Environment
-                    if !needles.is_public(&format!("{}={value}", self.name)) =>
-                {
-                    self.hide_in_assignments(needles);
-                }
-                _ => {}
-            }
+            self.hide_after_name(needles, &placeholder, is_sensitive);
         }
 
+        // Hide it everywhere. A replaced word may be no value at all, so it must be longer.
         let bytes_min = match self.source {
             ValueSource::Replaced => DISTINCT_BYTES_MIN,
             _ => SEARCHED_BYTES_MIN,
         };
         if !is_ordinary && value.len() >= bytes_min {
             self.hide_everywhere(needles, &placeholder, is_password);
+        }
+    }
+
+    /// Hides the value where it follows its option, or the name of its variable.
+    fn hide_after_name(&self, needles: &mut Needles, placeholder: &str, is_sensitive: bool) {
+        let value = self.value.trim();
+        match self.source {
+            ValueSource::Pattern => needles.add_after_word(&self.before, value, placeholder),
+            ValueSource::Variable if is_sensitive => self.hide_in_assignments(needles),
+            // Even an ordinary value is hidden here, unless reports have the whole entry anyway.
+            ValueSource::Environment if !needles.is_public(&format!("{}={value}", self.name)) => {
+                self.hide_in_assignments(needles);
+            }
+            _ => {}
         }
     }
 

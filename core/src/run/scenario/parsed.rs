@@ -176,10 +176,10 @@ impl ParsedScenario {
     ) -> Result<(), EditError> {
         let manager_count_in_text = self.manager_count();
 
-        // The changes of the variant that `variant=NAME` selects take the place of that setting.
+        // The changes of the variant that `variant=NAME` selects take the place of that setting. So
+        // the order is: the settings before it, the variant's changes, the settings after it.
         let chosen = later.variant.as_ref();
-        let position = chosen.map_or(later.edits.len(), |variant| variant.position);
-        let (edits_before, edits_after) = later.edits.split_at(position);
+        let (edits_before, edits_after) = later.split_at_variant();
 
         let mut sequence = EditSequence::default();
         for edit in edits_before {
@@ -189,6 +189,7 @@ impl ParsedScenario {
         if let Some(tree) = root.get("variants")
             && !file.variants.is_empty()
         {
+            // A change of a missing machine passes to the variants, which may add it.
             let inherited = sequence.take_postponed();
             self.variants =
                 variant::from_file(&file.variants, tree, self, &inherited, chosen, diagnostics);
@@ -203,18 +204,23 @@ impl ParsedScenario {
             }
         }
 
+        self.check_edited_nodes(&sequence)?;
+
+        // The warning about an even number of managers is based on the count before the changes.
+        if self.manager_count() != manager_count_in_text {
+            diagnostics.withdraw(Code::EvenManagers);
+        }
+        Ok(())
+    }
+
+    /// Fails if a change names a node that the scenario lacks, unless every variant adds the node.
+    fn check_edited_nodes(&self, sequence: &EditSequence) -> Result<(), EditError> {
         for (edit, error) in sequence.errors(self) {
-            // An event may name a node that the scenario lacks, if every variant adds the node.
             let is_in_every_variant = !self.variants.is_empty()
                 && self.plain_variants().all(|it| it.check_nodes(edit).is_ok());
             if !is_in_every_variant {
                 return Err(error);
             }
-        }
-
-        // The warning about an even number of managers is based on the count before the changes.
-        if self.manager_count() != manager_count_in_text {
-            diagnostics.withdraw(Code::EvenManagers);
         }
         Ok(())
     }

@@ -48,6 +48,28 @@ impl ChosenVariant {
 }
 
 impl LaterSettings {
+    /// Returns the edits before and after `variant=NAME`. Without that setting, all come before.
+    pub(super) fn split_at_variant(&self) -> (&[ScenarioEdit], &[ScenarioEdit]) {
+        let chosen = self.variant.as_ref();
+        let position = chosen.map_or(self.edits.len(), |variant| variant.position);
+        self.edits.split_at(position)
+    }
+
+    fn select_variant(&mut self, name: &str) {
+        self.variant = Some(ChosenVariant {
+            name: name.to_owned(),
+            position: self.edits.len(),
+            overrides: Vec::new(),
+        });
+    }
+
+    /// Keeps a variant that was selected earlier from undoing a setting that is now in the text.
+    fn protect_from_variant(&mut self, setting: &Setting) {
+        if let Some(variant) = &mut self.variant {
+            variant.overrides.push(setting.clone());
+        }
+    }
+
     const fn is_empty(&self) -> bool {
         self.edits.is_empty() && self.variant.is_none()
     }
@@ -132,38 +154,35 @@ impl Setting {
         all_settings: &[Self],
         later: &mut LaterSettings,
     ) -> Result<(), Diagnostics> {
-        let result = match self.target(document, files, later)? {
-            SettingTarget::Variant => {
-                later.variant = Some(ChosenVariant {
-                    name: self.value.clone(),
-                    position: later.edits.len(),
-                    overrides: Vec::new(),
-                });
-                return Ok(());
-            }
-            SettingTarget::Edit(edit) => {
-                later.edits.push(*edit);
-                return Ok(());
-            }
+        match self.target(document, files, later)? {
+            SettingTarget::Variant => later.select_variant(&self.value),
+            SettingTarget::Edit(edit) => later.edits.push(*edit),
             SettingTarget::Variable(name) => {
                 let is_text = true;
-                document.put(&format!("environment.{name}"), &self.value, is_text)
+                self.put_value(document, &format!("environment.{name}"), is_text)?;
+                later.protect_from_variant(self);
             }
             SettingTarget::Key(path) => {
                 if let Some(image_path) = path.strip_prefix("images.") {
                     declare_image(document, image_path, files, all_settings)?;
                 }
                 let is_text = false;
-                document.put(&path, &self.value, is_text)
+                self.put_value(document, &path, is_text)?;
+                later.protect_from_variant(self);
             }
-        };
-        result.map_err(|(message, help)| refusal(document, message, help))?;
-
-        // The changes of a variant that was selected earlier must not undo this setting.
-        if let Some(variant) = &mut later.variant {
-            variant.overrides.push(self.clone());
         }
         Ok(())
+    }
+
+    fn put_value(
+        &self,
+        document: &mut YamlDocument<'_>,
+        path: &str,
+        is_text: bool,
+    ) -> Result<(), Diagnostics> {
+        document
+            .put(path, &self.value, is_text)
+            .map_err(|(message, help)| refusal(document, message, help))
     }
 
     /// Decides what the name of this setting stands for. The first meaning that fits wins.

@@ -99,11 +99,10 @@ pub(super) fn calls_from_file(
     checker: &mut Checker<'_>,
 ) -> Vec<Step> {
     let mut steps = Vec::new();
-    let Some(verb) = Verb::find("calls") else {
-        return steps;
-    };
+    let verb = Verb::find("calls").expect("the table of verbs has `calls`");
 
-    for (key, tree) in tree.into_iter().flat_map(NodeRef::entries) {
+    // The map is sorted by name. Only the tree has the order of the file, and the spans.
+    for (key, list) in tree.into_iter().flat_map(NodeRef::entries) {
         let Some((service, upstreams)) = key.text().and_then(|it| calls.get_key_value(it)) else {
             continue;
         };
@@ -114,11 +113,11 @@ pub(super) fn calls_from_file(
         let words = std::iter::once(service).chain(upstreams).cloned().collect();
         match verb.action(words) {
             Ok(action) => steps.push(Step {
-                span: tree.span(),
+                span: list.span(),
                 ..Step::new(SimTime::ZERO, action)
             }),
             Err(message) => {
-                checker.error(Code::InvalidValue, tree.span(), message);
+                checker.error(Code::InvalidValue, list.span(), message);
             }
         }
     }
@@ -218,14 +217,7 @@ fn action_from_file(
         return Some((Action::Run { on, line }, key));
     };
 
-    if file.on.is_some() {
-        let message = format!("`on` can only be used with `run`, not with `{key}`");
-        checker.error(Code::KeyConflict, tree.key_span("on"), message);
-    }
-    if file.fails {
-        let message = format!("`fails` can only be used with `run`, not with `{key}`");
-        checker.error(Code::KeyConflict, tree.key_span("fails"), message);
-    }
+    check_no_command_keys(file, key, tree, checker);
 
     let words = verb.words(value, |letter| letter == ',');
     match verb.action(words) {
@@ -239,6 +231,18 @@ fn action_from_file(
             checker.error(Code::InvalidValue, span, message);
             None
         }
+    }
+}
+
+/// Reports `on` and `fails` in a step whose action, written under `key`, is not a command.
+fn check_no_command_keys(file: &StepFile, key: &str, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    if file.on.is_some() {
+        let message = format!("`on` can only be used with `run`, not with `{key}`");
+        checker.error(Code::KeyConflict, tree.key_span("on"), message);
+    }
+    if file.fails {
+        let message = format!("`fails` can only be used with `run`, not with `{key}`");
+        checker.error(Code::KeyConflict, tree.key_span("fails"), message);
     }
 }
 

@@ -262,26 +262,16 @@ impl VariantEditReader<'_> {
 
         let entries = tree.get("set").into_iter().flat_map(NodeRef::elements);
         for (text, entry) in file.set.iter().zip(entries) {
-            let edit = match self.parse_edit(text) {
-                Ok(edit) => edit,
+            match self.apply_edit(text, &file.name, &mut sequence, scenario) {
+                Ok(Some(edit)) => {
+                    edits.push(edit);
+                    edit_spans.push(entry.span());
+                }
+                Ok(None) => {}
                 Err(error) => {
                     diagnostics.push(error.at(entry.span()));
-                    continue;
                 }
-            };
-            if self.is_overruled(&edit, &file.name) {
-                continue;
             }
-
-            // A change of the clients is made later, since an experiment may still add clients.
-            if !edit.needs_clients()
-                && let Err(error) = sequence.apply(&edit, scenario)
-            {
-                diagnostics.push(error.at(entry.span()));
-                continue;
-            }
-            edits.push(edit);
-            edit_spans.push(entry.span());
         }
 
         // Only now is it certain that no change adds the nodes that another one names.
@@ -291,6 +281,26 @@ impl VariantEditReader<'_> {
             diagnostics.push(error.at(span));
         }
         edits
+    }
+
+    /// Reads and makes one change of a variant. Returns `None` if a later setting replaces it.
+    fn apply_edit(
+        &mut self,
+        text: &str,
+        variant_name: &str,
+        sequence: &mut EditSequence,
+        scenario: &mut ParsedScenario,
+    ) -> Result<Option<ScenarioEdit>, EditError> {
+        let edit = self.parse_edit(text)?;
+        if self.is_overruled(&edit, variant_name) {
+            return Ok(None);
+        }
+
+        // A change of the clients is made later, since an experiment may still add clients.
+        if !edit.needs_clients() {
+            sequence.apply(&edit, scenario)?;
+        }
+        Ok(Some(edit))
     }
 
     fn parse_edit(&mut self, text: &str) -> Result<ScenarioEdit, EditError> {

@@ -85,26 +85,17 @@ impl Process {
         now_ns: u64,
         meter: &mut Meter,
     ) -> Result<ProcessStep, Snag> {
-        // The limits count from the last pause.
-        if self.now_ns != now_ns {
-            self.now_ns = now_ns;
-            self.steps = 0;
-            self.printed_bytes = 0;
-            self.earlier_round = None;
-        }
+        self.set_time(now_ns);
 
         loop {
             if self.frames.is_empty() && self.interrupted.is_none() {
                 self.run_exit_trap();
             }
-            let starts_iteration = matches!(
-                self.frames.last(),
-                Some(Frame::WhileEntry(_) | Frame::While(_))
-            );
-            if self.steps >= SPIN_STEPS && starts_iteration && self.detect_spin(files) {
+            if self.starts_round_of_long_loop() && self.detect_spin(files) {
                 return Err(Snag::Spin);
             }
 
+            // Output that the caller has passed to `resume` is not paid for yet.
             meter.spend(std::mem::take(&mut self.unpaid));
             let Some(frame) = self.frames.pop() else {
                 self.shell.status = self.interrupted.unwrap_or(self.shell.status);
@@ -121,6 +112,8 @@ impl Process {
             self.budget_left = meter.left();
             let step = self.step(frame, files);
             meter.spend(std::mem::take(&mut self.unpaid));
+
+            // A limit outranks a request to the caller, which outranks any other snag.
             match (step, self.snag.take()) {
                 (_, Some(Snag::Limit(why))) => return Err(self.stop(files, why)),
                 (Some(step), _) => return Ok(step),
@@ -128,6 +121,25 @@ impl Process {
                 (None, None) => {}
             }
         }
+    }
+
+    /// Moves the clock. If time has passed, the limits and the search for a spin start anew.
+    fn set_time(&mut self, now_ns: u64) {
+        if self.now_ns != now_ns {
+            self.now_ns = now_ns;
+            self.steps = 0;
+            self.printed_bytes = 0;
+            self.earlier_round = None;
+        }
+    }
+
+    /// Whether the next step begins a round of a `while` loop, after many steps without a pause.
+    fn starts_round_of_long_loop(&self) -> bool {
+        let starts_round = matches!(
+            self.frames.last(),
+            Some(Frame::WhileEntry(_) | Frame::While(_))
+        );
+        self.steps >= SPIN_STEPS && starts_round
     }
 
     /// Ends the process at a limit.

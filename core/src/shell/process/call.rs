@@ -108,7 +108,8 @@ impl Process {
     }
 
     /// Runs a program that needs only files and the shell. Its changes are undone if it has to wait
-    /// for input, or has written to a read-only path.
+    /// for input, or has written to a read-only path. Returns what the shell still has to do for
+    /// the program, if anything.
     fn call_builtin(
         &mut self,
         run: fn(&mut Io<'_>) -> u8,
@@ -117,11 +118,12 @@ impl Process {
         files: &mut Files,
     ) -> Option<ShellEffect> {
         let (name, arguments) = words.split_first()?;
-        let live_input = self.live_input();
-        let may_undo = live_input.is_some_and(|it| it.is_open) || !self.read_only.is_empty();
+        let may_wait = self.live_input().is_some_and(|stdin| stdin.is_open);
+        let may_undo = may_wait || !self.read_only.is_empty();
         let snapshot = may_undo.then(|| (files.clone(), self.shell.clone()));
 
         let mut outcome = self.run_builtin(run, table, name, arguments, files)?;
+        // The program may be named by a path, such as `/bin/date`.
         self.reads.clock |= name.ends_with("date");
 
         if let Some((old_files, old_shell)) = snapshot {
@@ -140,8 +142,18 @@ impl Process {
             }
         }
 
+        self.finish_builtin(outcome, files)
+    }
+
+    /// Prints the output of a program that has ended, and takes over its exit code and its snag.
+    /// Returns its effect.
+    fn finish_builtin(
+        &mut self,
+        outcome: BuiltinOutcome,
+        files: &mut Files,
+    ) -> Option<ShellEffect> {
         // At a terminal, Ctrl-D ends the input of one program only.
-        if live_input.is_some_and(|it| it.is_terminal)
+        if self.live_input().is_some_and(|it| it.is_terminal)
             && outcome.input_use == InputUse::ToEnd
             && let Some(stdin) = &mut self.stdin
         {
@@ -164,6 +176,7 @@ impl Process {
         arguments: &[String],
         files: &mut Files,
     ) -> Option<BuiltinOutcome> {
+        // An error in the options has to wait: it is reported through `Io`, and `--help` wins.
         let (options, option_error) = match table.read(arguments) {
             Ok(options) => (options, None),
             Err(error) => (ParsedOptions::default(), Some(error)),
@@ -268,6 +281,7 @@ impl Process {
                 mut calls,
                 prints_calls,
             } => {
+                // The frame takes its next call from the end.
                 calls.reverse();
                 self.frames.push(Frame::Xargs(XargsRun {
                     calls,

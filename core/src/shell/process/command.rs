@@ -80,6 +80,7 @@ impl Process {
         expanded: Expanded,
         files: &mut Files,
     ) -> Option<ProcessStep> {
+        // Redirections, and the variables of `NAME=VALUE program`, last only for this command.
         if !command.redirections.is_empty() || !expanded.assigned.is_empty() {
             self.frames.push(self.restore_frame(None));
         }

@@ -17,48 +17,56 @@ pub(super) struct Expanded {
 }
 
 impl Expanded {
+    /// Expands the words of a command, then its assignments, then its redirections. Assignments
+    /// without a program also take effect in the expander's shell.
     pub(super) fn new(command: &Command, expander: &mut Expander<'_>) -> Result<Self, Stop> {
-        let mut expanded = Self::default();
-        match &command.kind {
+        let without_targets = match &command.kind {
             CommandKind::Simple { assignments, words } => {
-                expanded.words.reserve(words.len());
-                for word in words {
-                    expander.fields(word, &mut expanded.words)?;
-                }
-
-                for (name, word) in assignments {
-                    let value = expander.text(word)?;
-                    if expanded.words.is_empty() {
-                        // The next assignment may use this variable.
-                        expander.shell.set(name, value.as_str());
-                    }
-                    expanded.assigned.push((name.clone(), value));
-                }
+                Self::simple(assignments, words, expander)?
             }
-            CommandKind::For { words, .. } => {
-                for word in words {
-                    expander.fields(word, &mut expanded.words)?;
-                }
-            }
-            CommandKind::Case { word, arms } => expanded.arm = matching_arm(word, arms, expander)?,
+            CommandKind::For { words, .. } => Self {
+                words: expand_words(words, expander)?,
+                ..Self::default()
+            },
+            CommandKind::Case { word, arms } => Self {
+                arm: matching_arm(word, arms, expander)?,
+                ..Self::default()
+            },
             // The commands inside these are expanded when they run.
             CommandKind::Group(_)
             | CommandKind::Subshell(_)
             | CommandKind::If(_)
-            | CommandKind::While { .. } => {}
+            | CommandKind::While { .. } => Self::default(),
+        };
+
+        Ok(Self {
+            targets: expand_targets(command, expander)?,
+            ..without_targets
+        })
+    }
+
+    fn simple(
+        assignments: &[(String, Word)],
+        words: &[Word],
+        expander: &mut Expander<'_>,
+    ) -> Result<Self, Stop> {
+        let words = expand_words(words, expander)?;
+
+        let mut assigned = Vec::new();
+        for (name, word) in assignments {
+            let value = expander.text(word)?;
+            if words.is_empty() {
+                // The next assignment may use this variable.
+                expander.shell.set(name, value.as_str());
+            }
+            assigned.push((name.clone(), value));
         }
 
-        for redirection in &command.redirections {
-            expanded.targets.push(match &redirection.target {
-                Target::Read(word)
-                | Target::Write(word)
-                | Target::Append(word)
-                | Target::Text(word) => expander.text(word)?,
-                // `>&2` has no operand, but each redirection needs an entry.
-                Target::Copy(_) => String::new(),
-            });
-        }
-        Ok(expanded)
+        Ok(Self {
+            words,
+            assigned,
+            ..Self::default()
+        })
     }
 
     /// The line that `set -x` prints for a simple command.
@@ -70,6 +78,29 @@ impl Expanded {
         let words: Vec<String> = assignments.chain(self.words.clone()).collect();
         format!("+ {}\n", words.join(" "))
     }
+}
+
+fn expand_words(words: &[Word], expander: &mut Expander<'_>) -> Result<Vec<String>, Stop> {
+    let mut fields = Vec::with_capacity(words.len());
+    for word in words {
+        expander.fields(word, &mut fields)?;
+    }
+    Ok(fields)
+}
+
+fn expand_targets(command: &Command, expander: &mut Expander<'_>) -> Result<Vec<String>, Stop> {
+    let mut targets = Vec::new();
+    for redirection in &command.redirections {
+        targets.push(match &redirection.target {
+            Target::Read(word)
+            | Target::Write(word)
+            | Target::Append(word)
+            | Target::Text(word) => expander.text(word)?,
+            // `>&2` has no operand, but each redirection needs an entry.
+            Target::Copy(_) => String::new(),
+        });
+    }
+    Ok(targets)
 }
 
 /// The index of the first arm of a `case` that matches. Later patterns are expanded, too.

@@ -88,6 +88,7 @@ pub struct Process {
     /// Output that goes to a pipe or a substitution.
     captures: Vec<String>,
     printed: Printed,
+    /// The recent output to all sinks, also to files and pipes. Too much of it ends the process.
     printed_bytes: usize,
     /// The current simulated time, and the number of steps at that time.
     now_ns: u64,
@@ -293,7 +294,7 @@ impl Process {
         self.interrupted = Some(code);
     }
 
-    /// Writes a text to the current target of a descriptor.
+    /// Writes a text to the current target of a descriptor, and adds the cost to `unpaid`.
     fn print(&mut self, files: &mut Files, descriptor: OutputDescriptor, text: &str) {
         if text.is_empty() {
             return;
@@ -316,12 +317,9 @@ impl Process {
                     capture.push_str(text);
                 }
             }
-            Sink::File(name) => {
-                let before = files.read(name).map_or("", |before| before);
-                let content = format!("{before}{text}");
-                let work = content.len() as u64 / COPY_SPEEDUP + files.count();
-                self.unpaid.add(Expense::work(work));
-                files.write(&**name, content);
+            Sink::File(path) => {
+                let expense = append_to_file(files, path, text);
+                self.unpaid.add(expense);
             }
             Sink::Out | Sink::Error => {
                 let is_error = *sink == Sink::Error;
@@ -340,4 +338,13 @@ impl Process {
         self.print(files, OutputDescriptor::Stderr, &format!("sh: {why}\n"));
         self.shell.status = code;
     }
+}
+
+/// Appends a text to a file. Returns the cost of copying its content and the table of all files.
+fn append_to_file(files: &mut Files, path: &str, text: &str) -> Expense {
+    let before = files.read(path).map_or("", |before| before);
+    let content = format!("{before}{text}");
+    let work = content.len() as u64 / COPY_SPEEDUP + files.count();
+    files.write(path, content);
+    Expense::work(work)
 }

@@ -17,6 +17,7 @@ impl Process {
     ) -> Result<(), String> {
         let path = absolute(&self.shell.directory, &operand);
         let is_socket = path.starts_with("/dev/tcp/") || path.starts_with("/dev/udp/");
+        // The operand of a here-document is its text, even if that looks like a path.
         if is_socket && !matches!(redirection.target, Target::Text(_)) {
             return Err(self.not_simulated(&path));
         }
@@ -77,6 +78,7 @@ impl Process {
             "/dev/null" => return Ok(Sink::Null),
             "/dev/stdout" => return Ok(self.streams.out.clone()),
             "/dev/stderr" => return Ok(self.streams.error.clone()),
+            // The streams of a container's main process, which bypass the current redirections.
             "/proc/1/fd/1" => return Ok(Sink::Out),
             "/proc/1/fd/2" => return Ok(Sink::Error),
             _ => {}
@@ -96,6 +98,7 @@ impl Process {
         }
 
         self.reads.files = true;
+        // A write may copy the table of all files.
         self.unpaid.add(Expense::work(files.count()));
         if truncates || files.read(path).is_none() {
             files.write(path, "");

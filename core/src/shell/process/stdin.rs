@@ -6,13 +6,44 @@
 use std::sync::Arc;
 
 use super::{Frame, InputBuffer, OutputDescriptor, Process, Snag};
+use crate::base::classified::Classified;
 use crate::shell::parse::parse_script;
-use crate::shell::{Files, INTERRUPTED};
+use crate::shell::syntax::Script;
+use crate::shell::{Files, INTERRUPTED, SyntaxError};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stdin {
     pub(super) is_open: bool,
     pub(super) is_terminal: bool,
+}
+
+/// A command that an interactive shell has received completely.
+struct ArrivedCommand {
+    length_bytes: usize,
+    script: Result<Script, Classified<SyntaxError>>,
+}
+
+impl Stdin {
+    /// Takes lines of `unread` until they make up a command, or no more can come.
+    fn first_command(self, unread: &str) -> Option<ArrivedCommand> {
+        let mut length_bytes = 0;
+        for line in unread.split_inclusive('\n') {
+            length_bytes += line.len();
+            let script = parse_script(&unread[..length_bytes]);
+
+            let has_more = self.is_open || length_bytes < unread.len();
+            let is_incomplete = !line.ends_with('\n')
+                || line.ends_with("\\\n")
+                || script.as_ref().is_err_and(|it| it.error.is_incomplete);
+            if !is_incomplete || !has_more {
+                return Some(ArrivedCommand {
+                    length_bytes,
+                    script,
+                });
+            }
+        }
+        None
+    }
 }
 
 impl Process {
@@ -86,7 +117,7 @@ impl Process {
         }
     }
 
-    /// Runs the next command that has arrived completely.
+    /// Prompts at a terminal, and starts the next command or waits for the rest of it.
     pub(super) fn read_command(&mut self, has_prompted: bool, files: &mut Files) {
         let (Some(stdin), Some(input)) = (self.stdin, self.inputs.first().cloned()) else {
             return;
@@ -96,34 +127,22 @@ impl Process {
             self.print(files, OutputDescriptor::Stdout, &prompt);
         }
 
-        // Take one more line, until the lines make up a command or no more can come.
-        let unread = input.unread();
-        let mut length = 0;
-        for line in unread.split_inclusive('\n') {
-            length += line.len();
-            let has_more = stdin.is_open || length < unread.len();
-            let parsed = parse_script(&unread[..length]);
-            let is_incomplete = !line.ends_with('\n')
-                || line.ends_with("\\\n")
-                || parsed.as_ref().is_err_and(|it| it.error.is_incomplete);
-            if is_incomplete && has_more {
-                continue;
-            }
-
-            self.inputs[0].consume(length);
-            self.frames.push(Frame::Prompt {
-                has_prompted: false,
-            });
-            match parsed {
-                Ok(script) => self.frames.push(Frame::list(Arc::new(script))),
-                Err(error) => self.refuse_script(files, error),
+        let Some(command) = stdin.first_command(input.unread()) else {
+            // At the end of the input no prompt follows, and so the shell ends.
+            if stdin.is_open {
+                self.frames.push(Frame::Prompt { has_prompted: true });
+                self.snag = Some(Snag::Input);
             }
             return;
-        }
+        };
 
-        if stdin.is_open {
-            self.frames.push(Frame::Prompt { has_prompted: true });
-            self.snag = Some(Snag::Input);
+        self.inputs[0].consume(command.length_bytes);
+        self.frames.push(Frame::Prompt {
+            has_prompted: false,
+        });
+        match command.script {
+            Ok(script) => self.frames.push(Frame::list(Arc::new(script))),
+            Err(error) => self.refuse_script(files, error),
         }
     }
 }

@@ -6,6 +6,7 @@ use super::regex::Regex;
 use super::{Io, ParsedOptions};
 use crate::base::budget::Allowance;
 
+/// Exits with 0 if a line is selected, with 1 if none is, and with 2 if a file cannot be read.
 pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     for name in ["-m", "-A", "-B", "-C"] {
@@ -16,17 +17,22 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
         }
     }
 
-    let mut names = options.operands.clone();
-    let regexes = match compile_patterns(options, &mut names, io.allowance) {
+    let Some((patterns, names)) = patterns_and_files(options) else {
+        return io.refuse("no pattern is given");
+    };
+    let regexes = match compile_patterns(options, &patterns, io.allowance) {
         Ok(regexes) => regexes,
         Err(why) => return io.refuse(why),
     };
 
-    if options.has("-r") {
-        names = files_in(io, &names);
-    }
+    let names = if options.has("-r") {
+        files_in(io, names)
+    } else {
+        names.to_vec()
+    };
     let (texts, read_code) = io.read_files(&names);
     if options.has("-s") {
+        // `-s` suppresses the messages about unreadable files, which are the only ones so far.
         io.error.clear();
     }
 
@@ -123,35 +129,36 @@ fn numeric_option(options: &ParsedOptions, name: &str) -> Option<usize> {
     options.value(name)?.parse().ok()
 }
 
-/// Compiles the patterns according to the options. Without `-e`, the first operand is the pattern.
-fn compile_patterns(
-    options: &ParsedOptions,
-    operands: &mut Vec<String>,
-    allowance: &Allowance,
-) -> Result<Vec<Regex>, String> {
-    let mut patterns: Vec<String> = options
-        .values("-e")
-        .into_iter()
-        .map(str::to_owned)
-        .collect();
-    if patterns.is_empty() {
-        if operands.is_empty() {
-            return Err("no pattern is given".to_owned());
-        }
-        let pattern = operands.remove(0);
-        patterns = pattern.split('\n').map(str::to_owned).collect();
+/// Returns the patterns and the names of the files. Without `-e`, the first operand has the
+/// patterns, one on each line.
+fn patterns_and_files(options: &ParsedOptions) -> Option<(Vec<&str>, &[String])> {
+    let patterns = options.values("-e");
+    if !patterns.is_empty() {
+        return Some((patterns, options.operands.as_slice()));
     }
 
+    let (first, names) = options.operands.split_first()?;
+    Some((first.split('\n').collect(), names))
+}
+
+fn compile_patterns(
+    options: &ParsedOptions,
+    patterns: &[&str],
+    allowance: &Allowance,
+) -> Result<Vec<Regex>, String> {
+    // The fixed strings of `-F` are escaped to extended expressions.
     let is_extended = options.has("-E") || options.has("-F");
     let (open, close) = if is_extended {
         ("(", ")")
     } else {
         ("\\(", "\\)")
     };
-    let regexes = patterns.into_iter().map(|mut pattern| {
-        if options.has("-F") {
-            pattern = escape_regex(&pattern);
-        }
+    let regexes = patterns.iter().map(|&text| {
+        let mut pattern = if options.has("-F") {
+            escape_regex(text)
+        } else {
+            text.to_owned()
+        };
         if options.has("-w") {
             pattern = format!("\\b{open}{pattern}{close}\\b");
         }

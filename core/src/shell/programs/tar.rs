@@ -104,21 +104,31 @@ fn pack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
         }
     }
 
-    if let Some(name) = options.value("-f").filter(|it| *it != "-") {
-        if !io.files.is_directory(&io.path(&format!("{name}/.."))) {
-            return fail(io, name, "Cannot open: No such file or directory");
-        }
-        if io.files.is_directory(&io.path(name)) {
-            return fail(io, name, "Cannot open: Is a directory");
-        }
-        io.write_file(&io.path(name), archive);
-        io.out += &listing;
-    } else {
+    match write_archive(io, options, archive, &listing) {
+        0 => code,
+        write_code => write_code,
+    }
+}
+
+/// Writes an archive to the file of `-f` or to standard output, and prints the listing of `-v`.
+/// Returns the exit code.
+fn write_archive(io: &mut Io<'_>, options: &ParsedOptions, archive: String, listing: &str) -> u8 {
+    let Some(name) = options.value("-f").filter(|it| *it != "-") else {
         // The archive takes up standard output, so the listing goes to standard error.
         io.out += &archive;
-        io.error += &listing;
+        io.error += listing;
+        return 0;
+    };
+
+    if !io.files.is_directory(&io.path(&format!("{name}/.."))) {
+        return fail(io, name, "Cannot open: No such file or directory");
     }
-    code
+    if io.files.is_directory(&io.path(name)) {
+        return fail(io, name, "Cannot open: Is a directory");
+    }
+    io.write_file(&io.path(name), archive);
+    io.out += listing;
+    0
 }
 
 /// The names and contents in an archive.
@@ -152,6 +162,7 @@ fn unpack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
         return io.refuse("an archive that this tar has not made is not simulated");
     };
 
+    // Each entry is compared with each operand.
     if !io
         .allowance
         .spend_product(entries.len(), options.operands.len())
@@ -170,14 +181,8 @@ fn unpack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
         if options.has("-v") || options.has("-t") {
             let _ = writeln!(io.out, "{name}");
         }
-        if options.has("-x")
-            && let Some(relative) = strip_components(name, strip_count)
-        {
-            let path = io.path(&format!("{directory}/{relative}"));
-            let slash = if name.ends_with('/') { "/" } else { "" };
-            if path != directory {
-                io.write_file(&(path + slash), content);
-            }
+        if options.has("-x") {
+            extract(io, directory, name, strip_count, content);
         }
     }
 
@@ -187,6 +192,21 @@ fn unpack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
         }
     }
     0
+}
+
+/// Writes an entry into `directory`, unless nothing is left of its name after stripping.
+fn extract(io: &mut Io<'_>, directory: &str, name: &str, strip_count: usize, content: &str) {
+    let Some(relative) = strip_components(name, strip_count) else {
+        return;
+    };
+    let path = io.path(&format!("{directory}/{relative}"));
+    if path == directory {
+        return;
+    }
+
+    // A final slash marks a directory, and resolving the path has dropped it.
+    let slash = if name.ends_with('/') { "/" } else { "" };
+    io.write_file(&(path + slash), content);
 }
 
 /// A name without its first components. None if it has too few.

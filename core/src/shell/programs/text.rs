@@ -38,23 +38,11 @@ pub(super) fn head_or_tail(io: &mut Io<'_>) -> u8 {
         return 0;
     }
 
-    let mut count = "10";
-    let mut counts_bytes = false;
-    let mut names = Vec::new();
-    for operand in io.arguments {
-        match operand.strip_prefix('-') {
-            // `head -5`
-            Some(number) if !number.is_empty() && !options.has("--") => count = number,
-            _ => names.push(operand.clone()),
-        }
-    }
-    if let Some((name, value)) = options
-        .all()
-        .rfind(|&(name, _)| matches!(name, "-n" | "-c"))
-    {
-        count = value;
-        counts_bytes = name == "-c";
-    }
+    let HeadOrTailArguments {
+        count,
+        counts_bytes,
+        names,
+    } = HeadOrTailArguments::read(options, io.arguments);
 
     let is_head = io.name.ends_with("head");
     let Some(cut) = CutPoint::parse(count, is_head) else {
@@ -76,6 +64,36 @@ pub(super) fn head_or_tail(io: &mut Io<'_>) -> u8 {
         };
     }
     code
+}
+
+struct HeadOrTailArguments<'a> {
+    /// The number of lines or bytes as it is written, with its sign.
+    count: &'a str,
+    counts_bytes: bool,
+    names: Vec<String>,
+}
+
+impl<'a> HeadOrTailArguments<'a> {
+    /// The count is that of the last `-n` or `-c`, or else of an operand such as `-5`, or else 10.
+    fn read(options: &'a ParsedOptions, operands: &'a [String]) -> Self {
+        let mut count = "10";
+        let mut names = Vec::new();
+        for operand in operands {
+            match operand.strip_prefix('-') {
+                Some(number) if !number.is_empty() && !options.has("--") => count = number,
+                _ => names.push(operand.clone()),
+            }
+        }
+
+        let count_option = options
+            .all()
+            .rfind(|&(name, _)| matches!(name, "-n" | "-c"));
+        Self {
+            count: count_option.map_or(count, |(_, value)| value),
+            counts_bytes: matches!(count_option, Some(("-c", _))),
+            names,
+        }
+    }
 }
 
 /// Where `head` or `tail` cuts a file, in lines or bytes.
@@ -143,6 +161,7 @@ pub(super) fn wc(io: &mut Io<'_>) -> u8 {
         });
     }
 
+    // A lone count is not padded. Otherwise the total size sets the width: no count exceeds it.
     let total_bytes: usize = texts.iter().map(|(_, text)| text.len()).sum();
     let width = match rows.as_slice() {
         [row] if row.counts.len() == 1 => 1,

@@ -131,7 +131,8 @@ impl Pace {
         self.has_waiting_task || self.missed.contains(&node) || self.unlucky == Some(node)
     }
 
-    /// Decides a duration within a range. Most kinds of delay take one of its two ends.
+    /// Decides a duration within a range. Most kinds of delay take one of its two ends: the late
+    /// one, unless the search tries both. Remembers what later delays of the operation depend on.
     pub(super) fn delay_ns(
         &mut self,
         tape: &mut Tape,
@@ -150,6 +151,7 @@ impl Pace {
                 return self.missed_after_ns(tape, node, [least_ns, most_ns]);
             }
 
+            // `choose_manager` has just fixed the pause of the unlucky worker.
             ChoiceKind::Reconnect if let Some(pause_ns) = self.unlucky_pause_ns.take() => {
                 return pause_ns.clamp(least_ns, most_ns);
             }
@@ -211,21 +213,33 @@ impl Pace {
     ) -> Option<NodeId> {
         if let Some(silent) = silent {
             self.has_bystander = true;
-            // At most one worker is unlucky: it picks the silent manager whenever it can. Only a
-            // script chooses that, because a random draw would do so half of the time.
-            if self.unlucky.is_none() && tape.decide_by_script(2) == 1 {
-                self.unlucky = Some(node);
-            }
-            if self.unlucky == Some(node) {
-                // A worker that is back just after it was marked down stops its tasks before their
-                // replacements run.
+            if self.decide_unlucky(tape, node) {
+                // The pause lets an attempt end a moment after the grace period. A worker that is
+                // back just after it was marked down stops its tasks before their replacements run.
                 self.unlucky_pause_ns = Some((silent.grace_ns + MOMENT_NS) % silent.timeout_ns);
                 return Some(silent.host);
             }
         }
+        self.decide_route(tape, answering, managers_differ)
+    }
 
-        // All other workers use one manager for as long as it answers. If the managers are alike,
-        // the first follower stands for all.
+    /// Decides whether this is the one worker that picks a silent manager whenever it can.
+    fn decide_unlucky(&mut self, tape: &mut Tape, node: NodeId) -> bool {
+        // Only a script chooses that, because a random draw would do so half of the time.
+        if self.unlucky.is_none() && tape.decide_by_script(2) == 1 {
+            self.unlucky = Some(node);
+        }
+        self.unlucky == Some(node)
+    }
+
+    /// Decides on the manager that workers share for as long as it answers. The options are the
+    /// followers; if the managers are alike, the first stands for all.
+    fn decide_route(
+        &mut self,
+        tape: &mut Tape,
+        answering: &[NodeId],
+        managers_differ: bool,
+    ) -> Option<NodeId> {
         if self.route.is_none_or(|it| !answering.contains(&it)) {
             let option_count = if managers_differ {
                 answering.len().saturating_sub(1)

@@ -76,29 +76,30 @@ fn parse_parts(text: &str) -> Result<Vec<LinePart>, EditError> {
     let mut parts = Vec::new();
     for (operator, pipeline) in line.pipelines() {
         let next = parse_part(&pipeline)?;
-        let operator = match operator {
-            ListOperator::Then => {
-                parts.push(next);
-                continue;
-            }
-            ListOperator::And => "&&",
-            ListOperator::Or => "||",
-        };
-
-        // Only a run knows whether a command succeeds, so both commands go into one step.
-        match (parts.last_mut(), next) {
-            (Some(LinePart::Edit(EditKind::Run(first))), LinePart::Edit(EditKind::Run(second)))
-                if !first.starts_with('@') =>
-            {
-                *first = format!("{first} {operator} {second}");
-            }
-            _ => {
-                let message = format!("`{operator}` can only join commands without `@NODE`");
-                return Err(EditError::new(message, EXAMPLE));
-            }
+        match operator {
+            ListOperator::Then => parts.push(next),
+            ListOperator::And => join_to_last(&mut parts, "&&", next)?,
+            ListOperator::Or => join_to_last(&mut parts, "||", next)?,
         }
     }
     Ok(parts)
+}
+
+/// Appends a command to the one before it. Only a run knows whether a command succeeds, so both
+/// have to go into one step.
+fn join_to_last(parts: &mut [LinePart], operator: &str, next: LinePart) -> Result<(), EditError> {
+    match (parts.last_mut(), next) {
+        (Some(LinePart::Edit(EditKind::Run(first))), LinePart::Edit(EditKind::Run(second)))
+            if !first.starts_with('@') =>
+        {
+            *first = format!("{first} {operator} {second}");
+            Ok(())
+        }
+        _ => {
+            let message = format!("`{operator}` can only join commands without `@NODE`");
+            Err(EditError::new(message, EXAMPLE))
+        }
+    }
 }
 
 /// Reads one part of a line as a pause, a change of nodes or a fault, or else as a command to run.
@@ -119,8 +120,10 @@ fn parse_part(pipeline: &Line) -> Result<LinePart, EditError> {
                 parse_duration_ns(&format!("{time}s")).or_else(|_| parse_duration_ns(time))?;
             return Ok(LinePart::Tick { duration_ns });
         }
+        // A change names several nodes as `worker1+worker2`.
         (DRAIN, [_, ..]) => EditKind::Drain(operands.join("+")),
         (ACTIVATE, [_, ..]) => EditKind::Activate(operands.join("+")),
+        // `reboot now` names no node: it is the machine's own command.
         ("reboot", [first, ..]) if first != "now" => {
             EditKind::Run(format!("@{} reboot", operands.join("+")))
         }

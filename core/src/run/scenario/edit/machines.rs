@@ -38,11 +38,7 @@ pub(crate) fn is_zone_name(key: &str) -> bool {
 /// A new worker like `model`, outside of the swarm. It lacks the labels that mark only that node.
 pub(crate) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSetup {
     let nodes = &scenario.nodes;
-    let mut twin = model.clone();
-    twin.labels.retain(|key, _| {
-        let labelled_nodes = nodes.iter().filter(|node| node.labels.contains_key(key));
-        labelled_nodes.count() > 1
-    });
+    let mut twin = without_unique_labels(scenario, model);
 
     name.clone_into(&mut twin.name);
     while nodes.iter().any(|it| it.name == twin.name) {
@@ -61,6 +57,17 @@ pub(crate) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSe
         joined: false,
         ..twin
     }
+}
+
+/// Copies a machine without the labels whose keys no other machine has.
+fn without_unique_labels(scenario: &Scenario, model: &NodeSetup) -> NodeSetup {
+    let nodes = &scenario.nodes;
+    let mut copy = model.clone();
+    copy.labels.retain(|key, _| {
+        let labelled_nodes = nodes.iter().filter(|node| node.labels.contains_key(key));
+        labelled_nodes.count() > 1
+    });
+    copy
 }
 
 impl ParsedScenario {
@@ -97,18 +104,22 @@ impl ParsedScenario {
         })?;
 
         if wanted > present {
-            return self.grow(role, wanted - present);
+            self.grow(role, wanted - present)
+        } else {
+            self.shrink(role, present - wanted)
         }
+    }
 
-        // The last machines go first. Those that the scenario names come after all others, and
-        // `remove_machines` refuses them.
+    /// Removes the last `count` machines with a role.
+    fn shrink(&mut self, role: NodeRole, count: usize) -> Result<(), EditError> {
+        // Machines that the scenario names go after all others, and `remove_machines` refuses them.
         let mentions = self.named_machines();
         let (named, unnamed): (Vec<_>, Vec<_>) = self
             .members(role)
             .rev()
             .map(|node| node.name.clone())
             .partition(|name| mentions.contains_key(name));
-        let leaving = unnamed.into_iter().chain(named).take(present - wanted);
+        let leaving = unnamed.into_iter().chain(named).take(count);
         self.remove_machines(&leaving.collect_tree())
     }
 
@@ -122,14 +133,18 @@ impl ParsedScenario {
             )
         })?;
 
-        let mut template = NodeSetup {
-            role,
-            joined: true,
-            ..twin(self, model, "")
+        // If the managers are drained to keep tasks off them, so are the new ones.
+        let availability = if role == NodeRole::Manager {
+            model.availability
+        } else {
+            Availability::Active
         };
-        if role == NodeRole::Manager {
-            template.availability = model.availability;
-        }
+        let template = NodeSetup {
+            role,
+            availability,
+            joined: true,
+            ..without_unique_labels(self, model)
+        };
         let version = self.engine_version(&model.name);
         let mut zone_sizes = self.zone_sizes(role);
         let last_name = self.name_to_continue(role, model, &zone_sizes);
