@@ -430,21 +430,13 @@ impl Convergence {
         if let Some(converged_at) = self.converged_at
             && context.now.since(converged_at) >= monitor_ns
         {
-            self.screen
-                .show(ProgressMessage::converged(&self.reference));
-            if let Some(message) = self.closing.take() {
-                self.screen.show(message);
-            }
+            self.show_closing_lines();
             return WaitStep::Done;
         }
 
         let is_converged = self.show_progress(context, service);
         if !is_converged {
-            let was_converged = self.converged_at.take().is_some();
-            self.watched_until = None;
-            if was_converged {
-                self.screen.show(ProgressMessage::detected_failure());
-            }
+            self.stop_monitoring();
             return WaitStep::Again(None);
         }
 
@@ -462,6 +454,22 @@ impl Convergence {
         WaitStep::Again(Some(over_at))
     }
 
+    fn show_closing_lines(&mut self) {
+        self.screen
+            .show(ProgressMessage::converged(&self.reference));
+        if let Some(message) = self.closing.take() {
+            self.screen.show(message);
+        }
+    }
+
+    /// Forgets that the service had converged, and reports a failure if it had.
+    fn stop_monitoring(&mut self) {
+        self.watched_until = None;
+        if self.converged_at.take().is_some() {
+            self.screen.show(ProgressMessage::detected_failure());
+        }
+    }
+
     /// Follows the state of an update or rollback. Returns the last step if that state ends the
     /// wait, and `None` if the client keeps polling.
     fn follow_update(&mut self, status: &UpdateStatus) -> Option<WaitStep> {
@@ -470,6 +478,7 @@ impl Convergence {
         match status.state {
             UpdateState::Updating => self.is_rolling_back = false,
             UpdateState::Completed if !has_converged => return Some(WaitStep::Done),
+            // A monitoring period that has begun runs to its end.
             UpdateState::Completed => {}
             UpdateState::Paused => {
                 let error = format!("service update paused: {message}");
