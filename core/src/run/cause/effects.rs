@@ -314,15 +314,7 @@ impl<'s> CauseFinder<'s> {
         let service = past.services.get(&service_id)?;
         let from = failed_update_time(service, symptom)?;
         let culprit = update_culprit(service, symptom, from)?;
-
-        let mut triggers = match culprit.unplaced() {
-            Some((at, error)) if culprit.assigned_at().is_none() => {
-                let mut triggers = past.why_no_node(culprit, at);
-                triggers.push(past.task_trigger(culprit, at, TriggerKind::Unplaced(error)));
-                triggers
-            }
-            _ => past.why_terminated(culprit),
-        };
+        let mut triggers = past.why_unplaced_or_ended(culprit);
 
         // Leave the update out of the "because" clause, since the sentence is about it. The
         // `triggers` field still lists it.
@@ -509,6 +501,18 @@ fn update_culprit<'p, 's>(
 }
 
 impl<'s> SwarmCauseIndex<'s> {
+    /// Returns why a task has never got a node, or else why it has ended.
+    fn why_unplaced_or_ended(&self, life: &TaskLifecycle<'s>) -> Vec<Trigger<'s>> {
+        match life.unplaced() {
+            Some((at, error)) if life.assigned_at().is_none() => {
+                let mut triggers = self.why_no_node(life, at);
+                triggers.push(self.task_trigger(life, at, TriggerKind::Unplaced(error)));
+                triggers
+            }
+            _ => self.why_terminated(life),
+        }
+    }
+
     /// Returns the manager that was the last to return, up to `by`, of those that lost the quorum.
     fn last_repaired_manager(&self, gap: &LeaderGap<'s>, by: SimTime) -> Option<NodeId> {
         let repaired_at = |node| {

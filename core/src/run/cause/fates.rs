@@ -256,14 +256,37 @@ impl SwarmCauseIndex<'_> {
         let Some(node) = self.last_known_node(id) else {
             return Vec::new();
         };
-        let had = |kind| self.setbacks(Some(id)).iter().any(|it| it.kind == kind);
-
         let status = self.status_fate(node);
+        let availability = self.availability_fate(node, status, slots);
+
+        status
+            .into_iter()
+            .chain(availability)
+            .map(|fate| AffectedNode {
+                name: node.hostname().to_owned(),
+                is_manager: node.role == NodeRole::Manager,
+                fate,
+            })
+            .collect()
+    }
+
+    /// Returns whether the run has drained or paused a node, and what came of its return. `status`
+    /// is the result of [`Self::status_fate`].
+    fn availability_fate(
+        &self,
+        node: &Node,
+        status: Option<NodeFate>,
+        slots: &[SlotFate],
+    ) -> Option<NodeFate> {
+        let setbacks = self.setbacks(Some(node.id));
+        let had = |kind| setbacks.iter().any(|it| it.kind == kind);
+
+        // A node that was never out of reach can still come back from a drain.
         let is_back = match status {
             Some(fate) => matches!(fate, NodeFate::Back | NodeFate::BackUnnoticed),
             None => had(NodeSetback::Drained),
         };
-        let availability = match node.spec.availability {
+        match node.spec.availability {
             Availability::Drain if had(NodeSetback::Drained) => Some(NodeFate::Drained),
             Availability::Pause if had(NodeSetback::Paused) => Some(NodeFate::Paused),
             Availability::Active if is_back && is_emptied(node, slots) => {
@@ -273,16 +296,7 @@ impl SwarmCauseIndex<'_> {
                 Some(NodeFate::Reactivated)
             }
             _ => None,
-        };
-
-        let fates = status.into_iter().chain(availability);
-        fates
-            .map(|fate| AffectedNode {
-                name: node.hostname().to_owned(),
-                is_manager: node.role == NodeRole::Manager,
-                fate,
-            })
-            .collect()
+        }
     }
 
     /// Returns how a node is or was out of reach, and whether the managers have noticed. Returns

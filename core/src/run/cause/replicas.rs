@@ -305,19 +305,25 @@ impl<'s> SwarmCauseIndex<'s> {
             triggers.extend(self.stranded_nodes(life, pending_from..pending_until));
         }
 
-        // Also blame a drain or pause of the node that finally took the task, if the task got it
-        // right after that ended.
-        if let Some(assigned_at) = assigned_at {
-            let has_delayed_task = |setback: &&SetbackPeriod<'s>| {
-                let activated_at = setback.time.end;
-                matches!(setback.kind, NodeSetback::Drained | NodeSetback::Paused)
-                    && pending_from < activated_at
-                    && (activated_at..activated_at + SECOND).contains(&assigned_at)
-            };
-            let delays = self.setbacks(life.node).iter().filter(has_delayed_task);
-            triggers.extend(delays.map(Trigger::from));
-        }
+        triggers.extend(self.delaying_drains(life, pending_from));
         triggers
+    }
+
+    /// Returns the drains and pauses of the node that finally took a pending task, if the task got
+    /// the node right after they ended.
+    fn delaying_drains(&self, life: &TaskLifecycle<'s>, pending_from: SimTime) -> Vec<Trigger<'s>> {
+        let Some(assigned_at) = life.assigned_at() else {
+            return Vec::new();
+        };
+
+        let has_delayed_task = |setback: &&SetbackPeriod<'s>| {
+            let activated_at = setback.time.end;
+            matches!(setback.kind, NodeSetback::Drained | NodeSetback::Paused)
+                && pending_from < activated_at
+                && (activated_at..activated_at + SECOND).contains(&assigned_at)
+        };
+        let delays = self.setbacks(life.node).iter().filter(has_delayed_task);
+        delays.map(Trigger::from).collect()
     }
 
     /// Adds to the `triggers` of a slot why a task has not filled it: the task was unreachable, has

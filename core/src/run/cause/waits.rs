@@ -110,21 +110,24 @@ impl<'p, 's> WaitList<'p, 's> {
             failed_count += 1;
 
             let does_next_fail = failures.get(index + 1).is_some_and(Option::is_some);
-            if does_next_fail {
-                continue;
+            if !does_next_fail {
+                self.wait_until(at, self.describe_failed_starts(life, error, failed_count));
+                failed_count = 0;
             }
-
-            let name = &self.past.task_name(life);
-            let wait = if error.is_empty() {
-                message::until_failed(name, failed_count)
-            } else if failed_count == 1 {
-                message::until_start_failed(name, error)
-            } else {
-                message::while_starts_failed(name, error)
-            };
-            self.wait_until(at, wait.masked(&self.past.swarm.kernel.mask));
-            failed_count = 0;
         }
+    }
+
+    /// Describes the wait for `count` failed tasks in a row, by the last one and its error, if any.
+    fn describe_failed_starts(&self, last: &TaskLifecycle<'s>, error: &str, count: u64) -> Message {
+        let name = &self.past.task_name(last);
+        let wait = if error.is_empty() {
+            message::until_failed(name, count)
+        } else if count == 1 {
+            message::until_start_failed(name, error)
+        } else {
+            message::while_starts_failed(name, error)
+        };
+        wait.masked(&self.past.swarm.kernel.mask)
     }
 
     /// Returns the end of a task, if it was an attempt to end the period that began at `from`, and
@@ -160,6 +163,11 @@ impl<'p, 's> WaitList<'p, 's> {
     /// Adds the waits until the task `life`, which replaces `old`, is created, is assigned, and may
     /// start.
     fn await_start(&mut self, old: Option<&TaskLifecycle<'s>>, life: &TaskLifecycle<'s>) {
+        self.await_creation(old, life);
+        self.await_assignment_and_release(old, life);
+    }
+
+    fn await_creation(&mut self, old: Option<&TaskLifecycle<'s>>, life: &TaskLifecycle<'s>) {
         self.await_only_node(life);
         if let Some(old) = old {
             self.await_notice(old);
@@ -173,7 +181,14 @@ impl<'p, 's> WaitList<'p, 's> {
 
         self.await_leader(life.created_at);
         self.wait_until(life.created_at, self.describe_creation_wait(old, life));
+    }
 
+    /// Adds the waits from the creation of a task until it has a node and may start.
+    fn await_assignment_and_release(
+        &mut self,
+        old: Option<&TaskLifecycle<'s>>,
+        life: &TaskLifecycle<'s>,
+    ) {
         let Some(assigned_at) = life.assigned_at() else {
             return;
         };

@@ -450,7 +450,18 @@ impl ConsoleState {
         }
 
         let is_following = follow_until.is_some();
-        Some(match halt {
+        Some(self.interruption_note(halt, began, is_following))
+    }
+
+    /// Says why a process that has waited since `began` is interrupted. May set the clock back, as
+    /// [`Self::give_up`] describes.
+    fn interruption_note(
+        &mut self,
+        halt: Option<HaltReason>,
+        began: SimTime,
+        is_following: bool,
+    ) -> String {
+        match halt {
             // The user has pressed Ctrl-C.
             None => PRESSED.to_owned(),
             Some(_) if self.simulation.is_over_budget() => String::new(),
@@ -458,7 +469,7 @@ impl ConsoleState {
             Some(_) if is_following && self.simulation.next_at().is_some() => follow_note(),
             Some(_) if is_following => QUIET_NOTE.to_owned(),
             Some(_) => self.never_returns_note(),
-        })
+        }
     }
 
     /// The note under a command that still waits in a settled swarm, with what is stalled.
@@ -576,25 +587,7 @@ impl ConsoleState {
 
     /// Runs until a moment. Returns the events, and why the run has stopped early if it has.
     pub(super) fn report_until(&mut self, moment: SimTime) -> String {
-        let mut text = String::new();
-        let mut reason = StopReason::Arrived;
-
-        // If the scenario ends on the way, its last expectations are reported at that time.
-        if let Some(until) = self.scenario.until
-            && self.now() < until
-            && until <= moment
-        {
-            (reason, text) = self.advance_and_report(until);
-            if reason == StopReason::Arrived {
-                text += &self.final_expectations();
-            }
-        }
-        if reason == StopReason::Arrived {
-            let (final_reason, events) = self.advance_and_report(moment);
-            reason = final_reason;
-            text += &events;
-        }
-
+        let (reason, mut text) = self.advance_with_final_expectations(moment);
         match reason {
             StopReason::Arrived => {}
             StopReason::Interrupted => text.push_str("^C\n"),
@@ -604,6 +597,27 @@ impl ConsoleState {
             }
         }
         text
+    }
+
+    /// Like [`Self::advance_and_report`]. If the scenario ends on the way, its last expectations
+    /// are reported at that time.
+    fn advance_with_final_expectations(&mut self, moment: SimTime) -> (StopReason, String) {
+        let scenario_end = self
+            .scenario
+            .until
+            .filter(|&until| self.now() < until && until <= moment);
+        let Some(scenario_end) = scenario_end else {
+            return self.advance_and_report(moment);
+        };
+
+        let (reason, mut text) = self.advance_and_report(scenario_end);
+        if reason != StopReason::Arrived {
+            return (reason, text);
+        }
+        text += &self.final_expectations();
+
+        let (reason, later_events) = self.advance_and_report(moment);
+        (reason, text + &later_events)
     }
 
     /// Whether a record is an event to report, unlike the typed lines and their output.

@@ -372,6 +372,7 @@ pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
             details,
         } = gap;
         let (command, hint) = match kind {
+            // `FailedLine::message` takes an empty command for that of a container.
             GapKind::NotSimulated | GapKind::Limit => ("", Some(HINT.to_owned())),
             GapKind::Engine => ("dockerd", None),
             _ => return None,
@@ -403,33 +404,37 @@ pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
     problems.extend(of_containers(simulation));
 
     let swarm = simulation.swarm();
-    for service in swarm.kernel.store.services() {
-        let status = ServiceStatus::of(swarm, service);
-        let is_update_incomplete = status.present() >= status.wanted && !status.is_converged();
-        if !is_update_incomplete {
-            continue;
-        }
-
-        let mut reasons = vec![format!(
-            "Its update is not complete ({} outdated)",
-            status.outdated
-        )];
-        reasons.extend(
-            stalls::of_service(swarm, service)
-                .into_iter()
-                .map(|stall| stall.what),
-        );
-
-        problems.push(Problem::Short(ShortService {
-            service: service.name().to_owned(),
-            running: status.running,
-            wanted: status.wanted,
-            is_job: status.is_job,
-            reasons,
-            is_expected: false,
-        }));
-    }
+    let services = swarm.kernel.store.services();
+    let updating = services.filter_map(|service| incomplete_update(swarm, service));
+    problems.extend(updating.map(Problem::Short));
     problems
+}
+
+/// Describes a service that has enough tasks, but has not converged.
+fn incomplete_update(swarm: &Swarm, service: &Service) -> Option<ShortService> {
+    let status = ServiceStatus::of(swarm, service);
+    if status.present() < status.wanted || status.is_converged() {
+        return None;
+    }
+
+    let mut reasons = vec![format!(
+        "Its update is not complete ({} outdated)",
+        status.outdated
+    )];
+    reasons.extend(
+        stalls::of_service(swarm, service)
+            .into_iter()
+            .map(|stall| stall.what),
+    );
+
+    Some(ShortService {
+        service: service.name().to_owned(),
+        running: status.running,
+        wanted: status.wanted,
+        is_job: status.is_job,
+        reasons,
+        is_expected: false,
+    })
 }
 
 /// Whether an expectation about a service or its tasks at the end of the run holds.

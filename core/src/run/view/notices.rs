@@ -106,21 +106,16 @@ fn managers_notice(swarm: &Swarm) -> Option<Notice> {
     let unreachable_names: Vec<String> =
         quorum.away.iter().map(|&id| hostname(store, id)).collect();
 
-    let message = if swarm.can_act() {
-        if unreachable_names.is_empty() {
-            return None;
+    let can_act = swarm.can_act();
+    let message = match unreachable_names.as_slice() {
+        [] if can_act => return None,
+        names if can_act && reachable > majority => {
+            cluster::managers_unreachable(names, reachable, total)
         }
-        if reachable > majority {
-            cluster::managers_unreachable(&unreachable_names, reachable, total)
-        } else {
-            cluster::managers_unreachable_last_majority(&unreachable_names, reachable, total)
-        }
-    } else {
-        match unreachable_names.as_slice() {
-            [only] if total == 1 => cluster::only_manager_unreachable(only),
-            _ if reachable < majority => cluster::quorum_lost(&unreachable_names, reachable, total),
-            _ => cluster::no_leader(),
-        }
+        names if can_act => cluster::managers_unreachable_last_majority(names, reachable, total),
+        [only] if total == 1 => cluster::only_manager_unreachable(only),
+        names if reachable < majority => cluster::quorum_lost(names, reachable, total),
+        _ => cluster::no_leader(),
     };
 
     let remedy = match quorum.away.first() {

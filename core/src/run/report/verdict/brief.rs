@@ -123,7 +123,7 @@ impl Verdict {
             }
         }
 
-        let keep_what_is_new = |item: &mut ListItem| {
+        retain_items(document, |item| {
             if explained_items.contains(item) {
                 return false;
             }
@@ -134,20 +134,7 @@ impl Verdict {
                 remove_passage(&mut item.details, passage);
             }
             !item.details.is_empty()
-        };
-
-        for mut part in std::mem::take(&mut document.parts) {
-            if let DocumentPart::List(items) = &mut part {
-                items.retain_mut(keep_what_is_new);
-                if items.is_empty() {
-                    document
-                        .parts
-                        .pop_if(|previous| matches!(previous, DocumentPart::Heading(_)));
-                    continue;
-                }
-            }
-            document.parts.push(part);
-        }
+        });
     }
 
     /// Returns the short form of a document that has been through [`Self::append_to`].
@@ -173,24 +160,34 @@ impl Verdict {
             });
             let line_limit = LINE_COUNT_MAX - reserved_line_count + code_line_count(&list.items);
 
+            // `set_headline` builds on what is there, so undo the previous attempt first.
             document.headline.clone_from(&original_headline);
             document.verdict = original_rating;
             self.set_headline(&mut document, &list.items);
-
-            document.parts = self.opening(list.items);
-            if self.is_passed_search() {
-                let assumptions = self.unusual_assumptions().map(ListItem::new).collect();
-                document.parts.splice(..0, self.held_under(assumptions));
-            }
-            document.parts.extend(command_parts(layout.is_compact));
-            let notes = self.closing_notes(list.hidden_count);
-            document.parts.push(DocumentPart::List(notes));
+            document.parts = self.short_parts(list, command_parts(layout.is_compact));
 
             if text(&document, WIDTH).lines().count() <= line_limit {
                 break;
             }
         }
         document
+    }
+
+    /// Returns the parts of a short report in their order.
+    fn short_parts(
+        &self,
+        list: OpeningList,
+        command_parts: Vec<DocumentPart>,
+    ) -> Vec<DocumentPart> {
+        let mut parts = Vec::new();
+        if self.is_passed_search() {
+            let assumptions = self.unusual_assumptions().map(ListItem::new).collect();
+            parts.extend(self.held_under(assumptions));
+        }
+        parts.extend(self.opening(list.items));
+        parts.extend(command_parts);
+        parts.push(DocumentPart::List(self.closing_notes(list.hidden_count)));
+        parts
     }
 
     /// Sets the headline and the rating of the document. If a search has findings, its headline
@@ -508,6 +505,23 @@ impl RatedFinding {
         } else {
             self.text.clone()
         }
+    }
+}
+
+/// Keeps the list items for which `keep` is true. A list that has none left is removed with its
+/// heading.
+fn retain_items(document: &mut Document, keep: impl Fn(&mut ListItem) -> bool) {
+    for mut part in std::mem::take(&mut document.parts) {
+        if let DocumentPart::List(items) = &mut part {
+            items.retain_mut(&keep);
+            if items.is_empty() {
+                document
+                    .parts
+                    .pop_if(|previous| matches!(previous, DocumentPart::Heading(_)));
+                continue;
+            }
+        }
+        document.parts.push(part);
     }
 }
 
