@@ -39,17 +39,13 @@ struct ImportBuilder<'r, 'a> {
     ids: Ids,
 }
 
-/// Builds a scenario from the inspected objects. Returns `None` if they include no node.
+/// Builds a scenario from the inspected objects. Returns `None` if they include no node. Warnings
+/// and errors go to `reader`.
 pub(super) fn assemble(
     objects: &[InspectedObject],
     reader: &mut InspectReader<'_>,
 ) -> Option<ParsedScenario> {
-    let parts = |kind: InspectedKind| {
-        objects
-            .iter()
-            .filter(move |object| object.kind == kind)
-            .map(|object| &object.part)
-    };
+    let parts = |kind| parts_of_kind(objects, kind);
 
     // Nodes and networks come before the services and tasks that refer to them by ID.
     let mut builder = ImportBuilder::new(reader);
@@ -64,8 +60,33 @@ pub(super) fn assemble(
     let services = builder.read_services(parts(InspectedKind::Service));
     builder.add_services(services, &tasks);
 
-    let mut scenario = builder.scenario;
-    let mut snapshot = builder.snapshot;
+    finish_scenario(builder, objects)
+}
+
+fn parts_of_kind(
+    objects: &[InspectedObject],
+    kind: InspectedKind,
+) -> impl Iterator<Item = &InputPart> {
+    objects
+        .iter()
+        .filter(move |object| object.kind == kind)
+        .map(|object| &object.part)
+}
+
+/// Fills in or reports what the inputs lack, and returns the scenario with its snapshot. Returns
+/// `None` if there is no node.
+fn finish_scenario(
+    builder: ImportBuilder<'_, '_>,
+    objects: &[InspectedObject],
+) -> Option<ParsedScenario> {
+    let ImportBuilder {
+        reader,
+        mut scenario,
+        mut snapshot,
+        ..
+    } = builder;
+    let parts = |kind| parts_of_kind(objects, kind);
+
     add_referenced_data(&mut scenario.existing);
     for part in parts(InspectedKind::Volume) {
         reader.leave_out(part, "volumes that no task uses are left out");
@@ -393,6 +414,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
 
         tags.put_into(&mut self.snapshot);
         current_tasks.order_by(|a, b| a.service.cmp(&b.service));
+        // `None` says that the inputs list no tasks at all, so that the placement is guessed.
         self.scenario.existing.tasks = (!tasks.is_empty()).then_some(current_tasks);
     }
 }

@@ -93,6 +93,7 @@ impl Lab {
     /// Returns all that the strategies of proptest and Hypothesis can vary.
     #[doc(hidden)]
     pub fn open_chance(&self) -> Result<OpenChance, Error> {
+        // Start first, so that an invalid lab is an error even if nothing can be varied.
         let mut session = self.start()?;
         if self.fixes_seed_or_ties() {
             return Ok(OpenChance::default());
@@ -102,17 +103,10 @@ impl Lab {
         let scenario = session.initial_scenario();
         let store = &session.simulation().swarm().kernel.store;
 
-        let is_open = |open: &OpenChoice| {
-            let fewest_options = if open.is_order() { 2 } else { 1 };
-            let is_decided = scenario.choices.entries().iter().any(|entry| {
-                entry.kind == open.kind && (entry.of.is_none() || entry.of == open.of)
-            });
-            open.options.len() >= fewest_options && !is_decided
-        };
         let mut choices = constant_choices(store, scenario);
-        choices.retain(is_open);
+        choices.retain(|choice| can_vary(choice, scenario));
         let mut single_choices = single_choices(scenario);
-        single_choices.retain(is_open);
+        single_choices.retain(|choice| can_vary(choice, scenario));
 
         // `node` has no options of its own, and docker deploys a stack in only some of all orders.
         let mut kinds = ChoiceKind::ALL.to_vec();
@@ -129,6 +123,18 @@ impl Lab {
     pub(crate) fn fixes_seed_or_ties(&self) -> bool {
         self.sets_chance || self.scenario.as_ref().is_ok_and(has_seed_or_ties)
     }
+}
+
+/// Whether a choice has enough options, and no entry of the scenario decides it.
+fn can_vary(open: &OpenChoice, scenario: &ParsedScenario) -> bool {
+    // A single value is still an alternative to the default, but a single name has only one order.
+    let fewest_options = if open.is_order() { 2 } else { 1 };
+    let is_decided = scenario
+        .choices
+        .entries()
+        .iter()
+        .any(|entry| entry.kind == open.kind && (entry.of.is_none() || entry.of == open.of));
+    open.options.len() >= fewest_options && !is_decided
 }
 
 /// Whether a scenario has a seed other than the default, or sets how the scheduler breaks ties.

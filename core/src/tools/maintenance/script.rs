@@ -143,7 +143,6 @@ fn maintain_lines(
     swarm: &Swarm,
     restarting_services: &[&str],
 ) -> String {
-    let store = &swarm.kernel.store;
     let mut lines = String::new();
     let mut unrecovered: Vec<&str> = maintenance
         .short
@@ -154,18 +153,7 @@ fn maintain_lines(
     for turn in &maintenance.nodes {
         let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
         let waiting: Vec<&str> = waiting.into_iter().collect();
-        // List the services that stay down with the node. Any other service is down only while its
-        // task moves.
-        let down: Vec<_> = turn
-            .outages()
-            .filter_map(|outage| store.service_by_name(&outage.service))
-            .filter(|service| {
-                waiting.contains(&service.name())
-                    || is_global(service)
-                    || TaskWaitPolicy::of(swarm, service, restarting_services)
-                        == TaskWaitPolicy::Short
-            })
-            .collect();
+        let down = services_down_with_node(swarm, turn, &waiting, restarting_services);
 
         // From this node on, stop waiting for services that do not recover. That includes global
         // services that are down with a paused node, which gets no task back.
@@ -183,6 +171,26 @@ fn maintain_lines(
         lines.push_str(&maintain_line(&swarm.kernel, turn, &waiting, &down));
     }
     lines
+}
+
+/// Returns the services that stay down with a node. Any other service is down only while its task
+/// moves. The services in `waiting` have tasks that wait for the node.
+fn services_down_with_node<'s>(
+    swarm: &'s Swarm,
+    turn: &NodeMaintenance,
+    waiting: &[&str],
+    restarting_services: &[&str],
+) -> Vec<&'s Service> {
+    let store = &swarm.kernel.store;
+    turn.outages()
+        .filter_map(|outage| store.service_by_name(&outage.service))
+        .map(|service| &**service)
+        .filter(|service| {
+            waiting.contains(&service.name())
+                || is_global(service)
+                || TaskWaitPolicy::of(swarm, service, restarting_services) == TaskWaitPolicy::Short
+        })
+        .collect()
 }
 
 /// Returns the call of the script's `maintain` for a node. The services in `waiting` have tasks

@@ -43,12 +43,7 @@ pub(crate) fn rehearsal_of(
 ) -> ParsedScenario {
     let mut scenario = cluster.clone();
 
-    // Avoid overwriting the cluster's files: a new version of a stack file often has the deployed
-    // one's name.
-    let is_taken = |name: &String| {
-        path_within(directory, name).is_some_and(|name| cluster.files.contains_key(name))
-    };
-    let folder = if cluster.files.keys().any(is_taken) {
+    let folder = if has_name_conflict(cluster, directory) {
         NAME_CONFLICT_FOLDER
     } else {
         ""
@@ -81,6 +76,16 @@ pub(crate) fn rehearsal_of(
         .environment
         .retain(|name, _| used_variables.contains(name));
     scenario
+}
+
+/// Whether a file in `directory` would overwrite a file of the cluster under its relative name. A
+/// new version of a stack file often has the deployed one's name.
+fn has_name_conflict(cluster: &ParsedScenario, directory: &str) -> bool {
+    cluster
+        .files
+        .keys()
+        .filter_map(|path| path_within(directory, path))
+        .any(|name| cluster.files.contains_key(name))
 }
 
 /// Returns the name that a file gets in the scenario, if it is in `directory`.

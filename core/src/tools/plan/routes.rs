@@ -46,7 +46,8 @@ fn is_gone(before: &Swarm, after: &Swarm, old: &Entrance, entrances: &[Entrance]
 }
 
 /// Adds the routes that are broken after the deployment to the plan, and an assumption for the
-/// routes that only a proxy outside of the simulation could serve.
+/// routes that only a proxy outside of the simulation could serve. A route keeps the first reason
+/// that is found: unserved, refused, or gone. The first two fail the plan if it worked before.
 pub(super) fn compare(plan: &mut DeploymentPlan, before: &Swarm, after: &Swarm) {
     let mask = &after.kernel.mask;
     let entrances = after.entrances(ProxyRoutes::Reloaded);
@@ -85,8 +86,11 @@ pub(super) fn compare(plan: &mut DeploymentPlan, before: &Swarm, after: &Swarm) 
     }
 
     assume_outside_proxy(plan, after, unproxied);
+    list_new_route_assumptions_first(plan, before);
+}
 
-    // Put new assumptions first, because a report shows only the first few.
+/// Puts the new assumptions about routes first, because a report shows only the first few.
+fn list_new_route_assumptions_first(plan: &mut DeploymentPlan, before: &Swarm) {
     let mut assumptions = plan.verdict.assumed.iter_mut();
     if let Some(assumption) = assumptions.find(|it| it.is(AssumptionKind::Route)) {
         let old = route_assumptions(before);

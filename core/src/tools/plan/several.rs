@@ -71,6 +71,7 @@ impl DeploymentPlan {
             stack: format!("{}, {}", self.stack, next.stack),
             files: [self.files, next.files].concat(),
             assumed: [self.assumed, next.assumed].concat(),
+            // Planning stops at the first refusal, so only the later plan can have one.
             refusal: next.refusal,
             refused_at: next.refused_at,
             places: self.places.into_iter().chain(next.places).collect(),

@@ -105,10 +105,12 @@ pub(crate) fn unserved<'s>(
     for service in swarm.kernel.store.services() {
         let service_routers = named_routers(service.spec.annotations.labels.iter());
         let container_routers = named_routers(service.spec.task.container.labels.iter());
+        // A Traefik that reads the labels of containers may serve these routers.
         if reads_containers && !container_routers.is_empty() {
             continue;
         }
 
+        // Routers on the containers only count, as misplaced, if the service has none of its own.
         let routers = if service_routers.is_empty() {
             &container_routers
         } else {
@@ -182,6 +184,8 @@ fn route_to_other_network<'s>(
 ) -> Option<UnservedRoute<'s>> {
     let routers = named_routers(service.spec.annotations.labels.iter());
     let (_, request) = routers.first()?;
+
+    // `reaches` is `None` for a Traefik that forwards nothing to the service.
     let proxy = traefiks
         .iter()
         .find(|traefik| traefik.reaches(service.id).is_some())?;

@@ -48,19 +48,7 @@ pub(crate) fn spec_findings(
 
     let mut findings = Vec::new();
     for service in selected() {
-        findings.extend(shared_data(swarm, service, &databases));
-        findings.extend(host_data(swarm, service));
-        findings.extend(no_volume(service));
-        findings.extend(no_node(swarm, service));
-        findings.extend(ends_if_unhealthy(service));
-        findings.extend(proxy_on_worker(swarm, service));
-        findings.extend(update_gap(service, &entrances));
-        for mut risk in spec_risks(context, service) {
-            risk.hide_values(&context.mask);
-            findings.push(risk.finding(service.name()));
-        }
-        findings.extend(late_health_check(service));
-        findings.extend(no_restart_window(service));
+        findings.extend(service_findings(swarm, service, &databases, &entrances));
     }
 
     if selected().next().is_some() && !selected().any(reserves_cpu_or_memory) {
@@ -75,6 +63,33 @@ pub(crate) fn spec_findings(
         .map(RatedFinding::from)
         .chain(exit_findings)
         .collect()
+}
+
+/// Returns the findings about one service. `databases` are all those of the swarm, each with the
+/// mount that holds its data.
+fn service_findings(
+    swarm: &Swarm,
+    service: &Service,
+    databases: &[(&Service, &Mount)],
+    entrances: &[Entrance],
+) -> Vec<SwarmFinding> {
+    let context = &swarm.kernel;
+
+    let mut findings = Vec::new();
+    findings.extend(shared_data(swarm, service, databases));
+    findings.extend(host_data(swarm, service));
+    findings.extend(no_volume(service));
+    findings.extend(no_node(swarm, service));
+    findings.extend(ends_if_unhealthy(service));
+    findings.extend(proxy_on_worker(swarm, service));
+    findings.extend(update_gap(service, entrances));
+    for mut risk in spec_risks(context, service) {
+        risk.hide_values(&context.mask);
+        findings.push(risk.finding(service.name()));
+    }
+    findings.extend(late_health_check(service));
+    findings.extend(no_restart_window(service));
+    findings
 }
 
 fn reserves_cpu_or_memory(service: &Service) -> bool {
@@ -279,17 +294,7 @@ fn shared_data(
 ) -> Option<SwarmFinding> {
     let name = service.name();
     let mount = data_mount(service)?;
-
-    // Compare with other services only if this image is a known database. An unknown image that
-    // mounts a database's data is probably its backup.
-    let mut writers: Vec<&Service> = Vec::new();
-    if database_mount(service).is_some() {
-        let sharing = databases
-            .iter()
-            .filter(|(_, other_mount)| other_mount.source == mount.source);
-        writers.extend(sharing.map(|&(database, _)| database));
-    }
-    writers.push(service);
+    let writers = writers_of(service, mount, databases);
 
     let rival_on_same_node = || {
         writers
@@ -321,6 +326,26 @@ fn shared_data(
         message = message::if_path_is_shared(message, &path);
     }
     Some(SwarmFinding::new(FindingKind::SharedData, name, message))
+}
+
+/// Returns the services that write to the source of a service's `mount`. The service itself comes
+/// last, because its replicas can be each other's rivals.
+fn writers_of<'s>(
+    service: &'s Service,
+    mount: &Mount,
+    databases: &[(&'s Service, &Mount)],
+) -> Vec<&'s Service> {
+    // Compare with other services only if this image is a known database. An unknown image that
+    // mounts a database's data is probably its backup.
+    let mut writers: Vec<&Service> = Vec::new();
+    if database_mount(service).is_some() {
+        let sharing = databases
+            .iter()
+            .filter(|(_, other_mount)| other_mount.source == mount.source);
+        writers.extend(sharing.map(|&(database, _)| database));
+    }
+    writers.push(service);
+    writers
 }
 
 /// Whether a task of `service` and another task of `other`, which may be the same service, can run
