@@ -269,25 +269,29 @@ fn has_other_id(session: &Exercise, lesson: &Exercise) -> bool {
 /// Finds the lesson that a session was made for by its cluster, steps and goals, so the title may
 /// have changed since.
 fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exercise, String> {
-    let has_other_revision = |lesson: &Exercise| lesson.revision() != session.revision();
-
     // Among the lessons with the same content, prefer the same name, and then the same revision.
-    let best = lessons
+    lessons
         .iter()
         .filter(|lesson| !has_other_id(session, lesson))
         .filter(|lesson| altered_part(&session.scenario, &lesson.scenario).is_none())
-        .min_by_key(|lesson| (!has_same_name(session, lesson), has_other_revision(lesson)));
-    if let Some(lesson) = best {
-        return Ok(lesson);
-    }
+        .min_by_key(|lesson| {
+            (
+                !has_same_name(session, lesson),
+                lesson.revision() != session.revision(),
+            )
+        })
+        .ok_or_else(|| why_no_lesson_fits(session, lessons))
+}
 
-    // Say why the lesson of that name does not fit.
+/// Says how a session differs from the lesson of its name, or that there is no such lesson.
+fn why_no_lesson_fits(session: &Exercise, lessons: &[Exercise]) -> String {
+    let has_other_revision = |lesson: &Exercise| lesson.revision() != session.revision();
     let namesake = lessons
         .iter()
         .filter(|lesson| has_same_name(session, lesson))
         .min_by_key(|lesson| has_other_revision(lesson));
     let title = session.scenario.title.as_deref();
-    Err(match namesake {
+    match namesake {
         Some(lesson) if !has_other_revision(lesson) => {
             let part = altered_part(&session.scenario, &lesson.scenario).unwrap_or_default();
             format!("altered: its {part} are not as in the lesson")
@@ -302,7 +306,7 @@ fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exer
             "belongs to no lesson of this course: {}",
             title.unwrap_or("without a title")
         ),
-    })
+    }
 }
 
 /// Returns the size in bytes of the largest session file that is graded within `budget`. The limit

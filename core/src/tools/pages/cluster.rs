@@ -80,15 +80,7 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) 
         .iter()
         .flat_map(DraftBlock::succeeding_commands)
         .collect();
-    let first_init_or_leave = commands
-        .iter()
-        .copied()
-        .find(|entry| entry.call.creates_swarm() || entry.call.is_swarm("leave"));
-    // A page with `docker swarm init || true` allows for an existing swarm, so it does not have to
-    // start without one.
-    let founding = first_init_or_leave.filter(|entry| {
-        entry.call.creates_swarm() && !entry.text.contains("||") && entry.call.word(0) != "if"
-    });
+    let founding = founding_command(&commands);
 
     let mut reader = ClusterReader {
         blocks,
@@ -110,6 +102,17 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) 
     reader.read_addresses(markdown);
 
     Some(reader.scenario()).filter(|it| *it != course_beginning())
+}
+
+/// Returns the command that creates the swarm, if the page has to start without one. It does not
+/// if it leaves a swarm first, or allows for one, as `docker swarm init || true` does.
+fn founding_command<'p>(commands: &[&'p TranscriptEntry]) -> Option<&'p TranscriptEntry> {
+    let first = commands
+        .iter()
+        .copied()
+        .find(|entry| entry.call.creates_swarm() || entry.call.is_swarm("leave"))?;
+    let may_fail = first.text.contains("||") || first.call.word(0) == "if";
+    (first.call.creates_swarm() && !may_fail).then_some(first)
 }
 
 /// Sets the public address of each machine whose private address shares a line of the page with one
@@ -367,15 +370,9 @@ impl<'p> ClusterReader<'p> {
             .or_else(|| self.machines.iter().position(|it| it.is_manager))
             .or_else(|| self.founder_in_prose());
 
-        // In a swarm that exists from the start, a machine that runs a manager's command is one,
-        // unless the page promotes it.
+        // The managers of a new swarm get their role from its commands.
         if self.founding.is_none() {
-            let promoted = self.promoted();
-            for index in managing {
-                let machine = &mut self.machines[index];
-                machine.is_manager |= rules == ClusterRules::WithoutPromotions
-                    || !promoted.contains(&machine.name.as_str());
-            }
+            self.start_as_managers(&managing, rules);
         }
 
         let (default_name, _) = COURSE_MACHINES[0];
@@ -389,6 +386,16 @@ impl<'p> ClusterReader<'p> {
         };
         machine.is_manager = true;
         self.machines.insert(FIRST_MACHINE, machine);
+    }
+
+    /// Lets the machines with these indices start as managers, unless the page promotes them.
+    fn start_as_managers(&mut self, indices: &[usize], rules: ClusterRules) {
+        let promoted = self.promoted();
+        for &index in indices {
+            let machine = &mut self.machines[index];
+            machine.is_manager |= rules == ClusterRules::WithoutPromotions
+                || !promoted.contains(&machine.name.as_str());
+        }
     }
 
     fn listed_leader(&self) -> Option<usize> {
@@ -516,8 +523,19 @@ impl<'p> ClusterReader<'p> {
         let first_address = self.machines[FIRST_MACHINE].address;
         let is_likely = |address: &Ipv4Addr| is_likely_machine_address(*address, first_address);
 
-        // If a line has a machine's name and one likely address, as in a table or `/etc/hosts`,
-        // pair the two.
+        // A machine keeps the first address that it gets, so earlier sources take precedence.
+        self.assign_listed_addresses(markdown, &is_likely);
+        for index in 0..self.machines.len() {
+            let address = address_in_hostname(&self.machines[index].name);
+            self.assign_address(index, address);
+        }
+        self.assign_contacted_addresses(&is_likely);
+        self.assign_remaining_addresses();
+    }
+
+    /// Pairs a machine with the only likely address in a line that names it, as in a table or in
+    /// `/etc/hosts`.
+    fn assign_listed_addresses(&mut self, markdown: &str, is_likely: &dyn Fn(&Ipv4Addr) -> bool) {
         for line in markdown.lines() {
             let is_command =
                 crate::shell::prompt_length(line).is_some() || line.contains("docker ");
@@ -528,13 +546,10 @@ impl<'p> ClusterReader<'p> {
                 self.assign_address(index, Some(address));
             }
         }
+    }
 
-        for index in 0..self.machines.len() {
-            let address = address_in_hostname(&self.machines[index].name);
-            self.assign_address(index, address);
-        }
-
-        // An address to which the page logs in or sends a request belongs to some machine.
+    /// Gives each address to which the page logs in or sends a request to some machine.
+    fn assign_contacted_addresses(&mut self, is_likely: &dyn Fn(&Ipv4Addr) -> bool) {
         for entry in self.commands.clone() {
             if let Some(remote) = &entry.call.remote {
                 for address in addresses(remote) {
@@ -547,8 +562,6 @@ impl<'p> ClusterReader<'p> {
                 }
             }
         }
-
-        self.assign_remaining_addresses();
     }
 
     /// Counts up from the first machine's address within its /24 network, going on at `.2` after

@@ -62,28 +62,7 @@ impl PageBlock {
             return vec![OutputMismatch::quoting(error, output).into_warning(command)];
         }
 
-        let Some(expected) = &context.printed else {
-            return Vec::new();
-        };
-        let Some(kind) = OutputKind::of(&call) else {
-            return Vec::new();
-        };
-        let comparison = OutputComparison {
-            console,
-            call: &call,
-            page: OutputFacts::read(kind, &call, expected),
-            run: OutputFacts::read(kind, &call, output),
-        };
-
-        let mut mismatch = comparison.mismatch();
-        if mismatch.is_none() && context.error.is_none() && has_bare_lines(expected) {
-            mismatch = missing_answer(kind, &call, expected, output);
-        }
-        let warning = mismatch.map(|it| it.into_warning(command));
-        warning
-            .into_iter()
-            .chain(comparison.missing_machines())
-            .collect()
+        compare_with_printed(console, &call, context, command, output)
     }
 
     /// Returns whether a mark says that a command fails, or the page prints the error in `output`.
@@ -95,6 +74,40 @@ impl PageBlock {
                 .as_ref()
                 .is_some_and(|error| printed::has_error(output, error))
     }
+}
+
+/// Returns the warnings about the `output` of a command that has succeeded, if the page prints one
+/// to compare it with. `command` names it in the warnings.
+fn compare_with_printed(
+    console: &Console,
+    call: &WrittenCall,
+    context: &CommandContext,
+    command: &str,
+    output: &str,
+) -> Vec<Message> {
+    let Some(expected) = &context.printed else {
+        return Vec::new();
+    };
+    let Some(kind) = OutputKind::of(call) else {
+        return Vec::new();
+    };
+    let comparison = OutputComparison {
+        console,
+        call,
+        page: OutputFacts::read(kind, call, expected),
+        run: OutputFacts::read(kind, call, output),
+    };
+
+    // Even if no fact differs, the run may lack the answer that the page shows.
+    let mut mismatch = comparison.mismatch();
+    if mismatch.is_none() && context.error.is_none() && has_bare_lines(expected) {
+        mismatch = missing_answer(kind, call, expected, output);
+    }
+    let warning = mismatch.map(|it| it.into_warning(command));
+    warning
+        .into_iter()
+        .chain(comparison.missing_machines())
+        .collect()
 }
 
 fn without_console_notes(output: &str) -> &str {

@@ -5,7 +5,7 @@ use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
 };
 use crate::run::report::finding::{FindingKind, RatedFinding};
-use crate::run::report::verdict::{CertaintyKind, Verdict};
+use crate::run::report::verdict::{Certainty, CertaintyKind, Verdict};
 use crate::state::message::listed;
 use crate::tools::explore::requirements::requirement::Requirement;
 
@@ -191,16 +191,15 @@ impl SearchSummary<'_> {
     /// Returns the first line of the report: how many requirements break, and how certain that is.
     fn headline(&self) -> String {
         let verdict = self.verdict;
+        let counts = RequirementCounts::new(&self.requirements);
         let RequirementCounts {
             total,
             broken,
             untested,
-        } = RequirementCounts::new(&self.requirements);
-        let decided = verdict
-            .certainty
-            .filter(|it| it.kind != CertaintyKind::NotDecided);
+        } = counts;
+        let decided = self.decided_certainty();
 
-        let mut line = if self.is_interrupted {
+        let result = if self.is_interrupted {
             format!("Interrupted: so far, {broken} of {total} requirements break")
         } else if untested == total {
             "No requirement was tested".to_owned()
@@ -211,6 +210,7 @@ impl SearchSummary<'_> {
         } else if verdict.passes
             && let Some(certainty) = decided
         {
+            // These sentences state their certainty themselves.
             return if verdict.has_notable_findings() {
                 format!("There are other findings, but no requirement broke {certainty}")
             } else {
@@ -219,10 +219,25 @@ impl SearchSummary<'_> {
         } else {
             "The scenario has problems even without a failure or an operation".to_owned()
         };
+        self.with_certainty(result, &counts)
+    }
 
-        // Add what the result rests on.
+    fn decided_certainty(&self) -> Option<Certainty> {
+        self.verdict
+            .certainty
+            .filter(|it| it.kind != CertaintyKind::NotDecided)
+    }
+
+    /// Appends to a headline what its result rests on.
+    fn with_certainty(&self, mut line: String, counts: &RequirementCounts) -> String {
+        let verdict = self.verdict;
+        let RequirementCounts {
+            total,
+            broken,
+            untested,
+        } = *counts;
         let have_others_held = broken + untested < total && (broken > 0 || verdict.passes);
-        match decided {
+        match self.decided_certainty() {
             None => line.push_str(": not decided"),
             Some(certainty) if have_others_held => {
                 line = format!("{line}; the others held {certainty}");

@@ -227,6 +227,20 @@ impl CaseTally {
 }
 
 impl CaseDraws {
+    /// Adds the violations that are a matter of chance once `block` counts too. A violation is
+    /// certain only if every run on both sides has it.
+    fn merge_by_chance(&mut self, broken: &Violations, block: &Self, broken_in_block: &Violations) {
+        self.by_chance.extend(&block.by_chance);
+        for &(requirement, _) in broken.iter().chain(broken_in_block) {
+            let is_in = |side: &Violations| side.iter().any(|&(index, _)| index == requirement);
+            if !is_in(broken) || !is_in(broken_in_block) {
+                self.by_chance.push(requirement);
+            }
+        }
+        self.by_chance.order();
+        self.by_chance.dedup();
+    }
+
     /// Notes that the worst run for a requirement is one of the random runs in `block`.
     fn take_worst_run(&mut self, requirement: usize, block: &Self) {
         let is_for_requirement = |&(index, _): &(usize, usize)| index == requirement;
@@ -251,17 +265,7 @@ impl CaseResult {
             return false;
         };
         draws.random_count += block_draws.random_count;
-
-        // A violation is certain only if every run on both sides has it.
-        draws.by_chance.extend(&block_draws.by_chance);
-        for &(requirement, _) in self.broken.iter().chain(&block.broken) {
-            let is_in = |broken: &Violations| broken.iter().any(|&(index, _)| index == requirement);
-            if !is_in(&self.broken) || !is_in(&block.broken) {
-                draws.by_chance.push(requirement);
-            }
-        }
-        draws.by_chance.order();
-        draws.by_chance.dedup();
+        draws.merge_by_chance(&self.broken, block_draws, &block.broken);
 
         // Keep the higher cost of each violation, with the run that has it.
         for (requirement, cost) in &block.broken {
@@ -277,6 +281,11 @@ impl CaseResult {
             draws.take_worst_run(*requirement, block_draws);
         }
 
+        self.merge_findings(block)
+    }
+
+    /// Keeps the worst findings of both results. Returns whether `block` has a new or a worse one.
+    fn merge_findings(&mut self, block: &Self) -> bool {
         let earlier = self.findings.take().unwrap_or_default();
         let worst = rating::worst_of(earlier.iter().chain(block.findings.iter().flatten()));
         let has_worse_finding = worst != earlier;
@@ -563,6 +572,20 @@ impl CheckPlayer {
         &self.branch_point(check, draw, seed, at).run
     }
 
+    /// Takes the run for a draw and a seed out of the cache, and makes room for putting one back.
+    fn take_cached(&mut self, check: &Check, key: &(RecipeDraw, u64)) -> Option<BranchPoint> {
+        let (draw, _) = key;
+        let cached = self.baseline.remove(key);
+        if cached.is_none() && *draw == RecipeDraw::Own {
+            // The cases of one seed come together, so those of the last seed are over.
+            self.baseline.clear();
+            self.broken_by_subset.clear();
+        } else if self.baseline.len() > check.start_count_max() {
+            self.baseline.pop_last();
+        }
+        cached
+    }
+
     /// Advances the cached run without faults to just before `at`. Starts that run again if it is
     /// already past that time.
     fn branch_point(
@@ -574,22 +597,14 @@ impl CheckPlayer {
     ) -> &mut BranchPoint {
         let key = (draw, seed);
         let (draw, _) = &key;
-        let cached = self.baseline.remove(&key);
-        if cached.is_none() && *draw == RecipeDraw::Own {
-            // The cases of one seed come together, so those of the last seed are over.
-            self.baseline.clear();
-            self.broken_by_subset.clear();
-        } else if self.baseline.len() > check.start_count_max() {
-            self.baseline.pop_last();
-        }
-
-        let mut point = match cached {
+        let mut point = match self.take_cached(check, &key) {
             Some(cached) if cached.before <= at => cached,
             cached => {
                 let recipe = RunRecipe::of_case(&Case::without_faults(seed), draw.clone());
                 BranchPoint {
                     before: at,
                     run: Box::new(check.start(&recipe, self.recording)),
+                    // These come from the end of the run, so they are the same at any time.
                     excused: cached.and_then(|it| it.excused),
                 }
             }

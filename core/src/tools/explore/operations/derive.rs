@@ -123,15 +123,16 @@ pub(crate) fn check(
     // Find out what the subject has to be, and which names qualify.
     let (noun, names): (_, Vec<&str>) = match operation.kind {
         OperationKind::Run => return Ok(()),
-        OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain
-            if nodes_named(swarm, subject).next().is_some() =>
-        {
-            return Ok(());
+        OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain => {
+            // A label qualifies too, although the error lists only hostnames.
+            if nodes_named(swarm, subject).next().is_some() {
+                return Ok(());
+            }
+            (
+                "node or label of a node that is ready",
+                live_nodes(swarm).map(Node::hostname).collect(),
+            )
         }
-        OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain => (
-            "node or label of a node that is ready",
-            live_nodes(swarm).map(Node::hostname).collect(),
-        ),
         OperationKind::Update | OperationKind::Rollback => {
             ("service", services.map(|it| it.name()).collect())
         }

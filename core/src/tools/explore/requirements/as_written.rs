@@ -24,18 +24,12 @@ pub(crate) fn judge(
     };
     let outcome = Outcome::of_run(scenario, &untraced)?;
 
+    if !verdict.is_aborted() {
+        note_ineffective_steps(&outcome.problems, verdict);
+    }
+
     for problem in outcome.problems {
         let text = problem.to_string();
-        // Line 0 marks a step that is not in the file. It comes from `--set`, so it is what the
-        // user wants to test.
-        let is_added_step = problem.line() == Some(0);
-        if is_added_step && problem.severity() == ProblemSeverity::Warning && !verdict.is_aborted()
-        {
-            verdict.cut_short.push(format!(
-                "an added step had no effect, so it was not tested ({text})"
-            ));
-        }
-
         let is_known = problems.iter().any(|it| it.to_string() == text);
         if problem.severity() == ProblemSeverity::Error && !is_known {
             problems.push(problem);
@@ -49,6 +43,20 @@ pub(crate) fn judge(
     }
     note_momentary_expectations(scenario, verdict);
     Ok(())
+}
+
+/// Notes the steps from `--set` that have had no effect, because those are what the user wants to
+/// test.
+fn note_ineffective_steps(problems: &[Problem], verdict: &mut Verdict) {
+    for problem in problems {
+        // Line 0 marks a step that is not in the file.
+        let is_added_step = problem.line() == Some(0);
+        if is_added_step && problem.severity() == ProblemSeverity::Warning {
+            verdict.cut_short.push(format!(
+                "an added step had no effect, so it was not tested ({problem})"
+            ));
+        }
+    }
 }
 
 fn note_momentary_expectations(scenario: &ParsedScenario, verdict: &mut Verdict) {

@@ -156,11 +156,18 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
             .push(outcome);
     }
 
+    // A single further expectation is named, because counting it would take a sentence too.
     if sentences.len() > NAMED_EXPECTATION_COUNT_MAX + 1 {
         let others = sentences.split_off(NAMED_EXPECTATION_COUNT_MAX);
         sentences.push(format!("{} more expectations held.", others.len()));
     }
 
+    sentences.extend(describe_outcomes(outcomes_by_subject));
+    sentences
+}
+
+/// Returns one sentence for all subjects that have the same outcomes.
+fn describe_outcomes(outcomes_by_subject: FlatMap<&str, Vec<&str>>) -> Vec<String> {
     let mut subjects_by_outcomes = FlatMap::<Vec<&str>, Vec<&str>>::new();
     for (subject, outcomes) in outcomes_by_subject {
         subjects_by_outcomes
@@ -168,6 +175,8 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
             .or_default()
             .push(subject);
     }
+
+    let mut sentences = Vec::new();
     for (outcomes, subjects) in subjects_by_outcomes {
         sentences.push(format!("{} {}.", listed(&subjects), named(&outcomes)));
     }

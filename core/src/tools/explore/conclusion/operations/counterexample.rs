@@ -45,6 +45,7 @@ fn counterexample_steps(
         let mut step = StoryStep::of(after.run.swarm(), index.map(|index| operations[index]));
 
         for injected in ended.faults.iter().filter(|it| it.step == number) {
+            // Only a failure during an operation has a `moment`, and is timed from its beginning.
             let after_ns = match begin {
                 Some(&begin) if injected.moment.is_some() => {
                     Some(injected.fault.at_ns.since(begin))
@@ -60,6 +61,16 @@ fn counterexample_steps(
         steps.push(step);
     }
     steps
+}
+
+/// Returns when each operation of the `ended` branch begins: with the first step that the cluster
+/// before it, in `branches`, has not had.
+fn operation_begins(branches: &[SequenceBranch], ended: &SequenceBranch) -> Vec<SimTime> {
+    branches
+        .iter()
+        .filter_map(|before| ended.steps.get(before.steps.len()))
+        .map(|step| step.at)
+        .collect()
 }
 
 /// Returns when the scenario that repeats a branch ends.
@@ -120,14 +131,10 @@ impl SearchSpace {
         let branch = &branches[path.len()];
         let monitored = &*self.adjusted_requirement(&self.requirements[requirement], branch);
 
-        // An operation begins with the first step that the cluster before it has not had.
-        let begins: Vec<SimTime> = branches
-            .iter()
-            .filter_map(|before| branch.steps.get(before.steps.len()))
-            .map(|step| step.at)
-            .collect();
+        let begins = operation_begins(branches, branch);
         let steps = counterexample_steps(&operations, branches, &begins);
 
+        // Write the scenario with which `swarmlab run` repeats the violation.
         let title: Vec<String> = steps
             .iter()
             .map(StoryStep::what)
