@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard};
 use swarmlab_core::project::is_stack_file;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
@@ -38,9 +39,6 @@ pub(crate) fn parse(
 }
 
 /// Parses a scenario with its overrides. `None` if it has errors, which have been printed.
-///
-/// An override may name a node or an image that only the variants have, so a text that fails is
-/// parsed again with the `varied` settings.
 pub(crate) fn parse_varied(
     text: String,
     path: &Path,
@@ -49,11 +47,7 @@ pub(crate) fn parse_varied(
     color: Color,
 ) -> io::Result<Option<(BatchInput, ParsedScenario)>> {
     let settings = input::settings(overrides);
-    let mut parsed = input::parse_beside(&text, &settings, path)?;
-    if parsed.is_err() && !settings.is_empty() && !varied.is_empty() {
-        let complete = [&settings, varied].concat();
-        parsed = input::parse_beside(&text, &complete, path)?.or(parsed);
-    }
+    let parsed = parse_or_retry_varied(&text, &settings, varied, path)?;
 
     if parsed.is_err() && is_stack_file(&text) == Some(true) {
         let name = quoted(&path.to_string_lossy());
@@ -82,6 +76,23 @@ pub(crate) fn parse_varied(
         };
         (input, scenario)
     }))
+}
+
+/// Parses a scenario with its settings. A setting may name a node or an image that only the
+/// variants have, so a text that fails is parsed again with the `varied` settings too. The inner
+/// error has the mistakes of the first attempt.
+fn parse_or_retry_varied(
+    text: &str,
+    settings: &[Setting],
+    varied: &[Setting],
+    path: &Path,
+) -> io::Result<Result<(ParsedScenario, Diagnostics), Diagnostics>> {
+    let parsed = input::parse_beside(text, settings, path)?;
+    if parsed.is_ok() || settings.is_empty() || varied.is_empty() {
+        return Ok(parsed);
+    }
+    let complete = [settings, varied].concat();
+    Ok(input::parse_beside(text, &complete, path)?.or(parsed))
 }
 
 /// Refuses to split up a batch about a real engine.
@@ -128,7 +139,9 @@ pub(crate) struct RunFeedback {
 pub(crate) enum End {
     Complete,
     /// Ctrl-C has stopped the batch. A note has been printed.
-    Interrupted,
+    Interrupted {
+        missing_run_count: usize,
+    },
     Invalid(Invalid),
 }
 
@@ -210,7 +223,7 @@ pub(crate) fn run_with_feedback<B: Batch>(
     }
 
     catch_ctrl_c()?;
-    let mut done = cursor.position();
+    let done = cursor.position();
     let work = Work {
         batch,
         shard,
@@ -219,33 +232,35 @@ pub(crate) fn run_with_feedback<B: Batch>(
         is_stopped: AtomicBool::new(false),
     };
     let end = work.on_threads(job_count(parts).min(total - done), |chunks| {
-        read_chunks(chunks, &mut writer, &mut done, total, &mut on_run)
+        read_chunks(chunks, &mut writer, done, total, &mut on_run)
     })?;
 
     match end {
         End::Complete => eprint_shard_complete(parts, total, batch),
-        End::Interrupted => eprint_interrupted(parts, total - done, total),
+        End::Interrupted { missing_run_count } => {
+            eprint_interrupted(parts, missing_run_count, total);
+        }
         End::Invalid(_) => {}
     }
     Ok(end)
 }
 
-/// Passes on the results of the runs as they arrive, with a progress bar. `done` counts them
-/// towards `total`.
+/// Passes on the results of the runs as they arrive, with a progress bar. `done` of the `total`
+/// runs have been resumed from a file.
 fn read_chunks<B: Batch>(
     chunks: &mut dyn Iterator<Item = Chunk<B>>,
     writer: &mut RecordWriter<'_>,
-    done: &mut usize,
+    mut done: usize,
     total: usize,
     mut on_run: impl FnMut(B::Summary) -> RunFeedback,
 ) -> io::Result<End> {
-    let counter = Counter::new(*done, total);
+    let counter = Counter::new(done, total);
     // A bar would get in the way of records that are printed on the terminal.
     let shows_progress = writer.sink.is_none() || !output::is_stdout_terminal();
 
     for chunk in chunks {
         writer.write(&chunk.records)?;
-        *done += chunk.summaries.len();
+        done += chunk.summaries.len();
         if shows_progress {
             counter.add(chunk.summaries.len());
         }
@@ -267,8 +282,10 @@ fn read_chunks<B: Batch>(
         }
     }
 
-    Ok(if *done < total {
-        End::Interrupted
+    Ok(if done < total {
+        End::Interrupted {
+            missing_run_count: total - done,
+        }
     } else {
         End::Complete
     })

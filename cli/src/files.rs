@@ -266,7 +266,8 @@ pub(crate) fn folder_of(path: &Path) -> &Path {
     }
 }
 
-/// Writes a file as a whole or not at all. The error lacks the path.
+/// Writes a file as a whole or not at all, by renaming a temporary file. Where that is impossible,
+/// the file is overwritten in place. The error lacks the path.
 pub(crate) fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
     let existing = std::fs::metadata(path).ok();
     // Devices such as /dev/stdout, and pipes, are written to directly.
@@ -289,6 +290,7 @@ pub(crate) fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result
 
     temporary.write_all(bytes)?;
     if let Some(existing) = existing {
+        // Renaming would replace a read-only file too.
         if existing.permissions().readonly() {
             return Err(ErrorKind::PermissionDenied.into());
         }

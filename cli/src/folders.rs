@@ -39,7 +39,8 @@ pub(crate) struct FolderSearch {
 }
 
 impl FolderSearch {
-    /// Searches a folder. `yaml_count` counts the YAML files of all folders of a command.
+    /// Searches a folder, and protects the files that it cannot read from being overwritten.
+    /// `yaml_count` counts the YAML files of all folders of a command.
     pub(crate) fn run(
         folder: &Path,
         excluded: Vec<PathBuf>,
@@ -50,30 +51,29 @@ impl FolderSearch {
             ..Self::default()
         };
         search.enter(folder, 0, yaml_count)?;
-
-        let yaml_files: Vec<PathBuf> = search
-            .yaml_files
-            .iter()
-            .flat_map(fs::canonicalize)
-            .collect();
-        // No link is read, since it may lead out of the project. A link to a file that the search
-        // has found anyway loses nothing, so only the others count as unreadable.
-        for link in std::mem::take(&mut search.links) {
-            if link
-                .canonicalize()
-                .is_ok_and(|target| yaml_files.contains(&target))
-            {
-                search.unsearched.push(link);
-            } else {
-                let why = "links in a folder are not followed; name the stack files instead";
-                search.unreadable.push((link, why.to_owned()));
-            }
-        }
+        search.classify_links();
 
         for (path, _) in &search.unreadable {
             claims::protect(path);
         }
         Ok(search)
+    }
+
+    /// Moves each link to `unsearched` or `unreadable`. No link is read, since it may lead out of
+    /// the project, but one to a file that the search has found anyway loses nothing.
+    fn classify_links(&mut self) {
+        let yaml_files: Vec<PathBuf> = self.yaml_files.iter().flat_map(fs::canonicalize).collect();
+        for link in std::mem::take(&mut self.links) {
+            let is_target_found = link
+                .canonicalize()
+                .is_ok_and(|target| yaml_files.contains(&target));
+            if is_target_found {
+                self.unsearched.push(link);
+            } else {
+                let why = "links in a folder are not followed; name the stack files instead";
+                self.unreadable.push((link, why.to_owned()));
+            }
+        }
     }
 
     /// Searches a folder that is `depth` levels below the one that the user has named.
@@ -99,6 +99,7 @@ impl FolderSearch {
                 if depth < DEPTH_MAX {
                     self.enter(&path, depth + 1, yaml_count)?;
                 } else if has_stack_name(&path, DEPTH_MAX) {
+                    // A folder that is too deep is only mentioned if it seems to hold a stack.
                     self.unsearched.push(path);
                 }
             } else if kind.is_symlink() && path.is_dir() {
@@ -107,8 +108,8 @@ impl FolderSearch {
                 count_yaml_file(folder, yaml_count)?;
                 if kind.is_symlink() {
                     self.links.push(path);
-                } else {
-                    self.read_yaml_file(path, &mut candidates);
+                } else if let Some(text) = self.read_yaml_file(&path) {
+                    candidates.push((path, text));
                 }
             }
         }
@@ -117,14 +118,14 @@ impl FolderSearch {
         Ok(())
     }
 
-    /// Adds a file with its text to `candidates`, if it may be a stack file.
-    fn read_yaml_file(&mut self, path: PathBuf, candidates: &mut Vec<(PathBuf, String)>) {
-        self.yaml_files.push(path.clone());
-        match candidate_text(&path) {
-            Ok(Some(text)) => candidates.push((path, text)),
-            Ok(None) => {}
-            Err(why) => self.unreadable.push((path, why.to_string())),
-        }
+    /// Returns the text of a file that may be a stack file. Lists the file in `yaml_files`, and in
+    /// `unreadable` if it cannot be read.
+    fn read_yaml_file(&mut self, path: &Path) -> Option<String> {
+        self.yaml_files.push(path.to_owned());
+        candidate_text(path).unwrap_or_else(|why| {
+            self.unreadable.push((path.to_owned(), why.to_string()));
+            None
+        })
     }
 }
 
@@ -185,6 +186,7 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
         ));
     }
 
+    // A file that is plainly no stack file is not blamed for its size or its encoding.
     let is_read_whole = size < INSPECTED_BYTES_MAX;
     let rules_out_stack =
         |text: &str| is_read_whole && !is_stack_candidate(&path.to_string_lossy(), text);

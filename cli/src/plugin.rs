@@ -11,7 +11,7 @@ use std::path::Path;
 use clap::error::ErrorKind;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
-use crate::args::Arguments;
+use crate::args::{Arguments, Engine};
 
 const METADATA: &str = "docker-cli-plugin-metadata";
 
@@ -55,9 +55,11 @@ pub(crate) fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Erro
     let matches = Docker::command()
         .disable_help_subcommand(true)
         .try_get_matches_from(args)?;
-    let docker = Docker::from_arg_matches(&matches)?;
+    let mut docker = Docker::from_arg_matches(&matches)?;
 
-    let Words::Any(mut words) = docker.words;
+    // The words become a command line of swarmlab, which has to begin with the program's name.
+    let Words::Any(words) = &mut docker.words;
+    let mut words = std::mem::take(words);
     match words[0].to_str() {
         Some(METADATA) => {
             write_metadata()?;
@@ -76,24 +78,29 @@ pub(crate) fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Erro
     let mut command = crate::args::program().bin_name("docker swarmlab");
     let mut arguments = Arguments::from_arg_matches(&command.try_get_matches_from_mut(words)?)?;
 
-    // docker's global options say which engine `--from-docker` asks.
     if let Some(engine) = arguments.command.engine_mut()
         && engine.from_docker
     {
-        // Ignoring these options could import another cluster than the one that was meant.
-        if !docker.config.is_empty() || docker.tls.is_some() {
-            return Err(command.error(
-                ErrorKind::ArgumentConflict,
-                "docker's --config and --tls options do not apply to --from-docker; use a \
-                 context, or set DOCKER_CONFIG, DOCKER_TLS_VERIFY and DOCKER_CERT_PATH",
-            ));
-        }
-        if engine.context.is_none() && engine.host.is_none() {
-            engine.context = docker.context;
-            engine.host = docker.host;
-        }
+        apply_global_options(docker, engine)
+            .map_err(|why| command.error(ErrorKind::ArgumentConflict, why))?;
     }
     Ok(Some(arguments))
+}
+
+/// Lets docker's global options say which engine `--from-docker` asks, unless swarmlab's own do.
+fn apply_global_options(docker: Docker, engine: &mut Engine) -> Result<(), &'static str> {
+    // Ignoring these options could import another cluster than the one that was meant.
+    if !docker.config.is_empty() || docker.tls.is_some() {
+        return Err(
+            "docker's --config and --tls options do not apply to --from-docker; use a context, or \
+             set DOCKER_CONFIG, DOCKER_TLS_VERIFY and DOCKER_CERT_PATH",
+        );
+    }
+    if engine.context.is_none() && engine.host.is_none() {
+        engine.context = docker.context;
+        engine.host = docker.host;
+    }
+    Ok(())
 }
 
 fn write_metadata() -> io::Result<()> {

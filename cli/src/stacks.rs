@@ -315,27 +315,12 @@ impl StackReader {
         let earlier_refusal_count = self.project.refusals().count();
         self.loader.trust_folder(path);
         let search = FolderSearch::run(path, excluded, &mut self.yaml_count)?;
-
-        for candidates in search.folders {
-            let mut files = Vec::new();
-            for (path, text) in candidates {
-                claims::input(&path)?;
-                files.push(self.trusted(&path, text));
-            }
-            self.project.add_folder(files);
-        }
-        for (path, why) in search.unreadable {
-            mask::show_path(&path);
-            self.project.add_unreadable(&path.to_string_lossy(), &why);
-        }
-        for path in search.unsearched {
-            mask::show_path(&path);
-            self.project.add_unsearched(&path.to_string_lossy());
-        }
+        self.add_search_result(search)?;
 
         if self.project.all_stacks().count() > earlier_stack_count {
             return Ok(());
         }
+        // Refused files explain the lack of a stack better than the general message.
         let refusals: Vec<&str> = self.project.refusals().collect();
         if refusals.len() > earlier_refusal_count {
             return Err(io::Error::other(refusals.join("\n")));
@@ -345,6 +330,28 @@ impl StackReader {
              at most {DEPTH_MAX} folders down",
             path.display()
         )))
+    }
+
+    /// Gives the project what a search has found, and claims the readable files as inputs.
+    fn add_search_result(&mut self, search: FolderSearch) -> io::Result<()> {
+        for candidates in search.folders {
+            let mut files = Vec::new();
+            for (path, text) in candidates {
+                claims::input(&path)?;
+                files.push(self.trusted(&path, text));
+            }
+            self.project.add_folder(files);
+        }
+
+        for (path, why) in search.unreadable {
+            mask::show_path(&path);
+            self.project.add_unreadable(&path.to_string_lossy(), &why);
+        }
+        for path in search.unsearched {
+            mask::show_path(&path);
+            self.project.add_unsearched(&path.to_string_lossy());
+        }
+        Ok(())
     }
 }
 

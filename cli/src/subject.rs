@@ -60,7 +60,8 @@ impl Sources {
     }
 
     /// Returns the cluster before the stacks are deployed, with their files. `generate` gives one
-    /// if the user does not. `None` if the errors have been printed.
+    /// if the user does not. The values of the stack files are masked in all output from here on.
+    /// `None` if the errors have been printed.
     pub(crate) fn base_cluster(
         &mut self,
         color: Color,

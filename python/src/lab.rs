@@ -61,6 +61,7 @@ impl Lab {
         let Source { text, name, .. } = source;
         let loader = files::loader(source.directory.as_deref(), &source.allow_read);
 
+        // A tie rule that the options have no place for becomes a setting.
         let tie_rule = source.ties.map(parse_tie_rule).transpose()?;
         let (ties, ties_setting) = tie_rule.map(TieRule::to_override).unwrap_or_default();
         let settings: Vec<Setting> = source
@@ -118,10 +119,10 @@ impl Lab {
     ) -> PyResult<String> {
         let mut lab = self.lab();
         for fields in always {
-            lab = lab.always(fields.property()?);
+            lab = lab.always(fields.to_property()?);
         }
         for fields in at_end {
-            lab = lab.at_end(fields.property()?);
+            lab = lab.at_end(fields.to_property()?);
         }
         if let Some(only) = only {
             lab = lab.only(property::operations(only)?);

@@ -13,6 +13,7 @@ use crate::error;
 pub(crate) struct PropertyFields {
     kind: String,
     service: String,
+    /// What the nodes are grouped by, such as a label.
     per: String,
     other: String,
     at_least: Option<u64>,
@@ -24,7 +25,7 @@ pub(crate) struct PropertyFields {
 }
 
 impl PropertyFields {
-    pub(crate) fn property(&self) -> PyResult<Property> {
+    pub(crate) fn to_property(&self) -> PyResult<Property> {
         let Self {
             service,
             per,
@@ -35,26 +36,29 @@ impl PropertyFields {
         let count = (bound(self.at_least), bound(self.at_most));
         let nodes = self.nodes.as_deref().unwrap_or_default();
 
+        // For a property of services, `nodes` narrows where it looks.
+        let narrowed = |property: Property| {
+            if self.nodes.is_some() {
+                property.on(nodes)
+            } else {
+                property
+            }
+        };
         let mut property = match self.kind.as_str() {
-            "serving" => Property::serving(service, count),
-            "serving_per" => Property::serving_per(service, per, count),
-            "distinct" => Property::distinct(service, per, count),
-            "together" => Property::together(service, other, per),
-            "apart" => Property::apart(service, other, per),
-            "running" => Property::running(service, count),
-            "pending" => Property::pending(service, count),
-            "max_skew" => Property::max_skew(service, per, self.at_most.unwrap_or(0)),
-            "stays" => Property::stays(service, per),
+            "serving" => narrowed(Property::serving(service, count)),
+            "serving_per" => narrowed(Property::serving_per(service, per, count)),
+            "distinct" => narrowed(Property::distinct(service, per, count)),
+            "together" => narrowed(Property::together(service, other, per)),
+            "apart" => narrowed(Property::apart(service, other, per)),
+            "running" => narrowed(Property::running(service, count)),
+            "pending" => narrowed(Property::pending(service, count)),
+            "max_skew" => narrowed(Property::max_skew(service, per, self.at_most.unwrap_or(0))),
+            "stays" => narrowed(Property::stays(service, per)),
             "tasks" => Property::tasks(nodes, count),
             "max_reserved" => Property::max_reserved(nodes, self.cpu_percent, self.memory_percent),
             kind => return Err(error::of_value(format!("there is no property `{kind}`"))),
         };
 
-        // For a property of services, `nodes` narrows where it looks.
-        let is_about_nodes = matches!(self.kind.as_str(), "tasks" | "max_reserved");
-        if self.nodes.is_some() && !is_about_nodes {
-            property = property.on(nodes);
-        }
         if let Some(tolerance) = &self.tolerance {
             property = property.tolerate(Duration::from_nanos(error::duration_ns(tolerance)?));
         }

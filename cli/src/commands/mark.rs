@@ -98,11 +98,13 @@ fn table(sessions: &[MarkedSession], lessons: &[Exercise]) -> Table {
         .map(|session| session.mark.goals.len())
         .max()
         .unwrap_or(0);
-    let mut table = Table::new(&["name", "lesson", "#goals", "#lines", "help"]);
-    for number in 1..=goal_count {
-        let is_numeric = false;
-        table.columns.push((format!("goal {number}"), is_numeric));
-    }
+    let goal_headings: Vec<String> = (1..=goal_count)
+        .map(|number| format!("goal {number}"))
+        .collect();
+    // A leading `#` marks a column of numbers.
+    let mut headings = vec!["name", "lesson", "#goals", "#lines", "help"];
+    headings.extend(goal_headings.iter().map(String::as_str));
+    let mut table = Table::new(&headings);
 
     for session in sessions {
         let mark = &session.mark;

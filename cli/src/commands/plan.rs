@@ -3,7 +3,8 @@
 use std::io;
 
 use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions};
-use swarmlab_core::project::ReportSubject;
+use swarmlab_core::project::{ReportSubject, StackProject};
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 
 use crate::args::{self, Color};
@@ -19,32 +20,15 @@ pub(crate) fn run(
     command_line: &[String],
     color: Color,
 ) -> io::Result<ExitCode> {
-    // With `--detailed-exitcode`, 2 means that there are changes.
-    let wrong_input = if arguments.detailed_exitcode {
-        ExitCode::Failed
-    } else {
-        ExitCode::Input
-    };
     let gate = Gate::read(&arguments.gate, color)?.with_command_line(command_line);
-    if arguments.inputs.files.is_empty() {
-        return Err(no_stack_error());
-    }
-
-    let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::OneStack, &[], color)?
-    else {
-        return Ok(wrong_input);
+    let Some((project, scenario)) = read_inputs(arguments, color)? else {
+        // With `--detailed-exitcode`, the usual code for wrong input means that there are changes.
+        return Ok(if arguments.detailed_exitcode {
+            ExitCode::Failed
+        } else {
+            ExitCode::Input
+        });
     };
-    sources.refuse_beside_cluster(arguments.made_up.nodes.is_some(), "--nodes")?;
-    let Some(mut scenario) =
-        sources.base_cluster(color, |project| arguments.made_up.cluster(project))?
-    else {
-        return Ok(wrong_input);
-    };
-    let mut project = sources.project.ok_or_else(no_stack_error)?;
-    if arguments.prune == Some(true) {
-        project.prune();
-    }
-    arguments.images.put_into(&mut scenario);
 
     let mut run_options = RunOptions::from(arguments.limits.budget());
     run_options.until = arguments.at;
@@ -72,6 +56,34 @@ pub(crate) fn run(
     let suite = format!("Stack {}", plan.stack);
     report::write(&suite, &report, &plan, &arguments.reports, color)?;
     Ok(exit_code(&plan, arguments.detailed_exitcode))
+}
+
+/// Reads the stack files and the cluster to deploy them to. `None` if the errors have been printed.
+fn read_inputs(
+    arguments: &args::Plan,
+    color: Color,
+) -> io::Result<Option<(StackProject, ParsedScenario)>> {
+    if arguments.inputs.files.is_empty() {
+        return Err(no_stack_error());
+    }
+
+    let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::OneStack, &[], color)?
+    else {
+        return Ok(None);
+    };
+    sources.refuse_beside_cluster(arguments.made_up.nodes.is_some(), "--nodes")?;
+    let Some(mut scenario) =
+        sources.base_cluster(color, |project| arguments.made_up.cluster(project))?
+    else {
+        return Ok(None);
+    };
+
+    let mut project = sources.project.ok_or_else(no_stack_error)?;
+    if arguments.prune == Some(true) {
+        project.prune();
+    }
+    arguments.images.put_into(&mut scenario);
+    Ok(Some((project, scenario)))
 }
 
 fn no_stack_error() -> io::Error {

@@ -205,11 +205,8 @@ pub(super) fn enter(
             text,
             overwrites,
         }) => {
-            let is_terminal = clock.is_some();
-            let may_write = overwrites
-                || !Path::new(&path).exists()
-                || (is_terminal && ask_to_overwrite(&path)?);
-            let saved = if may_write {
+            let may_ask = clock.is_some();
+            let saved = if overwrites || may_save_to(&path, may_ask)? {
                 save(console, &path, &text)
             } else {
                 FileReply::failure(format!("{path} exists; `save! {path}` overwrites it\n"))
@@ -227,6 +224,14 @@ pub(super) fn enter(
     output::write_shown(&mut out, &reply)?;
     out.flush()?;
     Ok(if succeeds { Next::Line } else { Next::Failed })
+}
+
+/// Whether a plain `save` may write a file: a new one, or one that the user agrees to overwrite.
+fn may_save_to(path: &str, may_ask: bool) -> io::Result<bool> {
+    if !Path::new(path).exists() {
+        return Ok(true);
+    }
+    Ok(may_ask && ask_to_overwrite(path)?)
 }
 
 /// What `save` or `load` prints, and whether it has worked.
@@ -378,7 +383,7 @@ fn greeting(console: &Console) -> String {
     )
 }
 
-/// Runs the lines typed at a terminal.
+/// Runs the lines typed at a terminal, and keeps their history for later sessions.
 fn run_interactive(
     console: Console,
     guide: &mut impl Guide,
@@ -407,6 +412,7 @@ fn run_interactive(
     out.flush()?;
     let code = prompt_loop(&mut editor, &console, &clock, guide, on_failure)?;
 
+    // A history that cannot be saved is no reason to fail the session.
     if let Some(path) = &history {
         if let Some(folder) = path.parent() {
             let _ = std::fs::create_dir_all(folder);

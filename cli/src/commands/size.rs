@@ -35,15 +35,9 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
         return Ok(ExitCode::Input);
     };
 
-    let mut cluster = ResizableCluster::of(scenario.clone(), &arguments.limits.budget().into());
+    let cluster = resizable_cluster(&scenario, &sources, arguments);
     let (mut sizing, review) = match &sources.project {
         Some(project) => {
-            let client = project.client().clone();
-            cluster = if sources.cluster.is_some() {
-                cluster.deployed_by(client)
-            } else {
-                cluster.assuming(client, zone_label(&arguments.lose))
-            };
             let (sizing, review) = project
                 .size(&cluster, &arguments.lose)
                 .map_err(|error| subject::refusal(project, &error.to_string()))?;
@@ -63,6 +57,7 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     }
 
     let mut document = sizing::document(&sizing);
+    // A review of stack files places the cases itself.
     if review.is_none()
         && let Some(given) = &sources.cluster
     {
@@ -73,6 +68,26 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     let suite = &report.whole.title;
     report::write(suite, &report, &sizing, &arguments.reports, color)?;
     Ok(ExitCode::ok_if(sizing.succeeds()))
+}
+
+/// Returns the cluster to resize, with the client that deploys the stack files, if there are any.
+fn resizable_cluster(
+    scenario: &ParsedScenario,
+    sources: &Sources,
+    arguments: &args::Size,
+) -> ResizableCluster {
+    let cluster = ResizableCluster::of(scenario.clone(), &arguments.limits.budget().into());
+    let Some(project) = &sources.project else {
+        return cluster;
+    };
+
+    let client = project.client().clone();
+    let is_users_cluster = sources.cluster.is_some();
+    if is_users_cluster {
+        cluster.deployed_by(client)
+    } else {
+        cluster.assuming(client, zone_label(&arguments.lose))
+    }
 }
 
 /// Returns the label of `--lose zone=LABEL`.

@@ -24,14 +24,12 @@ const DIM: Style = Style::new().dimmed();
 
 pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode> {
     let sweep = Sweep::new(arguments.vary.clone(), arguments.seeds).map_err(io::Error::other)?;
-    let args::Sweep { parts, format, .. } = arguments;
-    let streams_records = *format == SweepFormat::Jsonl;
-    let wants_report = matches!(format, SweepFormat::Csv | SweepFormat::Json);
-    batch::check_shard(parts, streams_records, wants_report)?;
+    check_shard(arguments)?;
     mask::show_varied(&arguments.vary);
-    batch::check_snapshot(parts, &arguments.inputs.engine)?;
+    batch::check_snapshot(&arguments.parts, &arguments.inputs.engine)?;
 
     let budget = arguments.limits.budget();
+    // The inputs need a value for each parameter, so they are read with those of the first run.
     let Some(subject) = Subject::read(
         &arguments.inputs,
         arguments.made_up,
@@ -64,22 +62,40 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         return Ok(ExitCode::Input);
     }
 
-    let sweep = batch.sweep();
+    write_result(arguments, &subject, batch.sweep(), &played, color)?;
+
+    let is_complete = matches!(played.end, End::Complete) && !subject.has_refused_stacks();
+    Ok(ExitCode::ok_if(is_complete && !played.has_failed_run))
+}
+
+/// Refuses `--shard` if it does not go with the output format.
+fn check_shard(arguments: &args::Sweep) -> io::Result<()> {
+    let streams_records = arguments.format == SweepFormat::Jsonl;
+    // Text is the default format, so it does not ask for a report.
+    let wants_report = matches!(arguments.format, SweepFormat::Csv | SweepFormat::Json);
+    batch::check_shard(&arguments.parts, streams_records, wants_report)
+}
+
+/// Prints a played sweep in the chosen format.
+fn write_result(
+    arguments: &args::Sweep,
+    subject: &Subject,
+    sweep: &Sweep,
+    played: &PlayedSweep,
+    color: Color,
+) -> io::Result<()> {
     let mut out = output::stdout(color);
-    match format {
-        SweepFormat::Text => write_text(&mut out, arguments, &subject, sweep, &played)?,
+    match arguments.format {
+        SweepFormat::Text => write_text(&mut out, arguments, subject, sweep, played)?,
         SweepFormat::Csv => {
             out.write_all(csv_table(sweep, &played.runs)?.as_bytes())?;
             output::eprint_assumptions(&played.assumed);
         }
-        SweepFormat::Json => out.write_json(&json(&subject, sweep, &played.records)?)?,
+        SweepFormat::Json => out.write_json(&json(subject, sweep, &played.records)?)?,
         // The records were printed as the runs finished.
         SweepFormat::Jsonl => {}
     }
-    out.flush()?;
-
-    let is_complete = matches!(played.end, End::Complete) && !subject.has_refused_stacks();
-    Ok(ExitCode::ok_if(is_complete && !played.has_failed_run))
+    out.flush()
 }
 
 /// What is kept of the runs of a sweep, which depends on its format.

@@ -101,14 +101,7 @@ impl Endpoint {
         }
 
         // The environment describes the default context.
-        let verifies = variable("DOCKER_TLS_VERIFY").is_some();
-        let tls = if verifies || variable("DOCKER_TLS").is_some() {
-            let folder = variable("DOCKER_CERT_PATH").map_or(config, PathBuf::from);
-            let accepts_any = !verifies;
-            Some(Tls::read(&folder, accepts_any)?)
-        } else {
-            None
-        };
+        let tls = tls_of_environment(variable, config)?;
         Ok(Self {
             headers,
             ..Self::new(host.as_deref().unwrap_or(DEFAULT_HOST), tls, None)?
@@ -124,14 +117,7 @@ impl Endpoint {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
 
-        let address = host
-            .split_once("://")
-            .map_or(host, |(_scheme, address)| address);
-        let prefix = match address.find('/') {
-            Some(slash) => address[slash..].trim_end_matches('/').to_owned(),
-            None => String::new(),
-        };
-
+        let prefix = path_prefix(host).to_owned();
         let default_port = if tls.is_some() { PORT_TLS } else { PORT };
         let host = Host::parse(host, default_port).ok_or_else(|| {
             let message = format!(
@@ -227,6 +213,31 @@ impl Host {
             socket,
         })
     }
+}
+
+/// Returns the path of an address such as `tcp://proxy/docker/`, without slashes at its end.
+fn path_prefix(host: &str) -> &str {
+    let address = host
+        .split_once("://")
+        .map_or(host, |(_scheme, address)| address);
+    match address.find('/') {
+        Some(slash) => address[slash..].trim_end_matches('/'),
+        None => "",
+    }
+}
+
+/// Reads the certificates if the environment asks for TLS. `config` is their default folder.
+fn tls_of_environment(
+    variable: impl Fn(&str) -> Option<String>,
+    config: PathBuf,
+) -> io::Result<Option<Tls>> {
+    let verifies = variable("DOCKER_TLS_VERIFY").is_some();
+    if !verifies && variable("DOCKER_TLS").is_none() {
+        return Ok(None);
+    }
+    let folder = variable("DOCKER_CERT_PATH").map_or(config, PathBuf::from);
+    let accepts_any = !verifies;
+    Tls::read(&folder, accepts_any).map(Some)
 }
 
 /// Splits `NAME:PORT`. IPv6 addresses are in brackets if there is a port.

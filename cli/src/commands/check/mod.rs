@@ -69,13 +69,11 @@ pub(crate) fn run(
             .ok(),
     };
 
-    let needs_report =
-        writes_files(arguments) || arguments.format != CheckFormat::Jsonl || gate.is_given();
     let report = CheckReport {
         arguments,
         subject: &subject,
         review,
-        is_written: needs_report && arguments.parts.shard.is_none(),
+        is_written: writes_report(arguments, &gate),
         gate,
         color,
     };
@@ -110,6 +108,15 @@ fn check_arguments(arguments: &args::Check, gate: &Gate<'_>) -> io::Result<()> {
         ));
     }
     batch::check_snapshot(parts, &arguments.inputs.engine)
+}
+
+/// Whether the check ends with a report. A shard never does, and `--format jsonl` only if a file or
+/// the gate needs one.
+fn writes_report(arguments: &args::Check, gate: &Gate<'_>) -> bool {
+    if arguments.parts.shard.is_some() {
+        return false;
+    }
+    arguments.format != CheckFormat::Jsonl || writes_files(arguments) || gate.is_given()
 }
 
 fn writes_files(arguments: &args::Check) -> bool {

@@ -29,15 +29,21 @@ pub(crate) struct Record<'r> {
     result: &'r ExperimentResult,
 }
 
-/// Plays the variants of a file, and writes them side by side.
+/// Whether an option cannot be used with variants. `--replay` picks the one run that `--show` and
+/// `--picture` need, but `--what-if` has variants of its own.
+fn conflicts_with_variants(arguments: &Run) -> bool {
+    let needs_one_run = !arguments.show.is_empty() || !arguments.picture.is_empty();
+    arguments.what_if || (needs_one_run && arguments.replay.is_none())
+}
+
+/// Plays the variants of a file, and writes them side by side. Adds their files to `source`.
 pub(super) fn run(
     source: &mut RunInput,
     arguments: &Run,
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    let is_for_one_run = !arguments.show.is_empty() || !arguments.picture.is_empty();
-    if arguments.what_if || (is_for_one_run && arguments.replay.is_none()) {
+    if conflicts_with_variants(arguments) {
         complain!(
             "swarmlab: --show, --picture and --what-if are for one run, and {} has variants: \
              choose one with --set variant=NAME or --replay NAME",

@@ -41,16 +41,25 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
     run_files(arguments, color, &mut out)
 }
 
+/// Explains why the options cannot be used with several files, if they cannot.
+fn why_one_file_only(arguments: &Run) -> Option<&'static str> {
+    let is_one_document = matches!(arguments.format, Format::Html | Format::Junit);
+    if !arguments.picture.is_empty() {
+        Some("--picture draws one scenario")
+    } else if is_one_document || !arguments.report.is_empty() {
+        Some("a report has one scenario")
+    } else {
+        None
+    }
+}
+
 /// Plays scenario files and pages one after the other, and returns the worst exit code.
 fn run_files(arguments: &Run, color: Color, out: &mut SafeStdout) -> io::Result<ExitCode> {
     let files = &arguments.inputs.files;
-    if !arguments.picture.is_empty() && files.len() > 1 {
-        complain!("swarmlab: --picture draws one scenario, and there are several: run it alone");
-        return Ok(ExitCode::Input);
-    }
-    let is_one_document = matches!(arguments.format, Format::Html | Format::Junit);
-    if (is_one_document || !arguments.report.is_empty()) && files.len() > 1 {
-        complain!("swarmlab: a report has one scenario, and there are several: run it alone");
+    if files.len() > 1
+        && let Some(why) = why_one_file_only(arguments)
+    {
+        complain!("swarmlab: {why}, and there are several: run it alone");
         return Ok(ExitCode::Input);
     }
 
@@ -143,7 +152,8 @@ fn accept_or_report(loaded: io::Result<Option<RunInput>>, arguments: &Run) -> Op
     Some(source)
 }
 
-/// Plays an input: alone, or as an experiment.
+/// Plays an input: alone, or as an experiment. Refused stack files make the result a failure. An
+/// error ends the whole command, whereas the next file is still played after [`ExitCode::Input`].
 fn play_input(
     mut source: RunInput,
     arguments: &Run,

@@ -31,13 +31,8 @@ pub(super) fn run(
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    let opened = match open(path, arguments, color) {
-        Ok(Some(opened)) => opened,
-        Ok(None) => return Ok(ExitCode::Input),
-        Err(why) => {
-            complain!("swarmlab: {why}");
-            return Ok(ExitCode::Input);
-        }
+    let Some(opened) = open(path, arguments, color) else {
+        return Ok(ExitCode::Input);
     };
     play_and_report(opened, path, arguments, out)
 }
@@ -167,13 +162,7 @@ fn marked_copy(
 
     // Play the copy, and note the files that its cluster and its commands look for.
     let loader = input::loader().beside(path);
-    let mut file_names = BTreeSet::new();
-    if let Ok((mut cluster, _)) = ParsedScenario::parse(&marked.scenario) {
-        bring_files(&mut cluster, |name| {
-            file_names.insert(name.to_owned());
-            loader.read(name).ok().flatten()
-        });
-    }
+    let mut file_names = cluster_file_names(&marked, &loader);
     let copy_runs = marked.play(&mut start.clone(), &mut |console, line| {
         file_names.extend(bring_line_files(&loader, console, line)?);
         Ok(())
@@ -191,6 +180,19 @@ fn marked_copy(
         text: copy,
         file_names,
     })
+}
+
+/// Returns the names of the files that the cluster of a page looks for.
+fn cluster_file_names(page: &MarkdownPage, loader: &Loader) -> BTreeSet<String> {
+    let mut file_names = BTreeSet::new();
+    if let Ok((mut cluster, _)) = ParsedScenario::parse(&page.scenario) {
+        // The files have to be read, because one can name further ones.
+        bring_files(&mut cluster, |name| {
+            file_names.insert(name.to_owned());
+            loader.read(name).ok().flatten()
+        });
+    }
+    file_names
 }
 
 /// Starts the cluster of a page. The inner error has the mistakes in its `yaml`.
@@ -268,43 +270,62 @@ struct OpenedPage {
     console: Console,
 }
 
-/// Reads a page, and starts its cluster. None if mistakes of the cluster have been reported.
-fn open(path: &Path, arguments: &Run, color: Color) -> io::Result<Option<OpenedPage>> {
-    let refuse = |why: &str| io::Error::other(format!("{}: {why}", path.display()));
+/// Reads a page, and starts its cluster. `None` if the errors have been printed.
+fn open(path: &Path, arguments: &Run, color: Color) -> Option<OpenedPage> {
+    let print_error = |why: &io::Error| {
+        complain!("swarmlab: {why}");
+    };
+    let (text, page) = read_page(path, arguments).inspect_err(print_error).ok()?;
+    let yaml = cluster_yaml(&page, path).inspect_err(print_error).ok()?;
+    let started = start_console(yaml, path, arguments)
+        .inspect_err(print_error)
+        .ok()?;
+
+    match started {
+        Ok(console) => Some(OpenedPage {
+            text,
+            page,
+            console,
+        }),
+        Err(mistakes) => {
+            let name = format!("the cluster of {}", path.display());
+            input::report_with(&arguments.overrides.set, &mistakes, yaml, &name, color);
+            None
+        }
+    }
+}
+
+/// Reads and parses a page. Fails if an option is not for pages, or if there is nothing to run.
+fn read_page(path: &Path, arguments: &Run) -> io::Result<(String, MarkdownPage)> {
     if let Some(option) = unusable_option(arguments) {
-        return Err(refuse(&format!(
+        let why = format!(
             "{option} is for scenarios; a page takes --quiet, --repair, --strict, --write-marked, \
              --seed, --set and --budget"
-        )));
+        );
+        return Err(page_error(path, &why));
     }
 
     let text = files::read(path)?;
     let page = MarkdownPage::parse(&text)
-        .map_err(|why| refuse(&mask::with_file(&text).text(&why.to_string())))?;
+        .map_err(|why| page_error(path, &mask::with_file(&text).text(&why.to_string())))?;
     if page.blocks.is_empty() {
-        return Err(refuse(
-            "there is nothing to run; put commands into a block that begins with ```sh",
-        ));
+        let why = "there is nothing to run; put commands into a block that begins with ```sh";
+        return Err(page_error(path, why));
     }
+    Ok((text, page))
+}
 
-    let yaml = match &page.example {
-        Some(name) => examples::find(name).ok_or_else(|| {
-            refuse(&format!(
-                "there is no example {name}; `swarmlab example` lists them all"
-            ))
-        })?,
-        None => &page.scenario,
+/// Returns the scenario that a page starts from: the example that it names, or else its own.
+fn cluster_yaml<'p>(page: &'p MarkdownPage, path: &Path) -> io::Result<&'p str> {
+    let Some(name) = &page.example else {
+        return Ok(&page.scenario);
     };
-    match start_console(yaml, path, arguments)? {
-        Ok(console) => Ok(Some(OpenedPage {
-            text,
-            page,
-            console,
-        })),
-        Err(mistakes) => {
-            let name = format!("the cluster of {}", path.display());
-            input::report_with(&arguments.overrides.set, &mistakes, yaml, &name, color);
-            Ok(None)
-        }
-    }
+    examples::find(name).ok_or_else(|| {
+        let why = format!("there is no example {name}; `swarmlab example` lists them all");
+        page_error(path, &why)
+    })
+}
+
+fn page_error(path: &Path, why: &str) -> io::Error {
+    io::Error::other(format!("{}: {why}", path.display()))
 }

@@ -59,27 +59,34 @@ pub(super) async fn answer(
     }
 
     let console = &mut state.console;
-    let response = if method == Method::PUT {
-        unpack(&body).and_then(|files| {
-            console
-                .copy_into(&engine.node, container, path, &files)
-                .map_err(io::Error::other)?;
-            Ok(plain(StatusCode::OK, ""))
-        })
-    } else {
-        match console.copy_from(&engine.node, container, path) {
-            Ok(tree) => pack(path, &tree),
-            // The directories of images are unknown: a destination that is named as one is assumed
-            // to exist.
-            Err(_) if method == Method::HEAD && path.ends_with('/') => pack(path, &[]),
-            Err(why) => return refuse(StatusCode::NOT_FOUND, &why),
+    if method == Method::PUT {
+        let files = match unpack(&body) {
+            Ok(files) => files,
+            Err(error) => return refuse_archive(&error),
+        };
+        if let Err(why) = console.copy_into(&engine.node, container, path, &files) {
+            return refuse(StatusCode::BAD_REQUEST, &why);
         }
-    };
+        return plain(StatusCode::OK, "");
+    }
 
-    response.unwrap_or_else(|error| match error.kind() {
-        io::ErrorKind::Unsupported => refuse(StatusCode::NOT_IMPLEMENTED, &error.to_string()),
-        _ => refuse(StatusCode::BAD_REQUEST, &error.to_string()),
-    })
+    let tree = match console.copy_from(&engine.node, container, path) {
+        Ok(tree) => tree,
+        // The directories of images are unknown: a destination that is named as one is assumed to
+        // exist.
+        Err(_) if method == Method::HEAD && path.ends_with('/') => Vec::new(),
+        Err(why) => return refuse(StatusCode::NOT_FOUND, &why),
+    };
+    pack(path, &tree).unwrap_or_else(|error| refuse_archive(&error))
+}
+
+/// The response to an archive that cannot be packed or unpacked.
+fn refuse_archive(error: &io::Error) -> Response<Body> {
+    let status = match error.kind() {
+        io::ErrorKind::Unsupported => StatusCode::NOT_IMPLEMENTED,
+        _ => StatusCode::BAD_REQUEST,
+    };
+    refuse(status, &error.to_string())
 }
 
 /// The paths in an archive, with the contents of those that are files.

@@ -127,14 +127,7 @@ pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> R
     let mut config = exec.config;
     // Only an upgraded connection can carry standard input.
     config.attach_stdin &= is_upgraded;
-    let encoding = Encoding {
-        is_tty: config.tty,
-        is_framed: !start.tty.unwrap_or(config.tty),
-        wanted: WantedStreams {
-            stdout: config.attach_stdout.unwrap_or(true),
-            stderr: config.attach_stderr.unwrap_or(true),
-        },
-    };
+    let encoding = output_encoding(&config, &start);
 
     let session = engine.served.lock_at_present().console.start_exec(
         &engine.node,
@@ -162,6 +155,19 @@ pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> R
     transport::upgrade(upgrade, encoding, move |connection| {
         running.talk(connection, config)
     })
+}
+
+/// Returns how the output of an exec is sent. Whether it has a terminal is decided when it is
+/// created, but the start request has the last word on framing.
+fn output_encoding(config: &ExecConfig, start: &ExecStart) -> Encoding {
+    Encoding {
+        is_tty: config.tty,
+        is_framed: !start.tty.unwrap_or(config.tty),
+        wanted: WantedStreams {
+            stdout: config.attach_stdout.unwrap_or(true),
+            stderr: config.attach_stderr.unwrap_or(true),
+        },
+    }
 }
 
 /// An exec that has been started.
@@ -202,7 +208,8 @@ impl Running {
             .send_input(&self.session, input);
     }
 
-    /// Connects the program to the client.
+    /// Relays output and input until the program exits or the client detaches. Too much input
+    /// interrupts the program.
     async fn talk(mut self, mut connection: Connection, config: ExecConfig) -> io::Result<()> {
         let mut tty = Tty::new(&config.detach_keys).map_err(io::Error::other)?;
         let mut reader = InputReader::new(config.attach_stdin);
@@ -220,12 +227,12 @@ impl Running {
 
             // A line is answered before the next one is echoed.
             if let Some(typed) = tty.press_until_complete(&mut keys) {
-                self.send(match typed {
+                match typed {
                     Typed::Detach => return Ok(()),
-                    Typed::Line(line) => TerminalInput::Text(line),
-                    Typed::Interrupt => TerminalInput::Interrupt,
-                    Typed::End => TerminalInput::End,
-                });
+                    Typed::Line(line) => self.send(TerminalInput::Text(line)),
+                    Typed::Interrupt => self.send(TerminalInput::Interrupt),
+                    Typed::End => self.send(TerminalInput::End),
+                }
                 continue;
             }
             connection.write_all(&tty.take_echo()).await?;

@@ -20,6 +20,7 @@ pub(super) fn refusal(
 ) -> Option<String> {
     let is_allowed = |authority: &Authority| allowed.contains(&canonical_host(authority));
 
+    // The port under which the client knows the engine. An `Origin` is compared with it.
     let mut engine_port = None;
     let host_in_uri = request.uri().authority().map(ToString::to_string);
     for text in header_texts(request, HOST).chain(host_in_uri) {
