@@ -42,21 +42,31 @@ pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<St
             run_module("pytest --ignore test_libraries.py")
         });
 
-        for lint in ["ruff format --check", "ruff check", "mypy"] {
-            run_module(lint)?;
-            // The recorder of random runs has no environment of its own.
-            let arguments = format!("-m {lint}");
-            process::run(&mut command(&interpreter, "../conformance/lab", &arguments))?;
-        }
+        lint(&interpreter, run_module)?;
 
         builds.join().ok().context("the builds panicked")??;
         tests.join().ok().context("the tests panicked")?
     })?;
 
+    // These tests run what `build_libraries` has built.
     let libraries_output = run_module("pytest test_libraries.py")?;
     Ok(summarize_pytest(&format!(
         "{main_output}\n{libraries_output}"
     )))
+}
+
+/// Lints the tests through `run_module`, and the recorder of random runs, which has no Python
+/// environment of its own.
+fn lint(
+    interpreter: &Path,
+    run_module: impl Fn(&str) -> anyhow::Result<String>,
+) -> anyhow::Result<()> {
+    for linter in ["ruff format --check", "ruff check", "mypy"] {
+        run_module(linter)?;
+        let arguments = format!("-m {linter}");
+        process::run(&mut command(interpreter, "../conformance/lab", &arguments))?;
+    }
+    Ok(())
 }
 
 /// Adds up the tests that passed in the output of one or more runs of pytest.

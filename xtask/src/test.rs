@@ -205,11 +205,18 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         writeln!(out, "random cases: {SEED_VARIABLE}={}", shared.seed)?;
     }
 
+    run_stages(&stages, &shared, sources.as_ref())
+}
+
+/// Runs stages and prints a summary. Their results are recorded if there are `sources`.
+fn run_stages(
+    stages: &[&'static Stage],
+    shared: &Shared,
+    sources: Option<&SourceHashes>,
+) -> anyhow::Result<ExitCode> {
     let start = Instant::now();
     let progress = StageProgress::default();
-    let results = schedule::run(&stages, |stage| {
-        run_stage(stage, &shared, sources.as_ref(), &progress)
-    });
+    let results = schedule::run(stages, |stage| run_stage(stage, shared, sources, &progress));
 
     if results.iter().any(StageResult::has_failed) {
         print_failure(&results, stages.len(), shared.extent)?;

@@ -60,27 +60,32 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     if arguments.write {
         std::fs::write(page_path(), page(&report))?;
     }
-    let is_current =
-        || std::fs::read_to_string(page_path()).is_ok_and(|kept| kept == page(&report));
-    if arguments.check && !is_current() {
+    if arguments.check && !is_page_current(&report) {
         anyhow::bail!(
             "docs/internals/conformance.md is out of date: run `cargo xtask conformance --write`"
         );
     }
 
+    Ok(if fails(&report, arguments) {
+        ExitCode::FAILURE
+    } else {
+        ExitCode::SUCCESS
+    })
+}
+
+fn is_page_current(report: &Report) -> bool {
+    std::fs::read_to_string(page_path()).is_ok_and(|kept| kept == page(report))
+}
+
+/// Whether a line disagrees that the page does not list, or, with `--strict`, cannot be compared.
+fn fails(report: &Report, arguments: &Arguments) -> bool {
     // The page lists the project's random runs that differ, so `--check` notices any other.
     let listed_disagreements = if arguments.data.is_none() {
         report.counts("random").disagree
     } else {
         0
     };
-    let fails =
-        report.disagreements() > listed_disagreements || (arguments.strict && report.not_yet() > 0);
-    Ok(if fails {
-        ExitCode::FAILURE
-    } else {
-        ExitCode::SUCCESS
-    })
+    report.disagreements() > listed_disagreements || (arguments.strict && report.not_yet() > 0)
 }
 
 fn print_report(report: &Report) -> std::io::Result<()> {

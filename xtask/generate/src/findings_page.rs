@@ -33,6 +33,7 @@ No image is run, so swarmlab has to assume what its programs do. A result has on
 pub(super) fn text() -> String {
     let mut text = FINDINGS.to_owned();
     for kind in FindingKind::ALL {
+        // The first name is the kind's own.
         let aliases: Vec<String> = kind.names().skip(1).map(|it| format!("`{it}`")).collect();
         let aliases = if aliases.is_empty() {
             String::new()
@@ -46,10 +47,10 @@ pub(super) fn text() -> String {
 
         let subject = format!("{:?}", kind.subject()).to_lowercase();
         let name = kind.as_str();
-        let about = kind.about();
+        let what_is_wrong = kind.about();
         let _ = writeln!(
             text,
-            "| `{name}`{aliases} | {subject} | {severity} | {about} |"
+            "| `{name}`{aliases} | {subject} | {severity} | {what_is_wrong} |"
         );
     }
 

@@ -1,5 +1,7 @@
 //! The rules for changes of the public API.
 
+use std::collections::BTreeSet;
+
 use super::listing::{Item, Listing};
 
 /// Types that callers build even where they are hidden: the arguments of the entry points, and what
@@ -104,8 +106,21 @@ fn exhaustiveness_breaks(
         }
     }
 
+    breaks.extend(growth_breaks(path, before, old_members, new_members));
+    breaks
+}
+
+/// Reports the new members of a trait, or of a type that callers build or match.
+fn growth_breaks(
+    path: &str,
+    before: &Item,
+    old_members: &BTreeSet<String>,
+    new_members: &BTreeSet<String>,
+) -> Vec<String> {
     let is_used_by_callers =
         !before.is_hidden || before.is_named_by_signature() || BUILT_BY_CALLERS.contains(&path);
+
+    let mut breaks = Vec::new();
     for name in new_members.difference(old_members) {
         // The fields of a new variant need no entry of their own.
         if let Some((variant, _)) = name.split_once("::")

@@ -11,7 +11,7 @@ use crate::install::run_main_job;
 use crate::test_build::{FEATURES, TestBuild};
 use crate::{process, system};
 
-/// Runs the tests. The page has to be built.
+/// Runs the tests, and returns a note on what was tested. The page has to be built.
 pub fn check(build: &TestBuild) -> anyhow::Result<String> {
     built_page()?;
     lint()?;
@@ -39,15 +39,7 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
     use_npm_package(&npm::pack(out)?, &outside.join("npm"))?;
 
     if let Some(deb) = native::deb(&program, out)? {
-        let root = outside.join("deb");
-        process::run(
-            Command::new("dpkg-deb")
-                .arg("--extract")
-                .args([&deb, &root]),
-        )?;
-        run_main_job(&root.join("usr/bin/swarmlab"))?;
-        note += ", .deb";
-        note += use_plugin(&root.join("usr/libexec/docker"))?;
+        note += &use_deb(&deb, &outside.join("deb"))?;
     } else {
         note += "; .deb and plugin left out: no dpkg-deb";
     }
@@ -127,6 +119,15 @@ fn use_npm_package(tarball: &Path, project: &Path) -> anyhow::Result<()> {
     process::run(npm::tsc(project).arg("test.ts"))?;
     process::run(Command::new("node").current_dir(project).arg("test.js"))?;
     Ok(())
+}
+
+/// Extracts the Debian package to `root`, and runs its program and its plugin. Returns the end of
+/// the stage's note.
+fn use_deb(deb: &Path, root: &Path) -> anyhow::Result<String> {
+    process::run(Command::new("dpkg-deb").arg("--extract").args([deb, root]))?;
+    run_main_job(&root.join("usr/bin/swarmlab"))?;
+    let plugin_note = use_plugin(&root.join("usr/libexec/docker"))?;
+    Ok(format!(", .deb{plugin_note}"))
 }
 
 /// Lets the real docker client call the plugin in `config/cli-plugins`. Returns the end of the

@@ -138,6 +138,20 @@ fn pointer_table(module: &mut Module) -> anyhow::Result<PointerTable<'_>> {
     }
 }
 
+/// Finds the slots of the functions of the second file, which `in_rest` maps to their indices.
+fn late_slots(pointers: &PointerTable<'_>, in_rest: &BTreeMap<FunctionId, usize>) -> Vec<LateSlot> {
+    let mut slots = Vec::new();
+    for (id, slot) in pointers.functions.iter().zip(pointers.first_slot..) {
+        if let Some(&function_index) = in_rest.get(id) {
+            slots.push(LateSlot {
+                slot,
+                function_index,
+            });
+        }
+    }
+    slots
+}
+
 /// Makes each call through a pointer leave its slot in a global, for the stub that may be there.
 struct SlotKeeper(GlobalId);
 
@@ -217,21 +231,10 @@ impl Border {
             }
         }
 
-        let pointers = pointer_table(module)?;
-        let mut late_slots = Vec::new();
-        for (id, slot) in pointers.functions.iter().zip(pointers.first_slot..) {
-            if let Some(&function_index) = in_rest.get(id) {
-                late_slots.push(LateSlot {
-                    slot,
-                    function_index,
-                });
-            }
-        }
-
         Ok(Self {
             from_first,
             from_rest,
-            late_slots,
+            late_slots: late_slots(&pointer_table(module)?, &in_rest),
         })
     }
 

@@ -249,7 +249,9 @@ fn compare(vector: &Vector, expected: &Expectation, seen: &Expectation) -> Vec<D
         final_tasks,
         kept_multiset
     );
-    if vector.replicas.unwrap_or(0) >= vector.replicas_to {
+    // While a service is also scaled up, the slots in flight depend on the recording machine.
+    let is_scaled_up = vector.replicas.unwrap_or(0) < vector.replicas_to;
+    if !is_scaled_up {
         check!(max_slots_in_flight);
     }
     // With more than 12 slots, an unstable sort decides between equal slots. Then only the

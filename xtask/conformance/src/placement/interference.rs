@@ -39,6 +39,7 @@ const WITH_MEMORY: [FilterKind; 6] = [
 
 /// The sign of interference in a step, if a filter of [`WITH_MEMORY`] took part in it. `applied` is
 /// the cluster before the scheduler reacts, and `by_name` its outcomes with ties broken by name.
+/// Of several signs, the one that [`Sign`] lists first is returned.
 pub(super) fn sign(applied: &Cluster, recorded: &Outcomes, by_name: &Outcomes) -> Option<Sign> {
     let context = &applied.swarm.kernel;
     let scheduler = applied.swarm.leader.scheduler.as_ref()?;

@@ -64,6 +64,7 @@ fn replay(
     let mut recorded = start.outcomes();
     for (index, (step, changed)) in vector.steps.iter().zip(&run.after).enumerate() {
         cluster.apply(step);
+        // A recording lists only the services that changed, and a step may have added nodes.
         recorded.extend(changed.clone());
         for outcome in recorded.values_mut() {
             *outcome = std::mem::take(outcome).padded(cluster.node_names.len());
@@ -87,33 +88,50 @@ fn replay(
 /// ties broken by name.
 fn reach(applied: &Cluster, recorded: &Outcomes) -> Result<Cluster, Outcomes> {
     let classes = ties::classes(applied);
+    reach_by_seeds(applied, recorded, &classes)
+        .or_else(|by_name| reach_by_branch_order(applied, recorded, &classes).ok_or(by_name))
+}
+
+/// Breaks ties by name, and then with each seed. The error is the outcome with ties broken by name.
+fn reach_by_seeds(
+    applied: &Cluster,
+    recorded: &Outcomes,
+    classes: &[Vec<usize>],
+) -> Result<Cluster, Outcomes> {
     let mut by_name = None;
     for seed in std::iter::once(None).chain((1..=SEEDS).map(Some)) {
         let mut tried = applied.clone();
         tried.decide_ties(seed);
         tried.run_until_idle();
         let outcomes = tried.outcomes();
-        if let Some(exchange) = find_exchange(&classes, recorded, &outcomes) {
+        if let Some(exchange) = find_exchange(classes, recorded, &outcomes) {
             tried.decide_ties(None);
             tried.exchange(applied, &exchange);
             return Ok(tried);
         }
         by_name.get_or_insert(outcomes);
     }
+    Err(by_name.unwrap_or_default())
+}
 
-    // No seed has led there, so visit the branches in an order that the outcome suggests.
+/// Visits the branches in the orders that the recorded outcome suggests.
+fn reach_by_branch_order(
+    applied: &Cluster,
+    recorded: &Outcomes,
+    classes: &[Vec<usize>],
+) -> Option<Cluster> {
     for order in [Order::Total, Order::Gain] {
         let Some(mut tried) = guided::relabelled(applied, recorded, order) else {
             continue;
         };
         tried.run_until_idle();
-        if let Some(exchange) = find_exchange(&classes, recorded, &tried.outcomes()) {
+        if let Some(exchange) = find_exchange(classes, recorded, &tried.outcomes()) {
             guided::restore(&mut tried, applied);
             tried.exchange(applied, &exchange);
-            return Ok(tried);
+            return Some(tried);
         }
     }
-    Err(by_name.unwrap_or_default())
+    None
 }
 
 /// Whether the tasks that got no node are as recorded for each service: how many are pending,

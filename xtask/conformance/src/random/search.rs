@@ -355,15 +355,7 @@ fn play_pass(run: &RandomRun, seed: u64) -> Score {
         let (best_draw, odds) = search.draw_freely();
         let best = search.improve(best_draw, odds.draws);
 
-        let judged = best
-            .mismatches
-            .into_iter()
-            .filter(|mismatch| mismatch.weight != Weight::Track);
-        score.differences.extend(judged.map(|mismatch| Difference {
-            what: format!("step {number}: {}", mismatch.name.trim_end()),
-            expected: mismatch.real,
-            actual: mismatch.model,
-        }));
+        score.differences = step_differences(number, best.mismatches);
         if !score.differences.is_empty() {
             break;
         }
@@ -371,4 +363,17 @@ fn play_pass(run: &RandomRun, seed: u64) -> Score {
         model = best.model;
     }
     score
+}
+
+/// Turns the mismatches of a step into differences, except for facts that are only tracked.
+fn step_differences(step_number: u64, mismatches: Vec<Mismatch>) -> Vec<Difference> {
+    mismatches
+        .into_iter()
+        .filter(|mismatch| mismatch.weight != Weight::Track)
+        .map(|mismatch| Difference {
+            what: format!("step {step_number}: {}", mismatch.name.trim_end()),
+            expected: mismatch.real,
+            actual: mismatch.model,
+        })
+        .collect()
 }

@@ -13,7 +13,8 @@ const LATE_S: [f64; 8] = [0.0, 0.05, 0.1, 0.15, 0.2, 0.3, 0.4, -0.1];
 const EPHEMERAL_FIRST: u32 = 32_768;
 
 /// Compares the output of a command. It is not known exactly when a read-only command read the
-/// state, so several times are tried.
+/// state, so the first of these counts: agreement at the recorded time, at another time, or slot by
+/// slot at different times. Otherwise the differences at the recorded time are returned.
 pub(super) fn compare(
     recording: &Recording,
     step: &Step,
@@ -46,6 +47,7 @@ pub(super) fn compare(
         stderr,
     };
 
+    // For an unsettled or an unsimulated command, only the exit code is compared.
     if *unsettled {
         findings.unexplained.extend(recorded.compare_exit(answer));
         return findings;
@@ -63,25 +65,12 @@ pub(super) fn compare(
     }
 
     let answer_late_by = |late_s: f64| played.look(recording, step, t + late_s);
-    if !changes {
-        for late_s in LATE_S {
-            let late = recorded.compare(&answer_late_by(late_s));
-            if late.unexplained.is_empty() {
-                return late;
-            }
-        }
+    if !changes && let Some(late) = recorded.agreement_at_another_time(answer_late_by) {
+        return late;
     }
-    if line.starts_with("docker service ps") {
-        let lists = LATE_S.map(|late_s| recorded.normalize(&answer_late_by(late_s).stdout));
-        if has_each_slot(&recorded.normalize(stdout), &lists) {
-            // The list counts as equal. The exit code and the errors still have to agree.
-            return recorded.compare(&Answer {
-                stdout: stdout.clone(),
-                ..answer.clone()
-            });
-        }
-    }
-    on_time
+    recorded
+        .compare_slot_by_slot(answer, answer_late_by)
+        .unwrap_or(on_time)
 }
 
 /// The real result of a command.
@@ -115,6 +104,38 @@ impl RecordedOutput<'_> {
             texts::compare(self.command, &self.what, &expected, &actual, &mut findings);
         }
         findings
+    }
+
+    /// Returns the findings at the first time of [`LATE_S`] that leaves nothing unexplained.
+    fn agreement_at_another_time(
+        &self,
+        answer_late_by: impl Fn(f64) -> Answer,
+    ) -> Option<Findings> {
+        LATE_S
+            .into_iter()
+            .map(|late_s| self.compare(&answer_late_by(late_s)))
+            .find(|findings| findings.unexplained.is_empty())
+    }
+
+    /// Compares only the exit code and the errors of `docker service ps`, if each slot of its list
+    /// agrees at some time of [`LATE_S`]. Otherwise, and for other commands, returns `None`.
+    fn compare_slot_by_slot(
+        &self,
+        answer: &Answer,
+        answer_late_by: impl Fn(f64) -> Answer,
+    ) -> Option<Findings> {
+        if !self.command.line.starts_with("docker service ps") {
+            return None;
+        }
+        let lists = LATE_S.map(|late_s| self.normalize(&answer_late_by(late_s).stdout));
+        if !has_each_slot(&self.normalize(self.stdout), &lists) {
+            return None;
+        }
+
+        Some(self.compare(&Answer {
+            stdout: self.stdout.to_owned(),
+            ..answer.clone()
+        }))
     }
 
     /// Removes from a text of this command what is up to chance.

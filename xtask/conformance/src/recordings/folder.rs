@@ -192,6 +192,12 @@ fn read_run(
         stable_slots: stable_slots(folder)?,
     };
 
+    add_timeline(&mut recording, directory)?;
+    Ok(recording)
+}
+
+/// Adds the tasks, the changes of services and nodes, and the silences in `timeline.jsonl`.
+fn add_timeline(recording: &mut Recording, directory: &Path) -> anyhow::Result<()> {
     let timeline = fs::read_to_string(directory.join("timeline.jsonl"))?;
     let mut task_indices = BTreeMap::new();
     for (line, number) in timeline.lines().zip(1..) {
@@ -200,9 +206,9 @@ fn read_run(
         }
         let line = serde_json::from_str(line)
             .with_context(|| format!("line {number} of timeline.jsonl"))?;
-        add_line(&mut recording, &mut task_indices, line)?;
+        add_line(recording, &mut task_indices, line)?;
     }
-    Ok(recording)
+    Ok(())
 }
 
 /// The files that the commands of a scenario can read.
@@ -324,9 +330,7 @@ fn add_task_write(
         exit_code: write.exit_code,
     };
 
-    let next_index = recording.tasks.len();
-    let index = *task_indices.entry(task.clone()).or_insert(next_index);
-    if index == next_index {
+    let index = *task_indices.entry(task.clone()).or_insert_with(|| {
         recording.tasks.push(RecordedTask {
             task,
             service: write.service,
@@ -336,20 +340,26 @@ fn add_task_write(
             changes: Vec::new(),
             deleted: None,
         });
-    }
+        recording.tasks.len() - 1
+    });
 
     let changes = &mut recording.tasks[index].changes;
     // Ignore writes that only changed fields which are not recorded.
-    let differs_from_last = changes.last().is_none_or(|last| {
-        let at_time_of_last = TaskChange {
-            t: last.t,
-            v: last.v,
-            ..change.clone()
-        };
-        at_time_of_last != *last
-    });
-    if differs_from_last {
+    if changes
+        .last()
+        .is_none_or(|last| differ_in_content(last, &change))
+    {
         changes.push(change);
     }
     Ok(())
+}
+
+/// Whether two changes differ in more than the time and the version of their writes.
+fn differ_in_content(last: &TaskChange, next: &TaskChange) -> bool {
+    let at_time_of_last = TaskChange {
+        t: last.t,
+        v: last.v,
+        ..next.clone()
+    };
+    at_time_of_last != *last
 }

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use swarmlab_core::context::{Choices, RecordKind};
@@ -358,11 +359,20 @@ fn effect_at(recording: &Recording, step: &Step) -> f64 {
         return at;
     }
 
-    // Any other command takes effect with the first change of a service or a node that it names.
+    first_change_at(recording, line, *exit_code, &window).unwrap_or(*t)
+}
+
+/// The time of the first change within `window` of a service or a node that a command names.
+fn first_change_at(
+    recording: &Recording,
+    line: &str,
+    exit_code: i32,
+    window: &Range<f64>,
+) -> Option<f64> {
     let service_times = recording
         .services
         .iter()
-        .filter(|change| may_have_changed_service(line, *exit_code, change))
+        .filter(|change| may_have_changed_service(line, exit_code, change))
         .map(|change| change.t);
     let node_times = recording
         .node_changes
@@ -373,7 +383,6 @@ fn effect_at(recording: &Recording, step: &Step) -> f64 {
         .chain(node_times)
         .filter(|at| window.contains(at))
         .min_by(f64::total_cmp)
-        .unwrap_or(*t)
 }
 
 /// Whether a command can have made a change of a service, whatever their times.
@@ -479,9 +488,9 @@ impl Reader {
         match delta {
             Delta::Created(task) => {
                 self.add_task(task);
-                self.add_task_change(at, task);
+                self.add_task_write(at, task);
             }
-            Delta::Updated { new, .. } => self.add_task_change(at, new),
+            Delta::Updated { new, .. } => self.add_task_write(at, new),
             Delta::Deleted(task) => {
                 if let Some(&index) = self.indices.get(&task.id) {
                     self.tasks[index].deleted = Some(seconds(at));
@@ -511,7 +520,7 @@ impl Reader {
         Some(index as u64 + 1)
     }
 
-    fn add_task_change(&mut self, at: SimTime, task: &Task) {
+    fn add_task_write(&mut self, at: SimTime, task: &Task) {
         let node = task.node_id.and_then(|id| self.hostnames.get(&id));
         let change = TaskChange {
             t: seconds(at),
@@ -529,7 +538,8 @@ impl Reader {
         }
     }
 
-    /// Appends a change of a service in the form that recordings have.
+    /// Appends a change of a service in the form that recordings have, and notes its name and spec
+    /// version for the tasks that follow.
     fn add_service_change(&mut self, at: SimTime, delta: &Delta<Service>) {
         let (service, action) = match delta {
             Delta::Created(service) => (service, "create"),
@@ -564,7 +574,8 @@ impl Reader {
         });
     }
 
-    /// Appends a change of a node in the form that recordings have.
+    /// Appends a change of a node in the form that recordings have, and notes its hostname for the
+    /// tasks that follow.
     fn add_node_change(&mut self, at: SimTime, delta: &Delta<Node>) {
         let (node, action) = match delta {
             Delta::Created(node) => (node, "create"),
