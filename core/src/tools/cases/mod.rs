@@ -174,6 +174,7 @@ impl PlacementCases {
             cluster: cluster::cluster(&slots.machines),
             services: Vec::new(),
             operations: Vec::new(),
+            // The simplest number, 0, stands for no seed.
             seed: (slots.seed > 0 && !lab_fixes_chance).then_some(slots.seed as u64),
             user_lab: self.user_lab.clone(),
         };
@@ -182,22 +183,9 @@ impl PlacementCases {
         let machines = if self.user_lab.is_some() {
             self.user_machines.clone()
         } else {
-            let mut named = case.machines().into_iter();
-            slots
-                .machines
-                .iter()
-                .map(|slot| if slot.is_some() { named.next() } else { None })
-                .collect()
+            named_machines(&slots.machines, &case)
         };
-        let mut names = (1..=COUNT_MAX).map(|number| format!("svc{number}"));
-        let services: Vec<_> = slots
-            .services
-            .iter()
-            .map(|slot| {
-                let service = slot.as_ref()?;
-                Some(service.fitted(names.next()?, &machines))
-            })
-            .collect();
+        let services = fitted_services(&slots.services, &machines);
         case.services = services.iter().flatten().cloned().collect();
 
         let mut targets = OperationTargets {
@@ -264,6 +252,33 @@ impl PlacementCases {
             operations,
         })
     }
+}
+
+/// Puts the machines of a case, which have names, back into the slots that they were drawn in.
+fn named_machines(
+    slots: &[Option<GeneratedMachine>],
+    case: &PlacementCase,
+) -> Vec<Option<NodeSetup>> {
+    let mut named = case.machines().into_iter();
+    slots
+        .iter()
+        .map(|slot| if slot.is_some() { named.next() } else { None })
+        .collect()
+}
+
+/// Names the drawn services `svc1`, `svc2` and so on, and fits them to the machines.
+fn fitted_services(
+    slots: &[Option<GeneratedService<'_>>],
+    machines: &[Option<NodeSetup>],
+) -> Vec<Option<ServiceBuilder>> {
+    let mut names = (1..=COUNT_MAX).map(|number| format!("svc{number}"));
+    slots
+        .iter()
+        .map(|slot| {
+            let service = slot.as_ref()?;
+            Some(service.fitted(names.next()?, machines))
+        })
+        .collect()
 }
 
 /// Returns for each slot whether it is filled.

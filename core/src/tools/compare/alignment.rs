@@ -241,6 +241,7 @@ impl Alignment {
             }
 
             let is_in_both_runs = match &subject {
+                // The failure of a command that only one run has is no further difference.
                 EventSubject::Failure(line) => !unmatched_lines.contains(line),
                 subject => self.is_shared(subject, scenarios),
             };
@@ -490,24 +491,13 @@ impl SeenObjects {
         record: &Record,
         pieces: Vec<UnmergedEvent>,
     ) -> Vec<(EventSubject, AlignedEvent)> {
-        match &record.what {
-            RecordKind::Output {
-                process,
-                is_error: true,
-                text,
-            } => {
-                if let Some(command) = self.commands.get_mut(process) {
-                    text.clone_into(&mut command.last_error);
-                }
-            }
-            RecordKind::Exit { process, code } => {
-                return match self.commands.remove(process) {
-                    Some(command) if *code != 0 => vec![failure(record.at, command, *code)],
-                    _ => Vec::new(),
-                };
-            }
-            _ => {}
+        if let RecordKind::Exit { process, code } = &record.what {
+            return match self.commands.remove(process) {
+                Some(command) if *code != 0 => vec![failure(record.at, command, *code)],
+                _ => Vec::new(),
+            };
         }
+        self.track_error_output(record);
 
         let mut events = Vec::new();
         for piece in pieces {
@@ -533,8 +523,21 @@ impl SeenObjects {
         events
     }
 
+    /// Keeps what a running command has last written to standard error, in case it fails.
+    fn track_error_output(&mut self, record: &Record) {
+        if let RecordKind::Output {
+            process,
+            is_error: true,
+            text,
+        } = &record.what
+            && let Some(command) = self.commands.get_mut(process)
+        {
+            text.clone_into(&mut command.last_error);
+        }
+    }
+
     /// Returns the task, node or other object that an event is about, and records that this run has
-    /// it. Returns `None` if the event is not compared.
+    /// it. Returns `None` if the event is not compared. Only [`Self::track_task`] changes `event`.
     fn track_subject(&mut self, record: &Record, event: &mut AlignedEvent) -> Option<EventSubject> {
         Some(match &record.what {
             RecordKind::Command { process, .. } => {

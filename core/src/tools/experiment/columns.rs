@@ -308,6 +308,7 @@ pub(super) fn of_variations(
 
     // `--set` may name a node that only the variants have.
     let unchanged = parse(&[]).ok().map(|it| it.with_options(options));
+    // Any valid scenario shows which variants and clients the file has.
     let reference = unchanged.clone().or_else(|| parse(&combinations[0]).ok());
     let grid = VariationGrid {
         input,
@@ -473,13 +474,7 @@ fn end_together(
     unchanged: &ParsedScenario,
     variations: &[Variation],
 ) {
-    let edited_names = unchanged
-        .variants
-        .iter()
-        .flat_map(|it| &it.edits)
-        .map(|it| &it.setting.name);
-    let mut names = variations.iter().map(|it| &it.name).chain(edited_names);
-    if names.any(|name| last_segment(name) == "until") {
+    if varies_until(unchanged, variations) {
         return;
     }
 
@@ -488,6 +483,7 @@ fn end_together(
         column.scenario.until = until;
     }
 
+    // Each client of the file also stops at the same time in all variants.
     for index in 0..unchanged.traffic.len() {
         let until = columns
             .iter()
@@ -499,6 +495,17 @@ fn end_together(
             }
         }
     }
+}
+
+/// Whether `--vary` or a variant of the file sets an `until`.
+fn varies_until(unchanged: &ParsedScenario, variations: &[Variation]) -> bool {
+    let edited_names = unchanged
+        .variants
+        .iter()
+        .flat_map(|it| &it.edits)
+        .map(|it| &it.setting.name);
+    let mut names = variations.iter().map(|it| &it.name).chain(edited_names);
+    names.any(|name| last_segment(name) == "until")
 }
 
 /// Returns the name of the first `--vary` parameter that a variant in the scenario file would

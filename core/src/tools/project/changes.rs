@@ -82,16 +82,7 @@ impl StackReview<'_> {
         scenario: &ParsedScenario,
         options: &RunOptions,
     ) {
-        let maintenance_options = MaintenanceOptions {
-            reboot_ns: maintenance.reboot_ns,
-            order: match maintenance.order_by {
-                maintenance::OrderBy::Given => {
-                    Order::Given(maintenance.nodes.iter().map(|it| it.node.clone()).collect())
-                }
-                _ => Order::Best,
-            },
-        };
-
+        let maintenance_options = options_to_repeat(maintenance);
         let mut maintain_with = |change: &RemedyChange| {
             let changed = self.changed(scenario, change)?;
             let rehearsal = Rehearsal::prepare(&changed, options, &maintenance_options).ok()?;
@@ -169,15 +160,8 @@ impl StackReview<'_> {
         );
 
         for (finding_id, change) in remedies {
-            let Some((_, count)) = growing_changes.iter().find(|(it, _)| *it == change) else {
-                continue;
-            };
-            for review in sizing.verdict.reviews(&|it| it.id == finding_id) {
-                if let Some(advice) = &mut review.change {
-                    advice
-                        .costs
-                        .push(format!("the cluster then needs {count} workers"));
-                }
+            if let Some((_, count)) = growing_changes.iter().find(|(it, _)| *it == change) {
+                add_cost_of_workers(&mut sizing.verdict, &finding_id, *count);
             }
         }
 
@@ -216,7 +200,7 @@ impl StackReview<'_> {
 
     /// Tests remedies for a command other than `check`. `rerun` repeats the command with a change,
     /// and returns the verdict and the cluster. Returns the IDs of the findings that have a remedy,
-    /// each with its change.
+    /// each with its change, and notes the accepted and the rejected changes in `verdict`.
     pub(super) fn test_remedies(
         &self,
         verdict: &mut Verdict,
@@ -252,5 +236,30 @@ impl StackReview<'_> {
             }
         }
         remedies
+    }
+}
+
+/// Returns the options that repeat a maintenance. Unless the user gave the order, the best one is
+/// searched again, because a change may favour another.
+fn options_to_repeat(maintenance: &Maintenance) -> MaintenanceOptions {
+    MaintenanceOptions {
+        reboot_ns: maintenance.reboot_ns,
+        order: match maintenance.order_by {
+            maintenance::OrderBy::Given => {
+                Order::Given(maintenance.nodes.iter().map(|it| it.node.clone()).collect())
+            }
+            _ => Order::Best,
+        },
+    }
+}
+
+/// Adds to the remedy of a finding that the cluster needs `count` workers with it.
+fn add_cost_of_workers(verdict: &mut Verdict, finding_id: &str, count: usize) {
+    for review in verdict.reviews(&|it| it.id == finding_id) {
+        if let Some(advice) = &mut review.change {
+            advice
+                .costs
+                .push(format!("the cluster then needs {count} workers"));
+        }
     }
 }

@@ -121,11 +121,7 @@ impl<'f> AnswerWriter<'_, 'f> {
 
         let mut statements = self.statements(variants, &grid, runs.len());
         let mut sentences = self.opening(variants, runs);
-        // A baseline in which nothing happens is only there for comparison with the other variants.
-        let is_idle = !is_bad
-            && sentences.is_empty()
-            && runs.iter().all(|it| it.is_baseline && !it.is_eventful())
-            && self.first_runs.iter().any(|it| it.has_events);
+        let is_idle = !is_bad && sentences.is_empty() && self.is_uneventful_baseline(runs);
 
         let mut has_outcome = false;
         if is_idle {
@@ -158,6 +154,13 @@ impl<'f> AnswerWriter<'_, 'f> {
             is_idle,
             statements,
         }
+    }
+
+    /// Whether `runs` are of a baseline in which nothing happens, and which is only there for
+    /// comparison with variants that have events.
+    fn is_uneventful_baseline(&self, runs: &[&VariantOutcome]) -> bool {
+        runs.iter().all(|it| it.is_baseline && !it.is_eventful())
+            && self.first_runs.iter().any(|it| it.has_events)
     }
 
     /// Puts first the statement that the answer begins with. Returns whether there is one.

@@ -64,18 +64,7 @@ impl VariantGroups {
             }
 
             let other_drop = other_drop(row, &grid[row], &group);
-            let similar = groups
-                .iter_mut()
-                .find(|earlier| can_share_sentence(earlier, &group, run_count));
-            match similar {
-                Some(earlier) => {
-                    earlier.facts.extend(group.facts);
-                    for run in &mut earlier.runs {
-                        run.rows.push(row);
-                    }
-                }
-                None => groups.push(group),
-            }
+            merge_or_push(&mut groups, group, row, run_count);
             groups.extend(other_drop);
         }
         groups
@@ -95,6 +84,28 @@ impl VariantGroups {
         let mut unstated: Vec<usize> = required.difference(stated).copied().collect();
         unstated.order_by_key(|&row| topic(row));
         unstated
+    }
+}
+
+/// Merges the `group` of a row into the first of `groups` whose sentence it can share, or else
+/// appends it.
+fn merge_or_push<'f>(
+    groups: &mut Vec<FactGroup<'f>>,
+    group: FactGroup<'f>,
+    row: usize,
+    run_count: usize,
+) {
+    let similar = groups
+        .iter_mut()
+        .find(|earlier| can_share_sentence(earlier, &group, run_count));
+    match similar {
+        Some(earlier) => {
+            earlier.facts.extend(group.facts);
+            for run in &mut earlier.runs {
+                run.rows.push(row);
+            }
+        }
+        None => groups.push(group),
     }
 }
 
@@ -138,6 +149,7 @@ fn tabled_rows(
 fn group_variants(rows: &[RowFacts<'_>], count: usize) -> (Vec<Vec<usize>>, Vec<usize>) {
     let mut groups = vec![(0..count).collect::<Vec<_>>()];
     let mut deciding = Vec::new();
+    // The first row that splits a group gets stated, so prefer the rows that the table shows.
     let mut shown_first: Vec<usize> = (0..rows.len()).collect();
     shown_first.order_by_key(|&it| !rows[it].is_shown);
 

@@ -74,18 +74,9 @@ impl ShownAnswer {
         runs: &[CountedRun<'_>],
         first_runs: &[VariantOutcome],
     ) -> Self {
-        let variants = || answer.variants.iter().map(|&index| &first_runs[index]);
-        let counted = runs.iter().map(|run| run.outcome);
-        let rating = if answer.is_lasting || variants().any(|it| !it.failed.is_empty()) {
-            Rating::Bad
-        } else if answer.is_bad || variants().chain(counted).any(is_doubtful) {
-            Rating::Warning
-        } else {
-            Rating::Good
-        };
-
         let mut shown = shown_runs(answer, rows, runs);
-        for run in variants().filter_map(with_placement_causes) {
+        let variants = answer.variants.iter().map(|&index| &first_runs[index]);
+        for run in variants.filter_map(with_placement_causes) {
             match shown.iter_mut().find(|it| it.name == run.name) {
                 Some(same_run) => same_run.causes.extend(run.causes),
                 None => shown.push(run),
@@ -94,11 +85,29 @@ impl ShownAnswer {
 
         Self {
             variants: answer.variants.clone(),
-            rating,
+            rating: rate_answer(answer, runs, first_runs),
             sentences: answer.sentences.clone(),
             is_idle: answer.is_idle,
             runs: shown,
         }
+    }
+}
+
+/// Rates an answer as bad if its harm lasts or a variant fails, and as a warning if it has any
+/// other harm or a doubtful run.
+fn rate_answer(
+    answer: &GroupAnswer<'_>,
+    runs: &[CountedRun<'_>],
+    first_runs: &[VariantOutcome],
+) -> Rating {
+    let variants = || answer.variants.iter().map(|&index| &first_runs[index]);
+    let counted = runs.iter().map(|run| run.outcome);
+    if answer.is_lasting || variants().any(|it| !it.failed.is_empty()) {
+        Rating::Bad
+    } else if answer.is_bad || variants().chain(counted).any(is_doubtful) {
+        Rating::Warning
+    } else {
+        Rating::Good
     }
 }
 

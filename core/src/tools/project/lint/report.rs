@@ -139,9 +139,9 @@ impl LintReport {
         })
     }
 
-    /// Returns an item for each error and finding, those that fail first. Many warnings of one kind
-    /// share an item, and advice that an earlier item has is not repeated.
-    pub fn items(&self) -> Vec<ListItem> {
+    /// Returns the listed findings with their items, those that fail first. Of many warnings on one
+    /// topic only the first is returned, and its item has the places of the others.
+    fn folded_findings(&self) -> Vec<(&RatedFinding, ListItem)> {
         let mut findings: Vec<&RatedFinding> = self.listed_findings().collect();
         findings.order_by_key(|it| !it.fails);
 
@@ -150,9 +150,8 @@ impl LintReport {
             warnings.entry(topic(finding)).or_default().push(finding);
         }
 
-        let mut items = self.verdict.error_items();
+        let mut folded = Vec::new();
         let mut folded_topics = FlatSet::new();
-        let mut given_advice = FlatSet::new();
         for finding in findings {
             let mut item = item(finding);
             if !finding.fails
@@ -164,7 +163,17 @@ impl LintReport {
                 }
                 item.details.push(further_places(&alike[1..]));
             }
+            folded.push((finding, item));
+        }
+        folded
+    }
 
+    /// Returns an item for each error and finding, those that fail first. Many warnings of one kind
+    /// share an item, and advice that an earlier item has is not repeated.
+    pub fn items(&self) -> Vec<ListItem> {
+        let mut items = self.verdict.error_items();
+        let mut given_advice = FlatSet::new();
+        for (finding, mut item) in self.folded_findings() {
             // Each file repeats the advice for its mistakes.
             let file = if finding.fails {
                 finding.place.as_ref().map(|it| &it.file)
@@ -282,19 +291,25 @@ impl LintReport {
             let _ = write!(text, " You ignore {}.", counted(ignored, "finding"));
         }
 
-        match self.tested_fixes().count() {
-            0 if failing > 0 => text + " `swarmlab diagnostic KIND` explains a finding.",
-            0 => text,
-            1 if failing == 1 => {
-                text + " `--diff` prints the fix, which was tested in a simulated swarm."
-            }
-            fixed if fixed == failing => {
-                text + " `--diff` prints the fixes, which were tested in a simulated swarm."
-            }
-            fixed => {
-                text + &format!(" `--diff` fixes {fixed} of them, as tested in a simulated swarm.")
-            }
+        if let Some(hint) = self.hint_on_next_step(failing) {
+            let _ = write!(text, " {hint}");
         }
+        text
+    }
+
+    /// Points to `--diff` if there are tested fixes, or else to the explanations if anything fails.
+    fn hint_on_next_step(&self, failing_count: usize) -> Option<String> {
+        Some(match self.tested_fixes().count() {
+            0 if failing_count == 0 => return None,
+            0 => "`swarmlab diagnostic KIND` explains a finding.".to_owned(),
+            1 if failing_count == 1 => {
+                "`--diff` prints the fix, which was tested in a simulated swarm.".to_owned()
+            }
+            fixed if fixed == failing_count => {
+                "`--diff` prints the fixes, which were tested in a simulated swarm.".to_owned()
+            }
+            fixed => format!("`--diff` fixes {fixed} of them, as tested in a simulated swarm."),
+        })
     }
 
     /// Returns what a patch of the fixed files does, and what it leaves to the user.
