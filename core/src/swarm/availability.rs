@@ -158,6 +158,7 @@ impl Swarm {
             .is_some_and(|it| !it.ports.is_empty());
         // A background task, such as the consumer of a queue, is available without listening.
         let is_server = is_published || serving.is_some_and(|it| *it != Serving::default());
+        // `SimTime::MAX` means never. How clients reach the task adjusts these times below.
         let mut outlook = TaskOutlook {
             container,
             admitted_at: container.serves_from().unwrap_or(SimTime::MAX),

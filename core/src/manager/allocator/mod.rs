@@ -198,11 +198,7 @@ impl Allocator {
             self.waiting.remove(task);
             if self.holders.remove(&task.id) {
                 self.free_attachments(&task.networks);
-                if let Some(node) = task.node_id
-                    && self.is_on_user_network(task)
-                {
-                    self.work.push(Work::Node(node));
-                }
+                self.queue_node_of(task);
             }
             return;
         }
@@ -216,8 +212,15 @@ impl Allocator {
         let has_new_node_or_networks = delta.before().is_none_or(|before| {
             before.node_id != task.node_id || before.networks.len() != task.networks.len()
         });
-        if has_new_node_or_networks
-            && let Some(node) = task.node_id
+        if has_new_node_or_networks {
+            self.queue_node_of(task);
+        }
+    }
+
+    /// Lets the next commit check the load balancer addresses of a task's node, if they can depend
+    /// on the task.
+    fn queue_node_of(&mut self, task: &Task) {
+        if let Some(node) = task.node_id
             && self.is_on_user_network(task)
         {
             self.work.push(Work::Node(node));
@@ -334,9 +337,8 @@ impl Allocator {
         let mut attachments = node.attachments.clone();
         attachments.retain(|attachment| {
             let stays = missing.remove(&attachment.network.id);
-            if !stays && let Some(address) = attachment.address {
-                self.addresses.free(attachment.network.id, address);
-                self.is_freed = true;
+            if !stays {
+                self.free_attachments(std::slice::from_ref(attachment));
             }
             stays
         });
@@ -386,7 +388,7 @@ impl Allocator {
         networks
     }
 
-    /// Allocates waiting tasks.
+    /// Allocates the waiting tasks whose obstacle may be gone, and blocks those that fail.
     fn allocate_tasks(&mut self, context: &mut Context) {
         if self.waiting.is_empty() || !std::mem::take(&mut self.is_ready) {
             return;
@@ -418,6 +420,7 @@ impl Allocator {
         }
         batch.commit();
 
+        // Account for the blocked tasks after the last one that was tried.
         skipped.catch_up(&mut self.addresses, None);
         waiting.block(failed);
         self.waiting = waiting;

@@ -135,7 +135,7 @@ impl GlobalOrchestrator {
         }
     }
 
-    /// Reconciles the tasks of one service on all nodes.
+    /// Reconciles the tasks of one service on all nodes, and hands those that stay to the updater.
     fn reconcile_service(&mut self, context: &mut Context, service: &Arc<Service>) {
         let constraints = parse_constraints(&service.spec.task.placement.constraints);
         let now = context.now;

@@ -63,6 +63,31 @@ impl DelayedStart {
     }
 }
 
+/// What a replacement has to wait for before it may run.
+struct ReplacementWait {
+    /// The restart delay, which does not apply to a task that leaves a drained node.
+    delay_ns: u64,
+    /// The replaced task, unless it has stopped, or its node is down and cannot report that.
+    old_task: Option<TaskId>,
+}
+
+impl ReplacementWait {
+    fn new(store: &Store, old_task: &Task) -> Self {
+        let node = old_task.node_id.and_then(|id| store.node(id));
+        let is_drained = node.is_some_and(|node| node.spec.availability == Availability::Drain);
+        let is_down = node.is_some_and(|node| node.status.state == NodeState::Down);
+        let has_stopped = old_task.status.state > TaskState::Running;
+        Self {
+            delay_ns: if is_drained {
+                0
+            } else {
+                restart_policy(old_task).delay_ns
+            },
+            old_task: (!is_down && !has_stopped).then_some(old_task.id),
+        }
+    }
+}
+
 /// The restart history of a slot.
 #[derive(Clone, Debug, Default)]
 struct RestartHistory {
@@ -106,20 +131,10 @@ impl RestartSupervisor {
         let mut replacement = new_task(&cluster, service, task.slot, node, now);
         replacement.desired_state = TaskState::Ready;
 
-        let old_node = task.node_id.and_then(|node| tx.store().node(node));
-        let is_drained = old_node.is_some_and(|node| node.spec.availability == Availability::Drain);
-        let is_down = old_node.is_some_and(|node| node.status.state == NodeState::Down);
-        let delay_ns = if is_drained {
-            0
-        } else {
-            restart_policy(task).delay_ns
-        };
-        let has_stopped = task.status.state > TaskState::Running;
-        let waits_for = (!is_down && !has_stopped).then_some(task.id);
-
+        let wait = ReplacementWait::new(tx.store(), task);
         self.record(service, &replacement, now);
         let replacement = tx.create_task(replacement);
-        self.delay_start(queue, now, replacement, delay_ns, waits_for);
+        self.delay_start(queue, now, replacement, wait.delay_ns, wait.old_task);
     }
 
     /// Replaces several tasks in one batch. Skips tasks that should no longer run and those for
@@ -421,20 +436,7 @@ impl RestartSupervisor {
         let Some(history) = self.history_of(task, service) else {
             return true;
         };
-
-        if policy.window_ns == 0 {
-            return history.total_restarts < policy.max_attempts;
-        }
-
-        let ended_at = task.status_time();
-        let recent_count = history
-            .instants
-            .iter()
-            .filter(|&&instant| {
-                !is_before_window(instant, policy.window_ns, ended_at) && instant < ended_at
-            })
-            .count();
-        (recent_count as u64) < policy.max_attempts
+        history.count_within(policy.window_ns, task.status_time()) < policy.max_attempts
     }
 
     /// Records a restart, if the policy has a limit.
@@ -530,6 +532,18 @@ impl HasStateFacts for RestartSupervisor {
 }
 
 impl RestartHistory {
+    /// Counts the restarts in the window that ends at `end`. A window of 0 has no limits.
+    fn count_within(&self, window_ns: u64, end: SimTime) -> u64 {
+        if window_ns == 0 {
+            return self.total_restarts;
+        }
+        let recent = self
+            .instants
+            .iter()
+            .filter(|&&instant| !is_before_window(instant, window_ns, end) && instant < end);
+        recent.count() as u64
+    }
+
     /// Adds the restarts of a slot that can still count against its limit.
     fn add_facts(&self, facts: &mut StateFacts<'_>, service: &Service, slot: SlotKey) {
         let Self {

@@ -44,27 +44,30 @@ pub(crate) fn resolve(
         return Ok(content.clone());
     }
 
-    let is_misspelled =
-        uses_well_known(&context.settings) && misspelling(&context.settings, reference).is_some();
+    check_exists(context, reference)?;
+    Ok(initial_content(reference))
+}
+
+/// Checks that the registry has an image which was not pushed during the run.
+fn check_exists(context: &Context, reference: &str) -> Result<(), PullError> {
+    let settings = &context.settings;
+    let is_misspelled = uses_well_known(settings) && misspelling(settings, reference).is_some();
     if is_misspelled || context.images.is_unpushed(&local_name(reference)) {
         return Err(PullError::Denied);
     }
-    if super::inventory::is_unknown_image(context, reference) {
-        return Err(if has_repository(context, reference) {
-            PullError::UnknownManifest
-        } else {
-            PullError::Denied
-        });
-    }
 
-    if !is_missing(&context.settings, reference) {
-        return Ok(initial_content(reference));
-    }
-    Err(if image.is_some_and(|it| it.missing) {
-        PullError::Denied
+    let lacks_only_tag = if super::inventory::is_unknown_image(context, reference) {
+        has_repository(context, reference)
+    } else if is_missing(settings, reference) {
+        declared_image(settings, reference).is_none_or(|it| !it.missing)
     } else {
-        PullError::UnknownManifest
-    })
+        return Ok(());
+    };
+    if lacks_only_tag {
+        Err(PullError::UnknownManifest)
+    } else {
+        Err(PullError::Denied)
+    }
 }
 
 /// Whether an image is well known, or the scenario declares it with any tag.
@@ -108,6 +111,7 @@ pub(crate) fn pull(
     let local = LocalImage::pulled(&local_name(reference), content.clone(), image);
     let store = context.images.of_mut(host, now);
 
+    // Only the build from before the run is preloaded, not one that was pushed later.
     let is_preloaded = content.created_at == SimTime::ZERO && image.is_some_and(|it| it.preloaded);
     let is_present = store.with_digest(&content.digest).is_some() || is_preloaded;
     let download_size = if is_present {

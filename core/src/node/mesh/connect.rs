@@ -64,6 +64,8 @@ pub enum ConnectResult {
 
 impl DataPlane<'_> {
     /// Resolves a name or address to addresses with their owners; empty if the name is unknown.
+    /// Literal addresses come first, then the names in a container's networks, its own hostname,
+    /// and the hostnames of machines.
     pub fn find(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
         let local_owner = asker
             .container
@@ -92,9 +94,9 @@ impl DataPlane<'_> {
 
         // A task without an overlay network has an address in the default bridge, which is not
         // modelled.
-        let context = self.cluster.context;
-        if let Some(task) = asker.container.and_then(|id| self.cluster.task(id))
-            && hostname_of(&spec_on_node(context, task), context.settings.seed, task.id) == host
+        if asker
+            .container
+            .is_some_and(|task| has_hostname(self.cluster, task, host))
         {
             return vec![(Ipv4Addr::LOCALHOST, local_owner)];
         }
@@ -211,13 +213,7 @@ impl DataPlane<'_> {
         port: u32,
         last_backend: &mut Option<TaskId>,
     ) -> ConnectResult {
-        let hops = &mut self.mesh.contacts.hops;
-        hops.balancer = Some((node, side));
-        hops.backends = balancer
-            .tasks(candidates)
-            .rev()
-            .map(|(task, is_open)| TableEntry { task, is_open })
-            .collect();
+        self.note_balancer_hop(node, side, candidates, balancer);
 
         let Some(table_index) = self.mesh.program(node, side, candidates, balancer) else {
             // Without backends, the virtual IP does not exist on the node.
@@ -235,6 +231,23 @@ impl DataPlane<'_> {
             ConnectResult::Unreachable => ConnectResult::TimedOut,
             answer => answer,
         }
+    }
+
+    /// Notes in the hops of the current connection which node balances it, and among which tasks.
+    fn note_balancer_hop(
+        &mut self,
+        node: NodeId,
+        side: Side,
+        candidates: &[BackendCandidate],
+        balancer: &Balancer,
+    ) {
+        let hops = &mut self.mesh.contacts.hops;
+        hops.balancer = Some((node, side));
+        hops.backends = balancer
+            .tasks(candidates)
+            .rev()
+            .map(|(task, is_open)| TableEntry { task, is_open })
+            .collect();
     }
 
     /// The round-trip time of a ping, if it is answered.
@@ -296,6 +309,13 @@ impl MeshView<'_> {
     pub(crate) fn accepts(self, task: TaskId, port: u32) -> bool {
         received(self, task, port) == ConnectResult::Served(task)
     }
+}
+
+fn has_hostname(cluster: MeshView<'_>, task: TaskId, name: &str) -> bool {
+    let context = cluster.context;
+    cluster.task(task).is_some_and(|task| {
+        hostname_of(&spec_on_node(context, task), context.settings.seed, task.id) == name
+    })
 }
 
 /// The owner of an address, as seen by a client.

@@ -123,6 +123,7 @@ fn look_up_in_service(
         let Some(attachment) = attachments.iter().find(|it| it.network.id == network) else {
             continue;
         };
+        // A task that takes no new connections keeps only the virtual IP resolvable.
         let task_address = if backend.is_open {
             attachment.address
         } else {
@@ -187,17 +188,11 @@ pub(crate) fn find_service(
         // Tasks differ only across an update, so the newest and the oldest stand for all.
         let mut rows = endpoints.rows.values();
         for row in [rows.next_back(), rows.next()].into_iter().flatten() {
-            let attachment = row.task.networks.iter().find(|attachment| {
-                has_names(&attachment.network)
-                    && networks.is_none_or(|ids| ids.contains(&attachment.network.id))
-                    && is_known_as(attachment, &endpoints.name, name)
-            });
-            let Some(network) = attachment.map(|it| it.network.id) else {
+            let Some(network) =
+                network_with_name(context, &row.task, &endpoints.name, name, networks)
+            else {
                 continue;
             };
-            if context.store.network(network).is_none() {
-                continue;
-            }
 
             let mut vips = row.task.endpoint.iter().flat_map(|it| &it.virtual_ips);
             let has_vip = vips.any(|vip| vip.network == network);
@@ -209,6 +204,24 @@ pub(crate) fn find_service(
         }
     }
     None
+}
+
+/// Returns the first network of a task in which `name` stands for its service, unless that network
+/// has been removed. If `networks` are given, only they count.
+fn network_with_name(
+    context: &Context,
+    task: &Task,
+    service_name: &str,
+    name: &str,
+    networks: Option<&[NetworkId]>,
+) -> Option<NetworkId> {
+    let attachment = task.networks.iter().find(|attachment| {
+        has_names(&attachment.network)
+            && networks.is_none_or(|ids| ids.contains(&attachment.network.id))
+            && is_known_as(attachment, service_name, name)
+    })?;
+    let id = attachment.network.id;
+    context.store.network(id).is_some().then_some(id)
 }
 
 /// Whether `name`, with or without `.NETWORK`, is the name of a service or its alias in a network.

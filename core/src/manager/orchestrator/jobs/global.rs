@@ -14,7 +14,7 @@ use crate::manager::orchestrator::task::{
 };
 use crate::state::context::Context;
 use crate::state::model::{Availability, NodeState, Service, Task, TaskState};
-use crate::state::store::Transaction;
+use crate::state::store::{Store, Transaction};
 
 /// The nodes that satisfy the constraints of a service.
 struct Nodes {
@@ -61,39 +61,14 @@ pub(super) fn reconcile_with(
     stale_count: u32,
 ) {
     let nodes = matching_nodes(context, service);
-    let iteration = iteration(service);
-
-    let mut task_of_node: FlatMap<NodeId, (TaskId, TaskState)> = FlatMap::new();
-    let mut failed = Vec::new();
-    let mut outdated = Vec::new();
-    for task in context.store.tasks_of_global_job(service.id, iteration) {
-        match task.job_iteration {
-            Some(task_iteration) if task_iteration != iteration => outdated.push(task.id),
-            Some(_) if task.is_wanted() => {
-                if task.status.state > TaskState::Complete {
-                    failed.push(task.id);
-                }
-                if let Some(node) = task.node_id {
-                    task_of_node.insert(node, (task.id, task.status.state));
-                }
-            }
-            _ => {}
-        }
-    }
+    let tasks = GlobalJobTasks::collect(&context.store, service);
+    let on_invalid_nodes = tasks.unfinished_on(&nodes.invalid);
 
     let mut nodes_without_task = nodes.candidates;
-    nodes_without_task.retain(|node| !task_of_node.contains_key(node));
+    nodes_without_task.retain(|node| !tasks.by_node.contains_key(node));
     if !nodes_without_task.is_empty() {
         nodes_without_task = nodes_without_task.repeat(copy_count(context, service, stale_count));
     }
-
-    let on_invalid_nodes: Vec<TaskId> = nodes
-        .invalid
-        .iter()
-        .filter_map(|node| task_of_node.get(node))
-        .filter(|&&(_, state)| state <= TaskState::Running)
-        .map(|&(task, _)| task)
-        .collect();
 
     let now = context.now;
     let cluster = Arc::clone(context.store.cluster());
@@ -103,10 +78,64 @@ pub(super) fn reconcile_with(
         task.desired_state = TaskState::Complete;
         batch.update(|tx| tx.create_task(task));
     }
-    restart_tasks(&mut batch, &mut context.queue, restart, service, &failed);
-    raise_desired_state(&mut batch, &outdated, TaskState::Remove);
+    restart_tasks(
+        &mut batch,
+        &mut context.queue,
+        restart,
+        service,
+        &tasks.failed,
+    );
+    raise_desired_state(&mut batch, &tasks.outdated, TaskState::Remove);
     raise_desired_state(&mut batch, &on_invalid_nodes, TaskState::Shutdown);
     batch.commit();
+}
+
+/// The tasks of a global job, by what they need.
+struct GlobalJobTasks {
+    /// The wanted task of the current iteration on each node.
+    by_node: FlatMap<NodeId, (TaskId, TaskState)>,
+    /// Wanted tasks that have to be replaced.
+    failed: Vec<TaskId>,
+    /// Tasks of earlier iterations that have to be removed.
+    outdated: Vec<TaskId>,
+}
+
+impl GlobalJobTasks {
+    fn collect(store: &Store, service: &Service) -> Self {
+        let iteration = iteration(service);
+        let mut by_node = FlatMap::new();
+        let mut failed = Vec::new();
+        let mut outdated = Vec::new();
+
+        for task in store.tasks_of_global_job(service.id, iteration) {
+            match task.job_iteration {
+                Some(task_iteration) if task_iteration != iteration => outdated.push(task.id),
+                Some(_) if task.is_wanted() => {
+                    if task.status.state > TaskState::Complete {
+                        failed.push(task.id);
+                    }
+                    if let Some(node) = task.node_id {
+                        by_node.insert(node, (task.id, task.status.state));
+                    }
+                }
+                _ => {}
+            }
+        }
+        Self {
+            by_node,
+            failed,
+            outdated,
+        }
+    }
+
+    fn unfinished_on(&self, nodes: &[NodeId]) -> Vec<TaskId> {
+        nodes
+            .iter()
+            .filter_map(|node| self.by_node.get(node))
+            .filter(|&&(_, state)| state <= TaskState::Running)
+            .map(|&(task, _)| task)
+            .collect()
+    }
 }
 
 /// Shuts down a task on a DOWN or drained node when a leader starts. This includes completed tasks,

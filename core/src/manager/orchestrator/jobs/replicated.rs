@@ -66,16 +66,7 @@ pub(super) fn reconcile_with(
         None => (0, 0),
     };
     let open = OpenJobTasks::collect(&context.store, service);
-
-    // As upstream, the subtractions wrap around, and an excessive result reveals the underflow.
-    let concurrency_left = max_concurrent.wrapping_sub(open.active_count);
-    let completions_left = total_completions
-        .wrapping_sub(done_count)
-        .wrapping_sub(open.active_count);
-    let new_count = concurrency_left.min(completions_left);
-    if new_count > total_completions {
-        return Err(Underflow(new_count));
-    }
+    let new_count = open.missing_count(max_concurrent, total_completions, done_count)?;
 
     let is_free =
         |slot: &u64| !open.active_slots.contains(slot) && !done.is_some_and(|done| done.has(*slot));
@@ -141,5 +132,24 @@ impl OpenJobTasks {
             }
         }
         open
+    }
+
+    /// Returns how many tasks the job has to create now.
+    fn missing_count(
+        &self,
+        max_concurrent: u64,
+        total_completions: u64,
+        done_count: u64,
+    ) -> Result<u64, Underflow> {
+        // As upstream, the subtractions wrap around, and an excessive result reveals the underflow.
+        let concurrency_left = max_concurrent.wrapping_sub(self.active_count);
+        let completions_left = total_completions
+            .wrapping_sub(done_count)
+            .wrapping_sub(self.active_count);
+        let count = concurrency_left.min(completions_left);
+        if count > total_completions {
+            return Err(Underflow(count));
+        }
+        Ok(count)
     }
 }
