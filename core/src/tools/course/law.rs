@@ -60,13 +60,23 @@ pub(super) fn wrong_verdicts(
         grader.is_solved(&work) != answer.kind.is_right()
     });
 
+    report_misjudged(exercise, lesson, &misjudged)
+}
+
+/// Reports the `misjudged` answers that are not exempt, and the exemptions that none needs.
+fn report_misjudged(
+    exercise: &Exercise,
+    lesson: &Lesson,
+    misjudged: &[GeneratedAnswer],
+) -> LessonReport {
     let exempt = &exercise.scenario.teaching.exempt;
     let mut report = LessonReport::default();
-    for answer in &misjudged {
+    for answer in misjudged {
         if exempt.contains_key(answer.kind.key()) {
             continue;
         }
         let text = answer.describe_wrong_verdict(lesson);
+        // Only a closed lesson promises to reject these answers.
         if answer.kind.needs_closed_world() && !exercise.scenario.is_closed() {
             report.notes.push(text);
         } else {
@@ -302,6 +312,29 @@ fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) 
     (console, changing)
 }
 
+/// Types a solution, and returns the indices of the lines that change something, or during which a
+/// step of the lesson happens.
+fn changes_and_waits(
+    exercise: &Exercise,
+    start: &Console,
+    solution: &[String],
+    change_indexes: &[usize],
+) -> Vec<usize> {
+    let steps = &exercise.scenario.steps;
+    let mut console = start.clone();
+    let mut indexes = Vec::new();
+    for (index, line) in solution.iter().enumerate() {
+        let from = console.simulation().moment().time;
+        console.type_line(line);
+        let to = console.simulation().moment().time;
+        let passes_step = steps.iter().any(|it| from < it.at && it.at <= to);
+        if change_indexes.contains(&index) || passes_step {
+            indexes.push(index);
+        }
+    }
+    indexes
+}
+
 /// Returns copies of the solution with two lines swapped, where the lesson is about their order.
 /// That is so for a change and a wait for one of the lesson's own steps, and for any two changes if
 /// a goal has to be reached on the way. `change_indexes` has the lines that change something.
@@ -313,19 +346,7 @@ fn in_other_order(
 ) -> Vec<Vec<String>> {
     let scenario = &exercise.scenario;
     let is_change = |index: usize| change_indexes.contains(&index);
-
-    // Find the lines that change something, or during which a step of the lesson happens.
-    let mut console = start.clone();
-    let mut relevant = Vec::new();
-    for (index, line) in solution.iter().enumerate() {
-        let from = console.simulation().moment().time;
-        console.type_line(line);
-        let to = console.simulation().moment().time;
-        let passes_step = scenario.steps.iter().any(|it| from < it.at && it.at <= to);
-        if is_change(index) || passes_step {
-            relevant.push(index);
-        }
-    }
+    let relevant = changes_and_waits(exercise, start, solution, change_indexes);
 
     let has_stages = scenario
         .expectations

@@ -363,6 +363,7 @@ fn leave_out_syntax(block: &mut DraftBlock, next: Option<&DraftBlock>) -> Vec<Sh
             entry: &entry,
             prose: &block.prose,
         };
+        // A block's prose does not count as introducing an example within that block.
         let following = entries
             .peek()
             .map(|entry| IntroducedCommand { entry, prose: "" })
@@ -434,16 +435,13 @@ fn follow_logins(blocks: &mut [DraftBlock]) {
     let mut login = None;
     let inferred = blocks.iter_mut().filter(|it| !it.marks.block.is_exact);
     for entry in inferred.flat_map(|it| &mut it.entries) {
-        // The other tools take the machine as their third word, as in `vagrant ssh NAME`.
-        if entry.call.logs_in() && entry.call.remote.is_none() && entry.call.words.len() == 3 {
-            entry.rewrite(format!("ssh {}", entry.call.word(2)));
-        }
-
+        rewrite_login_as_ssh(entry);
         let call = &entry.call;
         if is_docker_in_docker && let Some((container, command)) = nested_command(entry) {
             entry.login = Some(container);
             entry.rewrite(command);
         } else if call.word(0) == "exit" || (call.has_word("ssh") && call.changes_machine()) {
+            // `exit` names no remote machine, so it clears the login.
             login.clone_from(&call.remote);
         } else if call.creates_swarm() || call.is_swarm("join") {
             // A login counts for one such command, and yields to a hostname in the prompt.
@@ -454,6 +452,14 @@ fn follow_logins(blocks: &mut [DraftBlock]) {
                 None
             };
         }
+    }
+}
+
+/// Replaces a login with another tool by `ssh`. Such tools take the machine as their third word, as
+/// in `vagrant ssh NAME`.
+fn rewrite_login_as_ssh(entry: &mut TranscriptEntry) {
+    if entry.call.logs_in() && entry.call.remote.is_none() && entry.call.words.len() == 3 {
+        entry.rewrite(format!("ssh {}", entry.call.word(2)));
     }
 }
 
@@ -490,7 +496,13 @@ fn attach_to_previous(before: &mut DraftBlock, block: &mut DraftBlock) -> Option
         ));
     }
 
-    // A stack file that the command prints, as `cat` does, is its output and may be a file too.
+    attach_as_output(last, block, is_inferred);
+    None
+}
+
+/// Appends a block that is no file to the output of the `last` command. A stack file that the
+/// command prints, as `cat` does, is its output too, and gets its name if that `is_inferred`.
+fn attach_as_output(last: &mut TranscriptEntry, block: &mut DraftBlock, is_inferred: bool) {
     if let Some(name) = files::printed_by(&last.call)
         && files::is_stack_file(block.text())
     {
@@ -503,5 +515,4 @@ fn attach_to_previous(before: &mut DraftBlock, block: &mut DraftBlock) -> Option
         last.output.push_str(block.text());
         block.is_output = true;
     }
-    None
 }

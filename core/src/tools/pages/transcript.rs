@@ -167,26 +167,13 @@ fn is_typed(line: &str, previous: Option<&TranscriptEntry>) -> bool {
         return false;
     }
 
-    let mut words = line.split_whitespace();
-    let first = words.next().unwrap_or_default();
-    let second = words.next().unwrap_or_default();
-
+    let first = line.split_whitespace().next().unwrap_or_default();
     let defines_function = first.ends_with("()");
     // A line that starts with a flag continues a command whose backslash is missing.
     let continues_command = previous.is_some()
         && first
             .strip_prefix("--")
             .is_some_and(|flag| flag.starts_with(char::is_alphabetic));
-    let may_be_program = first.starts_with(|it: char| it.is_ascii_lowercase())
-        && !first.contains(':')
-        && !second.ends_with(':')
-        && !is_table_row(line)
-        && !is_id(first);
-    // Docker answers many commands with the name of their object, as in `web scaled to 3`.
-    let echoes_operand = matches!(second, "" | "scaled")
-        && previous.is_some_and(|entry| {
-            !entry.call.path.is_empty() && names(&entry.text).any(|name| name == first)
-        });
 
     is_known(line)
         || resembles_docker(line)
@@ -194,7 +181,24 @@ fn is_typed(line: &str, previous: Option<&TranscriptEntry>) -> bool {
         || continues_command
         || shell::is_script(line)
         || is_console_program(first)
-        || (may_be_program && !echoes_operand)
+        || may_be_unknown_program(line, previous)
+}
+
+/// Returns whether a line has the shape of a command, and not that of a label, a row of a table, an
+/// ID or docker's answer to the `previous` command.
+fn may_be_unknown_program(line: &str, previous: Option<&TranscriptEntry>) -> bool {
+    let mut words = line.split_whitespace();
+    let first = words.next().unwrap_or_default();
+    let second = words.next().unwrap_or_default();
+
+    let is_label = first.contains(':') || second.ends_with(':');
+    // Docker answers many commands with the name of their object, as in `web scaled to 3`.
+    let echoes_operand = matches!(second, "" | "scaled")
+        && previous.is_some_and(|entry| {
+            !entry.call.path.is_empty() && names(&entry.text).any(|name| name == first)
+        });
+    let is_output = is_label || is_table_row(line) || is_id(first) || echoes_operand;
+    first.starts_with(|it: char| it.is_ascii_lowercase()) && !is_output
 }
 
 /// Returns whether a line is HTML, JSON or an ellipsis.
@@ -403,7 +407,8 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
     let text = normalized(text);
     let parts = split_at_prompts(&text, prompt_sign(&text, fence, has_root_prompts));
 
-    // In a block with prompts, the lines before the first prompt are no script.
+    // In a block with prompts, the lines before the first prompt are no script. None of them runs
+    // on an exact page, as in foreign code. Elsewhere they may be commands or output.
     let has_prompts = parts.len() > 1;
     let part_fence = match fence {
         FenceKind::Exact if has_prompts => FenceKind::Foreign,
@@ -494,10 +499,21 @@ enum ExpectedLine {
     PrintedCommand,
 }
 
+impl ExpectedLine {
+    fn after_output(line: &str) -> Self {
+        if line.ends_with("command:") {
+            Self::PrintedCommand
+        } else {
+            Self::Output
+        }
+    }
+}
+
 impl BlockTranscript {
     /// Adds the commands of a part. Every other line becomes output of the command before it.
     fn read_part(&mut self, part: &TranscriptPart<'_>, fence: FenceKind) {
         let has_prompt = !part.prompt.is_empty();
+        // The shell would read `<NAME>` as redirections. This copy has the same byte positions.
         let without_placeholders = blanked(&part.text);
         let mut position = 0;
         let mut expected = ExpectedLine::Command;
@@ -532,11 +548,7 @@ impl BlockTranscript {
                 if !has_prompt && expected == ExpectedLine::Command {
                     self.note_not_run(line, fence, is_drawing);
                 }
-                expected = if line.ends_with("command:") {
-                    ExpectedLine::PrintedCommand
-                } else {
-                    ExpectedLine::Output
-                };
+                expected = ExpectedLine::after_output(line);
             }
 
             self.add_output(raw_line);

@@ -379,15 +379,21 @@ impl BusyBranch<'_> {
         }
         self.repaired_at = self.repaired_at.max(Some(fault.until_ns));
 
-        self.branch.steps.extend(fault.steps());
-        self.branch.run.add_steps(fault.steps().collect(), None);
-        let step = self.branch.done.len();
-        self.branch.faults.push(BranchFault {
-            step,
+        self.record_fault(BranchFault {
+            step: self.branch.done.len(),
             moment,
             delay_permille,
             fault,
         });
+    }
+
+    /// Adds a failure and its steps to the branch, and tells the explorer whether more may follow.
+    fn record_fault(&mut self, injected: BranchFault) {
+        self.branch.steps.extend(injected.fault.steps());
+        self.branch
+            .run
+            .add_steps(injected.fault.steps().collect(), None);
+        self.branch.faults.push(injected);
 
         let awaits_fault = self.awaits_fault();
         if let Some(explorer) = self.branch.run.explorer() {

@@ -197,10 +197,32 @@ fn has_lost_tasks(before: &Swarm, after: &Swarm) -> bool {
     names.any(|name| !is_converged(after, name) && is_converged(before, name))
 }
 
+/// Names each expectation that is no longer checked, with the operations after which that is so.
+/// Each of `superseding` comes with the positions in `requirements` of those that it makes false.
+fn describe_superseded(
+    requirements: &[&Requirement],
+    superseding: &[(&Operation, FlatSet<usize>)],
+) -> Vec<String> {
+    let mut subjects = Vec::new();
+    for (position, requirement) in requirements.iter().enumerate() {
+        let operations: Vec<String> = superseding
+            .iter()
+            .filter(|(_, positions)| positions.contains(&position))
+            .map(|(operation, _)| operation.to_string())
+            .collect();
+        if !operations.is_empty() {
+            let title = requirement.title();
+            subjects.push(format!("`{title}` after {}", listed(&operations)));
+        }
+    }
+    subjects
+}
+
 impl SearchSpace {
     /// Tries each `grow` and `drain`, and notes the user's expectations that are false once it has
     /// fully succeeded. Such expectations describe the cluster that the operator has decided to
     /// change. A scenario that asks for these operations by name keeps all its expectations.
+    /// The verdict lists the superseded ones as an assumption.
     pub(crate) fn find_superseded(&mut self) {
         let (requirements, claims): (Vec<&Requirement>, Vec<&Claim>) =
             self.expected_results().unzip();
@@ -213,20 +235,7 @@ impl SearchSpace {
 
         // Each operation comes with the positions in `claims` of those that it makes false.
         let superseding = self.superseding_operations(&claims);
-
-        // The verdict names each expectation that is no longer checked, as an assumption.
-        let mut subjects = Vec::new();
-        for (position, requirement) in requirements.iter().enumerate() {
-            let operations: Vec<String> = superseding
-                .iter()
-                .filter(|(_, positions)| positions.contains(&position))
-                .map(|(operation, _)| operation.to_string())
-                .collect();
-            if !operations.is_empty() {
-                let title = requirement.title();
-                subjects.push(format!("`{title}` after {}", listed(&operations)));
-            }
-        }
+        let subjects = describe_superseded(&requirements, &superseding);
 
         let superseded = superseding.into_iter().map(|(operation, positions)| {
             let claims = positions.into_iter().map(|it| claims[it].clone());

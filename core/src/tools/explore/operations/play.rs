@@ -118,6 +118,20 @@ impl RunProgress {
         self.is_excused |= !branch.excused.is_empty();
     }
 
+    /// Notes the state in which a draw has ended, and returns whether it is new to the run. A state
+    /// without a digest is identified by the effect of the choices that led to it.
+    fn note_end_state(
+        &mut self,
+        branch: &mut SequenceBranch,
+        digest: Option<&StateDigest>,
+    ) -> bool {
+        let key = match digest {
+            Some(digest) => digest.whole,
+            None => branch.tape().effect(),
+        };
+        self.end_keys.insert(key)
+    }
+
     /// Notes how many draws the run has had, and keeps its queue if it may need it again. A random
     /// run has no queue.
     fn end_turn(&mut self, queue: Option<Box<DrawQueue>>, granted_count: usize) {
@@ -203,6 +217,7 @@ impl SequencePlayer {
             .take_while(|((cached, _), wanted)| self.seed == seed && cached == *wanted)
             .count();
         self.seed = seed;
+        // If all of `path` is cached, keep the longer sequence for later calls.
         if shared_count < path.len() {
             self.branches.truncate(shared_count);
         }
@@ -346,15 +361,10 @@ impl SearchSpace {
             }
             progress.note_directed_draw(branch);
 
-            // Collect the distinct end states, from which the next operation starts. A state that
-            // cannot be hashed is identified by the effect of the choices that led to it.
+            // Collect the distinct end states, from which the next operation starts.
             if run.level() < self.search.depth {
                 let digest = self.digest(branch);
-                let key = match &digest {
-                    Some(digest) => digest.whole,
-                    None => branch.tape().effect(),
-                };
-                let is_new = progress.end_keys.insert(key);
+                let is_new = progress.note_end_state(branch, digest.as_ref());
                 let is_repetition = repeats_first_draw && draw_count == 0;
                 if is_new && !is_repetition {
                     ends.push(self.end(branch, digest.as_ref()));

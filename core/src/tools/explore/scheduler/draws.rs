@@ -176,16 +176,14 @@ impl DrawQueue {
             }) = self.next()
         {
             let first_new = script.len();
+            // Past its script, the first draw takes the first options, and later ones random ones.
             let rng = (self.count > 0).then(|| Stream::new(self.rng.next_u64(), "draw"));
             let mut tape = Tape::new(script, rng);
             tape.spare_count = self.spare_count;
             self.count += 1;
 
             let Some(played) = play(start, tape) else {
-                // Drop all pending draws, including those from states that have had none.
-                self.open_count = 0;
-                self.has_gaps = true;
-                self.started_count = self.due_counts.len();
+                self.drop_pending_draws();
                 break;
             };
             self.log_sum += guess(&played).max(1).ilog2() as usize;
@@ -198,6 +196,13 @@ impl DrawQueue {
             self.by_rank = ForkHeap::new();
             self.by_likelihood = ForkHeap::new();
         }
+    }
+
+    /// Drops all pending draws, including those from states that have had none.
+    fn drop_pending_draws(&mut self) {
+        self.open_count = 0;
+        self.has_gaps = true;
+        self.started_count = self.due_counts.len();
     }
 
     /// Returns the number of draws so far.
@@ -303,16 +308,7 @@ impl DrawQueue {
                 change_count: played_rank.change_count + 1,
             };
             let other_count = option_count - 1;
-            self.queue_next_fork(rank, rarity, other_count);
-            self.forks.push(Fork {
-                start,
-                script: script.clone(),
-                position,
-                rank,
-                other_count,
-                offset: u32::try_from(self.rng.below(other_count.into())).unwrap_or(0),
-                tried_count: 0,
-            });
+            self.push_fork(start, script.clone(), position, rank, rarity, other_count);
         }
     }
 
@@ -327,8 +323,17 @@ impl DrawQueue {
         played.taken.len()
     }
 
-    /// Enters the fork that is about to be pushed into both heaps, each with a lot of its own.
-    fn queue_next_fork(&mut self, rank: DrawRank, rarity: u64, other_count: u32) {
+    /// Stores a new [`Fork`], and enters it into both heaps, each with a lot of its own. One in
+    /// `rarity` random runs reaches it.
+    fn push_fork(
+        &mut self,
+        start: usize,
+        script: DrawScript,
+        position: usize,
+        rank: DrawRank,
+        rarity: u64,
+        other_count: u32,
+    ) {
         let mut entry = |class| {
             Reverse(QueuedFork {
                 class,
@@ -339,6 +344,16 @@ impl DrawQueue {
         self.by_rank.push(entry(rank.class()));
         self.by_likelihood.push(entry(rarity));
         self.open_count += other_count as usize;
+
+        self.forks.push(Fork {
+            start,
+            script,
+            position,
+            rank,
+            other_count,
+            offset: u32::try_from(self.rng.below(other_count.into())).unwrap_or(0),
+            tried_count: 0,
+        });
     }
 }
 
