@@ -560,19 +560,24 @@ impl<'s> StallFinder<'s> {
         self.report_forgotten(&forgotten, awaited);
 
         for ((kind, reason), tasks) in by_reason {
-            let names = self.names(&tasks);
-            let first = self.swarm.kernel.store.task(tasks[0].id);
-            let advice = first
-                .and_then(|task| self.swarm.advice_for(task))
-                .unwrap_or_else(|| service::explain_task(CommandLine::with("explain", &names[0])));
-
-            let message = if kind == StallKind::Update {
-                service::update_waits_for_room(self.update_kind(), &names, reason)
-            } else {
-                service::waits_for_node(&names, reason)
-            };
-            self.report(kind, message, advice);
+            self.report_unplaced(kind, reason, &tasks);
         }
+    }
+
+    /// Reports one or more tasks with the same scheduling error. The advice is about the first.
+    fn report_unplaced(&mut self, kind: StallKind, reason: &str, tasks: &[&Task]) {
+        let names = self.names(tasks);
+        let first = self.swarm.kernel.store.task(tasks[0].id);
+        let advice = first
+            .and_then(|task| self.swarm.advice_for(task))
+            .unwrap_or_else(|| service::explain_task(CommandLine::with("explain", &names[0])));
+
+        let message = if kind == StallKind::Update {
+            service::update_waits_for_room(self.update_kind(), &names, reason)
+        } else {
+            service::waits_for_node(&names, reason)
+        };
+        self.report(kind, message, advice);
     }
 
     /// Reports tasks that the scheduler does not try to place again.

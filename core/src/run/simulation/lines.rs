@@ -197,36 +197,16 @@ impl Lines {
         if let Some(captured) = &mut self.captured
             && captured.process == process
         {
+            // The command stays in `running`, where `captured_program_failure` looks for it.
             captured.output = Some(outcome.clone());
             return;
         }
-        let Some(mut running) = self.running.remove(&process) else {
-            return;
-        };
 
-        // Report the failure of an earlier program instead, if the last one has succeeded or has
-        // failed less severely.
-        let hidden_failure = running
-            .program_failure
-            .take()
-            .filter(|earlier| outcome.exit_code == 0 || earlier.failure > outcome.failure);
-        let outcome = hidden_failure.as_deref().unwrap_or(outcome);
-        let has_failed = outcome.exit_code != 0;
-        let is_as_expected = has_failed == running.expects_failure;
-        if is_as_expected && !is_not_simulated(outcome) {
-            return;
+        if let Some(running) = self.running.remove(&process)
+            && let Some(failed) = running.unexpected_result(outcome, missing_files)
+        {
+            self.failed.push(Arc::new(failed));
         }
-
-        let failed = if has_failed {
-            FailedLine {
-                missing_files,
-                ..running.failed_with(outcome)
-            }
-        } else {
-            let error = "it succeeded, but `fails: true` expects a failure".to_owned();
-            running.failed(Some(outcome.exit_code), None, error)
-        };
-        self.failed.push(Arc::new(failed));
     }
 
     /// Records a fault without effect.
@@ -285,6 +265,34 @@ fn is_not_simulated(outcome: &CommandOutput) -> bool {
 }
 
 impl RunningLine {
+    /// Returns what to report about a command that has ended, unless its result is as expected.
+    fn unexpected_result(
+        mut self,
+        outcome: &CommandOutput,
+        missing_files: Vec<String>,
+    ) -> Option<FailedLine> {
+        // Report the failure of an earlier program instead, if the last one has succeeded or has
+        // failed less severely.
+        let hidden_failure = self
+            .program_failure
+            .take()
+            .filter(|earlier| outcome.exit_code == 0 || earlier.failure > outcome.failure);
+        let outcome = hidden_failure.as_deref().unwrap_or(outcome);
+
+        match outcome.exit_code {
+            0 if self.expects_failure => {
+                let error = "it succeeded, but `fails: true` expects a failure".to_owned();
+                Some(self.failed(Some(0), None, error))
+            }
+            0 => None,
+            _ if self.expects_failure && !is_not_simulated(outcome) => None,
+            _ => Some(FailedLine {
+                missing_files,
+                ..self.failed_with(outcome)
+            }),
+        }
+    }
+
     fn line_with_program_failure(&self) -> Option<FailedLine> {
         let failure = self.program_failure.as_ref()?;
         if self.expects_failure && !is_not_simulated(failure) {

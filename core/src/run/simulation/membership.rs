@@ -474,6 +474,7 @@ impl Stage {
         change: MembershipChange,
     ) -> Option<Execution> {
         let machine = change.machine();
+        // An attempt to join is over, whatever its result. Success makes the machine a member.
         if matches!(
             self.machines.membership(machine),
             SwarmMembership::Joining { .. }
@@ -484,16 +485,7 @@ impl Stage {
 
         match change {
             MembershipChange::GivesUp(_) => None,
-            MembershipChange::ForcesNewCluster(_, call) => {
-                let node = self.machines.node(machine)?;
-                if !self.swarm.kernel.raft.is_stopping(node) {
-                    return None;
-                }
-                match self.run_at(machine, &call) {
-                    Launch::Runs(execution) => Some(execution),
-                    Launch::EndsLater(_) => None,
-                }
-            }
+            MembershipChange::ForcesNewCluster(_, call) => self.resume_new_cluster(machine, &call),
             MembershipChange::Joins(_, call) if !self.swarm.can_act() => {
                 Some(reply_to(&call, Err(ControlError::no_leader().into())))
             }
@@ -502,6 +494,19 @@ impl Stage {
                 self.become_node(machine, join.role, join.availability, join.listen_port);
                 None
             }
+        }
+    }
+
+    /// Runs the `--force-new-cluster` that has stopped a machine's manager once more, which now
+    /// starts the new cluster. Returns `None` if the manager is no longer in that state.
+    fn resume_new_cluster(&mut self, machine: Machine, call: &ParsedCall) -> Option<Execution> {
+        let node = self.machines.node(machine)?;
+        if !self.swarm.kernel.raft.is_stopping(node) {
+            return None;
+        }
+        match self.run_at(machine, call) {
+            Launch::Runs(execution) => Some(execution),
+            Launch::EndsLater(_) => None,
         }
     }
 
@@ -669,30 +674,38 @@ fn parse_swarm_settings(command: &SwarmInit) -> Result<Founding, Refusal> {
     }
 
     for text in &command.address_pools {
-        let pool: Cidr = text
-            .parse()
-            .map_err(|_| Refusal::not_simulated(ipv6::refusal(text)))?;
-        if founding.subnet_bits < pool.prefix_bits {
-            return Err(Refusal::invalid(format!(
-                "invalid CIDR: {text:?}. Subnet size is too small for pool: {}",
-                founding.subnet_bits
-            )));
-        }
+        let pool = parse_address_pool(text, founding.subnet_bits)?;
         founding.address_pools.push(pool);
     }
-
-    match u16::try_from(command.data_path_port) {
-        // Zero asks for the default port.
-        Ok(0) => {}
-        Ok(port @ 1024..=49151) => founding.data_path_port = port,
-        _ => {
-            let port = command.data_path_port;
-            return Err(Refusal::invalid(format!(
-                "Datapath port number is not in valid range (1024-49151) : {port}"
-            )));
-        }
+    if let Some(port) = custom_data_path_port(command)? {
+        founding.data_path_port = port;
     }
     Ok(founding)
+}
+
+/// Parses an address pool, which must have room for a subnet with a prefix of `subnet_bits`.
+fn parse_address_pool(text: &str, subnet_bits: u8) -> Result<Cidr, Refusal> {
+    let pool: Cidr = text
+        .parse()
+        .map_err(|_| Refusal::not_simulated(ipv6::refusal(text)))?;
+    if subnet_bits < pool.prefix_bits {
+        return Err(Refusal::invalid(format!(
+            "invalid CIDR: {text:?}. Subnet size is too small for pool: {subnet_bits}"
+        )));
+    }
+    Ok(pool)
+}
+
+/// Returns the `--data-path-port`, or `None` for zero, which asks for the default port.
+fn custom_data_path_port(command: &SwarmInit) -> Result<Option<u16>, Refusal> {
+    let requested = command.data_path_port;
+    match u16::try_from(requested) {
+        Ok(0) => Ok(None),
+        Ok(port @ 1024..=49151) => Ok(Some(port)),
+        _ => Err(Refusal::invalid(format!(
+            "Datapath port number is not in valid range (1024-49151) : {requested}"
+        ))),
+    }
 }
 
 /// How far `docker swarm init` has come.

@@ -276,15 +276,9 @@ impl Card {
     /// Marks the tasks that are new or replaced since `before`, adds those that are gone, and puts
     /// all of them first.
     fn mark_changes(&mut self, before: &Store, after: &Store) {
-        let is_live = |task: &Task| task.is_wanted() && task.status.state <= TaskState::Running;
-        let mut gone: FlatMap<String, TaskId> = self
-            .node
-            .into_iter()
-            .flat_map(|node| before.tasks_of_node(node))
-            .filter(|old| is_live(old) && after.task(old.id).is_none_or(|new| !is_live(new)))
-            .map(|old| (before.task_name(old), old.id))
-            .collect();
+        let mut gone = self.gone_tasks(before, after);
 
+        // A task that the change has shut down appears only as gone or replaced.
         self.tasks
             .retain(|drawn| after.task(drawn.id).is_some_and(|task| task.is_wanted()));
         for task in &mut self.tasks {
@@ -312,6 +306,19 @@ impl Card {
             });
         }
         self.tasks.order_by_key(|it| !it.is_changed);
+    }
+
+    /// Returns by name the tasks that were live on the card's node `before`, and no longer are.
+    fn gone_tasks(&self, before: &Store, after: &Store) -> FlatMap<String, TaskId> {
+        let Some(node) = self.node else {
+            return FlatMap::new();
+        };
+        let is_live = |task: &Task| task.is_wanted() && task.status.state <= TaskState::Running;
+        before
+            .tasks_of_node(node)
+            .filter(|old| is_live(old) && after.task(old.id).is_none_or(|new| !is_live(new)))
+            .map(|old| (before.task_name(old), old.id))
+            .collect()
     }
 
     fn height(&self) -> usize {

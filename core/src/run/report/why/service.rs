@@ -335,16 +335,7 @@ fn nodes_without(
     nodes.retain(|it| !used.contains(&it.id));
     nodes.order_by(|a, b| natural(a.hostname(), b.hostname()));
 
-    let why_unused = if service.spec.mode.is_job() {
-        "no task of the job was placed there"
-    } else if !history.is_even() {
-        "all tasks were placed elsewhere, and stay there until they are replaced"
-    } else if placement.task_count() < placement.loads.len() {
-        "there are fewer tasks than eligible nodes"
-    } else {
-        "the node's group has fewer tasks than nodes"
-    };
-
+    let why_unused = why_never_used(service, history);
     let finder = AbsenceFinder::new(swarm);
     let mut absences = Vec::new();
     for node in nodes {
@@ -362,6 +353,20 @@ fn nodes_without(
 
     absences.order_by_key(|it| it.can_take_task);
     absences
+}
+
+/// Says why a node that could take a task of the service has never had one.
+fn why_never_used(service: &Service, history: &PlacementHistory<'_>) -> &'static str {
+    let placement = &history.last().after;
+    if service.spec.mode.is_job() {
+        "no task of the job was placed there"
+    } else if !history.is_even() {
+        "all tasks were placed elsewhere, and stay there until they are replaced"
+    } else if placement.task_count() < placement.loads.len() {
+        "there are fewer tasks than eligible nodes"
+    } else {
+        "the node's group has fewer tasks than nodes"
+    }
 }
 
 impl fmt::Display for ServiceExplanation {

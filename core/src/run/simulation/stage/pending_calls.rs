@@ -323,7 +323,7 @@ impl Stage {
                 self.refuse(process, pending, error);
             }
             Route::Run | Route::AwaitQuorum(_) | Route::Wait => {
-                self.run_at_leader(process, pending)
+                self.run_at_leader(process, pending);
             }
         }
     }
