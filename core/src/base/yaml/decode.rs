@@ -56,6 +56,7 @@ impl YamlDocument<'_> {
     ) -> Option<T> {
         let mut last_invalid = self.root;
         for _ in 0..ATTEMPTS_MAX {
+            // Unknown keys do not end an attempt, so any number of them is found at once.
             let unknown_keys = UnknownKeyErrors::default();
             let result = T::deserialize(NodeDeserializer {
                 node: self.root(),

@@ -18,6 +18,17 @@ enum WordEnd {
     Text,
 }
 
+impl WordEnd {
+    fn is_at(self, byte: u8) -> bool {
+        match self {
+            Self::Blank => is_operator(byte) || matches!(byte, b' ' | b'\t' | b'\r'),
+            Self::Quote => byte == b'"',
+            Self::Brace => byte == b'}',
+            Self::Text => false,
+        }
+    }
+}
+
 impl<'t> Parser<'t> {
     /// Parses the here-document whose operator has been consumed. Its text begins on the next line.
     pub(super) fn here_document(&mut self) -> ParseResult<Word> {
@@ -25,7 +36,23 @@ impl<'t> Parser<'t> {
         let start = self.at;
         let operand = self.operand()?;
         let delimiter = operand.literal().unwrap_or_default();
+        let Some(text) = self.take_document_text(&delimiter, strips_tabs) else {
+            let message = format!("here-document without its end: a line `{delimiter}`");
+            return incomplete(message, start);
+        };
 
+        // Quotes in the delimiter switch off expansion in the text.
+        if operand.parts.iter().any(|part| part.is_quoted) {
+            let mut word = Word::default();
+            word.push_text(&text, true);
+            return Ok(word);
+        }
+        self.embedded_text(&text)
+    }
+
+    /// Reads ahead to the line with the delimiter, if there is one, and moves `documents_end` past
+    /// it. The parser stays in the line of the command.
+    fn take_document_text(&mut self, delimiter: &str, strips_tabs: bool) -> Option<String> {
         // The here-documents of one line follow each other.
         let mut at = match self.documents_end {
             Some(end) => end,
@@ -34,10 +61,7 @@ impl<'t> Parser<'t> {
         let mut text = String::new();
         loop {
             let unread = &self.text[at.min(self.text.len())..];
-            let Some(line) = unread.split_inclusive('\n').next() else {
-                let message = format!("here-document without its end: a line `{delimiter}`");
-                return incomplete(message, start);
-            };
+            let line = unread.split_inclusive('\n').next()?;
             at += line.len();
 
             let line = if strips_tabs {
@@ -51,14 +75,7 @@ impl<'t> Parser<'t> {
             text.push_str(line);
         }
         self.documents_end = Some(at);
-
-        // Quotes in the delimiter switch off expansion in the text.
-        if operand.parts.iter().any(|part| part.is_quoted) {
-            let mut word = Word::default();
-            word.push_text(&text, true);
-            return Ok(word);
-        }
-        self.embedded_text(&text)
+        Some(text)
     }
 
     /// Parses a separate text in which only `$`, `` ` `` and `\` are special.
@@ -105,17 +122,12 @@ impl<'t> Parser<'t> {
                     WordEnd::Brace => return incomplete("`${` without its `}`", start),
                 }
             };
-            match (end, byte) {
-                (WordEnd::Blank, byte)
-                    if is_operator(byte) || matches!(byte, b' ' | b'\t' | b'\r') =>
-                {
-                    break;
-                }
-                (WordEnd::Quote, b'"') | (WordEnd::Brace, b'}') => {
+            if end.is_at(byte) {
+                // A blank or an operator is not a part of the word.
+                if end != WordEnd::Blank {
                     self.at += 1;
-                    break;
                 }
-                _ => {}
+                break;
             }
 
             match byte {
@@ -126,21 +138,24 @@ impl<'t> Parser<'t> {
                 }
                 b'`' => self.backquoted(word, is_quoted)?,
                 b'\'' if !is_quoted => self.single_quoted(word)?,
-                b'"' if end != WordEnd::Text => {
-                    self.at += 1;
-                    // `""` is a word, too, but `"$@"` is none if there are no arguments.
-                    let quoted = self.rest();
-                    if !quoted.starts_with("$@\"") && !quoted.starts_with("${@}\"") {
-                        word.push_text("", true);
-                    }
-                    self.parts(word, WordEnd::Quote, true)?;
-                }
+                b'"' if end != WordEnd::Text => self.double_quoted(word)?,
                 _ => self.plain_text(word, is_quoted),
             }
         }
 
         self.depth -= 1;
         Ok(())
+    }
+
+    fn double_quoted(&mut self, word: &mut Word) -> ParseResult<()> {
+        self.at += 1;
+
+        // `""` is a word, too, but `"$@"` is none if there are no arguments.
+        let quoted = self.rest();
+        if !quoted.starts_with("$@\"") && !quoted.starts_with("${@}\"") {
+            word.push_text("", true);
+        }
+        self.parts(word, WordEnd::Quote, true)
     }
 
     fn single_quoted(&mut self, word: &mut Word) -> ParseResult<()> {

@@ -72,18 +72,7 @@ fn parse_range(text: &str) -> Option<RangeInclusive<usize>> {
 
 pub(super) fn tr(io: &mut Io<'_>) -> u8 {
     let options = io.options;
-
-    // A range of three characters stands for up to a thousand.
-    let range_bytes_max = RANGE_LENGTH_MAX as usize * size_of::<char>();
-    let range_count: usize = options
-        .operands
-        .iter()
-        .map(|set| set.matches(['-', '[']).count())
-        .sum();
-    if !io
-        .allowance
-        .fits(range_count.saturating_mul(range_bytes_max))
-    {
+    if !io.allowance.fits(expanded_bytes_max(&options.operands)) {
         return 1;
     }
 
@@ -94,6 +83,7 @@ pub(super) fn tr(io: &mut Io<'_>) -> u8 {
     };
 
     let text = io.read_input();
+    // Each character is looked up in both sets. Even an empty input pays for making them.
     if !io
         .allowance
         .spend_product(text.len() + 8, from.len() + to.len())
@@ -103,6 +93,13 @@ pub(super) fn tr(io: &mut Io<'_>) -> u8 {
 
     io.out = translate(&text, &from, &to, options);
     0
+}
+
+/// The most memory that the ranges and classes in the sets of `tr` take after expansion.
+fn expanded_bytes_max(sets: &[String]) -> usize {
+    let range_bytes_max = RANGE_LENGTH_MAX as usize * size_of::<char>();
+    let range_count: usize = sets.iter().map(|set| set.matches(['-', '[']).count()).sum();
+    range_count.saturating_mul(range_bytes_max)
 }
 
 /// Replaces the characters of one set by those at the same positions in another.
@@ -145,40 +142,45 @@ fn translate(text: &str, from: &[char], to: &[char], options: &ParsedOptions) ->
 /// The characters of a set: `a-z`, `[:upper:]`, `\n` and literal characters.
 fn expand_set(text: &str) -> Vec<char> {
     let mut letters = Vec::new();
-    let mut rest = text;
-    while let Some(mut letter) = rest.chars().next() {
-        if let Some((name, after)) = rest.strip_prefix("[:").and_then(|it| it.split_once(":]")) {
+    let mut unread = text;
+    while let Some((first, after_first)) = split_letter(unread) {
+        if let Some((name, after)) = unread.strip_prefix("[:").and_then(|it| it.split_once(":]")) {
             let candidates = (' '..='~').chain(['\t', '\n']);
             letters.extend(candidates.filter(|it| is_of_class(name, *it)));
-            rest = after;
-            continue;
-        }
-
-        rest = &rest[letter.len_utf8()..];
-        if letter == '\\'
-            && let Some(escaped) = rest.chars().next()
-        {
-            rest = &rest[escaped.len_utf8()..];
-            letter = match escaped {
-                'n' => '\n',
-                't' => '\t',
-                'r' => '\r',
-                other => other,
-            };
-        }
-
-        if let Some(after_dash) = rest.strip_prefix('-')
-            && let Some(last) = after_dash.chars().next()
-            && last >= letter
-            && u32::from(last) - u32::from(letter) < RANGE_LENGTH_MAX
-        {
-            rest = &after_dash[last.len_utf8()..];
-            letters.extend(letter..=last);
+            unread = after;
+        } else if let Some((last, after)) = split_range_end(first, after_first) {
+            letters.extend(first..=last);
+            unread = after;
         } else {
-            letters.push(letter);
+            letters.push(first);
+            unread = after_first;
         }
     }
     letters
+}
+
+/// Splits off the first character of a set, which may be an escape such as `\n`.
+fn split_letter(text: &str) -> Option<(char, &str)> {
+    let mut letters = text.chars();
+    let letter = match letters.next()? {
+        '\\' => match letters.next() {
+            Some('n') => '\n',
+            Some('t') => '\t',
+            Some('r') => '\r',
+            Some(escaped) => escaped,
+            None => '\\',
+        },
+        plain => plain,
+    };
+    Some((letter, letters.as_str()))
+}
+
+/// Splits off the `-z` of a range that begins with `first`, unless it descends or is too long.
+fn split_range_end(first: char, text: &str) -> Option<(char, &str)> {
+    let mut letters = text.strip_prefix('-')?.chars();
+    let last = letters.next()?;
+    let distance = u32::from(last).checked_sub(u32::from(first))?;
+    (distance < RANGE_LENGTH_MAX).then_some((last, letters.as_str()))
 }
 
 /// The pattern that selects lines in an awk program.

@@ -212,13 +212,10 @@ impl ParsedScenario {
         // If only the run knows which managers the faults hit, leave the choice to it by naming
         // the leader.
         let has_several = managers.clone().count() > 1;
-        let depends_on_run = struck.iter().any(|term| match &term.kind {
-            NodeTermKind::Name | NodeTermKind::Label => false,
-            NodeTermKind::Leader => true,
-            NodeTermKind::NodeOf(_) => has_several,
-            NodeTermKind::Constraint(constraint) => has_several && constraint.key() != "node.role",
-        });
-        if depends_on_run {
+        if struck
+            .iter()
+            .any(|term| may_hit_unknown_manager(term, has_several))
+        {
             return LEADER;
         }
 
@@ -300,6 +297,19 @@ impl ParsedScenario {
             has_stack |= deploys;
         }
         last
+    }
+}
+
+/// Whether only the run can tell which manager a fault of these nodes hits.
+fn may_hit_unknown_manager(term: &NodeTerm<'_>, has_several_managers: bool) -> bool {
+    match &term.kind {
+        NodeTermKind::Name | NodeTermKind::Label => false,
+        NodeTermKind::Leader => true,
+        NodeTermKind::NodeOf(_) => has_several_managers,
+        // A role selects all managers or none.
+        NodeTermKind::Constraint(constraint) => {
+            has_several_managers && constraint.key() != "node.role"
+        }
     }
 }
 

@@ -88,8 +88,16 @@ fn prepare_node_path(saved: &mut Value, path: &str) -> Option<String> {
         return Some(format!("cluster.nodes.{index}.{key}"));
     }
 
+    expose_entry(nodes, name)?;
+    Some(format!("cluster.nodes.{name}.{key}"))
+}
+
+/// Rewrites the saved machines so that the machine or group `name`, if it exists, has an entry of
+/// its own. Returns `None` if a group is malformed.
+fn expose_entry(nodes: &mut Vec<Value>, name: &str) -> Option<()> {
     let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    if stem != name && nodes.iter().any(|entry| is_group(entry, stem)) {
+    let is_in_group = stem != name && nodes.iter().any(|entry| is_group(entry, stem));
+    if is_in_group {
         *nodes = split_groups(nodes, stem)?;
     } else if nodes.iter().all(|it| it["name"] != name)
         && let Some(only) = nodes.iter_mut().find(|it| it["name"] == format!("{name}1"))
@@ -98,7 +106,7 @@ fn prepare_node_path(saved: &mut Value, path: &str) -> Option<String> {
         only["name"] = name.into();
         only["count"] = 1.into();
     }
-    Some(format!("cluster.nodes.{name}.{key}"))
+    Some(())
 }
 
 /// Whether an entry of `cluster.nodes` could also be written under the key `list`.

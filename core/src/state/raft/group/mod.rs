@@ -378,27 +378,39 @@ impl Group {
         for &other in &seat.slow_contacts {
             seat.member.send_new_entries(other);
         }
-        for &other in &followers {
+        self.replicate_instantly(id, &followers, entry, surroundings);
+        Some(index)
+    }
+
+    /// Does a whole round of replication without messages: the followers append the entry, the
+    /// leader commits what it can, and each takes a snapshot if one is due.
+    fn replicate_instantly(
+        &mut self,
+        leader: MemberId,
+        followers: &[MemberId],
+        entry: Entry,
+        surroundings: &Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        for &other in followers {
             if let Some(follower) = self.seats.get_mut(&other) {
                 follower.member.follow_in_sync(entry);
             }
-            if let Some(seat) = self.seats.get_mut(&id) {
+            if let Some(seat) = self.seats.get_mut(&leader) {
                 seat.member.note_in_sync(other);
             }
         }
 
         // The same followers learn at once what the leader could commit.
-        let commit = self.seats.get(&id).map_or(0, |seat| seat.member.commit);
-        for other in followers {
+        let commit = self.seats.get(&leader).map_or(0, |seat| seat.member.commit);
+        for &other in followers {
             if let Some(follower) = self.seats.get_mut(&other) {
                 follower.member.apply(commit);
                 follower.member.take_snapshot(surroundings.snapshots);
             }
         }
-        if let Some(seat) = self.seats.get_mut(&id) {
+        if let Some(seat) = self.seats.get_mut(&leader) {
             seat.member.take_snapshot(surroundings.snapshots);
         }
-        Some(index)
     }
 
     /// Proposes to add a node to the group. None if no leader can do that now.
@@ -616,7 +628,7 @@ impl Group {
         self.flush(surroundings);
     }
 
-    /// Hands a message that has arrived to its receiver, and updates the receiver's clocks.
+    /// Hands a message that has arrived to its receiver, unless the transport drops it.
     fn deliver(
         &mut self,
         envelope: Envelope,
@@ -628,6 +640,7 @@ impl Group {
         }
         self.unproven.remove(&(from, to));
         if self.is_known_as_removed(from, to) {
+            // The receiver's refusal is how the sender learns of its removal.
             self.informed_of_removal.insert(from);
             return;
         }
@@ -642,24 +655,7 @@ impl Group {
             return;
         }
 
-        let asserts_leadership = envelope.message.asserts_leadership();
-        let answers_leader = envelope.message.answers_leader();
-        let had_voted_for_sender = seat.member.vote == Some(from);
-        let has_lease = seat.has_lease(surroundings.now, surroundings.elections.is_some());
-        seat.member.receive(envelope, has_lease);
-
-        // The election timeout starts again with a message of the leader, and with a new vote.
-        let has_heard_leader = asserts_leadership && seat.member.leader == Some(from);
-        let has_granted_vote =
-            is_vote_request && seat.member.vote == Some(from) && !had_voted_for_sender;
-        if has_heard_leader || has_granted_vote {
-            seat.timeout_started_at = surroundings.now;
-        }
-        if answers_leader && seat.member.role == Role::Leader {
-            seat.answered_at.insert(from, surroundings.now);
-        }
-
-        seat.member.take_snapshot(surroundings.snapshots);
+        seat.receive(envelope, surroundings);
     }
 
     /// Whether `from` was removed and `to` knows it.
@@ -705,6 +701,36 @@ impl Seat {
     /// For a leader: whether another member answers it.
     pub fn hears_from(&self, other: MemberId) -> bool {
         self.contacts.contains(&other)
+    }
+
+    /// Passes a message to the protocol, updates the clocks, and takes a snapshot if one is due.
+    fn receive(
+        &mut self,
+        envelope: Envelope,
+        surroundings: &Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        let from = envelope.from;
+        let is_vote_request = matches!(envelope.message, RaftMessage::VoteRequest { .. });
+        let asserts_leadership = envelope.message.asserts_leadership();
+        let answers_leader = envelope.message.answers_leader();
+        let had_voted_for_sender = self.member.vote == Some(from);
+
+        let follows_recording = surroundings.elections.is_some();
+        let has_lease = self.has_lease(surroundings.now, follows_recording);
+        self.member.receive(envelope, has_lease);
+
+        // The election timeout starts again with a message of the leader, and with a new vote.
+        let has_heard_leader = asserts_leadership && self.member.leader == Some(from);
+        let has_granted_vote =
+            is_vote_request && self.member.vote == Some(from) && !had_voted_for_sender;
+        if has_heard_leader || has_granted_vote {
+            self.timeout_started_at = surroundings.now;
+        }
+        if answers_leader && self.member.role == Role::Leader {
+            self.answered_at.insert(from, surroundings.now);
+        }
+
+        self.member.take_snapshot(surroundings.snapshots);
     }
 
     /// For a leader: whether another member has answered it after some time.
