@@ -57,8 +57,8 @@ impl PageReport<'_> {
         self.page.blocks.iter().zip(self.runs)
     }
 
-    /// Writes all that the page does not state itself, as marks where there are any.
-    fn write_inferred(&self, out: &mut SafeStdout) -> io::Result<()> {
+    /// Returns the notes on what was inferred, each with its line, in the order of the page.
+    fn inferred_notes(&self) -> Vec<(u32, String)> {
         let page = self.page;
         let mask = mask::current();
 
@@ -73,11 +73,19 @@ impl PageReport<'_> {
                 notes.push((block.line, text));
             }
         }
+
+        notes.sort_by_key(|(line, _)| *line);
+        notes.dedup();
+        notes
+    }
+
+    /// Writes all that the page does not state itself, as marks where there are any.
+    fn write_inferred(&self, out: &mut SafeStdout) -> io::Result<()> {
+        let page = self.page;
+        let notes = self.inferred_notes();
         if notes.is_empty() && !page.is_cluster_inferred {
             return Ok(());
         }
-        notes.sort_by_key(|(line, _)| *line);
-        notes.dedup();
 
         writeln!(out, "Inferred from the page; a mark in the page wins:")?;
         if page.is_cluster_inferred {
@@ -192,6 +200,7 @@ impl PageReport<'_> {
         for warning in &run.warnings {
             add("!", warning.clone());
         }
+        // `write_blocks` puts the suggestions for a failed block below its output.
         if run.failure.is_none() && !self.arguments.repair {
             for suggestion in suggestions(block, run) {
                 add("→", suggestion);

@@ -50,7 +50,9 @@ impl TimelineSink {
     ) -> io::Result<()> {
         for line in lines {
             if self.prints {
-                write_line(out, &line, &mut self.last_time)?;
+                let shows_time = self.last_time != Some(line.at);
+                self.last_time = Some(line.at);
+                write_line(out, &line, shows_time)?;
             }
             if self.keeps {
                 self.kept.push(line);
@@ -63,16 +65,12 @@ impl TimelineSink {
 /// What continues a line of the timeline, below the text.
 const INDENT: &str = "             ";
 
-/// Writes a line of the timeline. The time is left out if it equals that of the line before.
-fn write_line(
-    out: &mut impl Write,
-    line: &TimelineEntry,
-    last_time: &mut Option<SimTime>,
-) -> io::Result<()> {
-    let at = if last_time.replace(line.at) == Some(line.at) {
-        String::new()
-    } else {
+/// Writes an entry of the timeline, wrapped to the width of the terminal.
+fn write_line(out: &mut impl Write, line: &TimelineEntry, shows_time: bool) -> io::Result<()> {
+    let at = if shows_time {
         line.at.to_string()
+    } else {
+        String::new()
     };
     let style = match line.kind {
         EntryKind::Command => TYPED,

@@ -27,7 +27,7 @@ pub(super) struct Ports {
 }
 
 impl Ports {
-    /// Binds the ports that are new, and frees those that are no longer published.
+    /// Frees the ports that are no longer published, and binds and prints those that are new.
     pub(super) async fn update(&mut self, served: &Arc<Served>) {
         let wanted = BTreeMap::from_iter(served.lock_at_present().console.published_ports());
 

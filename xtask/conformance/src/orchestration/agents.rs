@@ -58,7 +58,8 @@ impl<'v> Play<'v> {
             .is_some_and(|name| self.vector.op_nodes.contains(name))
     }
 
-    /// Performs an action, unless the task no longer needs it.
+    /// Performs an action, unless the task no longer needs it. Schedules the exit of a task that
+    /// starts to run.
     pub(super) fn act(&mut self, id: TaskId, act: Act) {
         let Some(task) = self.swarm.kernel.store.task(id).cloned() else {
             return;

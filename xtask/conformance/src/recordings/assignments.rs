@@ -9,7 +9,7 @@ use std::ops::Range;
 use swarmlab_core::dispatcher::ASSIGNMENT_BATCH_WAIT_NS;
 use swarmlab_core::model::TaskState;
 
-use super::{Recording, losses};
+use super::{RecordedTask, Recording, losses};
 
 /// The times at which the assignments of each node changed, in order.
 #[derive(Debug, Default)]
@@ -22,29 +22,33 @@ pub(super) struct Assignments {
 #[expect(clippy::cast_precision_loss, reason = "a small number")]
 const WAIT_S: f64 = ASSIGNMENT_BATCH_WAIT_NS as f64 / 1e9;
 
+/// Returns the node and the time of each change of a task's assignment: when it is made, with each
+/// new desired state, and when the task is deleted.
+fn assignment_changes(task: &RecordedTask) -> Vec<(&str, f64)> {
+    let mut changes = Vec::new();
+    let mut last_desired = None;
+    for change in &task.changes {
+        let is_assigned = change.state >= TaskState::Assigned && !change.node.is_empty();
+        let desired = is_assigned.then_some(change.desired);
+        if is_assigned && desired != last_desired {
+            changes.push((change.node.as_str(), change.t));
+        }
+        last_desired = desired;
+    }
+
+    if let Some(t) = task.deleted
+        && let Some(last) = task.changes.last()
+    {
+        changes.push((last.node.as_str(), t));
+    }
+    changes
+}
+
 impl Assignments {
     pub(super) fn new(recording: &Recording) -> Self {
         let mut changes: BTreeMap<String, Vec<f64>> = BTreeMap::new();
-        for task in &recording.tasks {
-            // An assignment changes when it is made, with each new desired state, and when the task
-            // is deleted.
-            let mut last_desired = None;
-            for change in &task.changes {
-                let is_assigned = change.state >= TaskState::Assigned && !change.node.is_empty();
-                let desired = is_assigned.then_some(change.desired);
-                if is_assigned && desired != last_desired {
-                    changes
-                        .entry(change.node.clone())
-                        .or_default()
-                        .push(change.t);
-                }
-                last_desired = desired;
-            }
-            if let Some(t) = task.deleted
-                && let Some(last) = task.changes.last()
-            {
-                changes.entry(last.node.clone()).or_default().push(t);
-            }
+        for (node, t) in recording.tasks.iter().flat_map(assignment_changes) {
+            changes.entry(node.to_owned()).or_default().push(t);
         }
         for times in changes.values_mut() {
             times.sort_by(f64::total_cmp);

@@ -299,6 +299,7 @@ impl TaskChoiceReader<'_> {
         }
 
         let exited_at = ended.t - GATHERING_S;
+        // With a health check, RUNNING shows when the container was healthy, not when it started.
         let is_checked = self.has_health_check(task);
         let started_at = if !is_checked && let Some(running_at) = times.running {
             running_at

@@ -221,10 +221,11 @@ fn compare_stories(recording: &Recording, played: &Played) -> Findings {
 }
 
 /// Compares the stories of one kind of object, and applies the rules for known differences.
-fn story_findings(recording: &Recording, mut expected: Stories, mut actual: Stories) -> Findings {
+fn story_findings(recording: &Recording, mut expected: Stories, actual: Stories) -> Findings {
     let mut findings = Findings::default();
     let end = losses::watched_until(recording);
 
+    // One of the changes that forgiving makes to the recording stands for the known difference.
     let as_recorded = expected.clone();
     if stories::forgive_networks(&mut expected)
         && let Some(difference) = stories::compare(&as_recorded, &expected, end).pop()
@@ -232,11 +233,24 @@ fn story_findings(recording: &Recording, mut expected: Stories, mut actual: Stor
         findings.explain(difference, &NETWORK_GONE);
     }
 
+    findings.append(compare_until_job_removal(recording, expected, actual, end));
+    findings
+}
+
+/// Compares stories. That those of a removed job differ after its removal is a known difference.
+fn compare_until_job_removal(
+    recording: &Recording,
+    mut expected: Stories,
+    mut actual: Stories,
+    end: f64,
+) -> Findings {
     let removed_jobs = jobs::removed(recording);
     let job_removed_at = |difference: &Difference| {
         let service = stories::service_of(&difference.what)?;
         removed_jobs.get(service).copied()
     };
+
+    let mut findings = Findings::default();
     for difference in stories::compare(&expected, &actual, end) {
         let Some(removed_at) = job_removed_at(&difference) else {
             findings.unexplained.push(difference);

@@ -173,18 +173,8 @@ pub fn of_nodes(changes: &[NodeChange], nodes: &[NodeAtStart]) -> Stories {
         .iter()
         .map(|node| (node.hostname.as_str(), text_at_start(node)))
         .collect();
-    let mut joined_node_ids: BTreeSet<&str> = BTreeSet::new();
 
-    for change in changes {
-        // A machine that joins again is a new node, and has no story.
-        if let Some(id) = change.nid.as_deref() {
-            if change.action == "create" && change.t > 0.0 {
-                joined_node_ids.insert(id);
-            }
-            if joined_node_ids.contains(id) {
-                continue;
-            }
-        }
+    for change in without_joined_nodes(changes) {
         if change.state == "unknown" || !last_texts.contains_key(change.node.as_str()) {
             continue;
         }
@@ -202,6 +192,21 @@ pub fn of_nodes(changes: &[NodeChange], nodes: &[NodeAtStart]) -> Stories {
         append(story, change.t, text);
     }
     stories
+}
+
+/// Leaves out the changes of nodes that were created during the run. A machine that joins again is
+/// such a new node, although it has the hostname of an initial one.
+fn without_joined_nodes(changes: &[NodeChange]) -> impl Iterator<Item = &NodeChange> {
+    let mut joined_node_ids: BTreeSet<&str> = BTreeSet::new();
+    changes.iter().filter(move |&change| {
+        let Some(id) = change.nid.as_deref() else {
+            return true;
+        };
+        if change.action == "create" && change.t > 0.0 {
+            joined_node_ids.insert(id);
+        }
+        !joined_node_ids.contains(id)
+    })
 }
 
 fn text_at_start(node: &NodeAtStart) -> String {
