@@ -143,6 +143,7 @@ impl Leader {
 
     /// Passes a committed transaction to the components that may write in response.
     pub(super) fn react(&mut self, context: &mut Context, commit: &Commit) {
+        // Upstream's components run concurrently, so the enforcer may see a new task first.
         if context.settings.components.orchestrators && !context.store.is_quiet() {
             for change in &commit.changes {
                 constraint_enforcer::overtake_allocator(context, change);

@@ -143,25 +143,12 @@ impl Addresses {
         } else {
             (&network.ipam, &network.driver_state_options)
         };
-        let any_subnet = [IpamConfig::default()];
-        let configs: &[IpamConfig] = if configs.is_empty() {
-            &any_subnet
+        let (pools, ipam) = if configs.is_empty() {
+            // A config without a subnet gets the lowest free one.
+            self.new_pools(&[IpamConfig::default()])?
         } else {
-            configs
+            self.new_pools(configs)?
         };
-
-        let mut pools: Vec<Pool> = Vec::new();
-        let mut ipam: Vec<IpamConfig> = Vec::new();
-        for config in configs {
-            let mut pool = self.new_pool(config, &pools)?;
-            let gateway = pool.reserve_gateway(config)?;
-            ipam.push(IpamConfig {
-                subnet: pool.subnet.to_string(),
-                range: config.range.clone(),
-                gateway: gateway.to_string(),
-            });
-            pools.push(pool);
-        }
 
         let vxlan = self.allocate_vxlan(requested_options)?;
         let mut options = network.spec.driver_options.clone();
@@ -178,6 +165,24 @@ impl Addresses {
         };
         self.networks.insert(network.id, allocated.into());
         Some(AllocationState { ipam, options })
+    }
+
+    /// Creates a pool for each config. Also returns the configs with their subnets and gateways
+    /// filled in.
+    fn new_pools(&self, configs: &[IpamConfig]) -> Option<(Vec<Pool>, Vec<IpamConfig>)> {
+        let mut pools: Vec<Pool> = Vec::new();
+        let mut ipam = Vec::new();
+        for config in configs {
+            let mut pool = self.new_pool(config, &pools)?;
+            let gateway = pool.reserve_gateway(config)?;
+            ipam.push(IpamConfig {
+                subnet: pool.subnet.to_string(),
+                range: config.range.clone(),
+                gateway: gateway.to_string(),
+            });
+            pools.push(pool);
+        }
+        Some((pools, ipam))
     }
 
     /// Creates the pool for the subnet that a config names, or else for the lowest free one. The

@@ -102,16 +102,29 @@ impl Allocator {
             return Ok(None);
         };
 
-        let Some(ports) = self.ports.allocate(spec, old_endpoint) else {
-            // Restores the previous ports, as far as they are still free.
+        let Ok(endpoint) = self.replace_endpoint(old_endpoint, spec, &networks) else {
+            // The store keeps the old endpoint, so its ports are taken again, as far as they are
+            // still free.
             if let Some(old_endpoint) = old_endpoint {
                 self.ports.restore(&old_endpoint.ports);
             }
             return Err(Missing);
         };
+        Ok(Some(Arc::new(endpoint)))
+    }
+
+    /// Allocates an endpoint in place of one whose ports have been freed. Keeps the virtual IPs
+    /// that are still needed, and frees the others. After a failure, nothing new stays taken.
+    fn replace_endpoint(
+        &mut self,
+        old_endpoint: Option<&Endpoint>,
+        spec: &Arc<EndpointSpec>,
+        networks: &[NetworkId],
+    ) -> Result<Endpoint, Missing> {
+        let ports = self.ports.allocate(spec, old_endpoint).ok_or(Missing)?;
 
         let vip_networks: &[NetworkId] = match spec.mode {
-            EndpointMode::Vip => &networks,
+            EndpointMode::Vip => networks,
             EndpointMode::Dnsrr => &[],
         };
         let (kept, obsolete): (Vec<VirtualIp>, Vec<VirtualIp>) = old_endpoint
@@ -120,20 +133,16 @@ impl Allocator {
             .copied()
             .partition(|vip| vip_networks.contains(&vip.network));
         let Ok(virtual_ips) = self.add_virtual_ips(kept, vip_networks) else {
-            // The store keeps the previous endpoint, so its ports and addresses stay taken.
             self.ports.free(&ports);
-            if let Some(old_endpoint) = old_endpoint {
-                self.ports.restore(&old_endpoint.ports);
-            }
             return Err(Missing);
         };
         self.free_virtual_ips(&obsolete);
 
-        Ok(Some(Arc::new(Endpoint {
+        Ok(Endpoint {
             spec: Arc::clone(spec),
             ports,
             virtual_ips,
-        })))
+        })
     }
 
     /// Adds a virtual IP in each of `networks` that has none yet. If one is not available, frees

@@ -86,6 +86,19 @@ impl TaskOwner {
             endpoint: task.endpoint.clone(),
         }
     }
+
+    /// Notes that stopping a task behind a virtual IP can trigger [`EngineBug::GracePeriodDrops`].
+    fn note_grace_period(&self, context: &mut Context) {
+        let endpoint = self.endpoint.as_ref();
+        let is_balanced = endpoint.is_some_and(|it| it.spec.mode == EndpointMode::Vip);
+        if is_balanced && let Some(service) = self.service {
+            context.incidents.note_trigger(
+                EngineBug::GracePeriodDrops,
+                service,
+                &self.service_name,
+            );
+        }
+    }
 }
 
 /// Why a container could not be started.
@@ -98,20 +111,17 @@ fn is_host_mode(port: &PortConfig) -> bool {
     port.publish_mode == PublishMode::Host
 }
 
+/// Whether a task is in the routing mesh, or in any network but the default bridge.
+fn is_on_network(task: &Task) -> bool {
+    let mut ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+    ports.any(|port| port.publish_mode == PublishMode::Ingress)
+        || task.networks.iter().any(|it| it.network.name() != "bridge")
+}
+
 impl Controller {
     /// Creates the controller of a task on a node. If the engine refuses the spec or its templates,
     /// `refusal` keeps the error until the task manager rejects the task.
     pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
-        let is_published = task
-            .endpoint
-            .iter()
-            .flat_map(|endpoint| &endpoint.ports)
-            .any(|port| port.publish_mode == PublishMode::Ingress);
-        let is_attached = task
-            .networks
-            .iter()
-            .any(|attachment| attachment.network.name() != "bridge");
-
         let machine = context
             .store
             .node(node)
@@ -135,7 +145,7 @@ impl Controller {
                 .failure(task.service_id, &task.spec, node)
                 .cloned(),
             owner: TaskOwner::of(context, task),
-            is_on_network: is_published || is_attached,
+            is_on_network: is_on_network(task),
             networks_at: None,
             is_host_network: engine::check_networks(&task.networks),
             machine,
@@ -241,18 +251,11 @@ impl Controller {
         SYNC_TIMEOUT_NS
     }
 
-    /// Creates the container.
+    /// Creates the container and its missing volumes.
     pub(super) fn create(&mut self, context: &mut Context) -> Result<(), String> {
         self.check_subnets(context)?;
         engine::check_create(&self.spec, &self.machine)?;
-        if let Some(failure) = timing::create_failure(context, self.task)
-            && let Some(err) = &failure.err
-        {
-            return Err(err.clone());
-        }
-        if let Some(failure) = self.failure_at(FailureStage::Create) {
-            return Err(failure.error.clone());
-        }
+        self.check_real_create(context)?;
 
         // The engine verifies the mounts before it looks for the image (`daemon/create.go`).
         volume::check_binds(context, self.node, &self.spec)?;
@@ -271,6 +274,20 @@ impl Controller {
         // Conflicting networks fail only now, so the container stays.
         self.is_host_network?;
         Ok(())
+    }
+
+    /// Fails as the creation did in a real cluster: for this task in a recording, or else for tasks
+    /// like it.
+    fn check_real_create(&self, context: &Context) -> Result<(), String> {
+        if let Some(failure) = timing::create_failure(context, self.task)
+            && let Some(err) = &failure.err
+        {
+            return Err(err.clone());
+        }
+        match self.failure_at(FailureStage::Create) {
+            Some(failure) => Err(failure.error.clone()),
+            None => Ok(()),
+        }
     }
 
     fn failure_at(&self, stage: FailureStage) -> Option<&Arc<ObservedFailure>> {
@@ -553,7 +570,7 @@ impl Controller {
         at
     }
 
-    /// Stops the container. Returns when it will have stopped.
+    /// Takes the container out of load balancing, then stops it. Returns when it will have stopped.
     pub(super) fn shutdown(&mut self, context: &mut Context) -> SimTime {
         let pause_ns = if self.is_on_network {
             NETWORK_PAUSE_NS
@@ -565,17 +582,8 @@ impl Controller {
             return stop_at;
         };
         container.leaves_at.get_or_insert(context.now);
-
-        let endpoint = self.owner.endpoint.as_ref();
-        let is_balanced = endpoint.is_some_and(|it| it.spec.mode == EndpointMode::Vip);
-        if self.is_on_network
-            && is_balanced
-            && let Some(service) = self.owner.service
-        {
-            let name = &self.owner.service_name;
-            context
-                .incidents
-                .note_trigger(EngineBug::GracePeriodDrops, service, name);
+        if self.is_on_network {
+            self.owner.note_grace_period(context);
         }
 
         // A process that is still starting is stopped once it is running.

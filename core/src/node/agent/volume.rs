@@ -110,26 +110,11 @@ fn left_behind(
         return None;
     };
 
-    let has_other_copy = |other: &NodeId| *other != node && has_volume(context, *other, name);
-    let predecessors = store
-        .tasks_of_slot(service.id, task.slot_key())
-        .filter(|other| other.id < task.id);
     let old_node = if is_empty {
-        predecessors
-            .filter_map(|other| other.node_id)
-            .filter(has_other_copy)
-            .last()?
+        last_node_with_copy(context, node, task, name)?
     } else {
-        let last_user = predecessors
-            .filter(|other| other.status.container.is_some() && mounts_volume(other, name))
-            .last()?;
-        last_user.node_id.filter(has_other_copy)?
+        node_with_newer_copy(context, node, task, name)?
     };
-
-    // A volume that another task keeps up to date is not an old copy.
-    if !is_empty && is_in_use(context, node, name) {
-        return None;
-    }
 
     let host = |id: NodeId| store.node(id).map_or("?", |node| node.hostname());
     Some(LeftData {
@@ -140,6 +125,37 @@ fn left_behind(
         old: host(old_node).to_owned(),
         is_empty,
     })
+}
+
+/// Returns the last node other than `node` that had a task in the same slot and has the volume.
+fn last_node_with_copy(context: &Context, node: NodeId, task: &Task, name: &str) -> Option<NodeId> {
+    context
+        .store
+        .tasks_of_slot(task.service_id?, task.slot_key())
+        .filter(|other| other.id < task.id)
+        .filter_map(|other| other.node_id)
+        .filter(|&other| other != node && has_volume(context, other, name))
+        .last()
+}
+
+/// Returns where a task's slot last used a volume, if that makes the copy on `node` an old one.
+fn node_with_newer_copy(
+    context: &Context,
+    node: NodeId,
+    task: &Task,
+    name: &str,
+) -> Option<NodeId> {
+    let last_user = context
+        .store
+        .tasks_of_slot(task.service_id?, task.slot_key())
+        .filter(|other| other.id < task.id)
+        .filter(|other| other.status.container.is_some() && mounts_volume(other, name))
+        .last()?;
+    let last_node = last_user.node_id?;
+    let has_other_copy = last_node != node && has_volume(context, last_node, name);
+
+    // A volume that another task keeps up to date is not an old copy.
+    (has_other_copy && !is_in_use(context, node, name)).then_some(last_node)
 }
 
 fn has_volume(context: &Context, node: NodeId, name: &str) -> bool {

@@ -231,6 +231,13 @@ fn file_handling(scope: NginxScope<'_>, doubts: &mut Vec<String>) -> Handling {
     }
 }
 
+/// Which routes the URL of a [`PassTarget`] puts in doubt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PassDoubt {
+    AllRoutes,
+    ThisRoute,
+}
+
 /// Where `proxy_pass` or a similar directive sends requests.
 struct PassTarget<'d> {
     scope: NginxScope<'d>,
@@ -298,6 +305,19 @@ impl<'d> PassTarget<'d> {
         let names_group_with_port =
             self.group.is_none() && self.scope.upstream(self.host).is_some();
         has_bad_scheme || has_uri_without_prefix || names_group_with_port
+    }
+
+    fn doubt(&self, is_resolved: bool) -> Option<PassDoubt> {
+        let may_be_refused = !is_resolved || self.may_be_invalid();
+        if may_be_refused && !self.has_variable() {
+            // nginx checks a fixed URL when it starts.
+            Some(PassDoubt::AllRoutes)
+        } else if may_be_refused || self.scheme != "http" {
+            // Which protocol a process speaks is not known.
+            Some(PassDoubt::ThisRoute)
+        } else {
+            None
+        }
     }
 
     /// The call that nginx makes, once the host has been resolved.
@@ -496,12 +516,12 @@ impl Reader<'_> {
             {
                 routes.push((precedence, self.read_route(scope, matcher, &outer_doubts)));
             } else {
-                // The location gets no route, but its names have to resolve all the same.
-                self.read_route(scope, Matcher::Unknown, &[]);
+                self.check_unrouted(scope);
             }
         }
         routes.order_by_key(|(precedence, _)| Reverse(*precedence));
 
+        // The precedence of a prefix is its length, so `location /` comes last.
         let has_root_location = routes
             .last()
             .is_some_and(|(precedence, _)| *precedence == "/".len());
@@ -510,6 +530,17 @@ impl Reader<'_> {
             routes.push((0, self.read_route(server_scope, any_path, &outer_doubts)));
         }
         routes.into_iter().map(|(_, route)| route).collect()
+    }
+
+    /// Checks the URL in a location that gets no route, since it can still keep nginx from
+    /// starting.
+    fn check_unrouted(&mut self, scope: NginxScope<'_>) {
+        if scope.block.first("return").is_none()
+            && let Some(pass) = scope.block.block.iter().find(|it| is_pass(it))
+        {
+            let url = scope.expand(pass.word(1));
+            self.resolve_target(&PassTarget::new(scope, pass, &url));
+        }
     }
 
     /// What a block does with requests. `outer_doubts` are those of the blocks around it.
@@ -573,17 +604,8 @@ impl Reader<'_> {
             doubts.push(format!("upstream {name} uses only its first server"));
         }
 
-        let resolved = if target.port.is_some() {
-            self.resolve(target.host, target.is_late())
-        } else {
-            None
-        };
-        let may_be_refused = resolved.is_none() || target.may_be_invalid();
-        if may_be_refused && !target.has_variable() {
-            // nginx checks a fixed URL when it starts, so the doubt concerns every route.
-            self.table.doubts.push(pass.words.join(" "));
-        } else if may_be_refused || target.scheme != "http" {
-            // Which protocol a process speaks is not known.
+        let resolved = self.resolve_target(&target);
+        if target.doubt(resolved.is_some()) == Some(PassDoubt::ThisRoute) {
             doubts.push(pass.words.join(" "));
         }
 
@@ -599,6 +621,19 @@ impl Reader<'_> {
             doubts.push("the directive proxy_connect_timeout".to_owned());
         }
         Ok(Handling::Forwards(call))
+    }
+
+    /// Resolves the host of a URL, and notes a doubt if the URL may keep nginx from starting.
+    fn resolve_target(&mut self, target: &PassTarget<'_>) -> Option<(String, Upstream)> {
+        let resolved = if target.port.is_some() {
+            self.resolve(target.host, target.is_late())
+        } else {
+            None
+        };
+        if target.doubt(resolved.is_some()) == Some(PassDoubt::AllRoutes) {
+            self.table.doubts.push(target.directive.words.join(" "));
+        }
+        resolved
     }
 
     /// The service behind a host, and what nginx keeps of it: its addresses, or with `is_late` only

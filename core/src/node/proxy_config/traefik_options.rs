@@ -56,6 +56,16 @@ impl GivenOptions {
         given
     }
 
+    /// Whether Traefik is taken to read its options from a file instead.
+    fn may_yield_to_file(&self, container: &ContainerSpec, is_official: bool) -> bool {
+        if self.keys.get("configfile").is_some() || file_targets(container).any(is_static_config) {
+            return true;
+        }
+        // Without options, a mounted folder, a script or the image itself may bring a file.
+        self.keys.is_empty()
+            && (has_config_folder(container) || self.has_other_words || !is_official)
+    }
+
     fn read_arguments(&mut self, container: &ContainerSpec) {
         let mut words = container.command.iter().chain(&container.args).peekable();
         // Skip the name of the program.
@@ -100,6 +110,10 @@ fn file_targets(container: &ContainerSpec) -> impl Iterator<Item = &str> {
     files.map(|file| file.target.as_str()).chain(mounts)
 }
 
+fn has_config_folder(container: &ContainerSpec) -> bool {
+    file_targets(container).any(|it| it.trim_end_matches('/') == "/etc/traefik")
+}
+
 fn is_static_config(path: &str) -> bool {
     let name = path.rsplit('/').next().unwrap_or_default();
     ["traefik.yml", "traefik.yaml", "traefik.toml"].contains(&name)
@@ -133,13 +147,7 @@ impl TraefikOptions {
             None
         };
 
-        // Without options, a mounted folder, a script or the image itself may bring a file.
-        let has_file =
-            given.keys.get("configfile").is_some() || file_targets(container).any(is_static_config);
-        let has_folder =
-            file_targets(container).any(|it| it.trim_end_matches('/') == "/etc/traefik");
-        let may_have_file = has_folder || given.has_other_words || !is_official;
-        if has_file || (given.keys.is_empty() && may_have_file) {
+        if given.may_yield_to_file(container, is_official) {
             return Some(Self::unread(tagged_version));
         }
         if given.keys.is_empty() {
@@ -147,7 +155,7 @@ impl TraefikOptions {
         }
 
         let mut options = Self::new(given.keys, tagged_version);
-        if has_folder {
+        if has_config_folder(container) {
             options.doubt("/etc/traefik has no file that replaces its options");
         }
         if given.has_other_words {
@@ -157,6 +165,7 @@ impl TraefikOptions {
             options.doubt("its image is older than Traefik 3, which would refuse these options");
         }
 
+        // An unknown option predicts an exit only if nothing else is in doubt.
         let is_certain = is_official && options.doubts.is_empty();
         if options.check_version() {
             options.check_keys(is_certain, given.are_arguments);

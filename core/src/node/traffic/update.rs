@@ -124,8 +124,11 @@ impl Traffic {
                 present.insert(index);
             }
         }
+        self.end_removed_backends(&present);
+    }
 
-        // The containers of the other backends have been removed.
+    /// Ends the backends that are not among `present`, because their containers have been removed.
+    fn end_removed_backends(&mut self, present: &BTreeSet<u32>) {
         let now = SimTime(self.now_ns);
         for &index in self.live.iter().filter(|index| !present.contains(index)) {
             let reception = &mut self.backends[index as usize].reception;
@@ -211,12 +214,11 @@ impl Traffic {
         index
     }
 
-    /// Tells the entry points how their nodes are reached. Those from `old_count` on are new.
-    fn update_reach(&mut self, cluster: MeshView<'_>, old_count: usize) {
-        let reach_of = |node| NodeReach::of(cluster, node, &self.strangers);
+    /// Updates how the known nodes are reached, and returns those for which that has changed.
+    fn refresh_node_reach(&mut self, cluster: MeshView<'_>) -> FlatMap<NodeId, NodeReach> {
         let mut changed = FlatMap::new();
         for (&node, last_reach) in &mut self.reach {
-            let reach = reach_of(node);
+            let reach = NodeReach::of(cluster, node, &self.strangers);
             if *last_reach != reach {
                 *last_reach = reach;
                 changed.insert(node, reach);
@@ -225,6 +227,13 @@ impl Traffic {
         if !changed.is_empty() {
             self.reach_revision += 1;
         }
+        changed
+    }
+
+    /// Tells the entry points how their nodes are reached. Those from `old_count` on are new.
+    fn update_reach(&mut self, cluster: MeshView<'_>, old_count: usize) {
+        let changed = self.refresh_node_reach(cluster);
+        let reach_of = |node| NodeReach::of(cluster, node, &self.strangers);
 
         // Without a change, only the new entry points have to be told.
         let first = if changed.is_empty() { old_count } else { 0 };

@@ -123,7 +123,8 @@ fn effective_config(service: &Service) -> UpdateConfig {
 
 impl Updater {
     /// Starts an update of the slots that do not match the service. None if all match, or if the
-    /// update is paused.
+    /// update is paused. Marks the service as updating, or its update as completed if no slot is
+    /// left.
     pub(super) fn start(
         context: &mut Context,
         service: &Arc<Service>,
@@ -301,6 +302,7 @@ impl Updater {
         }
 
         self.take_failure(context, task);
+        // Further failures of this moment may yet stop the update, and this worker then races too.
         if let Some(worker) = freed_worker
             && self.others_can_stop()
         {
@@ -553,14 +555,10 @@ impl Updater {
     /// Takes a worker from state to state until it has to wait, or no slot is left for it.
     fn run_worker(&mut self, context: &mut Context, restart: &mut RestartSupervisor, index: usize) {
         loop {
+            // This leaves the worker idle, and so it stays if the queue is empty.
             let worker = std::mem::take(&mut self.workers[index]);
             if !self.can_advance(restart, &worker) {
-                if let Some(task) = worker.task() {
-                    self.waiting.insert(task, index);
-                    restart.watch(task, self.service.id);
-                }
-                self.workers[index] = worker;
-                return;
+                return self.park_worker(restart, index, worker);
             }
 
             if let Some(task) = worker.task() {
@@ -587,6 +585,15 @@ impl Updater {
                 next => next,
             };
         }
+    }
+
+    /// Puts back a worker that has to wait, and registers it to be woken by its task.
+    fn park_worker(&mut self, restart: &mut RestartSupervisor, index: usize, worker: Worker) {
+        if let Some(task) = worker.task() {
+            self.waiting.insert(task, index);
+            restart.watch(task, self.service.id);
+        }
+        self.workers[index] = worker;
     }
 
     /// Whether what a worker waits for has happened.
