@@ -190,26 +190,7 @@ impl Swarm {
         for news in self.kernel.raft.take_news() {
             // A change among the managers can affect any session.
             worker = None;
-            match news {
-                RaftNews::Campaigns(member) => {
-                    self.note_raft(member, RaftStep::Campaigns);
-                    self.note_campaign(member);
-                }
-                RaftNews::Leads(member) => {
-                    self.note_raft(member, RaftStep::Leads);
-                    self.take_over(member);
-                }
-                RaftNews::LeadsNoLonger(member) => {
-                    self.note_raft(member, RaftStep::StepsDown);
-                    self.step_down(member);
-                }
-                RaftNews::Written(number) => self.on_written(number),
-                RaftNews::Added(_) => {}
-                RaftNews::Removed(member, host) => {
-                    self.copies.remove(&member);
-                    self.restart_manager(host);
-                }
-            }
+            self.apply_raft_news(news);
         }
 
         self.update_copies();
@@ -222,6 +203,29 @@ impl Swarm {
             self.admit_managers();
         }
         self.next_turn();
+    }
+
+    fn apply_raft_news(&mut self, news: RaftNews) {
+        match news {
+            RaftNews::Campaigns(member) => {
+                self.note_raft(member, RaftStep::Campaigns);
+                self.note_campaign(member);
+            }
+            RaftNews::Leads(member) => {
+                self.note_raft(member, RaftStep::Leads);
+                self.take_over(member);
+            }
+            RaftNews::LeadsNoLonger(member) => {
+                self.note_raft(member, RaftStep::StepsDown);
+                self.step_down(member);
+            }
+            RaftNews::Written(number) => self.on_written(number),
+            RaftNews::Added(_) => {}
+            RaftNews::Removed(member, host) => {
+                self.copies.remove(&member);
+                self.restart_manager(host);
+            }
+        }
     }
 
     /// Keeps a snapshot of the store for every member that lost contact with the leader, until it

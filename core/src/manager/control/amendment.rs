@@ -22,6 +22,7 @@ pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
     let container = &spec.task.container;
     let image = image_of(settings, &spec.task);
     let has_check = container.healthcheck.is_some() || image.is_some_and(|it| it.health.is_some());
+    // `None` sorts first, so a spec without a grace period always gets that of the amendment.
     let longer_stop_grace_ns = amendment
         .stop_grace_ns
         .filter(|&grace_ns| container.stop_grace_period_ns < Some(grace_ns));

@@ -66,8 +66,8 @@ pub fn check_demotion(context: &Context, node: &Node, spec: &NodeSpec) -> Result
     Ok(())
 }
 
-/// Removes a node, and orphans its tasks in the same transaction.
-pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(), ControlError> {
+/// Refuses to remove an unknown node, a manager, or without `force` a node that is ready.
+fn check_removal(context: &Context, id: NodeId, force: bool) -> Result<(), ControlError> {
     let id_text = context.ids.text(id);
     let Some(node) = context.store.node(id) else {
         let message = format!("node {id_text} not found");
@@ -75,6 +75,7 @@ pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(),
     };
 
     let refuse = |message: String| Err(ControlError::new(GrpcCode::FailedPrecondition, message));
+    // Without a Raft group, as in component tests, every manager counts as a member.
     let is_member = context.raft.is_empty() || context.raft.is_member(id);
     if node.spec.desired_role == NodeRole::Manager && is_member {
         return refuse(format!(
@@ -85,6 +86,12 @@ pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(),
     if !force && node.status.state == NodeState::Ready {
         return refuse(format!("node {id_text} is not down and can't be removed"));
     }
+    Ok(())
+}
+
+/// Removes a node, and orphans its tasks in the same transaction.
+pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(), ControlError> {
+    check_removal(context, id, force)?;
 
     let unfinished_tasks: Vec<_> = context
         .store

@@ -218,30 +218,41 @@ impl ExploredGroup<'_> {
         let is_revisited = !self.spreads.is_empty() && self.task_count > 1;
         // If each task gets a node of its own, it only matters which nodes those are.
         let is_set = !is_revisited && self.task_count <= emptiest_count(&leaf);
+        let mode = if is_set {
+            ArrangeAs::Set
+        } else {
+            ArrangeAs::Order
+        };
 
         let mut tasks_left = self.task_count;
         for tie in leaf.chunk_by(|a, b| a.key == b.key || is_revisited) {
             let order_matters = tasks_left > 0 && tie.len() > 1;
-            let mut nodes = Vec::with_capacity(tie.len());
-            for &LeafCandidate { node, .. } in tie {
-                // Where the order does not matter, all nodes are of one kind.
-                let kind = digest(order_matters.then(|| self.node_kind(explorer, node)));
-                let group = node.0.into();
-                nodes.push((Alike { kind, group }, node));
-            }
+            let mut nodes = self.with_kinds(explorer, tie, order_matters);
 
             let place_count = if is_revisited { usize::MAX } else { tasks_left };
             explorer.decide_for(self.store, self.task, |explorer| {
-                let mode = if is_set {
-                    ArrangeAs::Set
-                } else {
-                    ArrangeAs::Order
-                };
                 explorer.arrange(&mut nodes, place_count, mode);
             });
             tasks_left = tasks_left.saturating_sub(nodes.len());
             arranged.extend(nodes.into_iter().map(|(_, node)| node));
         }
+    }
+
+    /// Pairs the nodes of a tie with their kinds. Where their order does not matter, all are of one
+    /// kind, which leaves the search nothing to try.
+    fn with_kinds(
+        &self,
+        explorer: &Explorer,
+        tie: &[LeafCandidate],
+        order_matters: bool,
+    ) -> Vec<(Alike, NodeId)> {
+        tie.iter()
+            .map(|&LeafCandidate { node, .. }| {
+                let kind = digest(order_matters.then(|| self.node_kind(explorer, node)));
+                let group = node.0.into();
+                (Alike { kind, group }, node)
+            })
+            .collect()
     }
 
     /// What exchangeable nodes have in common: their kind, and the recent failures of the service.

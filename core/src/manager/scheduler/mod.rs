@@ -439,15 +439,22 @@ impl Scheduler {
         Some(SchedulingDecision::confirmed(task, node, generic, volumes))
     }
 
-    /// Tries to place all waiting tasks (`tick`).
-    fn tick(&mut self, context: &mut Context) {
+    /// Keeps the explanation of the coming round for the watched task, if that is queued. The round
+    /// is played on a copy of the scheduler.
+    fn explain_watched_task(&mut self, context: &Context) {
         if let Some(task) = context.watched_task
             && self.queue.contains(task)
         {
             let decision = self.clone().explain_round(context, task, Vec::new());
             self.watched_decision = decision.map(Box::new);
         }
+    }
 
+    /// Tries to place all waiting tasks, and writes the decisions to the store (`tick`).
+    fn tick(&mut self, context: &mut Context) {
+        self.explain_watched_task(context);
+
+        // `Context::chooser` would borrow the whole context, including its IDs.
         let chooser = Chooser {
             is_seeded: context.is_seeded(),
             chance: &mut context.chance,

@@ -209,8 +209,7 @@ impl Container {
         spec: &TaskSpec,
         at: SimTime,
     ) {
-        let settings = &*context.settings;
-        self.plan_health(settings, task, spec);
+        self.plan_health(&context.settings, task, spec);
 
         if let Some(line) = super::inventory::entrypoint_error(context, spec) {
             self.end = Some((at, super::controller::NOT_FOUND));
@@ -218,13 +217,10 @@ impl Container {
             return;
         }
 
-        // A proxy exits if its configuration is invalid, unless the scenario says how it ends.
         if !self.is_older
-            && let Some(stored) = context.store.task(task)
-            && let Some(why) = proxy_config::refusal(context, stored)
-            && image_of(settings, spec).is_none_or(|it| it.behaviour == Behaviour::Forever)
+            && let Some(why) = proxy_refusal(context, task, spec)
         {
-            let preview = Preview::failing(why.to_string(), REFUSAL_NS);
+            let preview = Preview::failing(why, REFUSAL_NS);
             self.end = Some((at + REFUSAL_NS, 1));
             self.program = ContainerProgram::Previewed(preview.into());
             return;
@@ -580,6 +576,15 @@ impl Container {
         let at = output.iter().filter_map(next).min()?;
         self.end.is_none_or(|(end, _)| at <= end).then_some(at)
     }
+}
+
+/// Returns the error with which a proxy exits because its configuration is invalid. None if the
+/// scenario says how its image ends.
+fn proxy_refusal(context: &Context, task: TaskId, spec: &TaskSpec) -> Option<String> {
+    let why = proxy_config::refusal(context, context.store.task(task)?)?;
+    let image = image_of(&context.settings, spec);
+    let runs_forever = image.is_none_or(|it| it.behaviour == Behaviour::Forever);
+    runs_forever.then(|| why.to_string())
 }
 
 /// When and with which code a process exits according to the scenario's entry for its image. This

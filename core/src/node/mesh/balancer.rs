@@ -253,7 +253,7 @@ impl Balancer {
         // Gossip that is merely on its way is not to blame.
         let earlier = SimTime(now.0.saturating_sub(SECOND));
         let serves = |candidate: &BackendCandidate| {
-            candidate.is_open_at(earlier) == Some(true) && candidate.is_open_at(now) == Some(true)
+            candidate.is_open_at(earlier) && candidate.is_open_at(now)
         };
 
         let absence = context.absences.of(node).last();

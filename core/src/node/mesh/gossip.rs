@@ -36,6 +36,15 @@ const ISOLATION_NS: u64 = 2 * SECOND;
 /// Time until an engine that was declared dead is found again.
 const RECONNECT_NS: u64 = 700 * MILLISECOND;
 
+/// How a task stands in a backend table.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BackendState {
+    Absent,
+    Open,
+    /// The task keeps its connections, but gets no new ones.
+    Closed,
+}
+
 /// A change to a backend table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum TableChange {
@@ -116,10 +125,20 @@ impl BackendCandidate {
         self.task.networks.iter().any(|it| it.network.id == network)
     }
 
-    /// Whether it takes new connections; none if it is no backend.
-    pub(crate) fn is_open_at(&self, at: SimTime) -> Option<bool> {
-        let is_backend = self.serves_at? <= at && at < self.reception.ends_at;
-        is_backend.then(|| self.leaves_at.is_none_or(|leaves_at| at < leaves_at))
+    /// Whether it is a backend that takes new connections.
+    pub(crate) fn is_open_at(&self, at: SimTime) -> bool {
+        self.state_at(at) == BackendState::Open
+    }
+
+    fn state_at(&self, at: SimTime) -> BackendState {
+        let has_begun = self.serves_at.is_some_and(|serves_at| serves_at <= at);
+        if !has_begun || self.reception.ends_at <= at {
+            BackendState::Absent
+        } else if self.leaves_at.is_some_and(|leaves_at| leaves_at <= at) {
+            BackendState::Closed
+        } else {
+            BackendState::Open
+        }
     }
 }
 
@@ -351,14 +370,14 @@ pub(crate) fn gossip_updates(
         moments.order();
 
         // The node sees the task as it was when the last gossip that arrived was sent.
-        let mut was_open = None;
+        let mut previous = BackendState::Absent;
         for &at in &moments {
             let sent_ns = last_heard(&gaps, at).and_then(|heard| heard.0.checked_sub(delay_ns));
-            let is_open = sent_ns.and_then(|ns| candidate.is_open_at(SimTime(ns)));
-            for &change in table_changes(was_open, is_open) {
+            let state = sent_ns.map_or(BackendState::Absent, |ns| candidate.state_at(SimTime(ns)));
+            for &change in table_changes(previous, state) {
                 updates.push(GossipUpdate { at, index, change });
             }
-            was_open = is_open;
+            previous = state;
         }
     }
 
@@ -366,13 +385,15 @@ pub(crate) fn gossip_updates(
     updates
 }
 
-/// The changes between two results of [`BackendCandidate::is_open_at`].
-fn table_changes(before: Option<bool>, after: Option<bool>) -> &'static [TableChange] {
+/// The changes that take a backend from one state to another.
+fn table_changes(before: BackendState, after: BackendState) -> &'static [TableChange] {
+    use BackendState::{Absent, Closed, Open};
+
     match (before, after) {
-        (None, Some(true)) => &[TableChange::Added],
-        (None, Some(false)) => &[TableChange::Added, TableChange::Closed],
-        (Some(true), Some(false)) => &[TableChange::Closed],
-        (Some(_), None) => &[TableChange::Removed],
+        (Absent, Open) => &[TableChange::Added],
+        (Absent, Closed) => &[TableChange::Added, TableChange::Closed],
+        (Open, Closed) => &[TableChange::Closed],
+        (Open | Closed, Absent) => &[TableChange::Removed],
         _ => &[],
     }
 }

@@ -662,7 +662,7 @@ impl Reader<'_> {
         let context = self.cluster.context;
         let tasks: Vec<_> = candidates_of(self.cluster, named.service)
             .filter(|candidate| candidate.is_on(named.network))
-            .filter(|candidate| candidate.is_open_at(context.now) == Some(true))
+            .filter(|candidate| candidate.is_open_at(context.now))
             .map(|candidate| candidate.task.id)
             .collect();
         if tasks.is_empty() {

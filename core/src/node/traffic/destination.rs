@@ -100,7 +100,7 @@ impl Destination {
 
     /// Why a task that a proxy still lists is gone.
     pub(super) fn absence(&self, now_ns: u64) -> Cause {
-        let is_open = |task: &BackendCandidate| task.is_open_at(SimTime(now_ns)) == Some(true);
+        let is_open = |task: &BackendCandidate| task.is_open_at(SimTime(now_ns));
         if self.is_off_network {
             Cause::NoNetwork
         } else if self.candidates.iter().any(is_open) {

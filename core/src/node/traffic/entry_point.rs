@@ -172,6 +172,8 @@ impl EntryPoint {
             return;
         }
 
+        // Open connections last while the service lists their backend, whatever the port's table
+        // says.
         let service_balancer = Balancer::of_service(candidates.len(), &self.updates, now);
         self.listed = service_balancer
             .backends

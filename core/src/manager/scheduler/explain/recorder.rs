@@ -246,7 +246,7 @@ impl Observer for Recorder<'_> {
 
     fn placing(&mut self, placing: &Placing<'_>) {
         if placing.task.id != self.task {
-            // A task without candidates is placed on its own.
+            // A task without candidates is placed on its own, and so is not part of the batch.
             if !placing.candidates.is_empty() {
                 *self.dealt.entry(placing.node).or_default() += 1;
             }

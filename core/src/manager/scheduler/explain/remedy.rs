@@ -89,6 +89,8 @@ pub(crate) fn find_among(
             });
         }
     }
+
+    // Fewer changes come first, then bringing a node back, then the least effort.
     candidates.order_by_key(|it| (it.changes.len(), !it.restores_node(), it.effort()));
 
     let mut remedies: Vec<Remedy> = Vec::new();
