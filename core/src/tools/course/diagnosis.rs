@@ -34,6 +34,7 @@ pub(super) fn explain_service(swarm: &Swarm, service: &Service, language: &str) 
         ));
     }
 
+    // A task whose health check never passes stays `starting`, until the check stops it.
     let ended = lasting_failure(context, service);
     let may_be_health_check = ended.is_none_or(|task| was_unhealthy(swarm, task))
         && current_tasks(context, service).all(|task| task.status.state != TaskState::Running);
@@ -165,14 +166,7 @@ fn explain_health_check(
     spec: &TaskSpec,
     language: &str,
 ) -> Option<String> {
-    // There is nothing to explain without a health check.
-    health_command(spec)?;
-
-    // Look only at the first command, which follows `CMD` or `CMD-SHELL`.
-    let test = &spec.container.healthcheck.as_ref()?.test;
-    let line = test.get(1..)?.join(" ");
-    let first_command = line.split(['|', '&', ';', '>']).next()?;
-    let words = shell::split(first_command).ok()?;
+    let words = first_health_command(spec)?;
     let program = words.first()?;
 
     if is_installed(context, spec, program) == Some(false) {
@@ -203,6 +197,17 @@ fn explain_health_check(
         "The health check gives up after {timeout}, and `{name}` needs {warm_up} to become ready.",
         "헬스 체크는 {timeout} 만에 포기하는데, `{name}` 서비스가 준비되려면 {warm_up} 걸립니다."
     ))
+}
+
+/// Returns the words of the first command in a health check, or `None` without a health check.
+fn first_health_command(spec: &TaskSpec) -> Option<Vec<String>> {
+    health_command(spec)?;
+
+    // The command line follows `CMD` or `CMD-SHELL`.
+    let test = &spec.container.healthcheck.as_ref()?.test;
+    let line = test.get(1..)?.join(" ");
+    let first_command = line.split(['|', '&', ';', '>']).next()?;
+    shell::split(first_command).ok()
 }
 
 /// Returns the port on localhost that a health check command connects to.
@@ -246,7 +251,6 @@ fn explain_ports(context: &Context, service: &Service, language: &str) -> Option
 pub(super) fn explain_update(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     // A service that was never updated has no status.
     service.update_status.as_ref()?;
-    let context = &swarm.kernel;
     let name = service.name();
     let spec = &service.spec;
 
@@ -262,7 +266,15 @@ pub(super) fn explain_update(swarm: &Swarm, service: &Service, language: &str) -
         ));
     }
 
-    // A new task loses requests if it gets them before its warm-up is over.
+    explain_early_requests(swarm, service, language)
+}
+
+/// Explains why the newest task of a service gets requests before its warm-up is over, if it does.
+fn explain_early_requests(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
+    let context = &swarm.kernel;
+    let name = service.name();
+    let spec = &service.spec;
+
     let warm_up = image_of(&context.settings, &spec.task)?.serving.warm_up?;
     let newest = context
         .store

@@ -351,7 +351,7 @@ impl WrittenCall {
 
     /// Returns whether the command only logs in to a machine, lists the machines or shows an
     /// address. Each author has another tool for that, and the swarm does not depend on it.
-    pub(super) fn is_about_machines(&self) -> bool {
+    pub(super) fn only_accesses_machines(&self) -> bool {
         let words = self.words.iter().map(|it| it.text.as_str());
         if words.clone().any(|it| it.starts_with([';', '&', '>'])) || !self.path.is_empty() {
             return false;

@@ -74,13 +74,7 @@ impl MarkdownPage {
 
             let start = line_start(draft.start).max(copied_up_to);
             copy += &body[copied_up_to..start];
-            let mut prefix = body[start..draft.start].to_owned();
-            for mark in marks {
-                copy.extend([&margin(&prefix, draft.is_fenced), &mark, newline]);
-                // Only the first line of a list item has its bullet.
-                prefix = prefix.replace(|it: char| it != '>' && it != '\t', " ");
-            }
-            copy += &prefix;
+            copy += &marks_before_block(&marks, &body[start..draft.start], draft, newline);
             copied_up_to = draft.start;
         }
 
@@ -96,6 +90,22 @@ impl MarkdownPage {
         }
         marks + "\n"
     }
+}
+
+/// Returns the text that replaces `prefix`, the bullets and indentation in the first line of a
+/// block: a line for each mark, and then the block's own indentation.
+fn marks_before_block(marks: &[String], prefix: &str, draft: &DraftBlock, newline: &str) -> String {
+    let mut text = String::new();
+    let mut prefix = prefix.to_owned();
+    for mark in marks {
+        text.push_str(&margin(&prefix, draft.is_fenced));
+        text.push_str(mark);
+        text.push_str(newline);
+        // Only the first line of a list item has its bullet.
+        prefix = prefix.replace(|it: char| it != '>' && it != '\t', " ");
+    }
+    text.push_str(&prefix);
+    text
 }
 
 /// Returns what has to stand before a comment, so that it is in the same list or quote as the block

@@ -336,7 +336,7 @@ impl<'p> PagePlayer<'p> {
         // their addresses.
         let written = block.written(index);
         let call = WrittenCall::parse(&written);
-        let is_excusable = call.is_about_machines();
+        let is_excusable = call.only_accesses_machines();
 
         let mut step = match self.wait_and_fill(block, index) {
             Err(BlockFailure::Unfilled(_)) if is_excusable => {

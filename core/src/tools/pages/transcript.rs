@@ -109,7 +109,7 @@ fn is_known(line: &str) -> bool {
         || line.starts_with("sudo ")
         || shell::machine_tool(word).is_some()
         || (["ifconfig", "ip", "ipconfig", "multipass", "vagrant"].contains(&word)
-            && WrittenCall::parse(line).is_about_machines())
+            && WrittenCall::parse(line).only_accesses_machines())
 }
 
 /// Returns whether a character draws a frame or an arrow.
@@ -331,7 +331,7 @@ fn is_worth_running(entries: &[TranscriptEntry]) -> bool {
     let relevant = || {
         entries
             .iter()
-            .filter(|entry| is_simulated(&entry.text) || !entry.call.is_about_machines())
+            .filter(|entry| is_simulated(&entry.text) || !entry.call.only_accesses_machines())
     };
 
     relevant()

@@ -303,17 +303,7 @@ impl Counterexample {
         let shown_services =
             with_tied_services(monitored.main_services(run.swarm()), choices, run.swarm());
 
-        // Without an operation or a failure, the only placement would be the one at the end, after
-        // the tasks were replaced.
-        if let [only] = &mut steps[..]
-            && let When::Always { from, .. } = monitored.when()
-            && only.faults.is_empty()
-            && monitored.counts_tasks()
-            && let Ok(mut before) = Simulation::start(&scenario, &budget.into())
-        {
-            before.run_until(from);
-            *only = StoryStep::of(before.swarm(), None);
-        }
+        show_placement_before_violation(&mut steps, monitored, &scenario, budget);
 
         // The other services are only shown to explain why a task found no node.
         if unplaced_task.is_none() && !shown_services.is_empty() {
@@ -326,6 +316,7 @@ impl Counterexample {
         let mut counterexample =
             Self::new(steps, &shown_services, NOT_REPRODUCED.to_owned(), scenario);
         counterexample.choices = choices.iter().map(ToString::to_string).collect();
+        // The requirement's expectation is the only one of the scenario, so its index is 0.
         let Some(cost) = monitored.cost(0, &run) else {
             return counterexample;
         };
@@ -418,6 +409,25 @@ impl Counterexample {
             }
         }
         lines
+    }
+}
+
+/// Gives a counterexample without operations and failures the placement at the start of an `always`
+/// requirement on tasks. It would otherwise show only the end, after the tasks were replaced.
+fn show_placement_before_violation(
+    steps: &mut [StoryStep],
+    monitored: &MonitoredRequirement,
+    scenario: &ParsedScenario,
+    budget: Budget,
+) {
+    if let [only] = steps
+        && let When::Always { from, .. } = monitored.when()
+        && only.faults.is_empty()
+        && monitored.counts_tasks()
+        && let Ok(mut before) = Simulation::start(scenario, &budget.into())
+    {
+        before.run_until(from);
+        *only = StoryStep::of(before.swarm(), None);
     }
 }
 

@@ -236,31 +236,35 @@ impl Check {
         self.advance(lanes);
     }
 
-    /// Grants draws until some case has to be played. If none has, lists the cases that have draws.
-    /// `lanes` has the lanes that the scheduler does not know yet.
-    fn advance(&mut self, lanes: Vec<Lane>) {
-        let is_sample = self.lacks_choices();
-        let Some(mut draws) = self.draws.take() else {
-            return;
-        };
-
-        // Play the turns of the set-up here, so that callers only get turns of cases.
-        let mut source = CaseSource { lanes, is_sample };
+    /// Grants draws until cases have turns or nothing is left. Plays the turns of the set-up on the
+    /// way, so that callers only get turns of cases.
+    fn grant_draws(&self, draws: &mut CaseLanes, mut source: CaseSource) {
         loop {
             source.is_sample |= !draws.states.may_be_exhaustive();
             draws.scheduler.advance(&mut source);
             if let Some(count_max) = draws.finish_count
                 && count_max > self.search.run_count_max
-                && self.is_worth_extending(&draws)
+                && self.is_worth_extending(draws)
             {
                 draws.scheduler.extend(count_max, &mut source);
             }
 
             if *draws.scheduler.turn_lanes() != [SETUP_LANE] {
-                break;
+                return;
             }
             draws.play_setup_turn(self);
         }
+    }
+
+    /// Grants draws until some case has to be played. If none has, lists the cases that have draws.
+    /// `lanes` has the lanes that the scheduler does not know yet.
+    fn advance(&mut self, lanes: Vec<Lane>) {
+        let is_sample = self.lacks_choices();
+        // Take the lanes out, because playing the set-up changes them while it reads the check.
+        let Some(mut draws) = self.draws.take() else {
+            return;
+        };
+        self.grant_draws(&mut draws, CaseSource { lanes, is_sample });
 
         // A player is fastest if the times of the failures ascend.
         let turn_lanes = draws.scheduler.turn_lanes();

@@ -82,6 +82,27 @@ fn may_run_on_failed_node(step: &Step, failure: &Mishap) -> bool {
     *on == failure.subject || failure.kind.target() == Target::Zone
 }
 
+/// Moves a fault to a random millisecond between one of `moments` and the check's next moment. It
+/// strikes at the moment itself if the delay would make it last into a command on its node.
+fn move_to_random_time(fault: &mut TimedFault, moments: &[SimTime], check: &Check, seed: u64) {
+    let Mishap { kind, subject } = &fault.mishap;
+    let mut rng = Stream::new(seed, &format!("{} of {subject}", kind.as_str()));
+    let from = moments[pick(&mut rng, moments.len())];
+    let next = check.moments.iter().find(|&&moment| moment > from);
+    let gap_ns = next.map_or(IDLE_PERIOD_NS, |next| next.since(from));
+    let at = from + rng.below((gap_ns / MILLISECOND).max(1)) * MILLISECOND;
+
+    // A listed moment has no such command before its repair, so only the added time can have one.
+    let lasting_ns = fault.until_ns.since(fault.at_ns);
+    let meets_command = check.scenario.steps.iter().any(|step| {
+        may_run_on_failed_node(step, &fault.mishap)
+            && from + lasting_ns < step.at
+            && step.at <= at + lasting_ns
+    });
+    fault.at_ns = if meets_command { from } else { at };
+    fault.until_ns = fault.at_ns + lasting_ns;
+}
+
 impl RandomCases {
     pub(crate) fn new(check: &Check, single_faults: &[TimedFault], asked: Option<usize>) -> Self {
         let set_up = RandomCaseSubject {
@@ -207,24 +228,7 @@ impl RandomCases {
             return (case, SimTime::ZERO);
         };
 
-        // Pick one of the moments, and a millisecond between it and the next.
-        let Mishap { kind, subject } = &fault.mishap;
-        let mut rng = Stream::new(case.seed, &format!("{} of {subject}", kind.as_str()));
-        let from = moments[pick(&mut rng, moments.len())];
-        let next = check.moments.iter().find(|&&moment| moment > from);
-        let gap_ns = next.map_or(IDLE_PERIOD_NS, |next| next.since(from));
-        let at = from + rng.below((gap_ns / MILLISECOND).max(1)) * MILLISECOND;
-
-        // As at the listed moments, a failure spares a node on which a command runs before the
-        // repair.
-        let lasting_ns = fault.until_ns.since(fault.at_ns);
-        let meets_command = check.scenario.steps.iter().any(|step| {
-            may_run_on_failed_node(step, &fault.mishap)
-                && from + lasting_ns < step.at
-                && step.at <= at + lasting_ns
-        });
-        fault.at_ns = if meets_command { from } else { at };
-        fault.until_ns = fault.at_ns + lasting_ns;
+        move_to_random_time(fault, moments, check, case.seed);
         (case, moments[0])
     }
 }

@@ -80,6 +80,15 @@ impl<'s> SequenceRunner<'s> {
         branches
     }
 
+    /// Like [`Self::branches`], but empties `last_repeated`, and uses it if it has the recipe's
+    /// `key`. A recipe is repeated with many seeds in a row, so the caller puts the result back.
+    fn take_cached_branches(&mut self, recipe: &RunRecipe, key: &RecipeKey) -> Vec<SequenceBranch> {
+        match self.last_repeated.take() {
+            Some((last_key, branches)) if last_key == *key => branches,
+            _ => self.branches(recipe),
+        }
+    }
+
     /// Like [`Self::branches`], but a tape decides each step, and the run records its choices.
     fn directed_branches(
         &self,
@@ -182,12 +191,8 @@ impl RecipeRunner for SequenceRunner<'_> {
             return Repetition::default();
         };
 
-        // A recipe is repeated with many seeds in a row, so the states of its own run are cached.
         let key = recipe.key();
-        let originals = match self.last_repeated.take() {
-            Some((last_key, branches)) if last_key == key => branches,
-            _ => self.branches(recipe),
-        };
+        let originals = self.take_cached_branches(recipe, &key);
 
         let mut branch = self.start(&RunRecipe {
             seed,

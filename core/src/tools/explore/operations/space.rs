@@ -598,6 +598,23 @@ impl SearchSpace {
         }
     }
 
+    /// Runs until the cluster is ready for the first operation. Returns whether it has settled.
+    fn wait_until_ready(&self, run: &mut Simulation) -> bool {
+        run.run_until(self.begins_at);
+
+        let limit = RunLimit::until(self.begins_at + PATIENCE_NS);
+        if self.restart_loops.is_some() {
+            // A restart loop keeps the cluster from settling, so wait only for the tasks.
+            run.run_while(limit, |run| !self.patience.has_its_tasks(run.swarm()));
+            return run.is_settled();
+        }
+
+        let halt = run.run_while(limit, |run| {
+            !run.is_settled() || run.has_tolerated_violation()
+        });
+        !halt.is_cut_short()
+    }
+
     /// Runs the set-up of `scenario`, and waits until the cluster is ready for the first operation.
     fn run_set_up(
         &self,
@@ -607,21 +624,7 @@ impl SearchSpace {
     ) -> SequenceBranch {
         let run = Simulation::explored(scenario, &self.prepared, options, explorer);
         let mut branch = SequenceBranch::new(run.expect("the scenario has been played"));
-        branch.run.run_until(self.begins_at);
-
-        let limit = RunLimit::until(self.begins_at + PATIENCE_NS);
-        if self.restart_loops.is_some() {
-            // A restart loop keeps the cluster from settling, so wait only for the tasks.
-            branch
-                .run
-                .run_while(limit, |run| !self.patience.has_its_tasks(run.swarm()));
-            branch.has_settled = branch.run.is_settled();
-        } else {
-            let halt = branch.run.run_while(limit, |run| {
-                !run.is_settled() || run.has_tolerated_violation()
-            });
-            branch.has_settled = !halt.is_cut_short();
-        }
+        branch.has_settled = self.wait_until_ready(&mut branch.run);
 
         // The limits of the requirements come from one run of the set-up. Ignore those that this
         // run misses only because its ties or timing differ.
