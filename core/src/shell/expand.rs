@@ -493,6 +493,7 @@ impl<'e> Expander<'e> {
     /// Brace expansion: `{1..3}` and `{a,b}`.
     fn expand_braces(&self, word: &Word, depth: usize) -> Result<Vec<Word>, Stop> {
         if depth > NESTING_MAX {
+            // After this refusal, `reserve` fails and so ends the recursion.
             self.allowance
                 .refuse("stopped: braces are over the limit of nesting, 64 levels");
         }

@@ -285,6 +285,7 @@ impl Needles {
                     places.push(needle.hidden_in(at..end));
                 }
             }
+            // A table may show only the beginning of a value, followed by `…`.
             if let Some(needle) = cut_needle(longer, text, at..end) {
                 places.push(needle.hidden_in(at..end));
             }

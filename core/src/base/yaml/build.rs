@@ -107,6 +107,13 @@ struct SubtreeSize {
     height: u16,
 }
 
+/// What the `<<` keys of a mapping bring in.
+struct MergedEntries {
+    entries: Vec<MapEntry>,
+    /// The number of entries in the sources, including those that were overridden.
+    visited_count: u32,
+}
+
 impl<'a> TreeBuilder<'a> {
     fn new(source: SourceText<'a>, limits: Limits) -> Self {
         Self {
@@ -353,7 +360,9 @@ impl<'a> TreeBuilder<'a> {
         }
 
         let names = keys_by_name.into_keys().collect_tree();
-        self.merged_count = self.merge_entries(&merge_sources, names, &mut entries)?;
+        let merged = self.merged_entries(&merge_sources, names)?;
+        entries.extend(merged.entries);
+        self.merged_count = self.merged_count.saturating_add(merged.visited_count);
         self.diagnostics.extend(duplicates);
         Ok(YamlKind::Map(entries))
     }
@@ -366,14 +375,13 @@ impl<'a> TreeBuilder<'a> {
             .note_at(first_span, "the first one is here")
     }
 
-    /// Adds to `entries` what the values of `<<` keys bring in. The mapping's own `names` take
-    /// precedence, then earlier sources. Returns the new value of `merged_count`.
-    fn merge_entries<'n>(
+    /// Resolves the values of `<<` keys. The mapping's own `names` take precedence, then earlier
+    /// sources.
+    fn merged_entries<'n>(
         &'n self,
         sources: &[NodeId],
         mut names: BTreeSet<&'n str>,
-        entries: &mut Vec<MapEntry>,
-    ) -> BuildResult<u32> {
+    ) -> BuildResult<MergedEntries> {
         let mappings = sources
             .iter()
             .flat_map(|source| match &self.nodes[*source as usize].kind {
@@ -381,7 +389,8 @@ impl<'a> TreeBuilder<'a> {
                 _ => std::slice::from_ref(source),
             });
 
-        let mut merged_count = self.merged_count;
+        let mut entries = Vec::new();
+        let mut visited_count = 0_u32;
         for &id in mappings {
             let mapping = &self.nodes[id as usize];
             let YamlKind::Map(source_entries) = &mapping.kind else {
@@ -390,8 +399,8 @@ impl<'a> TreeBuilder<'a> {
             };
 
             // Entries count even if none is merged, because the lookup itself takes time.
-            merged_count = merged_count.saturating_add(to_u32(source_entries.len()));
-            if merged_count > self.limits.nodes {
+            visited_count = visited_count.saturating_add(to_u32(source_entries.len()));
+            if self.merged_count.saturating_add(visited_count) > self.limits.nodes {
                 return self.too_many(&mapping.range);
             }
 
@@ -403,7 +412,10 @@ impl<'a> TreeBuilder<'a> {
                 }
             }
         }
-        Ok(merged_count)
+        Ok(MergedEntries {
+            entries,
+            visited_count,
+        })
     }
 }
 

@@ -301,22 +301,30 @@ impl KnownValues {
         } else {
             operands.len()
         };
-        let (names, mut arguments) = operands.split_at(name_count);
+        let (names, arguments) = operands.split_at(name_count);
         for name in names {
             self.add_name(name);
         }
 
-        let mut entrypoint: &[String] = &[];
         for (option, value) in invocation.matches.given() {
             // `service update` has `--env-add` where `service create` has `--env`.
-            let option = option.trim_end_matches("-add");
+            self.add_option(option.trim_end_matches("-add"), value, client);
+        }
+        self.add_container_command(&invocation, arguments);
+    }
+
+    /// Adds the credentials in the command that a call gives to a container: the last
+    /// `--entrypoint`, followed by the last `--args` or else by `operands`.
+    fn add_container_command(&mut self, invocation: &Invocation, operands: &[String]) {
+        let mut entrypoint: &[String] = &[];
+        let mut arguments = operands;
+        for (option, value) in invocation.matches.given() {
             match (option, value) {
                 ("entrypoint", FlagValue::Texts(words)) => entrypoint = words,
                 ("entrypoint", FlagValue::Text(word)) => entrypoint = std::slice::from_ref(word),
                 ("args", FlagValue::Texts(words)) => arguments = words,
                 _ => {}
             }
-            self.add_option(option, value, client);
         }
         self.add_command(entrypoint, arguments);
     }
@@ -374,19 +382,24 @@ impl KnownValues {
 
     /// Adds the names and values in one option of a docker command.
     fn add_option(&mut self, option: &str, value: &FlagValue, client: &HostShells) {
-        let texts = match value {
-            FlagValue::Text(text) | FlagValue::Preference(text) => std::slice::from_ref(text),
-            FlagValue::Texts(texts) => texts,
-            FlagValue::Network(network, _) => return self.add_name(&network.target),
-            FlagValue::Reference(file) => return self.add_name(&file.source),
+        match value {
+            FlagValue::Text(text) | FlagValue::Preference(text) => {
+                self.add_text_option(option, std::slice::from_ref(text), client);
+            }
+            FlagValue::Texts(texts) => self.add_text_option(option, texts, client),
+            FlagValue::Network(network, _) => self.add_name(&network.target),
+            FlagValue::Reference(file) => self.add_name(&file.source),
             FlagValue::Mount(Ok(mount)) => {
                 self.add_labels(&mount.options.volume_labels);
                 self.add_labels(&mount.options.volume_driver_opts);
-                return self.add_mount(&mount.source, &mount.target);
+                self.add_mount(&mount.source, &mount.target);
             }
-            _ => return,
-        };
+            _ => {}
+        }
+    }
 
+    /// Adds the values of an option that takes plain text, whose meaning only its name tells.
+    fn add_text_option(&mut self, option: &str, texts: &[String], client: &HostShells) {
         if FREE_OPTIONS.contains(&option) {
             self.add_patterns(texts);
         }

@@ -339,7 +339,8 @@ fn check_version_and_limits(
     }
 }
 
-/// Resolves names, fills in defaults and checks values.
+/// Resolves names, fills in defaults and checks values. The caller reads the variants later, since
+/// they build on the result.
 fn from_file(
     file: &ScenarioFile,
     root: NodeRef<'_>,

@@ -532,7 +532,8 @@ impl<'t> Parser<'t> {
         })
     }
 
-    /// Consumes a redirection and appends it to `redirections`. Returns whether there was one.
+    /// Consumes a redirection and appends it to `redirections`: `&>` and `>& FILE` as two. Returns
+    /// whether there was one.
     fn eat_redirection(&mut self, redirections: &mut Vec<Redirection>) -> ParseResult<bool> {
         let rest = self.rest();
         let digit_count = rest.bytes().take_while(u8::is_ascii_digit).count();

@@ -4,7 +4,7 @@
 //! ranges and `!`.
 
 use std::fmt::Write as _;
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 
 use super::Io;
 use super::regex::{Captures, Regex};
@@ -125,7 +125,8 @@ fn run_script(io: &Io<'_>, script: &str, text: &str) -> Result<String, String> {
     Ok(edit(text, &mut commands, prints_lines, io.allowance))
 }
 
-/// Runs the commands on each line of a text, and returns the output.
+/// Runs the commands on each line of a text, and returns the output. If the allowance runs out,
+/// the output is empty; the shell then reports the limit.
 fn edit(
     text: &str,
     commands: &mut [SedCommand],
@@ -143,17 +144,8 @@ fn edit(
             ..SedCycle::default()
         };
 
-        for command in &mut *commands {
-            let size = out.len() + cycle.appended.len() + cycle.line.len();
-            if !allowance.spend(Expense::work(COMMAND_WORK)) || !allowance.fits(size) {
-                return String::new();
-            }
-            if command.match_addresses(&cycle, allowance) != command.is_negated {
-                cycle.apply(command, &mut out, allowance);
-            }
-            if cycle.is_deleted || cycle.quits {
-                break;
-            }
+        if cycle.run(commands, &mut out, allowance).is_break() {
+            return String::new();
         }
 
         if prints_lines && !cycle.is_deleted {
@@ -178,6 +170,31 @@ fn push_line(out: &mut String, line: &str) {
 }
 
 impl SedCycle {
+    /// Applies the commands that select the line, until one deletes it or quits. Breaks only if the
+    /// allowance runs out.
+    fn run(
+        &mut self,
+        commands: &mut [SedCommand],
+        out: &mut String,
+        allowance: &Allowance,
+    ) -> ControlFlow<()> {
+        for command in commands {
+            let size = out.len() + self.appended.len() + self.line.len();
+            if !allowance.spend(Expense::work(COMMAND_WORK)) || !allowance.fits(size) {
+                return ControlFlow::Break(());
+            }
+
+            let is_selected = command.match_addresses(self, allowance) != command.is_negated;
+            if is_selected {
+                self.apply(command, out, allowance);
+            }
+            if self.is_deleted || self.quits {
+                break;
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
     fn apply(&mut self, command: &SedCommand, out: &mut String, allowance: &Allowance) {
         match &command.action {
             SedAction::Substitute(substitution) => {

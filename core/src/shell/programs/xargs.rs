@@ -91,6 +91,7 @@ impl<'o> XargsSettings<'o> {
             }
         }
 
+        // `-I` outranks `-n` and `-L`, wherever they stand.
         if settings.placeholder.is_some() {
             settings.items_per_call = 1;
         }
@@ -181,6 +182,7 @@ fn split_at_blanks(
         }
     }
 
+    // Words are left over if the text ends with a backslash, or in a line that would go on.
     item.extend(word);
     if !item.is_empty() {
         items.push(item);

@@ -301,16 +301,7 @@ impl MachineList<'_, '_> {
         check_key_conflicts(file, spans, list_role, self.checker);
 
         let count = file.count.unwrap_or(1);
-        let total = u32::try_from(self.nodes.len())
-            .unwrap_or(u32::MAX)
-            .saturating_add(count);
-        if total > NODE_COUNT_MAX {
-            if !self.is_full {
-                let message = format!("the cluster has more than {NODE_COUNT_MAX} nodes");
-                self.checker
-                    .error(Code::Limit, spans.value_span("count"), message);
-            }
-            self.is_full = true;
+        if !self.check_room_for(count, spans) {
             return;
         }
 
@@ -326,6 +317,19 @@ impl MachineList<'_, '_> {
                 ..template.clone()
             });
         }
+    }
+
+    /// Returns whether `count` more machines fit. Reports only the first entry that does not.
+    fn check_room_for(&mut self, count: u32, spans: NodeEntrySpans<'_>) -> bool {
+        let present = u32::try_from(self.nodes.len()).unwrap_or(u32::MAX);
+        let has_room = present.saturating_add(count) <= NODE_COUNT_MAX;
+        if !has_room && !self.is_full {
+            let message = format!("the cluster has more than {NODE_COUNT_MAX} nodes");
+            self.checker
+                .error(Code::Limit, spans.value_span("count"), message);
+            self.is_full = true;
+        }
+        has_room
     }
 
     /// Returns the name of a single machine, or else the prefix with its next number.

@@ -15,10 +15,32 @@ pub(in crate::run::scenario) fn to_file(
     engine_versions: &BTreeMap<String, String>,
     task_history_limit: Option<i64>,
 ) -> ClusterFile {
+    let mut entries = grouped_entries(nodes, engine_versions);
+    let mut file = ClusterFile {
+        task_history_limit,
+        ..ClusterFile::default()
+    };
+
+    let has_managers_first = nodes.is_sorted_by(|a, b| a.role >= b.role);
+    if has_managers_first && entries.iter().all(is_default_group) {
+        // The two counts are enough.
+        file.managers = count_with_role(nodes, NodeRole::Manager);
+        file.workers = count_with_role(nodes, NodeRole::Worker);
+    } else {
+        name_single_nodes(&mut entries);
+        file.nodes = entries;
+    }
+    file
+}
+
+/// Converts machines to entries of `nodes`. Equal neighbours with consecutive numbers share one.
+fn grouped_entries(
+    nodes: &[NodeSetup],
+    engine_versions: &BTreeMap<String, String>,
+) -> Vec<NodeFile> {
     let mut entries = Vec::new();
     // The last number that a group has used for each name prefix.
     let mut counters: FlatMap<String, u32> = FlatMap::new();
-    let mut has_only_default_nodes = true;
 
     for (index, node) in nodes.iter().enumerate() {
         let mut entry = node_to_file(node, index, engine_versions.get(&node.name));
@@ -26,8 +48,6 @@ pub(in crate::run::scenario) fn to_file(
         let counter = counters.entry(prefix.to_owned()).or_default();
         let has_next_number =
             !prefix.is_empty() && node.name == format!("{prefix}{}", *counter + 1);
-        has_only_default_nodes &=
-            has_only_a_role(&entry) && has_next_number && prefix == node.role.as_str();
 
         // A group numbers its machines, and cannot give them addresses.
         if has_next_number && entry.address.is_none() {
@@ -39,29 +59,18 @@ pub(in crate::run::scenario) fn to_file(
             entries.push(entry);
         }
     }
-
-    let mut file = ClusterFile {
-        task_history_limit,
-        ..ClusterFile::default()
-    };
-    let has_managers_first = nodes.is_sorted_by(|a, b| a.role >= b.role);
-    if has_only_default_nodes && has_managers_first {
-        // The two counts are enough.
-        file.managers = count_with_role(nodes, NodeRole::Manager);
-        file.workers = count_with_role(nodes, NodeRole::Worker);
-    } else {
-        name_single_nodes(&mut entries);
-        file.nodes = entries;
-    }
-    file
+    entries
 }
 
-fn has_only_a_role(entry: &NodeFile) -> bool {
-    let bare = NodeFile {
+/// Whether an entry says no more than a count such as `workers: 3` does.
+fn is_default_group(entry: &NodeFile) -> bool {
+    let default_group = NodeFile {
+        name: Some(entry.role.unwrap_or_default().as_str().to_owned()),
+        count: entry.count,
         role: entry.role,
         ..NodeFile::default()
     };
-    *entry == bare
+    entry.count.is_some() && *entry == default_group
 }
 
 /// Counts a machine in the last entry if that is a group of equal ones, or else begins a group.

@@ -198,6 +198,7 @@ impl ParsedScenario {
             if let NodeTermKind::NodeOf(task) = term.kind {
                 let service = TaskName::parse(task).service;
                 names.push((AwaitedKind::Service, service));
+                // `node-of:db` names only a service, and `node-of:db.1` also one of its tasks.
                 if task != service {
                     names.push((AwaitedKind::Task, task));
                 }

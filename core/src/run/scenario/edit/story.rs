@@ -16,7 +16,8 @@ impl ParsedScenario {
         self.change_unchecked(edit)
     }
 
-    /// Makes a change, without checking that the nodes which it names exist.
+    /// Makes a change, without checking that the nodes which it names exist. Also records the names
+    /// that the run has to confirm.
     pub(crate) fn change_unchecked(&mut self, edit: &ScenarioEdit) -> Result<(), EditError> {
         let edit = &self.with_full_name(edit.clone())?;
         let awaited = self.awaited_names(edit);

@@ -214,7 +214,8 @@ pub(in crate::run::scenario) fn from_file(
         .collect()
 }
 
-/// Converts an expectation. `None` if it has errors.
+/// Converts an expectation, and reports its errors. Returns `None` if it has no tree, or if its
+/// time or its subject is unclear.
 pub(in crate::run::scenario) fn entry_from_file(
     file: &ExpectFile,
     tree: Option<NodeRef<'_>>,
@@ -233,16 +234,9 @@ pub(in crate::run::scenario) fn entry_from_file(
     let when = reader.when();
     let subject = reader.subject()?;
     reader.check_claim(subject);
-    let mut claim = reader.claim(subject);
+    let strict_claim = reader.claim(subject);
     let when = when?;
-
-    if let Some(tolerance) = file.tolerate {
-        if file.always.is_none() {
-            let message = "`tolerate` can only be used with `always`";
-            checker.error(Code::KeyConflict, tree.key_span("tolerate"), message);
-        }
-        claim = claim.tolerating(tolerance.0);
-    }
+    let claim = reader.apply_tolerance(strict_claim);
 
     let why = file.why.clone().unwrap_or_default();
     Some(Expectation {
@@ -517,6 +511,19 @@ impl ExpectationReader<'_, '_> {
                     .error_with_help(Code::EmptyRange, tree.span(), message, help);
             }
         }
+    }
+
+    /// Lets a claim be false for the time of `tolerate`. Reports that key without `always`.
+    fn apply_tolerance(&mut self, claim: Claim) -> Claim {
+        let Some(tolerance) = self.file.tolerate else {
+            return claim;
+        };
+        if self.file.always.is_none() {
+            let message = "`tolerate` can only be used with `always`";
+            self.checker
+                .error(Code::KeyConflict, self.tree.key_span("tolerate"), message);
+        }
+        claim.tolerating(tolerance.0)
     }
 
     /// Builds the claim from the keys that apply to its subject.
