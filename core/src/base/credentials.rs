@@ -309,7 +309,7 @@ fn after_equals_sign(text: &str, word: &Range<usize>, mut tail: &str) -> Option<
 fn after_colon(
     text: &str,
     word: &Range<usize>,
-    mut tail: &str,
+    tail: &str,
     kind: TextKind,
 ) -> Option<Range<usize>> {
     let name = &text[word.clone()];
@@ -318,30 +318,39 @@ fn after_colon(
     }
 
     let is_name_quoted = text[word.end..].starts_with(CLOSING_QUOTES);
-    if is_name_quoted && is_harmless_json(name, tail) {
+    let value = if is_name_quoted {
+        if is_harmless_json(name, tail) {
+            return None;
+        }
+        tail
+    } else if kind == TextKind::Setting {
+        skip_end_of_label(text, word.start, tail)
+    } else {
+        // In a message, `secret: ...` is a part of a sentence.
         return None;
-    }
+    };
 
-    // In `echo 'password:'; cat FILE`, the quote ends the label, and the shell's operator is no
-    // value.
-    if !is_name_quoted
-        && let Some(quote @ ('"' | '\'')) = tail.chars().next()
-        && is_in_quotes(text, word.start, quote)
-    {
-        tail = tail[1..].trim_start_matches(' ');
-    }
-    if starts_with_shell_operator(tail) {
+    if starts_with_shell_operator(value) || is_colon_of_url(&text[..word.start], value) {
         return None;
     }
+    Some(value_at(text, offset_of_tail(text, value)))
+}
 
-    let is_key = kind == TextKind::Setting || is_name_quoted;
-    let is_url_host =
-        text[..word.start].ends_with('/') && tail.starts_with(|it: char| it.is_ascii_digit());
-    let is_url_scheme = tail.starts_with("//");
-    if !is_key || is_url_host || is_url_scheme {
-        return None;
+/// Skips a quote that closes the label and opens no value, as in `echo 'password:'; cat FILE`.
+fn skip_end_of_label<'t>(text: &str, name_start: usize, tail: &'t str) -> &'t str {
+    match tail.chars().next() {
+        Some(quote @ ('"' | '\'')) if is_in_quotes(text, name_start, quote) => {
+            tail[1..].trim_start_matches(' ')
+        }
+        _ => tail,
     }
-    Some(value_at(text, offset_of_tail(text, tail)))
+}
+
+/// Whether a name with a colon is a host before its port, as in `//token:80`, or a scheme.
+fn is_colon_of_url(before_name: &str, after_colon: &str) -> bool {
+    let is_host =
+        before_name.ends_with('/') && after_colon.starts_with(|it: char| it.is_ascii_digit());
+    is_host || after_colon.starts_with("//")
 }
 
 /// The value that `tail` starts with, which has two words in `Authorization: Basic VALUE`.
@@ -441,6 +450,7 @@ fn in_url(text: &str, colon: usize) -> Option<Range<usize>> {
         return Some(start..start + after_colon.find("@tcp(")?);
     };
 
+    // A password may contain `@` and `/`, so it reaches to the last `@` of this URL.
     let before_next_url = address.split("://").next()?;
     let (user_info, _) = before_next_url.rsplit_once('@')?;
     let start = colon + "://".len();

@@ -110,6 +110,7 @@ pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
             "ID": ids.text(task.id),
             "Name": container_name(ids, node, task.id, owner, task.slot),
             "Slot": match task.slot {
+                // A global task has no slot, and goes by the ID of its node.
                 0 => ids.text(node),
                 slot => slot.to_string(),
             },

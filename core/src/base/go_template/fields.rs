@@ -97,6 +97,7 @@ pub(super) fn field<'t>(
         let owner = value.unwrap_or(&Value::Null);
         value = owner.get(name);
 
+        // A declared field exists even if the JSON omits it. Any other has to be in the JSON.
         if let Some(field_type) = declared_type(type_name, name) {
             if owner.is_null() && type_name.starts_with('*') {
                 return Err(format!("nil pointer evaluating {type_name}.{name}"));

@@ -89,16 +89,7 @@ impl YamlDocument<'_> {
         path: &str,
         value: YamlKind,
     ) -> Result<YamlKind, MessageAndHint> {
-        // Keys such as image names can contain dots, so the longest key that matches counts.
-        let longest_match = entries
-            .iter()
-            .enumerate()
-            .filter_map(|(index, entry)| {
-                let key = self.node(entry.key).text().unwrap_or_default();
-                Some((index, strip_key(path, key)?))
-            })
-            .min_by_key(|(_, inner_path)| inner_path.len());
-        let (index, inner_path) = match longest_match {
+        let (index, inner_path) = match self.entry_for_path(&entries, path) {
             Some(existing) => existing,
             None => {
                 let (key, inner_path) = first_key(path);
@@ -111,6 +102,19 @@ impl YamlDocument<'_> {
         let entry = &mut entries[index];
         entry.value = self.with_value(entry.value, &join_path(map_path, key), inner_path, value)?;
         Ok(YamlKind::Map(entries))
+    }
+
+    /// Returns the index of the entry that `path` starts with, and the path below it. Keys such as
+    /// image names can contain dots, so the longest key that matches counts.
+    fn entry_for_path<'p>(&self, entries: &[MapEntry], path: &'p str) -> Option<(usize, &'p str)> {
+        entries
+            .iter()
+            .enumerate()
+            .filter_map(|(index, entry)| {
+                let key = self.node(entry.key).text().unwrap_or_default();
+                Some((index, strip_key(path, key)?))
+            })
+            .min_by_key(|(_, inner_path)| inner_path.len())
     }
 
     /// Sets a value below the element whose `name` or index `path` starts with.

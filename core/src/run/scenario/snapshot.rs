@@ -256,7 +256,17 @@ pub(super) fn check(
     }
 
     check_subnet_size(snapshot, tree, checker);
+    check_services(snapshot, tree, existing, &hostnames, checker);
+}
 
+/// Checks that each service of a snapshot exists, and so do the specs and nodes that it names.
+fn check_services(
+    snapshot: &ImportedState,
+    tree: NodeRef<'_>,
+    existing: &Existing,
+    hostnames: &FlatSet<&str>,
+    checker: &mut Checker<'_>,
+) {
     let specs = existing.services.iter().map(|service| &service.what);
     for (key, _) in tree.get("services").into_iter().flat_map(NodeRef::entries) {
         let name = key.text().unwrap_or_default();
@@ -275,7 +285,7 @@ pub(super) fn check(
         let task_nodes = service.tasks.iter().filter_map(|task| task.node.as_ref());
         let failure_nodes = service.failures.iter().flat_map(|failure| &failure.nodes);
         for node in task_nodes.chain(failure_nodes) {
-            check_node(node, key.span(), &hostnames, checker);
+            check_node(node, key.span(), hostnames, checker);
         }
     }
 }

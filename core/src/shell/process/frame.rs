@@ -153,6 +153,7 @@ impl Process {
             }
             Frame::Substitution => self.end_substitution(),
             Frame::Words(words) => return self.call(words, files),
+            // The trap runs inside the subshell. Running it clears it, so the frame passes later.
             Frame::Restore(saved) if self.has_own_exit_trap(&saved) => {
                 self.frames.push(Frame::Restore(saved));
                 self.run_exit_trap();
@@ -180,11 +181,7 @@ impl Process {
                 interval_ns,
                 last_output,
             } => {
-                let output: Arc<str> = self.end_capture().into();
-                if output != last_output {
-                    self.print(files, OutputDescriptor::Stdout, &output);
-                }
-                self.start_watch_round(script, interval_ns, output);
+                self.next_watch_round(script, interval_ns, &last_output, files);
                 return Some(ProcessStep::Watch(interval_ns));
             }
             Frame::Exit => self.exit(),
@@ -367,6 +364,21 @@ impl Process {
         } else if xargs.has_failed {
             self.shell.status = XARGS_CALL_FAILED;
         }
+    }
+
+    /// Prints the output of a round of `watch` if it has changed, and prepares the next round.
+    fn next_watch_round(
+        &mut self,
+        script: Arc<Script>,
+        interval_ns: u64,
+        last_output: &str,
+        files: &mut Files,
+    ) {
+        let output = self.end_capture();
+        if output != last_output {
+            self.print(files, OutputDescriptor::Stdout, &output);
+        }
+        self.start_watch_round(script, interval_ns, output.into());
     }
 
     /// The frame that ends a subshell which begins now.

@@ -87,6 +87,7 @@ impl Regex {
         };
         parser.alternatives()?;
         allowance.spend(Expense::passing(parser.steps.len() as u64 * STEP_BYTES));
+        // Each operator of the pattern may have moved all the steps before it.
         allowance.spend_product(parser.steps.len(), text.len().min(STEPS_MAX));
         if parser.at < parser.letters.len() {
             return Err("Unmatched ) or \\)".to_owned());
@@ -111,11 +112,7 @@ impl Regex {
         let start = text.floor_char_boundary(from.saturating_sub(1));
         let rest = &text[start..];
 
-        let state_count = self.steps.len() as u64 * (rest.len() as u64 + 1);
-        if state_count > WORK_MAX {
-            allowance.refuse("stopped: the line is too long for this regular expression");
-        }
-        if !allowance.spend(Expense::work(rest.len() as u64 / 2 + state_count / 64 + 1)) {
+        if !self.pay_for_search(rest.len(), allowance) {
             return None;
         }
 
@@ -138,6 +135,16 @@ impl Regex {
         (first..letters.len())
             .take_while(|_| allowance.can_continue())
             .find_map(|start| search.match_at(start))
+    }
+
+    /// Pays for the tables of a search: the characters of the text, and a flag for each step at
+    /// each of them. Returns false if they are too large, or the allowance ends.
+    fn pay_for_search(&self, text_bytes: usize, allowance: &Allowance) -> bool {
+        let state_count = self.steps.len() as u64 * (text_bytes as u64 + 1);
+        if state_count > WORK_MAX {
+            allowance.refuse("stopped: the line is too long for this regular expression");
+        }
+        allowance.spend(Expense::work(text_bytes as u64 / 2 + state_count / 64 + 1))
     }
 
     fn fold_case(&self, letter: char) -> char {

@@ -512,17 +512,14 @@ fn test_primary(io: &Io<'_>, unread: &mut &[&str], depth: usize) -> Result<bool,
     if depth > NESTING_MAX {
         io.allowance
             .refuse("stopped: `test` is over the limit of nesting, 64 levels");
+        // The shell reports the refusal and drops the output, so the error needs no text.
         return Err(String::new());
     }
 
     let (is_true, after) = match *unread {
         [] => (false, &[][..]),
-        [left, operator, right, after @ ..]
-            if matches!(
-                *operator,
-                "=" | "==" | "!=" | "-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge"
-            ) =>
-        {
+        // A comparison comes first, so that `! = x` compares the text `!`.
+        [left, operator, right, after @ ..] if is_comparison(operator) => {
             (compare(left, operator, right)?, after)
         }
         ["!", after @ ..] if !after.is_empty() => {
@@ -547,6 +544,13 @@ fn test_primary(io: &Io<'_>, unread: &mut &[&str], depth: usize) -> Result<bool,
 
     *unread = after;
     Ok(is_true)
+}
+
+fn is_comparison(operator: &str) -> bool {
+    matches!(
+        operator,
+        "=" | "==" | "!=" | "-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge"
+    )
 }
 
 fn compare(left: &str, operator: &str, right: &str) -> Result<bool, String> {

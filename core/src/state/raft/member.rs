@@ -500,7 +500,8 @@ impl Member {
         } = envelope;
 
         if term < self.term {
-            // Lets a stale leader learn the current term.
+            // Lets a stale leader learn the current term. Only the term of the answer matters: a
+            // leader takes a rejection of the index 0 for outdated.
             if matches!(
                 message,
                 RaftMessage::Append { .. } | RaftMessage::Heartbeat { .. }
@@ -515,6 +516,7 @@ impl Member {
         }
 
         if term > self.term {
+            // A transfer overrides the lease, since the leader itself has asked for the election.
             if has_lease
                 && let RaftMessage::VoteRequest { is_transfer, .. } = message
                 && !is_transfer
@@ -634,6 +636,7 @@ impl Member {
             }
         }
 
+        // Entries after `index` may still differ from the leader's, so they are not committed.
         self.apply(commit.min(index));
         self.send(from, RaftMessage::Appended { index });
     }

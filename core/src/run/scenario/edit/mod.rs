@@ -226,7 +226,8 @@ impl ScenarioEdit {
         }))
     }
 
-    /// Reads `NAME=VALUE` in a variant.
+    /// Reads `NAME=VALUE` in a variant. The name is that of a declared variable, or else of a
+    /// change, or else the path of a key, which is checked only when the change is made.
     pub(crate) fn parse_in_variant(
         text: &str,
         scenario: &super::Scenario,
