@@ -131,6 +131,23 @@ impl OldTask {
     }
 }
 
+/// Shares out the generic resources of each node among its tasks that have not ended.
+fn claim_generic_resources(store: &Store, tasks: &mut [Task]) {
+    let mut free_by_node: FlatMap<NodeId, Vec<GenericResource>> = FlatMap::new();
+    for task in tasks {
+        let reserved = &task.spec.resources.reservations.generic;
+        if let Some(node) = task.node_id
+            && !reserved.is_empty()
+            && task.status.state <= TaskState::Running
+        {
+            let free = free_by_node
+                .entry(node)
+                .or_insert_with(|| offered_generic_resources(store, node));
+            task.assigned_generic_resources = generic::claim(free, reserved);
+        }
+    }
+}
+
 fn offered_generic_resources(store: &Store, node: NodeId) -> Vec<GenericResource> {
     store
         .node(node)
@@ -188,19 +205,12 @@ impl Swarm {
         })
     }
 
-    /// Puts tasks on their nodes.
+    /// Gives tasks their generic resources and their containers, and writes them to the store.
     fn start_adopted(&mut self, mut tasks: Vec<Task>) {
-        let mut free_by_node: FlatMap<NodeId, Vec<GenericResource>> = FlatMap::new();
+        claim_generic_resources(&self.kernel.store, &mut tasks);
+
         for task in &mut tasks {
             let Some(node) = task.node_id else { continue };
-
-            let reserved = &task.spec.resources.reservations.generic;
-            if !reserved.is_empty() && task.status.state <= TaskState::Running {
-                let free = free_by_node
-                    .entry(node)
-                    .or_insert_with(|| offered_generic_resources(&self.kernel.store, node));
-                task.assigned_generic_resources = generic::claim(free, reserved);
-            }
 
             // An assigned task has no container yet. `resume_adopted` starts it.
             if task.status.state == TaskState::Assigned {

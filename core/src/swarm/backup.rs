@@ -95,8 +95,20 @@ impl Swarm {
     }
 
     /// Resets the store to `store`, and founds a Raft group on `hosts` with all members stopped.
+    /// Every node then needs a new session.
     fn replace_managers(&mut self, store: &Store, hosts: &[NodeId]) {
         self.settle();
+        self.discard_managers();
+        self.rewind_store_to(store);
+        self.found_stopped_group(store, hosts);
+
+        for node in store.nodes() {
+            self.await_session(node.id, self.kernel.now);
+        }
+    }
+
+    /// Drops the leader, and all that the managers have under way or keep in memory.
+    fn discard_managers(&mut self) {
         self.leader.stop(&mut self.kernel);
         self.leader = Leader::none();
         self.acting = None;
@@ -106,7 +118,10 @@ impl Swarm {
         self.copies.clear();
         self.joining.clear();
         self.sessions = Sessions::default();
+    }
 
+    /// Resets the store. The changes are recorded, but no component reacts to them.
+    fn rewind_store_to(&mut self, store: &Store) {
         let Ok(()) = self.kernel.store.update(self.kernel.now, |tx| {
             tx.go_back_to(store);
             Ok::<_, Infallible>(())
@@ -114,17 +129,16 @@ impl Swarm {
         while let Some(commit) = self.kernel.store.next_commit() {
             self.note_commit(&commit);
         }
+    }
 
+    fn found_stopped_group(&mut self, store: &Store, hosts: &[NodeId]) {
         let (raft, mut surroundings) = self.kernel.raft_mut();
         *raft = Group::founded(hosts, &mut surroundings);
         raft.lock_disks(store.cluster().unlock_key);
         for &host in hosts {
             raft.crash(host, &mut surroundings);
         }
+        // The founding and the crashes only set up the state, so nothing may react to them.
         raft.take_news();
-
-        for node in store.nodes() {
-            self.await_session(node.id, self.kernel.now);
-        }
     }
 }

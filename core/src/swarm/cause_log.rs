@@ -447,6 +447,7 @@ impl CauseLog {
 
         match (state, new.node_id) {
             (TaskState::Assigned, Some(node)) => note(TaskEvent::Assigned(node)),
+            // The managers may never see READY, because only the latest report is written.
             (TaskState::Ready | TaskState::Starting, _) if before < TaskState::Ready => {
                 note(TaskEvent::Prepared);
             }

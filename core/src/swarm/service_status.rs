@@ -101,6 +101,16 @@ fn current_tasks<'s>(
     tasks.filter(move |task| is_current(service, task))
 }
 
+fn current_tasks_on<'s>(
+    swarm: &'s Swarm,
+    service: &'s Service,
+    node: &Node,
+) -> impl Iterator<Item = &'s Arc<Task>> {
+    let slot = SlotKey::Node(node.id);
+    let tasks = swarm.kernel.store.tasks_of_slot(service.id, slot);
+    tasks.filter(move |task| is_current(service, task))
+}
+
 /// False only for a task of an earlier iteration of a job.
 fn is_current(service: &Service, task: &Task) -> bool {
     !service.spec.mode.is_job() || task.job_iteration == service.job_status.map(|it| it.iteration)
@@ -142,20 +152,12 @@ fn wanted_node_count(swarm: &Swarm, service: &Service) -> u64 {
         service.spec.mode.is_job() && current_tasks(swarm, service).next().is_some();
 
     let awaits_task = |node: &Node| {
-        let tasks_on_node = || {
-            context
-                .store
-                .tasks_of_slot(service.id, SlotKey::Node(node.id))
-                .filter(|task| is_current(service, task))
-        };
-        let is_active = node.spec.availability == Availability::Active;
         if is_started_job {
-            // A job does not follow nodes that come later.
-            tasks_on_node().any(|task| is_active || task.is_wanted())
-                && !tasks_on_node().any(|task| is_completion(service, task))
+            awaits_completion(swarm, service, node)
         } else {
             // A paused node keeps its task, and gets no new one.
-            is_active || tasks_on_node().any(|task| task.is_wanted())
+            node.spec.availability == Availability::Active
+                || current_tasks_on(swarm, service, node).any(|task| task.is_wanted())
         }
     };
 
@@ -166,6 +168,14 @@ fn wanted_node_count(swarm: &Swarm, service: &Service) -> u64 {
     });
     let completions = current_tasks(swarm, service).filter(|task| is_completion(service, task));
     (nodes.count() + completions.count()) as u64
+}
+
+/// Whether a global job that has started has yet to complete on a node. A job does not follow nodes
+/// that come later, so the node must have had a task.
+fn awaits_completion(swarm: &Swarm, job: &Service, node: &Node) -> bool {
+    let is_active = node.spec.availability == Availability::Active;
+    current_tasks_on(swarm, job, node).any(|task| is_active || task.is_wanted())
+        && !current_tasks_on(swarm, job, node).any(|task| is_completion(job, task))
 }
 
 impl Swarm {

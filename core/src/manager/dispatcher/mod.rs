@@ -180,6 +180,8 @@ impl Dispatcher {
     ) -> NextHeartbeat {
         // The node's last message is still in transit, so the timeout starts that much later.
         let transit_ns = round_trip_ns / 2;
+
+        // A recording can replace the drawn timeout, and a search or a choice can replace either.
         let stream = &mut context.streams.heartbeats;
         let drawn = self
             .heartbeat
@@ -198,6 +200,7 @@ impl Dispatcher {
         let timer = context.after(grace_ns, Event::NodeSilent { node });
         self.silent.insert(node, timer);
 
+        // The failing heartbeat has to agree with the timeout that was chosen.
         let chosen = HeartbeatTimeout {
             period_ns: drawn.period_ns,
             grace_ns: grace_ns.saturating_sub(transit_ns),

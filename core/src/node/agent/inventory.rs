@@ -29,16 +29,13 @@ pub(crate) fn is_installed(context: &Context, spec: &TaskSpec, word: &str) -> Op
     let image = familiar(spec.container.origin());
     let name = word.rsplit('/').next()?;
 
-    let listed = programs
-        .get(&image)
-        .or_else(|| programs.get(split_name(&image).0));
-    let argv = ContainerArgv::of_image(&context.settings, &image);
-    let mut paths = listed
+    let (repository, _) = split_name(&image);
+    let listed = programs.get(&image).or_else(|| programs.get(repository));
+    let is_listed = listed
         .into_iter()
         .flatten()
-        .chain(&argv.entrypoint)
-        .chain(argv.command.first());
-    if paths.any(|path| path.rsplit('/').next() == Some(name)) || may_be_mounted(spec, word) {
+        .any(|path| has_file_name(path, name));
+    if is_listed || is_started_by_image(context, &image, name) || may_be_mounted(spec, word) {
         return Some(true);
     }
 
@@ -55,6 +52,17 @@ pub(crate) fn is_installed(context: &Context, spec: &TaskSpec, word: &str) -> Op
     }
     let is_common = shell::find(word).is_some() || is_base_program(name);
     Some(is_common || popular.is_some_and(|it| it.has_tool(name)))
+}
+
+/// Whether a program is in the entrypoint of an image, or is its default command.
+fn is_started_by_image(context: &Context, image: &str, name: &str) -> bool {
+    let argv = ContainerArgv::of_image(&context.settings, image);
+    let mut paths = argv.entrypoint.iter().chain(argv.command.first());
+    paths.any(|path| has_file_name(path, name))
+}
+
+fn has_file_name(path: &str, name: &str) -> bool {
+    path.rsplit('/').next() == Some(name)
 }
 
 /// A program that the command of a container names, and that its image lacks.

@@ -80,8 +80,8 @@ fn is_declared(settings: &Settings, spec: &TaskSpec) -> bool {
     })
 }
 
-/// The words of the command line, if the simulated shell runs it.
-pub(crate) fn script_of(settings: &Settings, spec: &TaskSpec) -> Option<Vec<String>> {
+/// The command line of a container, with the defaults of a well-known image. It is never empty.
+fn command_words(spec: &TaskSpec) -> Option<Vec<String>> {
     let container = &spec.container;
     let mut words = [&container.command[..], &container.args[..]].concat();
     if words.is_empty() {
@@ -100,6 +100,12 @@ pub(crate) fn script_of(settings: &Settings, spec: &TaskSpec) -> Option<Vec<Stri
     {
         words.insert(0, "bash".to_owned());
     }
+    Some(words)
+}
+
+/// The words of the command line, if the simulated shell runs it.
+pub(crate) fn script_of(settings: &Settings, spec: &TaskSpec) -> Option<Vec<String>> {
+    let mut words = command_words(spec)?;
 
     // An interpreter without a script or input exits at once.
     let is_bare_interpreter = matches!(&words[..], [name] if INTERPRETERS.contains(&name.as_str()));

@@ -214,6 +214,8 @@ impl Balancer {
             }
         }
 
+        // The engine's bug loses a backend in two ways: it was never added, or its port was closed
+        // with another binding.
         let has_lost_some = listed.iter().flatten().any(|backend| {
             let candidate = &candidates[backend.index];
             let should_serve = backend.is_open && ingress.target_port(candidate).is_some();

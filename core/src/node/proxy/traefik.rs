@@ -70,6 +70,25 @@ fn without_var(path: &str) -> &str {
     path.trim_start_matches("/var")
 }
 
+/// Whether the socket at which a Traefik asks is that of the engine on its node.
+fn mounts_engine_socket(options: &TraefikOptions, spec: &TaskSpec) -> bool {
+    let socket = socket_of(options);
+    spec.container.mounts.iter().any(|mount| {
+        mount.kind == MountType::Bind
+            && mount.source.ends_with("docker.sock")
+            && socket == Some(without_var(&mount.target))
+    })
+}
+
+/// Whether a Traefik 2 or later is told to read the swarm. An unread file is assumed to say so.
+fn has_swarm_provider(options: &TraefikOptions) -> bool {
+    let keys = &options.keys;
+    options.version.major() > 1
+        && (options.has_unread_file
+            || keys.has_below("providers.swarm")
+            || keys.get("providers.docker.swarmmode").is_some_and(is_true))
+}
+
 fn other_providers(options: &TraefikOptions, reads_swarm: bool) -> Vec<String> {
     let is_swarm = |name: &str| reads_swarm && name == options.version.provider();
     options
@@ -86,21 +105,11 @@ impl Traefik {
     /// without any configuration.
     pub(super) fn of(spec: &TaskSpec) -> Option<Self> {
         let options = TraefikOptions::of(spec)?;
-        let keys = &options.keys;
-
-        let socket = socket_of(&options);
-        let uses_socket = spec.container.mounts.iter().any(|mount| {
-            mount.kind == MountType::Bind
-                && mount.source.ends_with("docker.sock")
-                && socket == Some(without_var(&mount.target))
-        });
-        let reads_swarm = options.version.major() > 1
-            && (options.has_unread_file
-                || keys.has_below("providers.swarm")
-                || keys.get("providers.docker.swarmmode").is_some_and(is_true));
+        let uses_socket = mounts_engine_socket(&options, spec);
+        let reads_swarm = has_swarm_provider(&options);
 
         let mut traefik = Self {
-            entry_points: keys.sections("entrypoints."),
+            entry_points: options.keys.sections("entrypoints."),
             other_providers: other_providers(&options, reads_swarm),
             options,
             uses_socket,
@@ -108,6 +117,8 @@ impl Traefik {
             fixed: RouteTable::default(),
         };
         traefik.fixed.doubts = traefik.option_doubts();
+
+        // Routes and ports depend on the entry points, so those are completed first.
         traefik.add_default_entry_points();
         traefik.add_internal_routes();
         if !traefik.is_opaque() {
