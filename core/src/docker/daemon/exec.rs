@@ -64,18 +64,7 @@ pub(crate) fn start(
 ) -> Result<ContainerProcess, Refusal> {
     let task = find_enterable(swarm, at, &command.container)?;
     let config = &command.config;
-
-    let mut shell = container_shell(swarm, task);
-    for (name, value) in config.env.iter().filter_map(|it| it.split_once('=')) {
-        shell.set(name, value);
-        shell.export(name);
-    }
-    if !config.user.is_empty() {
-        shell.user = Some(config.user.as_str().into());
-    }
-    if !config.working_dir.is_empty() {
-        shell.directory = config.working_dir.as_str().into();
-    }
+    let shell = exec_shell(swarm, task, command);
 
     let process = match start_error(swarm, task, &config.cmd, &shell.directory) {
         Some(text) => Process::failed(text, EXIT_NOT_FOUND, shell),
@@ -89,6 +78,23 @@ pub(crate) fn start(
         is_main: false,
         is_detached: command.detach,
     })
+}
+
+/// The shell state of a container, with the variables, user and directory that the command sets.
+fn exec_shell(swarm: &Swarm, task: TaskId, command: &ContainerExec) -> Shell {
+    let config = &command.config;
+    let mut shell = container_shell(swarm, task);
+    for (name, value) in config.env.iter().filter_map(|it| it.split_once('=')) {
+        shell.set(name, value);
+        shell.export(name);
+    }
+    if !config.user.is_empty() {
+        shell.user = Some(config.user.as_str().into());
+    }
+    if !config.working_dir.is_empty() {
+        shell.directory = config.working_dir.as_str().into();
+    }
+    shell
 }
 
 /// What the engine prints if a program is neither in the image nor among the container's own files.

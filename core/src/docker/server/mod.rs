@@ -58,14 +58,7 @@ impl<'r> ParsedRequest<'r> {
             check_version(version, engine)?;
         }
 
-        let media_type = request.content_type.split(';').next().unwrap_or_default();
-        let is_json = media_type.trim().eq_ignore_ascii_case("application/json");
-        if !request.body.is_empty() && !is_json {
-            return Err(Refusal::invalid(format!(
-                "unsupported Content-Type header ({}): must be 'application/json'",
-                request.content_type
-            )));
-        }
+        check_content_type(request)?;
 
         let is_about_swarm = matches!(
             target.path().first(),
@@ -145,6 +138,19 @@ pub(super) fn ask(
     } else {
         write::answer(swarm, &parsed, &request.method)
     }
+}
+
+/// Refuses a body that is not declared as JSON.
+fn check_content_type(request: &Request) -> Result<(), Refusal> {
+    let media_type = request.content_type.split(';').next().unwrap_or_default();
+    let is_json = media_type.trim().eq_ignore_ascii_case("application/json");
+    if request.body.is_empty() || is_json {
+        return Ok(());
+    }
+    Err(Refusal::invalid(format!(
+        "unsupported Content-Type header ({}): must be 'application/json'",
+        request.content_type
+    )))
 }
 
 /// Refuses unsupported versions of the API.

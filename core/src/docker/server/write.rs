@@ -116,11 +116,9 @@ fn refuse_negative_value(body: &str) -> Option<Refusal> {
     })
 }
 
-/// Parses the spec of a service. Networks are found by id or name, secrets and configs by name.
-fn service_spec(
-    context: &Context,
-    request: &ParsedRequest<'_>,
-) -> Result<(ServiceSpec, SpecForm), Refusal> {
+/// Parses the spec of a service in the body of a request, without looking up what it refers to.
+fn decode_service_spec(request: &ParsedRequest<'_>) -> Result<(ServiceSpec, SpecForm), Refusal> {
+    // A negative number does not decode into an unsigned field, but has an error of its own.
     let body: api::ServiceSpec = request
         .decode()
         .map_err(|why| refuse_negative_value(request.body).unwrap_or(why))?;
@@ -138,6 +136,15 @@ fn service_spec(
     if body.endpoint_spec.is_none() {
         spec.endpoint = None;
     }
+    Ok((spec, body.form()))
+}
+
+/// Parses the spec of a service. Networks are found by id or name, secrets and configs by name.
+fn service_spec(
+    context: &Context,
+    request: &ParsedRequest<'_>,
+) -> Result<(ServiceSpec, SpecForm), Refusal> {
+    let (mut spec, form) = decode_service_spec(request)?;
 
     network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)?;
     data_object::look_up_references(context, &mut spec)?;
@@ -147,7 +154,7 @@ fn service_spec(
         login: request.login,
     };
     image::pin(context, &mut spec, lookup);
-    Ok((spec, body.form()))
+    Ok((spec, form))
 }
 
 fn create_service(context: &mut Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {

@@ -28,6 +28,7 @@ pub fn ingress_ports(ports: &[PortConfig]) -> String {
         }
     }
 
+    // A published port of 0 has not been allocated yet.
     let texts: Vec<String> = ranges
         .iter()
         .filter(|range| range.published.first > 0)

@@ -100,13 +100,7 @@ pub(crate) fn port_spec(text: &str) -> Result<ShortPortSpec, String> {
         return Err(format!("no port specified: {text}<empty>"));
     }
 
-    let bare_address = address
-        .strip_prefix('[')
-        .and_then(|inner| inner.strip_suffix(']'))
-        .unwrap_or(&address);
-    if !bare_address.is_empty() && bare_address.parse::<IpAddr>().is_err() {
-        return Err(format!("invalid IP address: {address}"));
-    }
+    let host_address = parse_host_address(&address)?;
 
     let mut ports = pair_ranges(host, container)?;
     let protocol = PortProtocol::parse(&protocol.to_lowercase())
@@ -116,8 +110,22 @@ pub(crate) fn port_spec(text: &str) -> Result<ShortPortSpec, String> {
     }
     Ok(ShortPortSpec {
         ports,
-        has_host_address: !bare_address.is_empty(),
+        has_host_address: host_address.is_some(),
     })
+}
+
+/// Parses an IP address, which may be in brackets. Returns `None` if it is empty.
+fn parse_host_address(text: &str) -> Result<Option<IpAddr>, String> {
+    let bare = text
+        .strip_prefix('[')
+        .and_then(|inner| inner.strip_suffix(']'))
+        .unwrap_or(text);
+    if bare.is_empty() {
+        return Ok(None);
+    }
+    bare.parse()
+        .map(Some)
+        .map_err(|_| format!("invalid IP address: {text}"))
 }
 
 /// Pairs the published ports in `host`, which may be empty, with the target ports in `container`.

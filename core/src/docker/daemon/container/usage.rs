@@ -37,18 +37,13 @@ pub(in crate::docker) fn processes(
 
     let pid = view.pid_at(swarm.kernel.now);
     let runtime = &view.spec.container.runtime;
-    let user = runtime
-        .user
-        .split(':')
-        .next()
-        .filter(|user| !user.is_empty());
     let parent_pid = pid - 1;
     let started_at = view.container.started_at.unwrap_or_default().to_rfc3339();
     let hour_and_minute = &started_at[11..16];
     let command = ContainerArgv::of(&swarm.kernel.settings, view.spec).words();
 
     let process = [
-        user.unwrap_or("root"),
+        user_name(&runtime.user),
         &pid.to_string(),
         &parent_pid.to_string(),
         "0",
@@ -62,6 +57,14 @@ pub(in crate::docker) fn processes(
         processes: vec![process],
         titles: ["UID", "PID", "PPID", "C", "STIME", "TTY", "TIME", "CMD"],
     })
+}
+
+/// The user in `USER[:GROUP]`, or root if there is none.
+fn user_name(user_and_group: &str) -> &str {
+    match user_and_group.split(':').next() {
+        None | Some("") => "root",
+        Some(user) => user,
+    }
 }
 
 /// `docker top`
@@ -80,7 +83,7 @@ pub(super) fn top(
     Ok(CommandOutput::printed(text))
 }
 
-/// The resource usage of a container.
+/// The resource usage of a container. All amounts are zero unless it runs.
 pub(in crate::docker) fn stats_of(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>) -> api::Stats {
     let machine = swarm
         .kernel

@@ -37,6 +37,24 @@ fn failed(text: &str) -> CommandOutput {
     CommandOutput::refused(format!("wget: {text}"))
 }
 
+/// Parses the only operand as a URL.
+fn url_operand(swarm: &Swarm, options: &ParsedOptions) -> Result<Url, CommandOutput> {
+    match &options.operands[..] {
+        [] => Err(failed(
+            "no address is given; usage: wget [-q] [-O FILE] [-T SEC] [--spider] URL",
+        )),
+        [url] => Url::parse(url, swarm).map_err(|error| match error {
+            BadUrl::Port(port) => failed(&format!("bad port '{port}'")),
+            BadUrl::Scheme(scheme) => {
+                CommandOutput::not_simulated(format!("wget: {scheme} is not simulated yet"))
+            }
+        }),
+        _ => Err(CommandOutput::not_simulated(
+            "wget with several URLs is not simulated",
+        )),
+    }
+}
+
 /// Starts a `wget` command.
 pub(in crate::docker) fn start(
     swarm: &Swarm,
@@ -47,28 +65,7 @@ pub(in crate::docker) fn start(
         Some(text) => parse_timeout_ns(text).ok_or_else(|| failed("invalid number"))?,
         None => TIMEOUT_NS,
     };
-
-    let url = match &options.operands[..] {
-        [url] => url,
-        [] => {
-            return Err(failed(
-                "no address is given; usage: wget [-q] [-O FILE] [-T SEC] [--spider] URL",
-            ));
-        }
-        _ => {
-            let text = "wget with several URLs is not simulated";
-            return Err(CommandOutput::not_simulated(text));
-        }
-    };
-    let url = match Url::parse(url, swarm) {
-        Ok(url) => url,
-        Err(BadUrl::Port(port)) => return Err(failed(&format!("bad port '{port}'"))),
-        Err(BadUrl::Scheme(scheme)) => {
-            return Err(CommandOutput::not_simulated(format!(
-                "wget: {scheme} is not simulated yet"
-            )));
-        }
-    };
+    let url = url_operand(swarm, options)?;
 
     let wget = Wget {
         fetch: Fetch {
@@ -88,6 +85,7 @@ impl Wget {
     /// Continues as far as possible at the current time. Returns the outcome or the time of the
     /// next poll.
     pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
+        // The `?` comes later: the address is noted even while the fetch is pending.
         let fetched = self.fetch.poll(swarm);
         let address = self.fetch.addresses.front().map(|(address, _)| *address);
         if let Some(address) = address
