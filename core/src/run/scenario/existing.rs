@@ -60,6 +60,7 @@ pub(super) fn from_file(
         snapshot: file.snapshot.clone(),
     };
 
+    // Tasks are resolved against the services, so they come second.
     let tasks_tree = tree.and_then(|tree| tree.get("tasks"));
     existing.tasks = running::from_file(file.tasks.as_ref(), tasks_tree, &existing, nodes, checker);
 

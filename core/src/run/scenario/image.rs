@@ -380,6 +380,9 @@ pub(super) fn to_file(image: &Image) -> ImageFile {
         start: image.start,
         stop: image.stop,
         ignores_sigterm: image.ignores_sigterm.then_some(true),
+        health: image
+            .health
+            .map(|health| health_to_file(health, image.probe)),
         command: image.command.clone(),
         output: image.output.clone(),
         service_time: image.serving.service_time,
@@ -413,18 +416,18 @@ pub(super) fn to_file(image: &Image) -> ImageFile {
             });
         }
     }
+    file
+}
 
-    file.health = image.health.map(|health| {
-        let mut check = HealthFile {
-            takes: image.probe,
-            ..HealthFile::default()
-        };
-        match health {
-            Health::PassesAfter(age) => check.passes_after = Some(age),
-            Health::FailsAfter(age) => check.fails_after = Some(age),
-            Health::Never => check.never_passes = Some(true),
-        }
-        check
-    });
+fn health_to_file(health: Health, takes: Option<Duration>) -> HealthFile {
+    let mut file = HealthFile {
+        takes,
+        ..HealthFile::default()
+    };
+    match health {
+        Health::PassesAfter(age) => file.passes_after = Some(age),
+        Health::FailsAfter(age) => file.fails_after = Some(age),
+        Health::Never => file.never_passes = Some(true),
+    }
     file
 }
