@@ -71,26 +71,32 @@ pub(crate) fn shell_for(
     };
 
     for (number, line) in (1..).zip(content.lines()) {
-        let line = line.trim().trim_start_matches("export ");
-        if line.starts_with('#') {
-            continue;
-        }
-        let Some((key, value)) = line.split_once('=') else {
+        let Some((key, value)) = split_assignment(line) else {
             continue;
         };
-
-        let key = key.trim();
-        let literal = literal_value(value.trim()).ok_or_else(|| {
+        let literal = literal_value(value).ok_or_else(|| {
             format!(
                 "{name}:{number}: a value with variables, escapes or several lines is not simulated"
             )
         })?;
+
+        // Only the original shell takes precedence: a later line overrides an earlier one.
         if shell.exported(key).is_none() {
             extended.set(key, literal);
             extended.export(key);
         }
     }
     Ok(extended)
+}
+
+/// Splits a line of `.env` into its key and its value, unless it is a comment or has no `=`.
+fn split_assignment(line: &str) -> Option<(&str, &str)> {
+    let line = line.trim().trim_start_matches("export ");
+    if line.starts_with('#') {
+        return None;
+    }
+    let (key, value) = line.split_once('=')?;
+    Some((key.trim(), value.trim()))
 }
 
 /// Returns a value of `.env` without its quotes and its comment, or `None` if it has variables,
@@ -124,6 +130,7 @@ pub(crate) fn commands_for(
 
     let mut commands = match command.verb {
         ComposeVerb::Config { is_quiet: true, .. } => Vec::new(),
+        // These are shell commands, which must not get the prefix `docker` below.
         ComposeVerb::Config {
             lists_services: true,
             ..

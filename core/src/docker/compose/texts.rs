@@ -143,6 +143,7 @@ pub(crate) fn stack_texts(client: &HostShells, names: &[String]) -> TextsOfStack
         }
     }
 
+    // Env files are relative to the first stack file, whichever file names them.
     let first_file = client.path(names.first().map_or("", String::as_str));
     let mut texts = reader.texts;
     let imported = imported_variables(client, &texts, directory(&first_file));
@@ -330,17 +331,9 @@ impl TextReader<'_> {
         // For a syntax error, unlike a missing variable, the invalid part is the whole text.
         let is_refused = invalid_part.as_ref() == Some(&written);
 
-        let mut unset = Vec::new();
-        for VariableInText { name, range } in &variables {
-            let has_no_value = range.is_empty() && self.client.variable(name).is_none();
-            if has_no_value && is_used_without_default(&written, name) {
-                unset.push(name.clone());
-            }
-        }
-
         self.texts.push(StackText {
             line: node.span.line,
-            unset,
+            unset: self.unset_among(&variables, &written),
             path: path.to_vec(),
             written,
             expanded,
@@ -349,6 +342,18 @@ impl TextReader<'_> {
             list: None,
             is_in_credential: false,
         });
+    }
+
+    /// Returns the names of the variables of `written` that have neither a value nor a default.
+    fn unset_among(&self, variables: &[VariableInText], written: &str) -> Vec<String> {
+        let mut unset = Vec::new();
+        for VariableInText { name, range } in variables {
+            let has_no_value = range.is_empty() && self.client.variable(name).is_none();
+            if has_no_value && is_used_without_default(written, name) {
+                unset.push(name.clone());
+            }
+        }
+        unset
     }
 
     /// Returns the value of a variable, as long as all values together are within the limit.

@@ -98,19 +98,9 @@ pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
     let resources = description.and_then(|description| description.resources.as_ref());
     let generic = resources.map(|resources| resources.generic.clone());
 
-    let managers: Vec<_> = remote_managers(swarm, at)
-        .into_iter()
-        .map(|node| api::RemoteManager {
-            node_id: context.ids.text(node.id),
-            address: manager_address(node),
-        })
-        .collect();
+    let managers = api_remote_managers(swarm, at);
     let knows_managers = !managers.is_empty() && engine.swarm.is_some();
-    let cluster = basic_info.swarm.control_available.then(|| {
-        let cluster = context.store.cluster();
-        let id = context.ids.cluster(cluster.generation);
-        api::Cluster::of(cluster, id, tls(context), None)
-    });
+    let is_manager = basic_info.swarm.control_available;
 
     api::Info {
         id: engine_id(context.settings.seed, &format!("engine {}", at.0)),
@@ -124,11 +114,27 @@ pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
         generic_resources: generic.filter(|generic| !generic.is_empty()),
         swarm: api::SwarmStatus {
             remote_managers: knows_managers.then_some(managers),
-            cluster,
+            cluster: is_manager.then(|| cluster_without_tokens(context)),
             ..basic_info.swarm
         },
         ..basic_info
     }
+}
+
+fn api_remote_managers(swarm: &Swarm, at: NodeId) -> Vec<api::RemoteManager> {
+    remote_managers(swarm, at)
+        .into_iter()
+        .map(|node| api::RemoteManager {
+            node_id: swarm.kernel.ids.text(node.id),
+            address: manager_address(node),
+        })
+        .collect()
+}
+
+fn cluster_without_tokens(context: &Context) -> api::Cluster {
+    let cluster = context.store.cluster();
+    let id = context.ids.cluster(cluster.generation);
+    api::Cluster::of(cluster, id, tls(context), None)
 }
 
 fn plugin_names(description: Option<&NodeDescription>, kind: &str) -> Vec<String> {
@@ -181,11 +187,12 @@ pub(in crate::docker) fn api_version(description: Option<&NodeDescription>) -> a
     let mut version = version_of_server(server_version(description));
     // Clients negotiate by `ApiVersion`, so that stays the version that is served.
     if let Some(notice) = api_notice(description.and_then(EngineVersion::of)) {
-        version.components.push(api::ComponentVersion {
-            name: "swarmlab".to_owned(),
-            version: env!("CARGO_PKG_VERSION").to_owned(),
-            details: [("Note".to_owned(), notice)].into_iter().collect_tree(),
-        });
+        let details = [("Note", notice.as_str())];
+        version.components.push(api_component(
+            "swarmlab",
+            env!("CARGO_PKG_VERSION"),
+            &details,
+        ));
     }
     version
 }
@@ -232,23 +239,14 @@ fn version_of_server(server: ServerVersion) -> api::Version {
         ("MinAPIVersion", &server.api_version_min),
         ("Os", &server.os),
     ];
-    let owned_entry = |(key, value): (&str, &str)| (key.to_owned(), value.to_owned());
-    let engine = api::ComponentVersion {
-        name: "Engine".to_owned(),
-        version: server.version.clone(),
-        details: details.into_iter().map(owned_entry).collect_tree(),
-    };
-
-    let components = server
-        .components
-        .iter()
-        .map(|component| api::ComponentVersion {
-            name: component.name.clone(),
-            version: component.version.clone(),
-            details: [owned_entry(("GitCommit", &component.git_commit))]
-                .into_iter()
-                .collect_tree(),
-        });
+    let engine = api_component("Engine", &server.version, &details);
+    let components = server.components.iter().map(|component| {
+        api_component(
+            &component.name,
+            &component.version,
+            &[("GitCommit", &component.git_commit)],
+        )
+    });
 
     api::Version {
         platform: api::Platform::default(),
@@ -261,6 +259,17 @@ fn version_of_server(server: ServerVersion) -> api::Version {
         os: server.os,
         arch: server.arch,
         build_time: server.built,
+    }
+}
+
+fn api_component(name: &str, version: &str, details: &[(&str, &str)]) -> api::ComponentVersion {
+    api::ComponentVersion {
+        name: name.to_owned(),
+        version: version.to_owned(),
+        details: details
+            .iter()
+            .map(|&(key, value)| (key.to_owned(), value.to_owned()))
+            .collect_tree(),
     }
 }
 

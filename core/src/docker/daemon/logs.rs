@@ -118,15 +118,17 @@ impl Follow {
                 .min();
         }
 
+        self.print_in_order(&swarm.kernel, lines);
+        WaitStep::Background(next_line_at)
+    }
+
+    fn print_in_order(&mut self, context: &Context, mut lines: Vec<FollowedLine>) {
         lines.order();
         let mut sources = FlatMap::new();
         for FollowedLine { at, task, text, .. } in lines {
-            let line = self
-                .layout
-                .line(&swarm.kernel, &mut sources, task, at, &text);
+            let line = self.layout.line(context, &mut sources, task, at, &text);
             self.pending_output.push_str(&line);
         }
-        WaitStep::Background(next_line_at)
     }
 }
 

@@ -174,55 +174,59 @@ fn assign_gateway(configs: &mut [IpamConfig], gateway: &str) -> Result<(), Strin
 
 /// Validates address ranges as the engine does, and returns all errors.
 pub fn check_ranges(configs: &[IpamConfig]) -> Result<(), String> {
-    let mut errors: Vec<String> = Vec::new();
-    for config in configs {
-        let Ok(subnet) = config.subnet.parse::<Cidr>() else {
-            errors.push(format!(
-                "invalid subnet {}: invalid CIDR block notation",
-                config.subnet
-            ));
-            continue;
-        };
-
-        if subnet != subnet.subnet() {
-            errors.push(format!(
-                "invalid subnet {subnet}: it should be {}",
-                subnet.subnet()
-            ));
-        }
-        if !config.range.is_empty() {
-            check_range(&config.range, subnet, &mut errors);
-        }
-        if !config.gateway.is_empty() {
-            check_gateway(&config.gateway, subnet, &mut errors);
-        }
-    }
-
-    if errors.is_empty() {
+    let lines: Vec<String> = configs
+        .iter()
+        .flat_map(config_errors)
+        .map(|error| format!("* {error}"))
+        .collect();
+    if lines.is_empty() {
         return Ok(());
     }
-    let lines: Vec<String> = errors.iter().map(|error| format!("* {error}")).collect();
     Err(format!("invalid network config:\n{}", lines.join("\n")))
 }
 
-fn check_gateway(gateway: &str, subnet: Cidr, errors: &mut Vec<String>) {
+fn config_errors(config: &IpamConfig) -> Vec<String> {
+    let Ok(subnet) = config.subnet.parse::<Cidr>() else {
+        return vec![format!(
+            "invalid subnet {}: invalid CIDR block notation",
+            config.subnet
+        )];
+    };
+
+    let mut errors = Vec::new();
+    if subnet != subnet.subnet() {
+        errors.push(format!(
+            "invalid subnet {subnet}: it should be {}",
+            subnet.subnet()
+        ));
+    }
+    if !config.range.is_empty() {
+        errors.extend(range_errors(&config.range, subnet));
+    }
+    if !config.gateway.is_empty() {
+        errors.extend(gateway_error(&config.gateway, subnet));
+    }
+    errors
+}
+
+fn gateway_error(gateway: &str, subnet: Cidr) -> Option<String> {
     match gateway.parse::<Ipv4Addr>() {
-        Err(_) => errors.push(format!("invalid gateway {gateway}: invalid address")),
-        Ok(address) if !subnet.contains(address) => errors.push(format!(
+        Err(_) => Some(format!("invalid gateway {gateway}: invalid address")),
+        Ok(address) if !subnet.contains(address) => Some(format!(
             "invalid gateway {gateway}: parent subnet {subnet} doesn't contain this address"
         )),
-        Ok(_) => {}
+        Ok(_) => None,
     }
 }
 
-fn check_range(range: &str, subnet: Cidr, errors: &mut Vec<String>) {
+fn range_errors(range: &str, subnet: Cidr) -> Vec<String> {
     let Ok(block) = range.parse::<Cidr>() else {
-        errors.push(format!(
+        return vec![format!(
             "invalid ip-range {range}: invalid CIDR block notation"
-        ));
-        return;
+        )];
     };
 
+    let mut errors = Vec::new();
     if block.prefix_bits < subnet.prefix_bits {
         errors.push(format!(
             "invalid ip-range {range}: CIDR block is bigger than its parent subnet {subnet}"
@@ -239,4 +243,5 @@ fn check_range(range: &str, subnet: Cidr, errors: &mut Vec<String>) {
             "invalid ip-range {range}: parent subnet {subnet} doesn't contain ip-range"
         ));
     }
+    errors
 }

@@ -109,15 +109,7 @@ impl ServiceUpdate {
         spec::apply(&flags.clone().without("health-start-interval"), &mut spec)?;
         change_labels(flags, "label", &mut spec.annotations.labels);
 
-        let mut task = (*spec.task).clone();
-        change_container(flags, &mut task.container)?;
-        change_placement(flags, &mut task);
-        change_networks(flags, &self.typed_networks, &mut task)?;
-        change_generic_resources(flags, &mut task)?;
-        if flags.flag("force") {
-            task.force_update += 1;
-        }
-        spec.task = Arc::new(task);
+        spec.task = Arc::new(self.changed_task(&spec.task)?);
 
         if let Some(count) = flags.uint("replicas") {
             let ServiceMode::Replicated { replicas } = &mut spec.mode else {
@@ -134,6 +126,20 @@ impl ServiceUpdate {
             spec.endpoint = Some(Arc::new(endpoint));
         }
         Ok(spec)
+    }
+
+    /// The task template after `--image`, `--args`, `--force` and the flags that change its lists.
+    fn changed_task(&self, current: &TaskSpec) -> Result<TaskSpec, CommandOutput> {
+        let flags = &self.flags;
+        let mut task = current.clone();
+        change_container(flags, &mut task.container)?;
+        change_placement(flags, &mut task);
+        change_networks(flags, &self.typed_networks, &mut task)?;
+        change_generic_resources(flags, &mut task)?;
+        if flags.flag("force") {
+            task.force_update += 1;
+        }
+        Ok(task)
     }
 }
 
@@ -266,12 +272,18 @@ fn change_hosts(flags: &Matches, hosts: &mut Vec<String>) {
         lines.push(spec::host_line(&host));
     }
 
-    hosts.clear();
-    for line in lines {
-        if !hosts.contains(&line) {
-            hosts.push(line);
+    *hosts = without_duplicates(lines);
+}
+
+/// Keeps the first of equal items, in their order.
+fn without_duplicates<T: PartialEq>(items: Vec<T>) -> Vec<T> {
+    let mut distinct = Vec::new();
+    for item in items {
+        if !distinct.contains(&item) {
+            distinct.push(item);
         }
     }
+    distinct
 }
 
 /// Returns a line of `/etc/hosts` without the removed names, or `None` if no name is left.
@@ -360,12 +372,7 @@ fn change_generic_resources(flags: &Matches, task: &mut TaskSpec) -> Result<(), 
 /// Applies `--publish-rm`, which ignores the published number, then `--publish-add`. A port that
 /// the service had before is not added, even if it has just been removed.
 fn change_ports(flags: &Matches, ports: &mut Vec<PortConfig>) {
-    let mut before: Vec<PortConfig> = Vec::new();
-    for port in ports.drain(..) {
-        if !before.contains(&port) {
-            before.push(port);
-        }
-    }
+    let before = without_duplicates(std::mem::take(ports));
     ports.clone_from(&before);
 
     for removed in spec::ports(flags, "publish-rm") {

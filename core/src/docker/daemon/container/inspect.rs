@@ -7,7 +7,7 @@
 use super::ps::{health, state};
 use super::{find, id_of, labels_of, name_of, ports};
 use crate::base::collections::CollectTree as _;
-use crate::base::ids::{NodeId, engine_id};
+use crate::base::ids::{NodeId, TaskId, engine_id};
 use crate::base::time::SimTime;
 use crate::docker::cli::container::{Inspect, ObjectType};
 use crate::docker::cli::{CommandOutput, print};
@@ -15,7 +15,7 @@ use crate::docker::daemon::inspect::{api_node, api_task, finish};
 use crate::docker::daemon::network::endpoint_id;
 use crate::docker::daemon::{find as store, image, join, network, volume};
 use crate::node::agent::{
-    ContainerArgv, ContainerOf, HealthState, LOCAL, health_config, hostname_of,
+    ContainerArgv, ContainerOf, HealthState, LOCAL, Standalone, health_config, hostname_of,
 };
 use crate::state::api::{self, AnyObject};
 use crate::state::engine::is_predefined_network;
@@ -303,24 +303,34 @@ fn mount_point(mount: &Mount) -> api::MountPoint {
 
 /// The networks of a container, with its addresses while it runs.
 pub(super) fn networks(swarm: &Swarm, view: &ContainerOf<'_>) -> api::Networks {
-    let context = &swarm.kernel;
-    if let Some(standalone) = view.standalone {
-        let mut networks = standalone.settings.networks.clone();
-        for endpoint in context.hosts.endpoints_of(view.task) {
-            let name = &endpoint.network;
-            let shown = networks.entry(name.clone()).or_default();
-            shown.network_id.clone_from(&endpoint.network_id);
-            shown.endpoint_id.clone_from(&endpoint.id);
-            shown.gateway.clone_from(&endpoint.gateway);
-            shown.dns_names = (!is_predefined_network(name))
-                .then(|| standalone.dns_names(context.settings.seed, name));
-            if let Some(address) = endpoint.address {
-                shown.set_address(address);
-            }
-        }
-        return networks;
+    match view.standalone {
+        Some(standalone) => standalone_networks(swarm, view.task, standalone),
+        None => task_networks(swarm, view),
     }
+}
 
+/// The configured networks of a standalone container, completed by its current endpoints.
+fn standalone_networks(swarm: &Swarm, task: TaskId, standalone: &Standalone) -> api::Networks {
+    let context = &swarm.kernel;
+    let mut networks = standalone.settings.networks.clone();
+    for endpoint in context.hosts.endpoints_of(task) {
+        let name = &endpoint.network;
+        let shown = networks.entry(name.clone()).or_default();
+        shown.network_id.clone_from(&endpoint.network_id);
+        shown.endpoint_id.clone_from(&endpoint.id);
+        shown.gateway.clone_from(&endpoint.gateway);
+        shown.dns_names = (!is_predefined_network(name))
+            .then(|| standalone.dns_names(context.settings.seed, name));
+        if let Some(address) = endpoint.address {
+            shown.set_address(address);
+        }
+    }
+    networks
+}
+
+/// The networks in which the container of a task has an address. It has none unless it runs.
+fn task_networks(swarm: &Swarm, view: &ContainerOf<'_>) -> api::Networks {
+    let context = &swarm.kernel;
     let task = match context.store.task(view.task) {
         Some(task) if view.container.runs_at(context.now) => task,
         _ => return api::Networks::new(),

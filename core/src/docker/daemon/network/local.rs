@@ -287,13 +287,17 @@ fn complete_ipam(
             return Err(Refusal::new(GrpcCode::PermissionDenied, message));
         };
         if range.gateway.is_empty() {
-            // The gateway is the first address of the pool, but never that of the subnet itself.
-            let pool: Cidr = range.range.parse().unwrap_or(subnet);
-            let first_host = Ipv4Addr::from_bits(subnet.address.to_bits() | 1);
-            range.gateway = pool.address.max(first_host).to_string();
+            range.gateway = default_gateway(subnet, &range.range).to_string();
         }
     }
     Ok(())
+}
+
+/// The first address of the IP range, or else of the subnet, but never that of the subnet itself.
+fn default_gateway(subnet: Cidr, ip_range: &str) -> Ipv4Addr {
+    let pool: Cidr = ip_range.parse().unwrap_or(subnet);
+    let first_host = Ipv4Addr::from_bits(subnet.address.to_bits() | 1);
+    pool.address.max(first_host)
 }
 
 /// The subnets from which an engine chooses, without one that contains the address of its node.
