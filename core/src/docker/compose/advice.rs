@@ -1,7 +1,7 @@
 //! Hints for errors in stack files. They are printed after docker's message.
 
 use super::schema::{Map, Type};
-use super::value::ComposeValue;
+use super::value::{ComposeNode, ComposeValue};
 use crate::base::diagnostic::nearest;
 
 /// The hint for an invalid duration.
@@ -148,23 +148,26 @@ pub(super) fn wrong_type(data: &ComposeValue, expected: &[Type]) -> Option<Strin
                 "`: ` makes it a mapping; write `{key}={value}`, or put it in quotes"
             ));
         }
-        ComposeValue::List(items) if wants(Type::Map) => {
-            let first_entry = items.iter().find_map(|item| item.entries().first());
-            if let Some(entry) = first_entry
-                && let Some(value) = entry.value.printed()
-            {
-                let key = &entry.key;
-                return Some(format!(
-                    "write `{key}: {value}` without a dash; labels and variables can also be \
-                     `- {key}={value}`"
-                ));
-            }
-            "write `key: value`, without a dash before it"
-        }
+        ComposeValue::List(items) if wants(Type::Map) => return Some(list_instead_of_map(items)),
         ComposeValue::Null => "nothing is written there; give the key a value, or remove it",
         _ => return None,
     };
     Some(help.to_owned())
+}
+
+/// The hint for a list where a mapping belongs, with its first entry as the example if possible.
+fn list_instead_of_map(items: &[ComposeNode]) -> String {
+    let first_entry = items.iter().find_map(|item| item.entries().first());
+    if let Some(entry) = first_entry
+        && let Some(value) = entry.value.printed()
+    {
+        let key = &entry.key;
+        return format!(
+            "write `{key}: {value}` without a dash; labels and variables can also be \
+             `- {key}={value}`"
+        );
+    }
+    "write `key: value`, without a dash before it".to_owned()
 }
 
 /// The hint for a syntax error. `unread` is the text from the error on.

@@ -35,14 +35,7 @@ impl ComposeInput {
         }
 
         let text = decode(&file_bytes(file))?;
-        let is_control = |c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r' | '\u{85}');
-        if let Some(at) = text.find(is_control) {
-            let span = SourceText::new(&text).span(at..at);
-            return Err(ComposeError::at(
-                span,
-                "yaml: control characters are not allowed",
-            ));
-        }
+        refuse_control_characters(&text)?;
 
         let mut guarded = String::new();
         let mut guards = Vec::new();
@@ -85,6 +78,19 @@ impl ComposeInput {
             _ => value.replace(GUARD, ""),
         }
     }
+}
+
+/// Refuses control characters other than tabs and line breaks, of which U+0085 is one in YAML.
+fn refuse_control_characters(text: &str) -> Result<(), ComposeError> {
+    let is_refused = |c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r' | '\u{85}');
+    let Some(at) = text.find(is_refused) else {
+        return Ok(());
+    };
+    let span = SourceText::new(text).span(at..at);
+    Err(ComposeError::at(
+        span,
+        "yaml: control characters are not allowed",
+    ))
 }
 
 /// Appends a word to `guarded` with the guards that it needs, and their offsets to `guards`.

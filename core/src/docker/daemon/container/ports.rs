@@ -187,16 +187,7 @@ pub(super) fn summaries(swarm: &Swarm, view: &ContainerOf<'_>) -> Vec<PortSummar
             continue;
         }
         unpublished.remove(&(port.target_port, port.protocol));
-        let addresses = match address {
-            Some(address) => vec![address.to_string()],
-            None => vec!["0.0.0.0".to_owned(), "::".to_owned()],
-        };
-        shown.extend(addresses.into_iter().map(|ip| PortSummary {
-            ip: Some(ip),
-            private_port: port.target_port,
-            public_port: port.published_port,
-            protocol: port.protocol,
-        }));
+        shown.extend(published_summaries(port, address));
     }
 
     for (private_port, protocol) in unpublished {
@@ -209,4 +200,21 @@ pub(super) fn summaries(swarm: &Swarm, view: &ContainerOf<'_>) -> Vec<PortSummar
     }
     shown.order_by_key(|port| (port.private_port, port.protocol.as_str()));
     shown
+}
+
+/// An entry for each host address of a port. Without an address, it is bound in IPv4 and IPv6.
+fn published_summaries(
+    port: &PortConfig,
+    address: Option<IpAddr>,
+) -> impl Iterator<Item = PortSummary> {
+    let addresses = match address {
+        Some(address) => vec![address.to_string()],
+        None => vec!["0.0.0.0".to_owned(), "::".to_owned()],
+    };
+    addresses.into_iter().map(move |ip| PortSummary {
+        ip: Some(ip),
+        private_port: port.target_port,
+        public_port: port.published_port,
+        protocol: port.protocol,
+    })
 }

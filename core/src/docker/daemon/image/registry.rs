@@ -78,6 +78,14 @@ fn line(id: &str, status: impl Into<String>) -> Progress {
     }
 }
 
+/// A progress message that is about no tag or layer.
+fn status_line(status: String) -> Progress {
+    Progress {
+        status,
+        id: String::new(),
+    }
+}
+
 /// Progress as the client leaves it on a terminal.
 pub(super) fn progress_text(progress: &[Progress]) -> String {
     let line = |Progress { status, id }: &Progress| {
@@ -138,12 +146,13 @@ pub(crate) fn pull_with_progress(
     } else {
         "Downloaded newer image"
     };
-    progress.push(line("", format!("Digest: {}", content.digest)));
-    progress.push(line("", format!("Status: {status} for {name}")));
+    progress.push(status_line(format!("Digest: {}", content.digest)));
+    progress.push(status_line(format!("Status: {status} for {name}")));
     Ok((progress, ready_at))
 }
 
-/// Pushes an image of a machine, which takes no time.
+/// Pushes an image of a machine, which takes no time. The local image gains the name
+/// `REPOSITORY@DIGEST`, by which a later push knows that the registry has its layer.
 pub(crate) fn push(
     context: &mut Context,
     host: &str,
@@ -175,12 +184,9 @@ pub(crate) fn push(
         "Layer already exists"
     };
     let progress = vec![
-        line(
-            "",
-            format!("The push refers to repository [{registry}/{path}]"),
-        ),
+        status_line(format!("The push refers to repository [{registry}/{path}]")),
         line(short(&layer_id(digest)), layer_status),
-        line("", format!("{tag}: digest: {digest} size: 1000")),
+        status_line(format!("{tag}: digest: {digest} size: 1000")),
     ];
 
     context.images.push(&name, image.content.clone());

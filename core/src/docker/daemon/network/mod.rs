@@ -462,6 +462,23 @@ fn endpoints(
     at: NodeId,
     network: &Network,
 ) -> BTreeMap<String, EndpointResource> {
+    let host = &context.machine(at).hostname;
+    let mut endpoints = task_endpoints(context, at, network);
+    endpoints.extend(load_balancer_endpoints(context, at, network));
+    endpoints.extend(local::endpoints(
+        context,
+        host,
+        &context.ids.text(network.id),
+    ));
+    endpoints
+}
+
+/// The endpoints of the tasks of a node on a network, by container id.
+fn task_endpoints(
+    context: &Context,
+    at: NodeId,
+    network: &Network,
+) -> BTreeMap<String, EndpointResource> {
     let seed = context.settings.seed;
     let mut endpoints = BTreeMap::new();
     for task in attached_tasks(context, at, network) {
@@ -473,8 +490,17 @@ fn endpoints(
         );
         endpoints.insert(container_id(seed, task.id), endpoint);
     }
+    endpoints
+}
 
-    // The attachment of the node itself is its load balancer.
+/// The attachment of a node itself to a network, which is its load balancer, by sandbox name.
+fn load_balancer_endpoints(
+    context: &Context,
+    at: NodeId,
+    network: &Network,
+) -> BTreeMap<String, EndpointResource> {
+    let seed = context.settings.seed;
+    let mut endpoints = BTreeMap::new();
     let node = context.store.node(at);
     let node_attachments = node.into_iter().flat_map(|node| &node.attachments);
     for attachment in node_attachments.filter(|it| it.network.id == network.id) {
@@ -491,13 +517,6 @@ fn endpoints(
         );
         endpoints.insert(key, endpoint);
     }
-
-    let standalone = local::endpoints(
-        context,
-        &context.machine(at).hostname,
-        &context.ids.text(network.id),
-    );
-    endpoints.extend(standalone);
     endpoints
 }
 

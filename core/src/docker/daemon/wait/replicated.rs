@@ -49,6 +49,7 @@ impl ReplicatedProgress {
             .values()
             .all(|task| task.status.state == TaskState::Running);
         for (slot, task) in &by_slot {
+            // A slot gets its row even while that is not shown.
             let row = self.row_of(*slot) as u64;
             if self.is_done || wanted > BAR_COUNT_MAX || row >= wanted {
                 continue;
