@@ -253,6 +253,39 @@ fn is_wanted_image(image: &str, wanted: &str) -> bool {
     }
 }
 
+/// Describes the first of the space-separated `images` of a service that is not the wanted one.
+fn describe_wrong_image(name: &str, images: &str, wanted: &str, language: &str) -> Option<String> {
+    let image = images
+        .split_whitespace()
+        .find(|image| !is_wanted_image(image, wanted))?;
+    let wanted = wanted.trim_end_matches(['*', ':']);
+    Some(say!(
+        language,
+        "`{name}` runs the image `{image}`; the goal is `{wanted}`.",
+        "`{name}`의 이미지는 `{image}`입니다. 목표는 `{wanted}`입니다."
+    ))
+}
+
+fn describe_missing_mounts(
+    claim: &ServiceClaim,
+    seen: &SeenValues<'_>,
+    language: &str,
+) -> Vec<String> {
+    let name = &claim.service;
+    let mounts = seen.text("mounts").unwrap_or_default();
+    let is_mounted = |mount: &str| mounts.split(' ').any(|it| it.ends_with(mount));
+
+    let mut sentences = Vec::new();
+    for mount in claim.mounts.iter().filter(|mount| !is_mounted(mount)) {
+        sentences.push(say!(
+            language,
+            "`{name}` lacks the mount `{mount}`.",
+            "`{name}`에 `{mount}` 마운트가 없습니다."
+        ));
+    }
+    sentences
+}
+
 /// Returns a sentence for each part of a claim about a service that the `seen` values contradict.
 fn describe_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str) -> Vec<String> {
     let name = &claim.service;
@@ -268,17 +301,11 @@ fn describe_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str)
 
     if let Some(wanted) = claim.image.as_deref().map(familiar) {
         let images = seen.text("image").unwrap_or_default();
-        let wrong_image = images
-            .split_whitespace()
-            .find(|image| !is_wanted_image(image, &wanted));
-        if let Some(image) = wrong_image {
-            let wanted = wanted.trim_end_matches(['*', ':']);
-            sentences.push(say!(
-                language,
-                "`{name}` runs the image `{image}`; the goal is `{wanted}`.",
-                "`{name}`의 이미지는 `{image}`입니다. 목표는 `{wanted}`입니다."
-            ));
-        } else if images.is_empty() && sentences.is_empty() {
+        sentences.extend(describe_wrong_image(name, &images, &wanted, language));
+
+        // Without a running task there is no image to compare. Say so only if no other sentence
+        // explains the miss yet.
+        if images.is_empty() && sentences.is_empty() {
             sentences.push(say!(
                 language,
                 "No task of `{name}` is running.",
@@ -286,16 +313,7 @@ fn describe_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str)
             ));
         }
     }
-
-    let mounts = seen.text("mounts").unwrap_or_default();
-    let is_mounted = |mount: &str| mounts.split(' ').any(|it| it.ends_with(mount));
-    for mount in claim.mounts.iter().filter(|mount| !is_mounted(mount)) {
-        sentences.push(say!(
-            language,
-            "`{name}` lacks the mount `{mount}`.",
-            "`{name}`에 `{mount}` 마운트가 없습니다."
-        ));
-    }
+    sentences.extend(describe_missing_mounts(claim, seen, language));
 
     let wanted = [
         ("update", texts(claim.update)),

@@ -292,24 +292,33 @@ impl LessonInventory {
         }
 
         for new in &later.objects {
-            let changed = match self.find(new) {
-                Some(old) => changes(&old.properties, &new.properties),
-                // An allowed new object has no earlier state, so compare it with its image.
-                None if new.may_come_or_go(free) => new.departures_from_image(),
-                None => {
-                    if self.is_affected_by(new, later) {
-                        breaches.push(new.breach(ForbiddenChangeKind::Added));
-                    }
-                    continue;
-                }
-            };
-            for change in changed {
-                if let Some(forbidden) = self.forbidden_part(new, change, free) {
-                    breaches.push(new.breach(ForbiddenChangeKind::Changed(forbidden)));
-                }
-            }
+            breaches.extend(self.breaches_by(new, later, free));
         }
         breaches
+    }
+
+    /// Returns what is forbidden about the object `new` of `later`: its changes, or that it exists.
+    fn breaches_by(
+        &self,
+        new: &InventoryObject,
+        later: &Self,
+        free: &[AllowedChange],
+    ) -> Vec<ForbiddenChange> {
+        let changed = match self.find(new) {
+            Some(old) => changes(&old.properties, &new.properties),
+            // An allowed new object has no earlier state, so compare it with its image.
+            None if new.may_come_or_go(free) => new.departures_from_image(),
+            None if self.is_affected_by(new, later) => {
+                return vec![new.breach(ForbiddenChangeKind::Added)];
+            }
+            None => return Vec::new(),
+        };
+
+        changed
+            .into_iter()
+            .filter_map(|change| self.forbidden_part(new, change, free))
+            .map(|forbidden| new.breach(ForbiddenChangeKind::Changed(forbidden)))
+            .collect()
     }
 
     /// Returns what is left of a change to `object` without the allowed and the harmless values.

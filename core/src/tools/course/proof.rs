@@ -168,17 +168,27 @@ impl Exercise {
         defects.extend(self.defect_of_question(lesson)?);
 
         for seed in 2..=seed_count {
-            let mut exercise = self.clone();
-            let scenario = exercise.source_mut();
-            scenario.seed = seed;
-            scenario.ties = Ties::Seeded;
-
-            let mut seed_defects = exercise.defects_of_solutions(lesson, &exercise.begin(budget)?);
-            seed_defects.extend(exercise.defect_of_question(lesson)?);
-            for defect in seed_defects {
+            for defect in self.defects_with_seed(lesson, seed, budget)? {
                 defects.push(format!("{defect} (with seed {seed})"));
             }
         }
+        Ok(defects)
+    }
+
+    /// Returns the defects of the solutions and of the question when `seed` decides the ties.
+    fn defects_with_seed(
+        &self,
+        lesson: &Lesson,
+        seed: u64,
+        budget: Budget,
+    ) -> Result<Vec<String>, Error> {
+        let mut exercise = self.clone();
+        let scenario = exercise.source_mut();
+        scenario.seed = seed;
+        scenario.ties = Ties::Seeded;
+
+        let mut defects = exercise.defects_of_solutions(lesson, &exercise.begin(budget)?);
+        defects.extend(exercise.defect_of_question(lesson)?);
         Ok(defects)
     }
 

@@ -6,7 +6,7 @@ use super::proof::{prediction, right_answers};
 use super::ruling::extra_goal_titles;
 use super::{Error, Exercise, commands, title};
 use crate::base::time::{SECOND, SimTime};
-use crate::run::scenario::{Claim, Count, Expectation, Translated, When};
+use crate::run::scenario::{Claim, Count, Expectation, Question, Translated, When};
 use crate::state::message::Message;
 
 /// A lesson in one language.
@@ -138,6 +138,21 @@ pub struct Prediction {
     pub ends_ns: u64,
 }
 
+/// Returns when the last answer to a question is decided, or `None` if one stays open until the end
+/// of the lesson.
+fn last_answer_at(ask: &Question) -> Option<SimTime> {
+    let mut last = SimTime::ZERO;
+    for (_, answer) in &ask.answers {
+        let decided_at = match answer.when {
+            When::At(at) | When::Eventually(at) => at,
+            When::Always { to, .. } | When::Within { to, .. } => to?,
+            When::End => return None,
+        };
+        last = last.max(decided_at);
+    }
+    Some(last)
+}
+
 impl Exercise {
     /// Returns the last moment at which a step happens or a goal is due, if that is after the start
     /// of the lesson.
@@ -235,17 +250,7 @@ impl Exercise {
             return Ok(None);
         };
         let right = right_answers(scenario, ask).map_err(Error::Scenario)?;
-
-        // The run lasts until the last answer is decided, which may be the end of the lesson.
-        let deadlines = ask.answers.iter().map(|(_, answer)| match answer.when {
-            When::At(at) | When::Eventually(at) => Some(at),
-            When::Always { to, .. } | When::Within { to, .. } => to,
-            When::End => None,
-        });
-        let ends = match deadlines.collect::<Option<Vec<SimTime>>>() {
-            Some(deadlines) => deadlines.into_iter().max().unwrap_or_default(),
-            None => scenario.until.unwrap_or_default(),
-        };
+        let ends = last_answer_at(ask).or(scenario.until).unwrap_or_default();
 
         // Drop the lesson's later steps, which must not be revealed, and the expectations, because
         // the playground reports the result itself.

@@ -273,6 +273,7 @@ impl OutputFacts {
                 }
                 _ => self.read_row(kind, words, &mut tasks),
             };
+            // A line that begins with an ID is a row, so the list lacks it if it cannot be read.
             self.is_partial |= !is_read && is_id(words[0]);
         }
 
@@ -290,6 +291,7 @@ impl OutputFacts {
             ["ID", ..] if words.contains(&"AVAILABILITY") => OutputKind::Nodes,
             ["ID", ..] if words.contains(&"DESIRED") => OutputKind::Tasks,
             ["ID", ..] if words.contains(&"REPLICAS") => OutputKind::Services,
+            // The heading of an unknown list still ends the list before it.
             ["ID" | "CONTAINER", ..] => OutputKind::Text,
             _ => return None,
         })
@@ -376,7 +378,8 @@ impl OutputFacts {
         true
     }
 
-    /// Reads a row of `docker ps`. Returns whether the words are one.
+    /// Reads a row of `docker ps`. Returns whether the words are one. A standalone container
+    /// becomes a fact at once, while that of a task is collected in `tasks`.
     fn read_container_row<'o>(
         &mut self,
         words: &[&'o str],
@@ -390,16 +393,22 @@ impl OutputFacts {
         }
 
         let is_up = words.contains(&"Up");
-        if let [service, _slot, _task_id] = name.split('.').collect::<Vec<_>>()[..] {
-            if is_up {
+        let task_service = match name.split('.').collect::<Vec<_>>()[..] {
+            [service, _slot, _task_id] => Some(service),
+            _ => None,
+        };
+
+        match task_service {
+            Some(service) if is_up => {
                 tasks.entry(service).or_default().images.insert(image);
             }
-        } else if is_up {
-            self.add(FactAspect::Listed, "container", "Up", &[image]);
-        } else if words.contains(&"Exited") {
-            self.add(FactAspect::Listed, "container", "Exited", &[image]);
-        } else {
-            return false;
+            // The container of a stopped task is a valid row, but no fact.
+            Some(_) => {}
+            None if is_up => self.add(FactAspect::Listed, "container", "Up", &[image]),
+            None if words.contains(&"Exited") => {
+                self.add(FactAspect::Listed, "container", "Exited", &[image]);
+            }
+            None => return false,
         }
         true
     }

@@ -425,7 +425,8 @@ impl MarkdownPage {
                 check_node(block, &machines)?;
             }
             if !is_stored {
-                check_placeholders(block)?;
+                check_placeholder_count(block)?;
+                check_placeholder_spelling(block)?;
             }
         }
         Ok(draft)
@@ -466,6 +467,7 @@ fn choose_cluster(
 }
 
 /// Turns the classified code blocks into the blocks of the page, now that its machines are known.
+/// Also gives those machines the public addresses that the text states.
 fn finish_blocks(
     draft: &mut PageDraft,
     text: &str,
@@ -523,23 +525,31 @@ fn machines_of(yaml: &str, line: u32) -> Result<Vec<PageMachine>, PageError> {
     Ok(machines.collect())
 }
 
-/// Rejects a command with too many unfilled placeholders. Also rejects a `<!-- swarmlab ... -->`
-/// comment that misspells a placeholder, because the intended placeholder would get a guessed
-/// value.
-fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
-    let unfilled = |index: usize| {
-        let pieces = block.commands[index].iter();
-        pieces.filter(move |it| it.placeholder.is_some() && block.value(index, &it.text).is_none())
-    };
-    if (0..block.commands.len()).any(|it| unfilled(it).count() > PLACEHOLDER_COUNT_MAX) {
+/// Returns the placeholders of the command at `index` to which no mark gives a value.
+fn unfilled_placeholders(block: &PageBlock, index: usize) -> impl Iterator<Item = &CommandPiece> {
+    block.commands[index].iter().filter(move |piece| {
+        piece.placeholder.is_some() && block.value(index, &piece.text).is_none()
+    })
+}
+
+/// Rejects a command with too many unfilled placeholders.
+fn check_placeholder_count(block: &PageBlock) -> Result<(), PageError> {
+    let has_too_many =
+        |index: usize| unfilled_placeholders(block, index).count() > PLACEHOLDER_COUNT_MAX;
+    if (0..block.commands.len()).any(has_too_many) {
         let why = format!(
             "a command is over the limit of {PLACEHOLDER_COUNT_MAX} placeholders; split it"
         );
         return Err(mistake(block.line, why));
     }
+    Ok(())
+}
 
+/// Rejects a `<!-- swarmlab ... -->` comment that misspells a placeholder, because the intended
+/// placeholder would get a guessed value.
+fn check_placeholder_spelling(block: &PageBlock) -> Result<(), PageError> {
     let first_unfilled = (0..block.commands.len())
-        .flat_map(unfilled)
+        .flat_map(|index| unfilled_placeholders(block, index))
         .find(|piece| piece.text.starts_with('<'));
     let is_unused = |key: &&String| !block.text.contains(key.trim_matches(['<', '>']));
     if let Some(CommandPiece { text, .. }) = first_unfilled

@@ -426,16 +426,26 @@ impl PlaceholderFinder<'_> {
             (Some("name" | "compose-file" | "label" | "label-add"), _)
             | (None, [_, "create" | "deploy"]) => Kind::Other,
             (None, _) if is_first_operand && Kind::of_operands(call) != Kind::Other => {
-                match named_kind {
-                    Some(role @ (Kind::Worker | Kind::Manager)) if call.path[0] == "node" => role,
-                    Some(Kind::Task) if call.path == ["service", "logs"] => Kind::Task,
-                    _ => Kind::of_operands(call),
-                }
+                self.kind_of_first_operand(named_kind)
             }
+            // The later operands of `exec` are a command for the container, and name no object.
             (None, _) if call.path.last() != Some(&"exec") => {
                 named_kind.unwrap_or_else(|| Kind::of_operands(call))
             }
             _ => named_kind.unwrap_or(Kind::Other),
+        }
+    }
+
+    /// Returns the kind of object that the command is about. `named_kind`, which the words of the
+    /// placeholder suggest, can only narrow a node to a role, or a service's log to that of a task.
+    fn kind_of_first_operand(&self, named_kind: Option<PlaceholderKind>) -> PlaceholderKind {
+        use PlaceholderKind as Kind;
+
+        let call = &self.entry.call;
+        match named_kind {
+            Some(role @ (Kind::Worker | Kind::Manager)) if call.path[0] == "node" => role,
+            Some(Kind::Task) if call.path == ["service", "logs"] => Kind::Task,
+            _ => Kind::of_operands(call),
         }
     }
 
@@ -505,18 +515,23 @@ impl PlaceholderFinder<'_> {
                 self.local_address()
             }
             "constraint" | "constraint-add" | "filter" | "network" => {
-                let id = value
-                    .text
-                    .rsplit(['=', ' '])
-                    .next()
-                    .filter(|last| is_id(last))?;
-                let (kind, target) = self.printed.find(id)?.clone();
-                let id_range = value.range.end - id.len()..value.range.end;
-                return Some(PlaceholderMeaning::new(kind, target).at(id_range));
+                return self.printed_id_at_end(value);
             }
             _ => return None,
         };
         Some(meaning.at(range))
+    }
+
+    /// Finds an ID that the page has printed at the end of a value such as `node.id==ID`.
+    fn printed_id_at_end(&self, value: &WrittenWord) -> Option<PlaceholderSpan> {
+        let id = value
+            .text
+            .rsplit(['=', ' '])
+            .next()
+            .filter(|last| is_id(last))?;
+        let (kind, target) = self.printed.find(id)?.clone();
+        let id_range = value.range.end - id.len()..value.range.end;
+        Some(PlaceholderMeaning::new(kind, target).at(id_range))
     }
 
     /// Finds an address, an ID or a generated name of the author's cluster in an operand.

@@ -243,15 +243,10 @@ fn built_in_requirements(run: &BaselineRun) -> Vec<MonitoredRequirement> {
     }
 
     for client in &run.outcome.traffic {
-        let claim = TrafficClaim {
-            client: client.client.clone(),
-            failed: Some(at_most(client.counts.failed())),
-            ..TrafficClaim::default()
-        };
-        let requirement = Requirement::Answered {
-            client: client.client.clone(),
-        };
-        requirements.push(monitored(requirement, When::End, Claim::Traffic(claim)));
+        requirements.push(requests_are_answered(
+            &client.client,
+            client.counts.failed(),
+        ));
     }
 
     requirements.extend(run.stateful.iter().map(|service| MonitoredRequirement {
@@ -262,6 +257,19 @@ fn built_in_requirements(run: &BaselineRun) -> Vec<MonitoredRequirement> {
         from: SimTime::ZERO,
     }));
     requirements
+}
+
+/// Returns the requirement that at most `failed_count_max` requests of a client fail.
+fn requests_are_answered(client: &str, failed_count_max: u64) -> MonitoredRequirement {
+    let claim = TrafficClaim {
+        client: client.to_owned(),
+        failed: Some(at_most(failed_count_max)),
+        ..TrafficClaim::default()
+    };
+    let requirement = Requirement::Answered {
+        client: client.to_owned(),
+    };
+    monitored(requirement, When::End, Claim::Traffic(claim))
 }
 
 /// Returns the built-in requirements of a service that runs at the end: it stays available, it

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::findings::{Findings, Way};
+use super::findings::{Finding, Findings, Way};
 use super::odds::FailureSetIndex;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::tools::explore::requirements::fault::{Kind, Mishap, Target};
@@ -120,19 +120,24 @@ impl<'f> EffectGroup<'f> {
     }
 }
 
+/// Returns the sets of failures that are blamed for a violation, each with its index. If the
+/// requirement is violated even without a failure, that is only the empty set.
+fn blamed_ways(finding: &Finding) -> impl Iterator<Item = (usize, &Way)> {
+    let needs_failure = finding.ways.iter().all(|way| !way.mishaps.is_empty());
+    finding
+        .ways
+        .iter()
+        .enumerate()
+        .filter(move |(_, way)| needs_failure || way.mishaps.is_empty())
+}
+
 /// Groups the violated requirements by the part of the cluster that fails, the worst group first.
 pub(crate) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
     let mut by_part: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
     // Each of `promises` is the result for one requirement, and each of its `ways` is a set of
     // failures (`mishaps`) that has violated it.
     for (requirement, finding) in findings.promises.iter().enumerate() {
-        // If the requirement is violated even without a failure, no failure is blamed for it.
-        let breaks_without_failure = finding.ways.iter().any(|way| way.mishaps.is_empty());
-        for (index, way) in finding.ways.iter().enumerate() {
-            if breaks_without_failure && !way.mishaps.is_empty() {
-                continue;
-            }
-
+        for (index, way) in blamed_ways(finding) {
             let effects = by_part.entry(FailingPart::of(way)).or_default();
             let effect = effects.entry(requirement).or_insert_with(|| FaultEffect {
                 requirement: &finding.promise,

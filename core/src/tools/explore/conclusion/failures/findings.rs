@@ -388,7 +388,8 @@ impl Findings {
             check,
         };
         findings.rate_violations();
-        findings.note_gaps(results);
+        findings.note_untested_requirements(results);
+        findings.note_limits_of_search(results);
         findings.assign_certainty(results);
         findings
     }
@@ -408,8 +409,8 @@ impl Findings {
         self.check.judge(&mut self.verdict, rated);
     }
 
-    /// Notes in the verdict what the runs have left untested, and what they have assumed.
-    fn note_gaps(&mut self, results: &[CaseResult]) {
+    /// Notes in the verdict which runs were not observed and which requirements were not tested.
+    fn note_untested_requirements(&mut self, results: &[CaseResult]) {
         let check = &self.check;
         let verdict = &mut self.verdict;
         let is_interrupted = self.missing > 0;
@@ -430,8 +431,17 @@ impl Findings {
                 .cut_short
                 .push(format!("there is no requirement to check, because {why}"));
         }
+    }
 
-        // `runs` is indexed by the number of faults.
+    /// Notes in the verdict which runs the search has left out, and what it has assumed. Marks the
+    /// verdict as aborted if the search was interrupted.
+    fn note_limits_of_search(&mut self, results: &[CaseResult]) {
+        let check = &self.check;
+        let verdict = &mut self.verdict;
+        let is_interrupted = self.missing > 0;
+
+        // `runs` is indexed by the number of faults. After an interruption, a higher `--runs` would
+        // be the wrong advice.
         if let Some(&tried) = self.runs.get(1)
             && tried < check.single_count
             && !is_interrupted

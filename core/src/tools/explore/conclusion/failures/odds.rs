@@ -222,7 +222,8 @@ impl Findings {
         shown
     }
 
-    /// Repeats the worst run of each effect, and keeps its odds unless it occurs every time.
+    /// Repeats the worst run of each effect, and keeps its odds unless it occurs every time. An
+    /// effect that is left without odds no longer counts as unsure.
     fn measure_effects(
         &mut self,
         mut effects: Vec<FailureSetIndex>,
