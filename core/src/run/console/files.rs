@@ -54,10 +54,7 @@ impl Console {
             let mut client = match previous_client {
                 Some(client) if client.hostname() == node => client,
                 _ => {
-                    let mut client = self.state.host(&node);
-                    if let Some(shell) = self.state.shells.get(node.as_str()) {
-                        client.keep_shell(shell.clone());
-                    }
+                    let mut client = self.host_with_script_shell(&node);
                     prepare(&mut client);
                     client
                 }
@@ -74,6 +71,16 @@ impl Console {
             previous_client = Some(client);
         }
         names
+    }
+
+    /// Returns a copy of a machine's shell and files. If a script of the console has left a shell
+    /// at that machine, the copy has that one.
+    fn host_with_script_shell(&self, node: &str) -> HostShells {
+        let mut client = self.state.host(node);
+        if let Some(shell) = self.state.shells.get(node) {
+            client.keep_shell(shell.clone());
+        }
+        client
     }
 
     /// Like [`Self::bring`], but says so if the file is too large for the command that writes it.

@@ -4,6 +4,7 @@ use super::Console;
 use crate::base::collections::FlatMap;
 use crate::run::simulation::ClientCall;
 use crate::state::model::{NodeState, PortConfig, PortProtocol, PublishMode, TaskState};
+use crate::swarm::Swarm;
 
 /// A published TCP port.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,52 +17,18 @@ pub struct PublishedPort {
 
 impl Console {
     /// The published TCP ports, each with the name of its service or task, or the image of its
-    /// container.
+    /// container. If several publish the same port at a machine, a container of `docker run` takes
+    /// precedence over a task.
     pub fn published_ports(&self) -> Vec<(PublishedPort, String)> {
         let swarm = self.state.simulation.swarm();
+        let ports = ingress_ports(swarm)
+            .chain(task_ports(swarm))
+            .chain(standalone_ports(swarm));
+
         let mut owners = FlatMap::new();
-
-        // The ports of the routing mesh.
-        for service in swarm.kernel.store.services() {
-            let ingress_ports = service
-                .endpoint
-                .iter()
-                .flat_map(|endpoint| &endpoint.ports)
-                .filter(|port| port.publish_mode == PublishMode::Ingress);
-            for port in ingress_ports.filter_map(tcp_port) {
-                owners.insert(
-                    PublishedPort { port, node: None },
-                    service.name().to_owned(),
-                );
-            }
+        for (port, owner) in ports {
+            owners.insert(port, owner);
         }
-
-        // The ports that tasks publish in host mode.
-        let store = &swarm.kernel.store;
-        let running = store
-            .tasks()
-            .filter(|task| task.status.state == TaskState::Running);
-        for task in running {
-            for port in task.host_ports().filter_map(tcp_port) {
-                let node = task
-                    .node_id
-                    .and_then(|node| store.node(node))
-                    .map(|node| node.hostname().to_owned());
-                owners.insert(PublishedPort { port, node }, store.task_name(task));
-            }
-        }
-
-        // The ports of `docker run --publish`.
-        for container in swarm.standalones().iter() {
-            let held = swarm.kernel.ports.held(&container.host);
-            let of_container = held.filter(|(id, _)| *id == container.task.id);
-            for port in of_container.filter_map(|(_, bound)| tcp_port(&bound.port)) {
-                let node = Some(container.host.clone());
-                let image = container.task.spec.container.image.clone();
-                owners.insert(PublishedPort { port, node }, image);
-            }
-        }
-
         owners.into_iter().collect()
     }
 
@@ -92,6 +59,55 @@ impl Console {
         };
         Ok((page.status, page.body.clone()))
     }
+}
+
+/// The TCP ports of the routing mesh, each with the name of its service.
+fn ingress_ports(swarm: &Swarm) -> impl Iterator<Item = (PublishedPort, String)> {
+    swarm.kernel.store.services().flat_map(|service| {
+        service
+            .endpoint
+            .iter()
+            .flat_map(|endpoint| &endpoint.ports)
+            .filter(|port| port.publish_mode == PublishMode::Ingress)
+            .filter_map(tcp_port)
+            .map(move |port| {
+                (
+                    PublishedPort { port, node: None },
+                    service.name().to_owned(),
+                )
+            })
+    })
+}
+
+/// The TCP ports that running tasks publish in host mode, each with the name of its task.
+fn task_ports(swarm: &Swarm) -> impl Iterator<Item = (PublishedPort, String)> {
+    let store = &swarm.kernel.store;
+    let running = store
+        .tasks()
+        .filter(|task| task.status.state == TaskState::Running);
+    running.flat_map(move |task| {
+        task.host_ports().filter_map(tcp_port).map(move |port| {
+            let node = task
+                .node_id
+                .and_then(|node| store.node(node))
+                .map(|node| node.hostname().to_owned());
+            (PublishedPort { port, node }, store.task_name(task))
+        })
+    })
+}
+
+/// The TCP ports of `docker run --publish`, each with the image of its container.
+fn standalone_ports(swarm: &Swarm) -> impl Iterator<Item = (PublishedPort, String)> {
+    swarm.standalones().iter().flat_map(move |container| {
+        let held = swarm.kernel.ports.held(&container.host);
+        held.filter(move |(id, _)| *id == container.task.id)
+            .filter_map(|(_, bound)| tcp_port(&bound.port))
+            .map(move |port| {
+                let node = Some(container.host.clone());
+                let image = container.task.spec.container.image.clone();
+                (PublishedPort { port, node }, image)
+            })
+    })
 }
 
 fn tcp_port(config: &PortConfig) -> Option<u16> {

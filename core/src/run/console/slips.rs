@@ -135,6 +135,7 @@ impl Console {
 
         let swarm = self.simulation().swarm();
         let mut standalones = swarm.standalones().iter();
+        // The name is right, so the command has failed for another reason.
         if standalones.any(|container| container.name == name && container.host == machine) {
             return None;
         }

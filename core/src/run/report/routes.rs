@@ -86,12 +86,7 @@ impl UpstreamFailure {
     ) -> Self {
         let lasting_ns = sending_time_ns(client, count);
         let lasting = rounded_up(lasting_ns);
-        let route = match client.host.as_str() {
-            "" => client.name.clone(),
-            host => mask
-                .text(&format!("{host}{}", client.path.trim_end_matches('/')))
-                .into_owned(),
-        };
+        let route = masked_route(client, mask);
 
         // Mask the service name. It comes from the proxy's configuration, so it can be any text,
         // including the value of a variable.
@@ -129,6 +124,15 @@ impl UpstreamFailure {
             None => message::in_calls(describe(self.cause, count), service),
         }
     }
+}
+
+/// Returns the host and path that a client requests, or the client's name if it names no host.
+fn masked_route(client: &ClientSetup, mask: &ValueMask) -> String {
+    if client.host.is_empty() {
+        return client.name.clone();
+    }
+    let route = format!("{}{}", client.host, client.path.trim_end_matches('/'));
+    mask.text(&route).into_owned()
 }
 
 /// Returns the time that a client takes to send `count` requests.

@@ -154,14 +154,7 @@ impl Simulation {
         };
 
         let win_count = |node: NodeId| {
-            let wins = orders.iter().filter(|order| {
-                order
-                    .iter()
-                    .map(|&index| NodeId::from_index(index))
-                    .filter(|other| tie.nodes.contains(other))
-                    .take(tie.winner_count)
-                    .any(|winner| winner == node)
-            });
+            let wins = orders.iter().filter(|order| wins_tie(node, tie, order));
             wins.count() as u64
         };
 
@@ -170,11 +163,11 @@ impl Simulation {
             .iter()
             .max_by_key(|&&node| (win_count(node), Reverse(node)))?;
         let favourite_wins = win_count(favourite);
-        if tie
+        let are_odds_equal = tie
             .nodes
             .iter()
-            .all(|&node| win_count(node) == favourite_wins)
-        {
+            .all(|&node| win_count(node) == favourite_wins);
+        if are_odds_equal {
             return None;
         }
 
@@ -213,6 +206,16 @@ impl Simulation {
         }
         Some(map)
     }
+}
+
+/// Whether a node is a winner of a tie, if the scheduler meets the node indexes in `order`.
+fn wins_tie(node: NodeId, tie: &NodeTie, order: &[usize]) -> bool {
+    order
+        .iter()
+        .map(|&index| NodeId::from_index(index))
+        .filter(|other| tie.nodes.contains(other))
+        .take(tie.winner_count)
+        .any(|winner| winner == node)
 }
 
 /// A copy of a run that plays decisions again. Asking for them in order of time is the cheapest.

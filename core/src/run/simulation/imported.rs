@@ -61,6 +61,7 @@ pub(super) fn configure(cluster: &mut Cluster, snapshot: &ImportedState) {
 
 /// Restores the imported history of the services, which have just been created. Returns their
 /// tasks, the oldest of a slot first. `nodes` are the joined ones, in the order of the scenario.
+/// Also replaces `context.observed`, and gives the registry the tags of the snapshot.
 pub(super) fn restore(
     context: &mut Context,
     scenario: &Scenario,
@@ -127,6 +128,24 @@ fn listed_tasks(
         let node = *hosts.get(task.node.as_str())?;
         Some(OldTask::new(service, task.slot, Some(node), state))
     })
+}
+
+/// Returns the earlier specs of a service, which a snapshot stores as patches of `current`.
+fn restored_specs(
+    context: &Context,
+    service: &Service,
+    imported: &ImportedService,
+    current: &api::ServiceSpec,
+) -> Vec<Arc<ServiceSpec>> {
+    imported
+        .specs
+        .iter()
+        .map(|patch| match patch.applied_to(current) {
+            Ok(earlier) => Arc::new(earlier_spec(context, &earlier)),
+            // Tasks and failures refer to these specs by index, so none may be left out.
+            Err(_) => Arc::clone(&service.spec),
+        })
+        .collect()
 }
 
 /// Sets the previous spec, the state of the update, and the ports that the swarm has chosen.
@@ -237,14 +256,7 @@ impl Restorer<'_> {
             return;
         };
 
-        let earlier_specs: Vec<_> = imported
-            .specs
-            .iter()
-            .map(|patch| match patch.applied_to(spec) {
-                Ok(earlier) => Arc::new(earlier_spec(context, &earlier)),
-                Err(_) => Arc::clone(&service.spec),
-            })
-            .collect();
+        let earlier_specs = restored_specs(context, &service, imported, spec);
         write_service_history(context, &service, imported, &earlier_specs);
 
         for earlier in &earlier_specs {

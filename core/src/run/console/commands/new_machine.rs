@@ -3,6 +3,7 @@
 //! A scenario has all its machines from the start. So the machine is added to the scenario, and the
 //! session is repeated on that, just as the saved session will be.
 
+use crate::base::diagnostic::Diagnostics;
 use crate::run::console::{Console, ConsoleResult};
 use crate::run::scenario::{ParsedScenario, twin};
 use crate::shell::BuiltPipeline;
@@ -50,17 +51,22 @@ impl Console {
         let mut scenario = ParsedScenario::clone(source);
         scenario.add_node(machine, source.engine_version(&model.name));
 
-        let mut state = self.state.clone();
-        state.simulation = self
-            .simulation()
-            .repeated_on(&scenario)
+        self.repeat_session_on(scenario)
             .map_err(|_| format!("the scenario cannot be simulated with {name}"))?;
-        state.reported_count = state.reported_count.min(state.simulation.record_count());
-        state.scenario = scenario.into();
-        self.replace_state(state);
 
         // The first command of the machine records in the trace when it was created.
         self.type_at(name, BuiltPipeline::typed(&["hostname"]));
         Ok(message)
+    }
+
+    /// Replaces the scenario, and repeats the session on it. An error leaves the console unchanged.
+    fn repeat_session_on(&mut self, scenario: ParsedScenario) -> Result<(), Diagnostics> {
+        let mut state = self.state.clone();
+        state.simulation = self.simulation().repeated_on(&scenario)?;
+        // The repeated run may have fewer records than were already reported.
+        state.reported_count = state.reported_count.min(state.simulation.record_count());
+        state.scenario = scenario.into();
+        self.replace_state(state);
+        Ok(())
     }
 }

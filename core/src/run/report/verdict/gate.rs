@@ -143,12 +143,7 @@ impl Verdict {
             return Vec::new();
         }
 
-        let reported = self.findings.iter().filter(|it| is_reported(it));
-        let mut seen: FlatSet<_> = reported.map(RatedFinding::kind_and_subject).collect();
-        let others = self
-            .findings
-            .iter()
-            .filter(|it| seen.insert(it.kind_and_subject()));
+        let others = self.unreported_findings(is_reported);
         let item = |finding: &RatedFinding| {
             if shows_remedies {
                 finding.item()
@@ -163,6 +158,18 @@ impl Verdict {
 
         let heading = DocumentPart::Heading("Also found".to_owned());
         vec![heading, DocumentPart::List(items)]
+    }
+
+    /// Returns the first finding of each kind and subject for which no finding is reported.
+    fn unreported_findings(
+        &self,
+        is_reported: impl Fn(&RatedFinding) -> bool,
+    ) -> impl Iterator<Item = &RatedFinding> {
+        let reported = self.findings.iter().filter(|it| is_reported(it));
+        let mut seen: FlatSet<_> = reported.map(RatedFinding::kind_and_subject).collect();
+        self.findings
+            .iter()
+            .filter(move |it| seen.insert(it.kind_and_subject()))
     }
 
     /// Lists all findings at the start of the document, and replaces its failing and warning test

@@ -57,13 +57,8 @@ pub(super) fn compare_node(
         return report;
     };
 
-    let takes_tasks = node.spec.availability == Availability::Active
-        && node.status.state == NodeState::Ready
-        && swarm.has_power(node.id);
-    // A pattern or a label also matches drained managers and lost nodes, which are not expected to
-    // have tasks.
     let wanted = limits.tasks.map(|count| {
-        if takes_tasks || tally.selected_nodes.index.has_name(node.hostname()) {
+        if is_expected_to_have_tasks(swarm, tally, node) {
             count
         } else {
             upper_bound(count)
@@ -76,6 +71,15 @@ pub(super) fn compare_node(
     report.word("state", limits.state, &node.status.state);
     report.word("availability", limits.availability, &node.spec.availability);
     report
+}
+
+/// Whether the lower bound on tasks applies to a node. A pattern or a label also matches drained
+/// managers and lost nodes, which are expected to have tasks only if they are selected by name.
+fn is_expected_to_have_tasks(swarm: &Swarm, tally: &PlacementTally, node: &Node) -> bool {
+    let takes_tasks = node.spec.availability == Availability::Active
+        && node.status.state == NodeState::Ready
+        && swarm.has_power(node.id);
+    takes_tasks || tally.selected_nodes.index.has_name(node.hostname())
 }
 
 /// Returns a count without its lower bound.

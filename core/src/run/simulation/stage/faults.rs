@@ -105,15 +105,17 @@ impl Stage {
         tasks.filter_map(|task| task.service_id).collect()
     }
 
-    /// The services whose containers a step changes at once, or `None` if it may change any. The
-    /// indexes of `later_steps` follow those of `steps`.
-    pub(super) fn services_of_fault(&self, index: usize) -> Option<Vec<ServiceId>> {
-        let staged = match self.steps.get(index) {
-            Some(staged) => staged,
-            None => self.later_steps.get(index - self.steps.len())?,
-        };
+    /// Returns a step by its index. The indexes of `later_steps` follow those of `steps`.
+    fn step_by_index(&self, index: usize) -> Option<&StagedStep> {
+        if let Some(staged) = self.steps.get(index) {
+            return Some(staged);
+        }
+        self.later_steps.get(index - self.steps.len())
+    }
 
-        match &staged.step.action {
+    /// The services whose containers a step changes at once, or `None` if it may change any.
+    pub(super) fn services_of_fault(&self, index: usize) -> Option<Vec<ServiceId>> {
+        match &self.step_by_index(index)?.step.action {
             action if !self.is_resolved(action) => None,
             Action::Crash { node }
             | Action::Recover { node }

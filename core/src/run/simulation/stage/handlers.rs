@@ -75,7 +75,12 @@ impl Stage {
             }
         }
 
-        // Calls that still have a client may have waited for the lock too.
+        self.poll_queued_calls();
+        self.swarm.enter(plane);
+    }
+
+    /// Polls the calls that still have a client, and may have waited for their engine's lock.
+    fn poll_queued_calls(&mut self) {
         let queued: Vec<u32> = self
             .pending_calls
             .iter()
@@ -85,7 +90,6 @@ impl Stage {
         for process in queued {
             self.poll_call(process);
         }
-        self.swarm.enter(plane);
     }
 
     /// Runs a `--force-new-cluster` whose client is gone.

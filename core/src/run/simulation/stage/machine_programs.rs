@@ -65,8 +65,23 @@ impl Stage {
         }
 
         let actions = control.actions(&self.machines.setup(machine).name, is_running);
+        if let Err(refusal) = self.carry_out_for_script(&actions) {
+            return MachineReply::Ended(refusal);
+        }
+
+        let starts_engine = matches!(actions.last(), Some(Action::Recover { .. }));
+        if starts_engine && !self.has_engine(machine) {
+            MachineReply::AwaitsEngine
+        } else {
+            MachineReply::Ended(CommandOutput::default())
+        }
+    }
+
+    /// Carries out all of the actions, and lets the swarm settle after each. The error explains the
+    /// first action that had no effect.
+    fn carry_out_for_script(&mut self, actions: &[Action]) -> Result<(), CommandOutput> {
         let earlier_idle_count = self.lines.idle_faults().len();
-        for action in &actions {
+        for action in actions {
             // A step invalidates what is cached about the swarm when it begins. Do so again,
             // because its script may have slept since.
             self.swarm.traffic.note_change();
@@ -78,12 +93,9 @@ impl Stage {
             self.swarm.settle();
         }
 
-        let starts_engine = matches!(actions.last(), Some(Action::Recover { .. }));
-        // The first of these actions that had no effect makes the program fail.
         match self.lines.idle_faults().get(earlier_idle_count) {
-            Some(refusal) => MachineReply::Ended(CommandOutput::refused(refusal.why.clone())),
-            None if starts_engine && !self.has_engine(machine) => MachineReply::AwaitsEngine,
-            None => MachineReply::Ended(CommandOutput::default()),
+            Some(fault) => Err(CommandOutput::refused(fault.why.clone())),
+            None => Ok(()),
         }
     }
 

@@ -84,19 +84,23 @@ impl<'s> PastCampaign<'s> {
                     }
                 }
                 CauseEntry::Leader(Some(leader)) => {
-                    // `--force-new-cluster` makes a leader of a manager whose campaigns have all
-                    // failed.
-                    if let Some(campaign) = campaigns.iter_mut().rfind(|it| it.candidate == leader)
-                        && campaign.tally(at).is_majority()
-                    {
-                        campaign.won_at.get_or_insert(at);
-                    }
+                    Self::note_victory(&mut campaigns, leader, at);
                     settled_count = campaigns.len();
                 }
                 _ => {}
             }
         }
         campaigns
+    }
+
+    /// Marks the last campaign of a new leader as won, if it has a majority. It may have none,
+    /// since `--force-new-cluster` makes a leader of a manager whose campaigns have all failed.
+    fn note_victory(campaigns: &mut [Self], leader: NodeId, at: SimTime) {
+        if let Some(campaign) = campaigns.iter_mut().rfind(|it| it.candidate == leader)
+            && campaign.tally(at).is_majority()
+        {
+            campaign.won_at.get_or_insert(at);
+        }
     }
 
     /// Whether the narrator stops at this campaign. A manager without a majority campaigns for
