@@ -8,7 +8,7 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::context::OverrideEffect;
 use crate::state::message::{Message, answer};
-use crate::state::model::TaskSpec;
+use crate::state::model::{Service, TaskSpec};
 use crate::state::registry::{declared_image, is_missing};
 use crate::swarm::Swarm;
 use crate::swarm::cause_log::{CauseEntry, TaskEvent};
@@ -42,32 +42,43 @@ pub(super) fn unused_settings(swarm: &Swarm, has_events: bool) -> Vec<UnusedSett
         settings.extend(unread_settings(&container.name, &container.task.spec));
     }
     for service in swarm.kernel.store.services() {
-        let spec = &service.spec;
-        settings.extend(unread_settings(service.name(), &spec.task));
+        settings.extend(unread_settings(service.name(), &service.spec.task));
         if has_events {
             continue;
         }
 
-        let updates = [spec.update, spec.rollback].map(Option::unwrap_or_default);
-        settings.push(UnusedSetting {
-            reason: answer::never_updated(service.name()),
-            is_optional: false,
-            value: format!("{updates:?}"),
-        });
+        settings.push(update_settings(service));
+        // Even without events, a task may end by itself.
         if !has_ended_task {
-            let restart = spec.task.restart.unwrap_or_default();
-            let container = &spec.task.container;
-            settings.push(UnusedSetting {
-                reason: answer::never_stopped(service.name()),
-                is_optional: false,
-                value: format!(
-                    "{restart:?} {:?} {}",
-                    container.stop_grace_period_ns, container.stop_signal
-                ),
-            });
+            settings.push(stop_settings(service));
         }
     }
     settings
+}
+
+/// Returns the settings that only matter when a service is updated or rolled back.
+fn update_settings(service: &Service) -> UnusedSetting {
+    let spec = &service.spec;
+    let updates = [spec.update, spec.rollback].map(Option::unwrap_or_default);
+    UnusedSetting {
+        reason: answer::never_updated(service.name()),
+        is_optional: false,
+        value: format!("{updates:?}"),
+    }
+}
+
+/// Returns the settings that only matter when a task of a service ends.
+fn stop_settings(service: &Service) -> UnusedSetting {
+    let restart = service.spec.task.restart.unwrap_or_default();
+    let container = &service.spec.task.container;
+    UnusedSetting {
+        reason: answer::never_stopped(service.name()),
+        is_optional: false,
+        value: format!(
+            "{restart:?} {:?} {}",
+            container.stop_grace_period_ns, container.stop_signal
+        ),
+    }
 }
 
 /// Returns the settings that the kernel of a real node would enforce.

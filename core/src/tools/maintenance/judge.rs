@@ -15,6 +15,25 @@ pub(super) fn judge(
     problems: &[ServiceProblem],
     events: Vec<SwarmFinding>,
 ) {
+    let findings = rated_findings(maintenance, problems, events);
+    let findings = findings.into_iter().map(|finding| {
+        // A task that briefly runs twice does not fail the maintenance.
+        let fails = finding.kind != FindingKind::RunsTwice && !finding.kind.is_remark();
+        finding.failing(fails)
+    });
+
+    let Maintenance { nodes, verdict, .. } = maintenance;
+    verdict.fail(nodes.iter().flat_map(|turn| turn.refusals.clone()));
+    verdict.set_findings("maintain", findings);
+    verdict.cut_short.extend(unknown_duration(nodes));
+}
+
+/// Rates the `problems`, the `events`, the failed reboots and the failed requests, in this order.
+fn rated_findings(
+    maintenance: &Maintenance,
+    problems: &[ServiceProblem],
+    events: Vec<SwarmFinding>,
+) -> Vec<RatedFinding> {
     let mut findings = shortfall_findings(problems);
     for event in events {
         findings.extend(rate_event(maintenance, event));
@@ -26,28 +45,24 @@ pub(super) fn judge(
         let failed = SwarmFinding::requests(&route.route, route.failed_requests, route.requests);
         findings.extend(failed.map(RatedFinding::from));
     }
-    let findings = findings.into_iter().map(|finding| {
-        // A task that briefly runs twice does not fail the maintenance.
-        let fails = finding.kind != FindingKind::RunsTwice && !finding.kind.is_remark();
-        finding.failing(fails)
-    });
+    findings
+}
 
-    let Maintenance { nodes, verdict, .. } = maintenance;
-    verdict.fail(nodes.iter().flat_map(|turn| turn.refusals.clone()));
-    verdict.set_findings("maintain", findings);
-
-    let busy: Vec<&str> = nodes
+/// Says for which nodes the duration is unknown because a wait timed out, if there are any.
+fn unknown_duration(turns: &[NodeMaintenance]) -> Option<String> {
+    let busy: Vec<&str> = turns
         .iter()
         .filter(|it| it.is_cut_short)
         .map(|it| it.node.as_str())
         .collect();
-    if !busy.is_empty() {
-        verdict.cut_short.push(format!(
-            "how long the maintenance of {} takes, because the cluster was still busy when the \
-             rehearsal went on",
-            busy.join(", ")
-        ));
+    if busy.is_empty() {
+        return None;
     }
+    Some(format!(
+        "how long the maintenance of {} takes, because the cluster was still busy when the \
+         rehearsal went on",
+        busy.join(", ")
+    ))
 }
 
 /// Rates the problems that services are left with. The first of each service is called `short`.

@@ -14,7 +14,7 @@ pub(super) fn find(context: &Context, losses: &[Loss], stack: &str) -> Vec<Risk>
     let mut risks = Vec::new();
     for service in services(context, stack) {
         let possible = possible_nodes(context, service);
-        add_single_node_risk(&mut risks, context, service, &possible);
+        risks.extend(single_node_risk(context, service, &possible));
         risks.extend(spec_risks(context, service));
     }
 
@@ -76,48 +76,48 @@ fn add_node_loss_risks(risks: &mut Vec<Risk>, losses: &[Loss]) {
     }
 }
 
-/// Adds a risk if the loss of one node takes all tasks of a service. `possible` are the hostnames
-/// of the nodes that may run it.
-fn add_single_node_risk(
-    risks: &mut Vec<Risk>,
-    context: &Context,
-    service: &Service,
-    possible: &[String],
-) {
-    let Some(wanted) = replicas(service).filter(|&wanted| wanted > 0) else {
-        return;
-    };
+/// Returns a risk if the loss of one node takes all tasks of a service. The first cause that
+/// applies wins: one possible node, one replica, or all replicas on the same node. `possible` are
+/// the hostnames of the nodes that may run the service.
+fn single_node_risk(context: &Context, service: &Service, possible: &[String]) -> Option<Risk> {
+    let wanted = replicas(service).filter(|&wanted| wanted > 0)?;
 
     let name = service.name();
     if let [node] = possible {
         let message = message::one_node(node);
-        risks.push(Risk::new(RiskKind::OneNode, name, node, message));
-        return;
+        return Some(Risk::new(RiskKind::OneNode, name, node, message));
     }
     if wanted == 1 {
-        risks.push(Risk::new(RiskKind::OneTask, name, "", message::one_task()));
-        return;
+        return Some(Risk::new(RiskKind::OneTask, name, "", message::one_task()));
     }
 
+    let node = node_with_all_replicas(context, service, wanted)?;
+    let message = message::same_node(wanted, node);
+    Some(Risk::new(RiskKind::SameNode, name, node, message))
+}
+
+/// Returns the hostname of the node that runs all `wanted` replicas of a service, if one does.
+fn node_with_all_replicas<'k>(
+    context: &'k Context,
+    service: &Service,
+    wanted: u64,
+) -> Option<&'k str> {
     let tasks = context.store.tasks_of_service(service.id);
     let running = tasks.filter(|task| task.status.state == TaskState::Running);
     let mut nodes: Vec<_> = running.filter_map(|task| task.node_id).collect();
     // A service that lacks tasks has a finding for that, and its missing tasks may go to other
     // nodes.
     if (nodes.len() as u64) < wanted {
-        return;
+        return None;
     }
 
     nodes.order();
     nodes.dedup();
-    if let [node] = nodes.as_slice() {
-        let node = context
-            .store
-            .node(*node)
-            .map_or("?", |node| node.hostname());
-        let message = message::same_node(wanted, node);
-        risks.push(Risk::new(RiskKind::SameNode, name, node, message));
-    }
+    let [node_id] = nodes.as_slice() else {
+        return None;
+    };
+    let node = context.store.node(*node_id);
+    Some(node.map_or("?", |node| node.hostname()))
 }
 
 /// Adds the risks of a single manager, of a quorum without a spare manager, and of managers that
@@ -133,16 +133,7 @@ fn add_manager_risks(risks: &mut Vec<Risk>, context: &Context) {
         risks.push(Risk::new(RiskKind::SingleManager, name, "", message));
     }
 
-    let Majority {
-        alive,
-        quorum,
-        total,
-    } = Majority::of(context);
-    if total > 1 && alive <= quorum {
-        let detail = format!("of {total} managers {alive} answer, and {quorum} must");
-        let message = message::quorum_at_risk(total as u64, alive as u64, quorum as u64);
-        risks.push(Risk::new(RiskKind::Quorum, "the swarm", detail, message));
-    }
+    risks.extend(quorum_risk(context));
 
     for manager in managers {
         let tasks = context.store.tasks_of_node(manager.id);
@@ -157,4 +148,20 @@ fn add_manager_risks(risks: &mut Vec<Risk>, context: &Context) {
         let name = manager.hostname();
         risks.push(Risk::new(RiskKind::BusyManagers, name, tasks, message));
     }
+}
+
+/// Returns a risk if there are several managers, but the quorum can spare none of them.
+fn quorum_risk(context: &Context) -> Option<Risk> {
+    let Majority {
+        alive,
+        quorum,
+        total,
+    } = Majority::of(context);
+    if total <= 1 || alive > quorum {
+        return None;
+    }
+
+    let detail = format!("of {total} managers {alive} answer, and {quorum} must");
+    let message = message::quorum_at_risk(total as u64, alive as u64, quorum as u64);
+    Some(Risk::new(RiskKind::Quorum, "the swarm", detail, message))
 }

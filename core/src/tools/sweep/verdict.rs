@@ -90,11 +90,8 @@ impl Sweep {
             format!("{sentence} ({lowest} to {highest})")
         };
 
-        let per_variant = self.runs_per_variant();
-        let mut is_affected = vec![false; self.run_count() / per_variant];
-        for number in run_numbers {
-            is_affected[number / per_variant] = true;
-        }
+        // While runs are missing, a variant without the finding may still get it.
+        let is_affected = self.variants_with_runs(run_numbers);
         if played_count == self.run_count() && is_affected.contains(&false) {
             let variants = describe_variants(&self.variations, &is_affected);
             let _ = write!(line, " for {}", variants.join("; "));
@@ -102,6 +99,16 @@ impl Sweep {
 
         let _ = write!(line, ", in {} of {played_count} runs", run_numbers.len());
         line
+    }
+
+    /// Returns for each variant whether one of the given runs belongs to it.
+    fn variants_with_runs(&self, run_numbers: &[usize]) -> Vec<bool> {
+        let per_variant = self.runs_per_variant();
+        let mut has_run = vec![false; self.run_count() / per_variant];
+        for number in run_numbers {
+            has_run[number / per_variant] = true;
+        }
+        has_run
     }
 
     /// Returns a conclusion such as `Both expectations hold for REPLICAS 2 to 4.` Returns `None` if
@@ -147,6 +154,9 @@ impl Sweep {
 
 /// Describes the combinations of values that `is_selected` marks in few lines, such as
 /// `cluster.workers 3 to 6 with any REPLICAS`.
+///
+/// `is_selected` has an entry for each combination, with the first parameter changing slowest.
+/// Without parameters, the only combination is described by an empty line if it is selected.
 fn describe_variants(variations: &[Variation], is_selected: &[bool]) -> Vec<String> {
     let Some((first, others)) = variations.split_first() else {
         // No parameter is left, so a selected combination needs no more words.

@@ -51,6 +51,7 @@ pub(super) fn for_fact(fact: &OutcomeFact) -> Message {
 pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message {
     use FactTopic as Topic;
 
+    // The fact with the smallest amount chooses the wording, and `value` covers all of them.
     let mut facts = facts.to_vec();
     facts.order_by_key(|it| it.amount);
     let fact = facts[0];
