@@ -112,15 +112,9 @@ fn read_records(
 /// a new file beside it. Returns what to tell the user. [`Journal::open`] reports a file that
 /// cannot be read or is in use.
 pub fn set_aside_superseded(path: &Path, batch: &impl Batch) -> io::Result<Option<String>> {
-    if !path.is_file() {
-        return Ok(None);
-    }
-    let Ok(mut file) = File::options().read(true).write(true).open(path) else {
+    let Some(mut file) = open_existing_locked(path) else {
         return Ok(None);
     };
-    if !try_lock(&file) {
-        return Ok(None);
-    }
 
     let is_superseded = files::lines(BufReader::new(&file))
         .map_while(Result::ok)
@@ -129,10 +123,7 @@ pub fn set_aside_superseded(path: &Path, batch: &impl Batch) -> io::Result<Optio
         return Ok(None);
     }
 
-    let mut backup = path.to_owned();
-    while backup.symlink_metadata().is_ok() {
-        backup.as_mut_os_string().push(".old");
-    }
+    let backup = unused_backup_path(path);
     copy_to_new_file(&mut file, &backup).map_err(|error| explained(&backup, &error))?;
     file.set_len(0).map_err(|error| explained(path, &error))?;
 
@@ -142,6 +133,24 @@ pub fn set_aside_superseded(path: &Path, batch: &impl Batch) -> io::Result<Optio
         path.display(),
         backup.display()
     )))
+}
+
+/// Opens and locks a regular file, unless it is missing, inaccessible or in use.
+fn open_existing_locked(path: &Path) -> Option<File> {
+    if !path.is_file() {
+        return None;
+    }
+    let file = File::options().read(true).write(true).open(path).ok()?;
+    try_lock(&file).then_some(file)
+}
+
+/// Appends `.old` to a path until nothing has that name, not even a broken link.
+fn unused_backup_path(path: &Path) -> PathBuf {
+    let mut backup = path.to_owned();
+    while backup.symlink_metadata().is_ok() {
+        backup.as_mut_os_string().push(".old");
+    }
+    backup
 }
 
 fn copy_to_new_file(file: &mut File, path: &Path) -> io::Result<()> {

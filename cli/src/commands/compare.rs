@@ -36,26 +36,35 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
         a: input::file_arguments(&arguments.file, &overrides.a),
         b: input::file_arguments(second_file, &overrides.b),
     };
+    print_comparison(&comparison, &names, arguments, color)?;
+    Ok(ExitCode::ok_if(passes(&comparison)))
+}
+
+/// Prints a comparison in the requested format. `names` has the file and the options of each run.
+fn print_comparison(
+    comparison: &Comparison,
+    names: &Both<String>,
+    arguments: &Compare,
+    color: Color,
+) -> io::Result<()> {
     let mut out = output::stdout(color);
     match arguments.format {
         ExplainFormat::Text => {
             let names = names.as_ref().map(String::as_str);
-            write!(out, "{}", compare::render(&comparison, names))?;
+            write!(out, "{}", compare::render(comparison, names))?;
             write_races_and_assumptions(&mut out, comparison.verdicts.clone())?;
         }
         ExplainFormat::Json => {
             let record = Record {
-                comparison: &comparison,
-                runs: &names,
+                comparison,
+                runs: names,
                 is_same: comparison.is_same(),
             };
             let value = serde_json::to_value(record).map_err(io::Error::other)?;
             out.write_json(&format!("{value:#}"))?;
         }
     }
-    out.flush()?;
-
-    Ok(ExitCode::ok_if(passes(&comparison)))
+    out.flush()
 }
 
 /// Loads the scenarios of runs A and B. `None` if the errors have been printed.

@@ -43,12 +43,7 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
             0
         }
         None => {
-            let hint = nearest(wanted, lessons.iter().map(NamedLesson::short_name))
-                .map(|name| format!(", but {name}"))
-                .unwrap_or_default();
-            complain!(
-                "swarmlab: there is no lesson {wanted}{hint}; `swarmlab learn` lists them all"
-            );
+            complain_of_unknown_lesson(wanted, &lessons);
             return Ok(ExitCode::Input);
         }
     };
@@ -62,6 +57,14 @@ pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
             Ok(ExitCode::Input)
         }
     }
+}
+
+/// Says that no lesson has this name, and suggests a similar one.
+fn complain_of_unknown_lesson(wanted: &str, lessons: &[NamedLesson]) {
+    let hint = nearest(wanted, lessons.iter().map(NamedLesson::short_name))
+        .map(|name| format!(", but {name}"))
+        .unwrap_or_default();
+    complain!("swarmlab: there is no lesson {wanted}{hint}; `swarmlab learn` lists them all");
 }
 
 /// Returns the language of the locale, such as `ko` for `ko_KR.UTF-8`.

@@ -126,13 +126,7 @@ fn build_report(
     let mut shorter = None;
     if review.is_none() {
         cluster::place_cases(&mut document, subject.file.as_deref(), &subject.scenario);
-
-        let hides_script =
-            arguments.script.is_none() && !arguments.detail.all && !best.has_failed_setup();
-        if hides_script {
-            let note = "`--script FILE` writes a script that does this maintenance.";
-            shorter = Some(document_with_note(best, others, note.to_owned()));
-        }
+        shorter = folded_document(arguments, best, others);
     }
 
     let no_extra_sentence = "";
@@ -142,6 +136,20 @@ fn build_report(
             .with_accept_command(accept_command)
             .or_folded(shorter),
     )
+}
+
+/// Returns a shorter document that only mentions the script, unless the user has asked for the
+/// script or for everything, or the set-up has failed.
+fn folded_document(
+    arguments: &args::Maintain,
+    best: &Maintenance,
+    others: &[Maintenance],
+) -> Option<Document> {
+    if arguments.script.is_some() || arguments.detail.all || best.has_failed_setup() {
+        return None;
+    }
+    let note = "`--script FILE` writes a script that does this maintenance.";
+    Some(document_with_note(best, others, note.to_owned()))
 }
 
 /// Writes the script to its file, or else into the document. After a failed set-up, it does

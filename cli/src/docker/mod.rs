@@ -161,36 +161,43 @@ impl<'e> Connection<'e> {
         )
     }
 
-    async fn send(&mut self, path: &str) -> io::Result<Response<Bytes>> {
-        // An engine may close the connection between two requests.
-        if self.sender.ready().await.is_err() {
-            self.sender = Self::open(self.endpoint).await?.sender;
-        }
-
+    /// Builds the request for a path, with the API version and the headers of the endpoint.
+    fn build_request(&self, path: &str) -> io::Result<Request<Empty<Bytes>>> {
         let (host, prefix) = self.endpoint.host_and_prefix();
         let mut request =
             Request::get(format!("{prefix}{}{path}", self.version)).header(HOST, host);
         for (name, value) in &self.endpoint.headers {
             request = request.header(name, value);
         }
-        let request = request
+        request
             .body(Empty::new())
-            .map_err(|error| self.failed(io::ErrorKind::InvalidInput, path, &error.to_string()))?;
+            .map_err(|error| self.failed(io::ErrorKind::InvalidInput, path, &error.to_string()))
+    }
 
-        let answered = tokio::time::timeout(RESPONSE_TIMEOUT, async {
-            let (head, body) = self.sender.send_request(request).await?.into_parts();
-            Ok::<_, hyper::Error>(Response::from_parts(head, body.collect().await?.to_bytes()))
-        });
-        let why = match answered.await {
+    /// Sends a request and reads the whole response.
+    async fn round_trip(
+        &mut self,
+        request: Request<Empty<Bytes>>,
+    ) -> hyper::Result<Response<Bytes>> {
+        let (head, body) = self.sender.send_request(request).await?.into_parts();
+        Ok(Response::from_parts(head, body.collect().await?.to_bytes()))
+    }
+
+    /// Returns the response for a path, whatever its status. Reconnects if necessary.
+    async fn send(&mut self, path: &str) -> io::Result<Response<Bytes>> {
+        // An engine may close the connection between two requests.
+        if self.sender.ready().await.is_err() {
+            self.sender = Self::open(self.endpoint).await?.sender;
+        }
+
+        let request = self.build_request(path)?;
+        let why = match tokio::time::timeout(RESPONSE_TIMEOUT, self.round_trip(request)).await {
             Ok(Ok(response)) => return Ok(response),
             Ok(Err(error)) => innermost_cause(&error),
             Err(_) => "no answer".to_owned(),
         };
-        Err(self.failed(
-            io::ErrorKind::Other,
-            path,
-            &format!("{why}\n{}", self.endpoint.tip()),
-        ))
+        let message = format!("{why}\n{}", self.endpoint.tip());
+        Err(self.failed(io::ErrorKind::Other, path, &message))
     }
 
     /// Asks for a path. The error is `PermissionDenied` if the answer is 403.

@@ -47,12 +47,14 @@ impl Tls {
             provider: Arc::clone(&provider),
             trust,
         };
+        // rustls calls every custom verifier dangerous. This one follows the docker client.
         let builder = builder
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(verifier));
 
         let certificate_path = folder.join("cert.pem");
         let key_path = folder.join("key.pem");
+        // If only one of the two files exists, the other one is reported as missing.
         let config = if certificate_path.exists() || key_path.exists() {
             let identity = read_identity(&certificate_path, &key_path, &provider)?;
             builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity)))

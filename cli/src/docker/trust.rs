@@ -43,10 +43,7 @@ impl Trust {
             roots = certificates(path)?;
         }
 
-        // `YYYYMMDDhhmmssZ`, as certificates write times.
-        let now = humantime::format_rfc3339_seconds(SystemTime::now())
-            .to_string()
-            .replace(['-', 'T', ':'], "");
+        let now = now_as_certificate_time();
         roots.retain(|root| {
             CertificateFields::of(root).is_some_and(|fields| fields.is_valid_at(&now))
         });
@@ -117,21 +114,25 @@ impl Trust {
         verify_server_name(&ParsedCertificate::try_from(certificate)?, name)
     }
 
-    /// What is wrong with the certificate of the engine.
-    fn cause(&self, error: &webpki::Error, chain: &[CertificateDer<'_>]) -> String {
-        use webpki::Error as Flaw;
-
+    /// Describes the first key that swarmlab cannot use among the issuers that the engine has sent
+    /// and the roots in the user's file.
+    fn unusable_issuer_key(&self, chain: &[CertificateDer<'_>]) -> Option<String> {
         let user_roots = if self.is_from_file {
             &self.roots[..]
         } else {
             &[]
         };
-        let unusable_key = chain
+        chain
             .iter()
             .chain(user_roots)
-            .find_map(|issuer| CertificateFields::of(issuer)?.unusable_key());
+            .find_map(|issuer| CertificateFields::of(issuer)?.unusable_key())
+    }
 
-        match (error, unusable_key) {
+    /// What is wrong with the certificate of the engine, worded for [`refusal`].
+    fn cause(&self, error: &webpki::Error, chain: &[CertificateDer<'_>]) -> String {
+        use webpki::Error as Flaw;
+
+        match (error, self.unusable_issuer_key(chain)) {
             (Flaw::CertExpired { .. }, _) => "has expired, or that of its issuer has".to_owned(),
             (Flaw::CertNotValidYet { .. }, _) => {
                 "is not valid yet, or that of its issuer is not".to_owned()
@@ -159,6 +160,13 @@ impl Trust {
             _ => format!("is not valid: {error}"),
         }
     }
+}
+
+/// Returns the current time as certificates write it: `YYYYMMDDhhmmssZ`.
+fn now_as_certificate_time() -> String {
+    humantime::format_rfc3339_seconds(SystemTime::now())
+        .to_string()
+        .replace(['-', 'T', ':'], "")
 }
 
 /// Whether a root is an authority. One of version 1 has no extension that could say so.

@@ -236,36 +236,47 @@ impl Teacher {
         text + &self.report_goals(&goals, console)
     }
 
-    /// Reports new findings and the verdict. A missed goal is not repeated while it stays the same.
+    /// Reports new findings and the verdict, and remembers both for the next report. A solved
+    /// lesson is saved as solved.
     fn report_goals(&mut self, goals: &[Goal], console: &Console) -> String {
         let verdict = LessonVerdict::of(goals);
-        // Only a command that changes something adds or moves an undo step.
-        let has_changed = self.open.undo_counts != console.undo_counts();
-        self.open.undo_counts = console.undo_counts();
         self.open.is_solved = verdict.is_solved();
         let findings = self.report_new_findings(console);
-
-        let previously_missed = self.open.missed.take();
-        if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = &verdict {
-            self.open.missed = Some((goal.clone(), self.exercise().subject_of(goal, console)));
-        }
-
-        let Phrases { undo, astray, .. } = self.phrases();
-        let verdict_text = match verdict {
-            LessonVerdict::Solved => self.congratulate(console),
-            LessonVerdict::Open(goal) if has_changed && !self.exercise().is_repairable(console) => {
-                self.explain_missed("· ", &goal) + &prose("  ", &format!("{astray} {undo}"))
-            }
-            _ if previously_missed == self.open.missed => String::new(),
-            LessonVerdict::Open(goal) => self.explain_missed("· ", &goal),
-            LessonVerdict::Lost(goal) => self.explain_missed("✗ ", &goal) + &prose("  ", undo),
-        };
+        let verdict_text = self.report_verdict(verdict, console);
 
         let text = findings + &verdict_text;
         if text.is_empty() {
             text
         } else {
             format!("\n{text}")
+        }
+    }
+
+    /// Words the verdict. A missed goal is not repeated while it stays the same, except after a
+    /// change that leaves the swarm beyond repair.
+    fn report_verdict(&mut self, verdict: LessonVerdict, console: &Console) -> String {
+        // Only a command that changes something adds or moves an undo step.
+        let has_changed = self.open.undo_counts != console.undo_counts();
+        self.open.undo_counts = console.undo_counts();
+
+        let missed = match &verdict {
+            LessonVerdict::Solved => None,
+            LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) => {
+                Some((goal.clone(), self.exercise().subject_of(goal, console)))
+            }
+        };
+        let is_repeated = self.open.missed == missed;
+        self.open.missed = missed;
+
+        let Phrases { undo, astray, .. } = self.phrases();
+        match verdict {
+            LessonVerdict::Solved => self.congratulate(console),
+            LessonVerdict::Open(goal) if has_changed && !self.exercise().is_repairable(console) => {
+                self.explain_missed("· ", &goal) + &prose("  ", &format!("{astray} {undo}"))
+            }
+            _ if is_repeated => String::new(),
+            LessonVerdict::Open(goal) => self.explain_missed("· ", &goal),
+            LessonVerdict::Lost(goal) => self.explain_missed("✗ ", &goal) + &prose("  ", undo),
         }
     }
 

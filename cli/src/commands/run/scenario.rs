@@ -81,16 +81,8 @@ fn follow_to_end(
     out: &mut SafeStdout,
 ) -> io::Result<Outcome> {
     let format = arguments.format;
-    let is_streamed = timeline.prints || format == Format::Jsonl;
-    let streams_to_terminal = is_streamed && output::is_stdout_terminal();
-    let mut progress = Progress::new(!streams_to_terminal);
-
-    let mut availability = if format == Format::Json || timeline.keeps {
-        AvailabilityWatch::default()
-    } else {
-        // The records contain this already, and the series of a long run is long.
-        AvailabilityWatch::without_series()
-    };
+    let mut progress = progress_bar(format, timeline);
+    let mut availability = availability_watch(format, timeline);
     let mut traffic = traffic::TrafficWatch::default();
     let mut timeline_builder = timeline_builder(scenario, arguments);
 
@@ -121,6 +113,22 @@ fn follow_to_end(
     let services = availability.services(simulation.moment().time);
     let clients = traffic.with_sums(simulation);
     Ok(Outcome::of(scenario, simulation, end, services, clients))
+}
+
+/// Returns a progress bar, which is hidden if events are printed to the terminal meanwhile.
+fn progress_bar(format: Format, timeline: &TimelineSink) -> Progress {
+    let is_streamed = timeline.prints || format == Format::Jsonl;
+    let streams_to_terminal = is_streamed && output::is_stdout_terminal();
+    Progress::new(!streams_to_terminal)
+}
+
+/// Returns a watch that keeps its series only for JSON and reports, since it grows with the run.
+fn availability_watch(format: Format, timeline: &TimelineSink) -> AvailabilityWatch {
+    if format == Format::Json || timeline.keeps {
+        AvailabilityWatch::default()
+    } else {
+        AvailabilityWatch::without_series()
+    }
 }
 
 /// The variants of `--what-if`, if it is given.

@@ -96,6 +96,7 @@ pub(super) fn logs(
 
     let target = RequestTarget::read(&uri);
     let mut encoding = Encoding::requested(&target, is_tty);
+    // A request that names neither stream gets both.
     if !encoding.wanted.stdout && !encoding.wanted.stderr {
         encoding.wanted.stdout = true;
         encoding.wanted.stderr = true;

@@ -32,6 +32,17 @@ pub(super) fn type_lines(served: &Served, exit: &mpsc::Sender<()>) {
     }
 }
 
+/// Whether this process may read the terminal without being stopped.
+#[cfg(unix)]
+fn is_in_foreground(stdin: &io::Stdin) -> io::Result<bool> {
+    match rustix::termios::tcgetpgrp(stdin) {
+        Ok(group) => Ok(group == rustix::process::getpgrp()),
+        // Only the controlling terminal has jobs. Any other may always be read.
+        Err(rustix::io::Errno::NOTTY) => Ok(true),
+        Err(error) => Err(error.into()),
+    }
+}
+
 /// Waits until there is input while this process is in the foreground.
 #[cfg(unix)]
 fn await_input() -> io::Result<()> {
@@ -43,15 +54,10 @@ fn await_input() -> io::Result<()> {
     const INPUT_POLL_INTERVAL: Duration = Duration::from_millis(200);
 
     let stdin = io::stdin();
-    let is_in_foreground = || match rustix::termios::tcgetpgrp(&stdin) {
-        // Only the controlling terminal has jobs. Any other may always be read.
-        Err(Errno::NOTTY) => Ok(true),
-        group => group.map(|it| it == rustix::process::getpgrp()),
-    };
     let timeout = Timespec::try_from(INPUT_POLL_INTERVAL).map_err(io::Error::other)?;
 
     loop {
-        if !is_in_foreground()? {
+        if !is_in_foreground(&stdin)? {
             std::thread::sleep(INPUT_POLL_INTERVAL);
             continue;
         }
@@ -60,7 +66,7 @@ fn await_input() -> io::Result<()> {
         match poll(&mut polled, Some(&timeout)) {
             Ok(0) | Err(Errno::INTR) => {}
             // The job may have been sent to the background while it waited.
-            Ok(_) if is_in_foreground()? => return Ok(()),
+            Ok(_) if is_in_foreground(&stdin)? => return Ok(()),
             Ok(_) => {}
             Err(error) => return Err(error.into()),
         }
