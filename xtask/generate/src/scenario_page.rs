@@ -96,7 +96,7 @@ impl Page {
         }
     }
 
-    /// A short description of a value's type.
+    /// Describes a value's type, without `null`, and queues the definitions that it links to.
     fn shape(&mut self, schema: &Value) -> String {
         if let Some(name) = schema["$ref"].as_str() {
             return self.link(name.strip_prefix(DEFINITIONS).unwrap_or(name));

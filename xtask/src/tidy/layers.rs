@@ -72,6 +72,7 @@ impl Layers {
             return Vec::new();
         };
         let folder = module[0];
+        // Tests, the root of the crate and the aliases may use every layer.
         if module.contains(&"tests") || matches!(folder, "lib" | COMPAT) {
             return Vec::new();
         }
@@ -162,6 +163,7 @@ struct Import {
 
 /// The paths used in the file of a module.
 fn imports(text: &str, module: &[&str]) -> Vec<Import> {
+    // Comments become empty lines, so that the line numbers stay right.
     let is_comment = |line: &str| line.trim_start().starts_with("//");
     let lines: Vec<&str> = text
         .lines()

@@ -53,34 +53,15 @@ impl Cluster {
             for node in &vector.nodes {
                 tx.create_node(model_node(node));
             }
-            for group in &vector.tasks {
-                let node = node_id_of(&node_names, &group.node);
-                let service = service_ids[&group.service];
-                let template =
-                    task_template(&group.spec, service, group.version, &node_names, &texts);
-                for number in 1..=group.count {
-                    let id = tx.create_task(template.on_node(node, group.state, group.desired));
-                    task_names.insert(format!("{}.{number}", group.id), id);
-                }
-            }
+            task_names = create_initial_tasks(tx, vector, &service_ids, &node_names, &texts);
         });
-
-        // A service has an empty template until a step gives it a spec.
-        let mut services = BTreeMap::new();
-        for (name, id) in service_ids {
-            let template = VectorTaskTemplate {
-                service: Some(id),
-                ..VectorTaskTemplate::default()
-            };
-            services.insert(name, template);
-        }
 
         let nodes = vector.nodes.iter().map(|node| Arc::new(model_node(node)));
         let mut cluster = Self {
             swarm,
             nodes: nodes.collect(),
             node_names,
-            services,
+            services: empty_templates(service_ids),
             task_names: Arc::new(task_names),
         };
         cluster.run_until_idle();
@@ -316,6 +297,42 @@ fn create_services(tx: &mut Transaction<'_>, vector: &Vector) -> BTreeMap<String
     ids
 }
 
+/// Creates the tasks that a vector begins with. Returns their ids by the names that steps use.
+fn create_initial_tasks(
+    tx: &mut Transaction<'_>,
+    vector: &Vector,
+    service_ids: &BTreeMap<String, ServiceId>,
+    node_names: &[String],
+    texts: &IdTexts,
+) -> BTreeMap<String, TaskId> {
+    let mut ids = BTreeMap::new();
+    for group in &vector.tasks {
+        let node = node_id_of(node_names, &group.node);
+        let service = service_ids[&group.service];
+        let template = task_template(&group.spec, service, group.version, node_names, texts);
+        for number in 1..=group.count {
+            let id = tx.create_task(template.on_node(node, group.state, group.desired));
+            ids.insert(format!("{}.{number}", group.id), id);
+        }
+    }
+    ids
+}
+
+/// Returns the template that each service has until a step gives it a spec.
+fn empty_templates(
+    service_ids: BTreeMap<String, ServiceId>,
+) -> BTreeMap<String, VectorTaskTemplate> {
+    let mut templates = BTreeMap::new();
+    for (name, id) in service_ids {
+        let template = VectorTaskTemplate {
+            service: Some(id),
+            ..VectorTaskTemplate::default()
+        };
+        templates.insert(name, template);
+    }
+    templates
+}
+
 fn service_of(step: &Step) -> Option<&str> {
     match step {
         Step::Create { service, .. }
@@ -345,6 +362,22 @@ fn node_id_of(names: &[String], name: &str) -> NodeId {
 
 /// Converts a node of a vector.
 fn model_node(node: &Node) -> model::Node {
+    let spec = NodeSpec {
+        annotations: Annotations {
+            name: String::new(),
+            labels: node.labels.clone(),
+        },
+        availability: node.avail,
+        ..NodeSpec::default()
+    };
+    let mut new = scene::node(spec, node.state, node_description(node));
+    new.status.addr.clone_from(&node.addr);
+    new.role = node.role;
+    new
+}
+
+/// Returns what the engine of a node reports about itself.
+fn node_description(node: &Node) -> NodeDescription {
     let platform = (node.os.is_some() || node.arch.is_some()).then(|| Platform {
         os: node.os.clone().unwrap_or_default(),
         architecture: node.arch.clone().unwrap_or_default(),
@@ -364,7 +397,7 @@ fn model_node(node: &Node) -> model::Node {
         }
     });
 
-    let description = NodeDescription {
+    NodeDescription {
         hostname: node.hostname.clone(),
         platform,
         resources: Some(Resources {
@@ -378,20 +411,7 @@ fn model_node(node: &Node) -> model::Node {
             ..Engine::default()
         }),
         ..NodeDescription::default()
-    };
-
-    let spec = NodeSpec {
-        annotations: Annotations {
-            name: String::new(),
-            labels: node.labels.clone(),
-        },
-        availability: node.avail,
-        ..NodeSpec::default()
-    };
-    let mut new = scene::node(spec, node.state, description);
-    new.status.addr.clone_from(&node.addr);
-    new.role = node.role;
-    new
+    }
 }
 
 /// Converts a spec of a vector.

@@ -28,8 +28,8 @@ pub(super) enum Order {
     Gain,
 }
 
-/// The cluster with rewritten labels. `None` if there is nothing to sort, or if a constraint reads
-/// one of the labels.
+/// The cluster with rewritten labels. `None` unless exactly one group of tasks can be placed, and
+/// it is spread over labels that no constraint reads.
 pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -> Option<Cluster> {
     let context = &applied.swarm.kernel;
     let groups = ties::placeable(context, applied.swarm.leader.scheduler.as_ref()?);
@@ -39,11 +39,7 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
 
     let placement = &group.sample.spec.placement;
     let levels = effective_levels(&placement.preferences);
-    let is_read = |level: &Level<'_>| {
-        let mut constraints = placement.constraints.iter();
-        constraints.any(|text| text.contains(level.label()))
-    };
-    if levels.is_empty() || levels.iter().any(is_read) {
+    if levels.is_empty() || constrains_any_level(&placement.constraints, &levels) {
         return None;
     }
 
@@ -58,6 +54,7 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
             Order::Total => i64::from(after.on[index]),
             Order::Gain => i64::from(after.on[index]) - i64::from(before.on[index]),
         };
+        // A node counts for its branch at every level.
         for depth in 1..=levels.len() {
             *weights.entry(path(&levels[..depth], node)).or_default() += weight;
         }
@@ -71,6 +68,14 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
         }
     });
     Some(cluster)
+}
+
+/// Whether a constraint mentions the label of a level. Rewriting that label could change which
+/// nodes are eligible.
+fn constrains_any_level(constraints: &[String], levels: &[Level<'_>]) -> bool {
+    levels
+        .iter()
+        .any(|level| constraints.iter().any(|text| text.contains(level.label())))
 }
 
 /// Copies a node, with the rank of its branch as the value of each level's label.

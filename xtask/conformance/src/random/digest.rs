@@ -79,14 +79,7 @@ pub(super) fn state(lists: &[Vec<Value>; 6], listed: &str) -> SwarmState {
         let name = text(&service["Spec"]["Name"]);
         state.services.insert(name, seen_service(service, &names));
     }
-    for line in listed.lines() {
-        if let [name, replicas, ports] = line.split('|').collect::<Vec<_>>()[..]
-            && let Some(service) = state.services.get_mut(name)
-        {
-            service.replicas = Some(replicas.to_owned());
-            service.listed_ports = Some(ports.to_owned());
-        }
-    }
+    add_listed_columns(&mut state, listed);
 
     for task in by_age(tasks) {
         let service = services.iter().find(|it| it["ID"] == task["ServiceID"]);
@@ -99,6 +92,18 @@ pub(super) fn state(lists: &[Vec<Value>; 6], listed: &str) -> SwarmState {
         ("configs".to_owned(), swarm_object_names(configs)),
     ]);
     state
+}
+
+/// Adds the replicas and the ports that `docker service ls` shows to the services of a state.
+fn add_listed_columns(state: &mut SwarmState, listed: &str) {
+    for line in listed.lines() {
+        if let [name, replicas, ports] = line.split('|').collect::<Vec<_>>()[..]
+            && let Some(service) = state.services.get_mut(name)
+        {
+            service.replicas = Some(replicas.to_owned());
+            service.listed_ports = Some(ports.to_owned());
+        }
+    }
 }
 
 /// The sorted names of networks, secrets or configs, without the local networks of an engine.

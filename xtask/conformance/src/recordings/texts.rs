@@ -66,7 +66,9 @@ fn mask_cut_id(line: &str) -> String {
     }
 }
 
-/// Compares two texts. Known differences are removed from both first.
+/// Compares two texts, and adds a difference to `findings`. A rule for the whole output of the
+/// command comes first. Otherwise, all [`RULES`] rewrite both texts; if that makes them equal, the
+/// first rule that changed either text counts as the explanation.
 pub fn compare(
     printed: Printed<'_>,
     what: &str,
@@ -77,9 +79,6 @@ pub fn compare(
     let Some(original) = difference(what, expected, actual) else {
         return;
     };
-    if printed.line.starts_with("docker service logs") {
-        return findings.explain(original, &OUTPUT);
-    }
     if let Some(rule) = printed.whole_rule(expected, actual) {
         return findings.explain(original, rule);
     }
@@ -116,6 +115,9 @@ impl Printed<'_> {
     /// For some commands, the rule that explains the whole difference between two texts.
     fn whole_rule(self, expected: &str, actual: &str) -> Option<&'static Rule> {
         let Self { recording, t, line } = self;
+        if line.starts_with("docker service logs") {
+            return Some(&OUTPUT);
+        }
         if expected.contains("control.sock: connect: no such file or directory")
             && actual.contains("This node is not a swarm manager.")
         {
