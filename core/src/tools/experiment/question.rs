@@ -20,21 +20,19 @@ pub(super) fn ask(
         .iter()
         .filter_map(|it| it.settings().next())
         .collect();
-    let (step_settings, mut applied_settings): (Vec<Setting>, Vec<Setting>) = first_values
+    let mut applied_settings: Vec<Setting> = first_values
         .iter()
+        .filter(|setting| applies_before_steps(setting, variant))
         .cloned()
-        .partition(|setting| setting.as_edit(variant).is_some_and(|it| it.adds_steps()));
-    // Settings of clients cannot be applied yet, because an experiment adds its clients later.
-    applied_settings.retain(|setting| {
-        !setting
-            .as_edit(variant)
-            .is_some_and(|it| it.needs_clients())
-    });
+        .collect();
 
     let mut clauses = Vec::new();
     for (variation, first) in variations.iter().zip(&first_values) {
         let values = alternatives(&variation.values);
-        let clause = if step_settings.contains(first) {
+        let edit = first.as_edit(variant);
+        let clause = if let Some(edit) = &edit
+            && edit.adds_steps()
+        {
             // The time of an event depends on the steps before it.
             let before = input
                 .parse_among(&applied_settings, &all_settings(variations))
@@ -42,11 +40,19 @@ pub(super) fn ask(
             applied_settings.push(first.clone());
             before.and_then(|before| describe_events(&before, variation, mask))
         } else {
-            first.as_edit(variant).map(|edit| edit.clause(&values))
+            edit.map(|edit| edit.clause(&values))
         };
         clauses.push(clause.unwrap_or_else(|| format!("{} is {values}", variation.name)));
     }
     (!clauses.is_empty()).then(|| format!("What if {}?", clauses.join(", and ")))
+}
+
+/// Whether a setting belongs to the setup to which the steps are added. Settings of clients do not,
+/// because an experiment adds its clients later.
+fn applies_before_steps(setting: &Setting, variant: &ParsedScenario) -> bool {
+    setting
+        .as_edit(variant)
+        .is_none_or(|edit| !edit.adds_steps() && !edit.needs_clients())
 }
 
 /// Lists values as in `3, 4 or 5`.

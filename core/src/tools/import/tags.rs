@@ -15,6 +15,14 @@ pub(super) fn split_digest(image: &str) -> (&str, Option<&str>) {
     }
 }
 
+/// Whether the stack file of a service names its image with a digest.
+fn is_pinned_by_stack_file(service: &ServiceRead) -> bool {
+    let labels = service.spec.labels.as_ref();
+    labels
+        .and_then(|it| it.get(LABEL_IMAGE))
+        .is_some_and(|it| it.contains('@'))
+}
+
 #[derive(Default)]
 pub(super) struct TagHistory {
     /// For each tag, its digests with the time at which each was first used. `None` stands for no
@@ -26,20 +34,17 @@ impl TagHistory {
     /// Records the current image of a service, and the image of its `PreviousSpec` if a task has
     /// used that.
     pub(super) fn record_images(&mut self, service: &ServiceRead, tasks: &[TaskRead]) {
-        let labels = service.spec.labels.as_ref();
-        // Skip a service whose stack file pins a digest, because that digest says nothing about
-        // where the tag points.
-        if labels
-            .and_then(|it| it.get(LABEL_IMAGE))
-            .is_some_and(|it| it.contains('@'))
-        {
+        // A pinned digest says nothing about where the tag points.
+        if is_pinned_by_stack_file(service) {
             return;
         }
 
         let image_of = |spec| &service.task_spec(spec).container_spec.image;
+        // `None` selects the current spec.
         let current_image = image_of(None);
         for image in [current_image, image_of(service.past.previous_spec)] {
             let (name, digest) = split_digest(image);
+            // A colon before the last slash belongs to the port of a registry.
             let has_tag = name.rsplit('/').next().is_some_and(|it| it.contains(':'));
             if digest.is_some() && !has_tag {
                 continue;
@@ -50,10 +55,15 @@ impl TagHistory {
                 None if image == current_image => service.updated_at.unwrap_or_default(),
                 None => continue,
             };
-            let digests = self.digests_by_tag.entry(familiar(name)).or_default();
-            let first_used_at = digests.entry(digest.map(str::to_owned)).or_insert(used_at);
-            *first_used_at = used_at.min(*first_used_at);
+            self.record_use(name, digest, used_at);
         }
+    }
+
+    /// Records that a tag pointed to a digest, and keeps the earliest time at which it did.
+    fn record_use(&mut self, name: &str, digest: Option<&str>, used_at: WallTime) {
+        let digests = self.digests_by_tag.entry(familiar(name)).or_default();
+        let first_used_at = digests.entry(digest.map(str::to_owned)).or_insert(used_at);
+        *first_used_at = used_at.min(*first_used_at);
     }
 
     /// Stores for each tag the digest that appeared last. If the tag last appeared without a

@@ -42,19 +42,23 @@ pub(super) fn volume_risks(
             .any(|it| it.name == old.name() && it.replaced_tasks > 0);
         match after.store.service(old.id) {
             None => risks.extend(pruned(&before.store, &after.store, old)),
-            Some(new) if is_replaced => {
-                let lost_volumes = unmounted(old, new);
-                if lost_volumes.is_empty() {
-                    risks.extend(never_mounted(&before.store, old));
-                }
-                risks.extend(lost_volumes);
-            }
+            Some(new) if is_replaced => risks.extend(replacement_risks(&before.store, old, new)),
             Some(_) => {}
         }
     }
 
     for new in after.store.services().filter(|it| is_in_stack(it)) {
         risks.extend(mounts(new).filter_map(|mount| ignored_volume_change(after, new, mount)));
+    }
+    risks
+}
+
+/// Returns the risks of replacing the tasks of a service: the volumes that it no longer mounts, or
+/// else the data that no mount has held.
+fn replacement_risks(before: &Store, old: &Service, new: &Service) -> Vec<Risk> {
+    let mut risks = unmounted(old, new);
+    if risks.is_empty() {
+        risks.extend(never_mounted(before, old));
     }
     risks
 }

@@ -35,6 +35,20 @@ impl VariantCause<'_> {
 
 /// Returns the causes of a row as one message, each with the variants that have it.
 pub(super) fn for_row(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Option<Message> {
+    let mut causes = relevant_causes(row, variants);
+    if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
+        drop_similar_causes(&mut causes);
+    }
+    if causes.len() > CAUSE_COUNT_MAX {
+        causes.order_by_key(|it| Reverse((it.outcome.runs, it.outcome.most)));
+        causes.truncate(CAUSE_COUNT_MAX);
+    }
+    joined(causes.iter().map(VariantCause::message), message::causes)
+}
+
+/// Returns the causes of a row's frequent bad outcomes. A row without any gets the causes of its
+/// usual outcomes, if these differ clearly or are placements.
+fn relevant_causes<'r>(row: &'r OutcomeRow, variants: &[VariantRuns<'_>]) -> Vec<VariantCause<'r>> {
     let has_bad_outcome = row
         .cells
         .iter()
@@ -60,15 +74,7 @@ pub(super) fn for_row(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Option<
         }
     }
     causes.retain(|cause| has_bad_outcome || is_placement || !cause.variants.is_empty());
-
-    if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
-        drop_similar_causes(&mut causes);
-    }
-    if causes.len() > CAUSE_COUNT_MAX {
-        causes.order_by_key(|it| Reverse((it.outcome.runs, it.outcome.most)));
-        causes.truncate(CAUSE_COUNT_MAX);
-    }
-    joined(causes.iter().map(VariantCause::message), message::causes)
+    causes
 }
 
 /// Notes that a variant has the cause of `outcome`, if that is known.
