@@ -5,7 +5,7 @@ use std::io;
 
 use pyo3::exceptions::PyValueError;
 use pyo3::{PyErr, PyResult, import_exception};
-use swarmlab_core::diagnostic::Diagnostics;
+use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
 use swarmlab_core::lab::Error;
 use swarmlab_core::scenario::Setting;
 use swarmlab_core::time::parse_duration;
@@ -47,12 +47,10 @@ pub(crate) fn of_scenario(
         .iter()
         .map(|error| {
             let is_in_setting = Setting::is_meant(error, text);
-            if !is_in_setting {
-                return error.render(text, name, false);
-            }
-            match &error.help {
-                Some(help) => format!("{}; {help}", error.message),
-                None => error.message.clone(),
+            if is_in_setting {
+                message_with_help(error)
+            } else {
+                error.render(text, name, false)
             }
         })
         .collect();
@@ -62,6 +60,13 @@ pub(crate) fn of_scenario(
         settings.join(", "),
         errors.join("\n")
     ))
+}
+
+fn message_with_help(error: &Diagnostic) -> String {
+    match &error.help {
+        Some(help) => format!("{}; {help}", error.message),
+        None => error.message.clone(),
+    }
 }
 
 pub(crate) fn of_records(error: io::Error) -> PyErr {

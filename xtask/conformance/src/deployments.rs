@@ -103,10 +103,7 @@ pub fn judge(real: &Recorded, objects: &[Value]) -> Verdict {
         differences.extend(compare_service(name, service, &plan));
     }
     for name in &real.data_left_behind {
-        let is_reported = plan
-            .risks
-            .iter()
-            .any(|risk| risk.kind == RiskKind::DataLeftBehind && service_of(&risk.subject) == name);
+        let is_reported = warns_of_data_left_behind(&plan, name);
         let what = format!("{name}: empty volume");
         differences.extend(Difference::between(what, &true, &is_reported));
     }
@@ -122,6 +119,7 @@ fn compare_service(name: &str, real: &RecordedService, plan: &DeploymentPlan) ->
         .find(|change| change.kind == "service" && change.name == name);
     let mut differences = Vec::new();
 
+    // Recordings name an action by its word in the JSON of a plan.
     let action_json = change.and_then(|change| serde_json::to_value(change.action).ok());
     let action = action_json
         .as_ref()
@@ -157,6 +155,12 @@ fn compare_service(name: &str, real: &RecordedService, plan: &DeploymentPlan) ->
         ));
     }
     differences
+}
+
+fn warns_of_data_left_behind(plan: &DeploymentPlan, service: &str) -> bool {
+    plan.risks
+        .iter()
+        .any(|risk| risk.kind == RiskKind::DataLeftBehind && service_of(&risk.subject) == service)
 }
 
 fn service_of(task: &str) -> &str {

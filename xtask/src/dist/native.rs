@@ -64,11 +64,7 @@ pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>>
     let architecture = run("dpkg", &["--print-architecture"])?.trim().to_owned();
     let usage = run("du", &["-sk", "root"])?;
     let size_kib = usage.split_whitespace().next().unwrap_or_default();
-    let fixed_fields = std::fs::read_to_string(process::root().join("packaging/control"))?;
-    let control = format!(
-        "{fixed_fields}Version: {VERSION}\nArchitecture: {architecture}\n\
-         Installed-Size: {size_kib}\n"
-    );
+    let control = control_file(&architecture, size_kib)?;
     write(&root.join("DEBIAN/control"), &control)?;
 
     let file = out.join(format!("swarmlab_{VERSION}_{architecture}.deb"));
@@ -85,6 +81,15 @@ pub(super) fn deb(program: &Path, out: &Path) -> anyhow::Result<Option<PathBuf>>
         ],
     )?;
     Ok(Some(file))
+}
+
+/// Returns `packaging/control` with the fields that depend on the build.
+fn control_file(architecture: &str, size_kib: &str) -> std::io::Result<String> {
+    let fixed_fields = std::fs::read_to_string(process::root().join("packaging/control"))?;
+    Ok(format!(
+        "{fixed_fields}Version: {VERSION}\nArchitecture: {architecture}\n\
+         Installed-Size: {size_kib}\n"
+    ))
 }
 
 /// Puts the program and its documentation below a prefix such as `/usr`.

@@ -74,15 +74,24 @@ impl Tty {
 
     /// Echoes a key, and returns what it completes, if anything.
     pub(super) fn press(&mut self, key: u8) -> Option<Typed> {
+        if self.advance_detach_keys(key) {
+            return Some(Typed::Detach);
+        }
+        self.edit_line(key)
+    }
+
+    /// Counts a key towards the detach keys, or starts over. Returns whether they are complete.
+    fn advance_detach_keys(&mut self, key: u8) -> bool {
         self.matched = if self.detach_keys.get(self.matched) == Some(&key) {
             self.matched + 1
         } else {
             0
         };
-        if self.matched == self.detach_keys.len() {
-            return Some(Typed::Detach);
-        }
+        self.matched == self.detach_keys.len()
+    }
 
+    /// Applies a key to the line and the echo, and returns what it completes, if anything.
+    fn edit_line(&mut self, key: u8) -> Option<Typed> {
         match key {
             b'\r' | b'\n' => {
                 self.echo.extend(b"\r\n");
