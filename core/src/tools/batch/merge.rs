@@ -59,6 +59,11 @@ impl<P: Clone + fmt::Display> Merge<P> {
                 .get_or_insert_with(|| place.clone());
         }
 
+        self.insert_run(run, record, place)
+    }
+
+    /// Keeps the place of a run's first record. It is an error if a later record differs from it.
+    fn insert_run(&mut self, run: usize, record: &str, place: P) -> Result<(), String> {
         let hash = blake3::hash(record.as_bytes());
         let (earlier_hash, earlier_place) = self.runs.entry(run).or_insert((hash, place));
         if *earlier_hash != hash {

@@ -150,22 +150,11 @@ fn add_start_first_risks(
     let task = &service.spec.task;
     let node_count = hostnames.len() as u64;
 
-    if wanted == 1
-        && let Some(mount) = task
-            .container
-            .mounts
-            .iter()
-            .find(|it| is_written_by_both_tasks(it))
-    {
-        let message = message::two_writers(&mount.source);
-        risks.push(Risk::new(
-            RiskKind::TwoWriters,
-            name,
-            &mount.source,
-            message,
-        ));
+    if wanted == 1 {
+        risks.extend(two_writers_risk(service));
     }
 
+    // A `max_replicas` of 0 means that there is no limit.
     let task_limit = task.placement.max_replicas.saturating_mul(node_count);
     if task_limit > 0 && wanted >= task_limit {
         let message = message::max_replicas_blocks_update(task.placement.max_replicas);
@@ -178,6 +167,19 @@ fn add_start_first_risks(
         let detail = "no node has room for the new task beside the old one";
         risks.push(Risk::new(RiskKind::UpdateStuck, name, detail, message));
     }
+}
+
+/// Returns a risk for the first mount through which the old and the new task write the same data.
+fn two_writers_risk(service: &Service) -> Option<Risk> {
+    let mounts = &service.spec.task.container.mounts;
+    let mount = mounts.iter().find(|it| is_written_by_both_tasks(it))?;
+    let message = message::two_writers(&mount.source);
+    Some(Risk::new(
+        RiskKind::TwoWriters,
+        service.name(),
+        &mount.source,
+        message,
+    ))
 }
 
 /// Whether the old and the new task of a slot write to the same data through a mount. Docker's

@@ -87,9 +87,10 @@ struct SlotGroup<'r> {
 }
 
 impl SlotGroup<'_> {
-    /// Says how many tasks had this fate, and where they ran. With `names_roles`, the kept tasks
-    /// are known to be on workers and all others on managers (see `do_roles_decide`).
-    fn sentence(&self, names_roles: bool) -> Message {
+    /// Says which tasks these are and where they ran, and returns their greatest number in a run.
+    /// With `names_roles`, the kept tasks are known to be on workers and all others on managers
+    /// (see `do_roles_decide`).
+    fn subject(&self, names_roles: bool) -> (Message, u64) {
         let (count, most) = count_range(&self.by_run);
         let tasks = match self.service {
             Some(service) => answer::tasks_of(count, most, service),
@@ -102,7 +103,12 @@ impl SlotGroup<'_> {
             None if self.fate == TaskFate::Kept => answer::on_workers(tasks),
             None => answer::on_managers(tasks),
         };
+        (tasks, most)
+    }
 
+    /// Says how many tasks had this fate, and where they ran.
+    fn sentence(&self, names_roles: bool) -> Message {
+        let (tasks, most) = self.subject(names_roles);
         match self.fate {
             TaskFate::Kept => answer::are_kept(tasks, most),
             TaskFate::StoppedUnnoticed => answer::stop_unnoticed(tasks, most),

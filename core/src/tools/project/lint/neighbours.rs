@@ -169,13 +169,9 @@ fn stacks_with(stacks: &[DeployedStack], matches: fn(&Service) -> bool) -> Vec<u
         .collect()
 }
 
-/// Deploys a group of stacks to one swarm, and returns the routes of each with its index.
-fn routes_together(
-    stacks: &[DeployedStack],
-    mut group: Vec<usize>,
-    options: &LintOptions,
-) -> Vec<(usize, StackRoutes)> {
-    // A stack that creates a network has to come before those that join it.
+/// Orders a group for deployment: the stacks that create a network which one of them joins come
+/// first.
+fn in_deployment_order(stacks: &[DeployedStack], mut group: Vec<usize>) -> Vec<usize> {
     let mut created = FlatMap::new();
     let mut joined = FlatSet::new();
     for &index in &group {
@@ -187,12 +183,23 @@ fn routes_together(
         created.insert(index, internal);
         joined.extend(external);
     }
+
     group.order_by_key(|index| {
         let mut networks = created.get(index).into_iter().flatten();
         let provides_network = networks.any(|it| joined.contains(it));
         (!provides_network, *index)
     });
+    group
+}
 
+/// Deploys a group of stacks to one swarm, and returns the routes of each with its index. Returns
+/// nothing unless all of them can be deployed.
+fn routes_together(
+    stacks: &[DeployedStack],
+    group: Vec<usize>,
+    options: &LintOptions,
+) -> Vec<(usize, StackRoutes)> {
+    let group = in_deployment_order(stacks, group);
     let members: Vec<&LoneStack> = group.iter().map(|&index| &stacks[index].lone).collect();
     let Ok(joint) = LintSwarm::deploy(&members, options) else {
         return Vec::new();
