@@ -435,14 +435,11 @@ impl ServiceCounts {
         let running = self.running;
         let desired = self.desired();
         self.has_served |= running > 0;
-        if self.last_counts != Some((running, desired)) {
-            self.last_counts = Some((running, desired));
-            self.series.push(Point {
-                at_ns: now,
-                running,
-                desired,
-            });
-        }
+        self.extend_series(Point {
+            at_ns: now,
+            running,
+            desired,
+        });
 
         // Compare with the most tasks that have run, so that starting or scaling up is no shortage.
         self.baseline = desired.min(self.baseline.max(running));
@@ -457,7 +454,21 @@ impl ServiceCounts {
             self.period_ns = 0;
             self.short_count += 1;
         }
+        self.update_lowest(now);
+    }
 
+    /// Adds a point to the series, unless its counts are those of the last one.
+    fn extend_series(&mut self, point: Point) {
+        let counts = Some((point.running, point.desired));
+        if self.last_counts != counts {
+            self.last_counts = counts;
+            self.series.push(point);
+        }
+    }
+
+    /// Notes whether an under-replicated service is at its lowest task count from `now` on.
+    fn update_lowest(&mut self, now: SimTime) {
+        let running = self.running;
         if self.lowest.is_none_or(|lowest| running < lowest.running) {
             self.lowest = Some(Lowest {
                 at_ns: now,

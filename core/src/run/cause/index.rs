@@ -300,9 +300,7 @@ impl<'s> SwarmCauseIndex<'s> {
                 }),
                 CauseEntry::Leader(new_leader) => {
                     leader = new_leader;
-                    if let Some(gap) = index.leader_gaps.last_mut() {
-                        gap.time.end = gap.time.end.min(at);
-                    }
+                    index.end_leader_gap(at);
                 }
                 CauseEntry::QuorumLost(ref managers) => {
                     if let Some(gap) = index.leader_gaps.last_mut() {
@@ -314,12 +312,24 @@ impl<'s> SwarmCauseIndex<'s> {
         }
 
         for life in tasks.into_values() {
-            if let Some(service) = life.task.service_id {
-                let slots = &mut index.services.entry(service).or_default().slots;
-                slots.entry(life.task.slot_key()).or_default().push(life);
-            }
+            index.add_to_slot(life);
         }
         index
+    }
+
+    /// Ends the last period without a leader, unless it has already ended.
+    fn end_leader_gap(&mut self, at: SimTime) {
+        if let Some(gap) = self.leader_gaps.last_mut() {
+            gap.time.end = gap.time.end.min(at);
+        }
+    }
+
+    /// Files a task as the newest of its slot. A task without a service is left out.
+    fn add_to_slot(&mut self, life: TaskLifecycle<'s>) {
+        if let Some(service) = life.task.service_id {
+            let slots = &mut self.services.entry(service).or_default().slots;
+            slots.entry(life.task.slot_key()).or_default().push(life);
+        }
     }
 
     /// Files an entry of the cause log under the nodes or the service that it concerns.

@@ -241,6 +241,7 @@ fn ways(interval: &Interval, is_reachable: impl Fn(NodeId) -> bool) -> Vec<WayVi
 
     let mut ways = Vec::new();
     let mut unanswered = Vec::new();
+    // More can be answered than have entered, because some answers are to earlier requests.
     let mut shares = ProportionalShares::new(answered.min(entered), entered);
     for (entry_node, count) in reachable {
         let share = shares.take(count);

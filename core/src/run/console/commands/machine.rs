@@ -96,14 +96,9 @@ impl Console {
         let mut after = before.clone();
         for word in sources {
             let source = self.locate(word, directory)?;
-            // The paths of a tree are relative to its root, so that of a single file is empty.
-            let tree = self.state.host(&source.node).files().tree(&source.path);
-            let Some((first_path, _)) = tree.first() else {
-                return Err(format!("scp: {word}: No such file or directory"));
-            };
-            if !first_path.is_empty() && !call.options.has("-r") {
-                return Err(format!("scp: {word}: not a regular file"));
-            }
+            let tree = self
+                .tree_to_copy(&source, call)
+                .map_err(|why| format!("scp: {word}: {why}"))?;
 
             let name = match source.path.rsplit('/').next() {
                 Some(name) if is_into_directory => name,
@@ -116,6 +111,23 @@ impl Console {
 
         self.write_files(&target.node, &before, &after)?;
         Ok(String::new())
+    }
+
+    /// Returns the files of a source of `scp`. A directory needs `-r`.
+    fn tree_to_copy(
+        &self,
+        source: &RemotePath,
+        call: &ConsoleCall<'_>,
+    ) -> Result<Vec<(String, Arc<str>)>, &'static str> {
+        let tree = self.state.host(&source.node).files().tree(&source.path);
+        let (first_path, _) = tree.first().ok_or("No such file or directory")?;
+
+        // The paths of a tree are relative to its root, so that of a single file is empty.
+        let is_directory = !first_path.is_empty();
+        if is_directory && !call.options.has("-r") {
+            return Err("not a regular file");
+        }
+        Ok(tree)
     }
 
     /// Resolves `[NODE:]PATH`. Without a node, the path is relative to `directory` on this machine.

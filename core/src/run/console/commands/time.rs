@@ -107,8 +107,8 @@ impl ConsoleState {
         }
     }
 
-    /// Runs `run until converged`. Returns the events on the way, and whether the
-    /// services have converged.
+    /// Runs `run until converged`, and notes whether it has missed that goal. Returns a text with
+    /// the events on the way and the result.
     fn run_until_converged(&mut self) -> String {
         let reason = self.run_to_convergence();
         let is_converged = self.has_converged();

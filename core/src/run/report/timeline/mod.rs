@@ -530,27 +530,7 @@ impl<'s> TimelineBuilder<'s> {
     fn add_service(&mut self, at: SimTime, delta: &Delta<Service>) {
         let service = delta.object();
         let name = service.name();
-        let message = match delta {
-            Delta::Created(_) => {
-                let mode = describe_mode(service.spec.mode);
-                Some(event::service_created(name, mode))
-            }
-            // Report a changed job status as an update of the job, because any update runs a job
-            // again.
-            Delta::Updated { old, new } if old.job_status != new.job_status => {
-                Some(event::job_updated(name))
-            }
-            Delta::Updated { old, new } if old.spec.mode != new.spec.mode => {
-                let mode = describe_mode(new.spec.mode);
-                Some(event::service_scaled(name, mode))
-            }
-            Delta::Updated { old, new } => {
-                (old.spec != new.spec).then(|| event::service_updated(name))
-            }
-            Delta::Deleted(_) => Some(event::service_removed(name)),
-        };
-
-        if let Some(message) = message {
+        if let Some(message) = describe_service_change(delta) {
             if let Some(fold) = &mut self.fold {
                 fold.reset(service.id);
             }
@@ -674,7 +654,8 @@ impl<'s> TimelineBuilder<'s> {
         self.pending.add(event);
     }
 
-    /// The event of a changed task, if it deserves a line.
+    /// The event of a changed task, if it deserves a line. A new desired state takes precedence
+    /// over a new error, and a new error over a new state.
     fn describe_task_update(&self, old: &Task, new: &Task) -> Option<(EntryKind, Message)> {
         let state = new.status.state;
         if old.desired_state != new.desired_state {
@@ -717,6 +698,28 @@ fn in_swarm(swarm: Option<u32>, message: Message) -> Message {
     match swarm {
         Some(swarm) => event::in_swarm(swarm.into(), message),
         None => message,
+    }
+}
+
+/// The event of a created, changed or removed service, if it deserves a line.
+fn describe_service_change(delta: &Delta<Service>) -> Option<Message> {
+    let service = delta.object();
+    let name = service.name();
+    match delta {
+        Delta::Created(_) => {
+            let mode = describe_mode(service.spec.mode);
+            Some(event::service_created(name, mode))
+        }
+        // Report a changed job status as an update of the job, because any update runs a job again.
+        Delta::Updated { old, new } if old.job_status != new.job_status => {
+            Some(event::job_updated(name))
+        }
+        Delta::Updated { old, new } if old.spec.mode != new.spec.mode => {
+            let mode = describe_mode(new.spec.mode);
+            Some(event::service_scaled(name, mode))
+        }
+        Delta::Updated { old, new } => (old.spec != new.spec).then(|| event::service_updated(name)),
+        Delta::Deleted(_) => Some(event::service_removed(name)),
     }
 }
 

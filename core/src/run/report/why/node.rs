@@ -162,7 +162,12 @@ fn summarize(node: &Node, tenants: &[NodeTenant]) -> String {
     if let Some(state) = unavailability(node) {
         let _ = write!(summary, " It {state}.");
     }
+    write_reservations(&mut summary, node, tenants);
+    summary
+}
 
+/// Adds a sentence on how much of a node is reserved, if anything is and its capacity is known.
+fn write_reservations(summary: &mut String, node: &Node, tenants: &[NodeTenant]) {
     let cpu_nano = tenants.iter().map(|it| it.cpu_reserved_nano).sum();
     let memory_bytes = tenants.iter().map(|it| it.memory_reserved_bytes).sum();
     let capacity = node
@@ -181,7 +186,6 @@ fn summarize(node: &Node, tenants: &[NodeTenant]) -> String {
             bytes(capacity.memory_bytes)
         );
     }
-    summary
 }
 
 fn services_without(run: &Simulation, node: &Node) -> Vec<TaskAbsence> {

@@ -248,6 +248,33 @@ pub fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
     causes
 }
 
+impl WhyWithCauses {
+    /// Writes why scaling down has removed the task, if it has, and how the task was placed.
+    fn write_decisions(&self, out: &mut String) -> fmt::Result {
+        let name = &self.why.name;
+        if let Some(TaskRemoval { at_ns, reason }) = &self.removal {
+            writeln!(
+                out,
+                "At {at_ns}:\nScaling down removes {name}, because {}.",
+                reason.message
+            )?;
+            text::write_details(out, reason);
+            out.push('\n');
+        }
+
+        let is_removal_only_decision = self.removal.is_some() && self.why.explanation.is_none();
+        if self.is_imported {
+            writeln!(
+                out,
+                "{name} was imported with its node, so its history is not known."
+            )?;
+        } else if !is_removal_only_decision {
+            write_decision(out, &self.why);
+        }
+        Ok(())
+    }
+}
+
 impl fmt::Display for WhyWithCauses {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = &self.why.name;
@@ -268,24 +295,7 @@ impl fmt::Display for WhyWithCauses {
             out.push_str("\nIts last task there:\n");
         }
 
-        if let Some(TaskRemoval { at_ns, reason }) = &self.removal {
-            writeln!(
-                out,
-                "At {at_ns}:\nScaling down removes {name}, because {}.",
-                reason.message
-            )?;
-            text::write_details(&mut out, reason);
-            out.push('\n');
-        }
-
-        if self.is_imported {
-            writeln!(
-                out,
-                "{name} was imported with its node, so its history is not known."
-            )?;
-        } else if self.removal.is_none() || self.why.explanation.is_some() {
-            write_decision(&mut out, &self.why);
-        }
+        self.write_decisions(&mut out)?;
         for note in &self.notes {
             writeln!(out, "\nNote: {note}.")?;
         }

@@ -198,7 +198,11 @@ impl Stage {
         {
             return;
         }
+        self.store_backup(machine, backup);
+    }
 
+    /// Keeps a backup, writes the files that stand for it, and charges its memory to the budget.
+    fn store_backup(&mut self, machine: Machine, backup: NodeBackup) {
         let backup_index = self.directories.backups.len();
         write_backup_files(self.files_of_mut(machine), &backup, backup_index);
         self.directories
@@ -224,7 +228,8 @@ impl Stage {
         }
     }
 
-    /// Starts an engine whose directory was changed. The error says why it stays off.
+    /// Starts an engine whose directory was changed. The error says why it stays off, and is also
+    /// noted as a gap of the simulation.
     pub(super) fn start_with_swarm_directory(&mut self, machine: Machine) -> Result<(), Message> {
         let name = self.machines.setup(machine).name.clone();
         let backup = self.usable_backup(machine).inspect_err(|why| {

@@ -68,6 +68,24 @@ impl Stage {
         }
 
         // Any other action is repeated for each machine, or for each pair at the ends of a link.
+        let actions: Vec<Action> = self
+            .resolve_operands(&words, usage)?
+            .into_iter()
+            .filter_map(|names| action.with_node_words(names))
+            .collect();
+        match &words[..] {
+            [end, other_end] if actions.is_empty() => Err(fault::no_link(end, other_end)),
+            _ => Ok(actions),
+        }
+    }
+
+    /// Returns the operands of each repetition of an action: one machine if it has one word, or a
+    /// pair of machines if it has two.
+    fn resolve_operands(
+        &mut self,
+        words: &[String],
+        usage: TargetUse,
+    ) -> Result<Vec<Vec<String>>, Message> {
         let mut operands = Vec::new();
         for name in self.resolve_and_remember(&words[0], usage)? {
             match words.get(1) {
@@ -78,15 +96,7 @@ impl Stage {
                 None => operands.push(vec![name]),
             }
         }
-
-        let actions: Vec<Action> = operands
-            .into_iter()
-            .filter_map(|names| action.with_node_words(names))
-            .collect();
-        match &words[..] {
-            [end, other_end] if actions.is_empty() => Err(fault::no_link(end, other_end)),
-            _ => Ok(actions),
-        }
+        Ok(operands)
     }
 
     /// Returns the labels and the names of the machines on one side of a partition.

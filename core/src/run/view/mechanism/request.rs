@@ -89,18 +89,6 @@ pub(super) fn sight(swarm: &Swarm) -> Option<RequestSight> {
     let hops = &trail.hops;
     let side = hops.balancer.map(|(_, side)| side);
 
-    // List only the first backends, but always the one that got the request.
-    let mut backends = Vec::new();
-    for (index, backend) in hops.backends.iter().enumerate() {
-        let task = backend.task;
-        if index < BACKEND_COUNT_MAX || Some(task) == hops.task {
-            backends.push(BackendSight {
-                is_open: backend.is_open,
-                ..open_backend(swarm, task, side)
-            });
-        }
-    }
-
     let entry = match trail.owner {
         Some(Owner::Node(node)) => Some(node),
         _ => hops.balancer.map(|(node, _)| node),
@@ -112,7 +100,7 @@ pub(super) fn sight(swarm: &Swarm) -> Option<RequestSight> {
         },
         to: trail.target.clone(),
         entry: entry.map(|node| node.0),
-        backends,
+        backends: listed_backends(swarm, trail, side),
         backend_count: hops.backends.len(),
         receiver: hops.task.map(|task| open_backend(swarm, task, side)),
         end: end(trail),
@@ -123,6 +111,21 @@ pub(super) fn sight(swarm: &Swarm) -> Option<RequestSight> {
         began_ns: trail.began_at.as_nanos(),
         ended_ns: trail.end.map(|(at, _)| at.as_nanos()),
     })
+}
+
+/// Returns only the first backends of the load balancer, but always the one that got the request.
+fn listed_backends(swarm: &Swarm, trail: &RequestTrail, side: Option<Side>) -> Vec<BackendSight> {
+    let mut backends = Vec::new();
+    for (index, backend) in trail.hops.backends.iter().enumerate() {
+        let task = backend.task;
+        if index < BACKEND_COUNT_MAX || Some(task) == trail.hops.task {
+            backends.push(BackendSight {
+                is_open: backend.is_open,
+                ..open_backend(swarm, task, side)
+            });
+        }
+    }
+    backends
 }
 
 fn end(trail: &RequestTrail) -> RequestEnd {
