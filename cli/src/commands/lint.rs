@@ -44,8 +44,6 @@ pub(crate) fn run(arguments: &args::Lint, color: Color) -> io::Result<ExitCode> 
 
 /// Writes each finding on one line, however long, so that editors and `grep` can read it.
 fn write_text(out: &mut impl io::Write, lint: &LintReport, is_quiet: bool) -> io::Result<()> {
-    const DIM: Style = Style::new().dimmed();
-
     let mut items = lint.items();
     if is_quiet {
         items.retain(|item| item.verdict == Some(Rating::Bad));
@@ -64,19 +62,28 @@ fn write_text(out: &mut impl io::Write, lint: &LintReport, is_quiet: bool) -> io
         writeln!(out)?;
     }
 
-    let notes = if is_quiet {
-        Vec::from_iter(lint.note_on_nodes())
-    } else {
-        lint.notes()
-    };
-    for note in notes {
-        writeln!(out, "{DIM}{note}{DIM:#}")?;
-    }
-    if !is_quiet && let Some((sentence, lines)) = lint.guesses() {
-        writeln!(out, "{DIM}{sentence}\n  {}{DIM:#}", lines.join("\n  "))?;
+    write_notes(out, lint, is_quiet)?;
+    writeln!(out, "{}", lint.summary())
+}
+
+/// Writes the notes and the guesses. With `--quiet`, only the note on the nodes remains.
+fn write_notes(out: &mut impl io::Write, lint: &LintReport, is_quiet: bool) -> io::Result<()> {
+    const DIM: Style = Style::new().dimmed();
+
+    if is_quiet {
+        if let Some(note) = lint.note_on_nodes() {
+            writeln!(out, "{DIM}{note}{DIM:#}")?;
+        }
+        return Ok(());
     }
 
-    writeln!(out, "{}", lint.summary())
+    for note in lint.notes() {
+        writeln!(out, "{DIM}{note}{DIM:#}")?;
+    }
+    if let Some((sentence, lines)) = lint.guesses() {
+        writeln!(out, "{DIM}{sentence}\n  {}{DIM:#}", lines.join("\n  "))?;
+    }
+    Ok(())
 }
 
 /// Writes the patch to standard output, and what it leaves to do to standard error.

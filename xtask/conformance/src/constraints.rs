@@ -44,7 +44,7 @@ struct VectorNode {
 }
 
 impl VectorNode {
-    fn node(&self) -> Node {
+    fn node_description(&self) -> NodeDescription {
         let platform = (self.os.is_some() || self.arch.is_some()).then(|| Platform {
             os: self.os.clone().unwrap_or_default(),
             architecture: self.arch.clone().unwrap_or_default(),
@@ -53,15 +53,17 @@ impl VectorNode {
             labels: self.engine_labels.clone().unwrap_or_default(),
             ..Engine::default()
         });
-        let description = self.description.then(|| {
-            Arc::new(NodeDescription {
-                hostname: self.hostname.clone(),
-                platform,
-                engine,
-                ..NodeDescription::default()
-            })
-        });
+        NodeDescription {
+            hostname: self.hostname.clone(),
+            platform,
+            engine,
+            ..NodeDescription::default()
+        }
+    }
 
+    /// Converts the node. Its `id` is not used: constraints get the vector's ID as text.
+    fn node(&self) -> Node {
+        let description = self.description.then(|| Arc::new(self.node_description()));
         Node {
             listen_port: None,
             certificate: Certificate::default(),

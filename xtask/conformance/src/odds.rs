@@ -136,14 +136,11 @@ fn draw(
         .context("the scenario is not simulated")?;
     before.run_to_end();
 
-    let duration_ns = match recorded.outcome {
-        CountedOutcome::Nodes | CountedOutcome::Services => 100 * MILLISECOND,
-        CountedOutcome::Slots => MINUTE,
-        CountedOutcome::Timeouts => 3 * MINUTE,
-    };
+    let duration_ns = recorded.outcome.wait_ns();
     let mut counts = OutcomeCounts::new();
     for number in 0..DRAW_COUNT {
         let mut copy = before.clone();
+        // Each draw has a seed of its own, which no draw of another swarm shares.
         copy.choose(ChoiceList::default(), Some(seed * DRAW_COUNT + number));
         copy.type_line(scenario.first_manager(), &recorded.run);
         copy.run_until(copy.moment().time + duration_ns);
@@ -155,6 +152,15 @@ fn draw(
 }
 
 impl CountedOutcome {
+    /// How long after the command the outcome is observed.
+    const fn wait_ns(self) -> u64 {
+        match self {
+            Self::Nodes | Self::Services => 100 * MILLISECOND,
+            Self::Slots => MINUTE,
+            Self::Timeouts => 3 * MINUTE,
+        }
+    }
+
     fn observe(self, run: &Simulation, typed_at: SimTime) -> Vec<String> {
         let store = &run.swarm().kernel.store;
         let tasks = store.tasks().filter(|it| it.is_wanted());

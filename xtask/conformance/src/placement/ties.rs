@@ -131,18 +131,7 @@ fn standing(
     group: &Waiting<'_>,
 ) -> GroupStanding {
     let task = group.sample;
-    let version = task.spec_version.map_or(0, |version| version.index);
-    let failures: u32 = view
-        .recent_failures((task.service_id, version), context.now)
-        .filter(|&(node, _)| node == info.node.id)
-        .map(|(_, count)| count)
-        .sum();
-    let failure_class = if failures < FAILURE_CLASS_MIN {
-        0
-    } else {
-        failures
-    };
-
+    let failure_class = failure_class(context, view, info.node.id, task);
     let passes_filters = Pipeline::new(task)
         .first_failure(view, info, &context.ids)
         .is_none();
@@ -157,6 +146,22 @@ fn standing(
         passes_filters,
         bound_tasks: group.bound.get(&info.node.id).copied().unwrap_or(0),
         branch,
+    }
+}
+
+/// Counts the recent failures on a node of tasks with the service and the spec version of `task`.
+/// Fewer than [`FAILURE_CLASS_MIN`] count as none.
+fn failure_class(context: &Context, view: &SchedulerView, node: NodeId, task: &Task) -> u32 {
+    let version = task.spec_version.map_or(0, |version| version.index);
+    let failures: u32 = view
+        .recent_failures((task.service_id, version), context.now)
+        .filter(|&(failed_on, _)| failed_on == node)
+        .map(|(_, count)| count)
+        .sum();
+    if failures < FAILURE_CLASS_MIN {
+        0
+    } else {
+        failures
     }
 }
 
