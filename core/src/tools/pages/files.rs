@@ -145,20 +145,26 @@ fn yaml_names(text: &str) -> impl DoubleEndedIterator<Item = &str> {
     )
 }
 
+/// Returns whether a block is meant to be added to its file. The prose before the block counts only
+/// if no mark names the file.
+fn is_addition(draft: &DraftBlock) -> bool {
+    let says_add = draft.prose.contains("추가")
+        || names(&draft.prose.to_lowercase()).any(|it| matches!(it, "add" | "append"));
+    draft.marks.is_addition || (says_add && draft.marks.block.is_file_guessed)
+}
+
 /// Decides what a second block for a file does: it extends the file, replaces it, or is an excerpt.
 /// Returns the excerpts, which are only shown, because the stack would be lost if they replaced it.
 pub(super) fn follow_versions(drafts: &mut [DraftBlock]) -> Vec<ShownLine> {
     let mut files: BTreeMap<String, String> = BTreeMap::new();
     let mut excerpts = Vec::new();
     for draft in drafts.iter_mut().filter(|it| it.is_active()) {
-        let block = &mut draft.marks.block;
-        let Some(name) = block.file.clone() else {
+        let Some(name) = draft.marks.block.file.clone() else {
             continue;
         };
 
-        let says_add = draft.prose.contains("추가")
-            || names(&draft.prose.to_lowercase()).any(|it| matches!(it, "add" | "append"));
-        let is_added = draft.marks.is_addition || (says_add && block.is_file_guessed);
+        let is_added = is_addition(draft);
+        let block = &mut draft.marks.block;
         let earlier = files.get(&name);
         block.extended_file = earlier
             .filter(|file| is_added && file.len() <= FILE_BYTES_MAX)

@@ -231,29 +231,37 @@ fn place_in_phrase(phrase: &str, sentence: &str, machines: &[PageMachine]) -> Op
         return Some(PagePlace::unknown(&name));
     }
 
-    let named = mentioned_by_name(phrase, machines);
-    let group: Vec<usize> = if has_word(phrase, &OTHERS) {
-        (1..machines.len()).collect()
-    } else if !named.is_empty() {
-        return Some(PagePlace::from_indices(&named, machines));
-    } else if has_word(phrase, &WORKER_WORDS) && !has_word(phrase, &["manager", "매니저"]) {
-        (0..machines.len())
-            .filter(|&index| !machines[index].is_manager)
-            .collect()
-    } else {
-        return lone_name(phrase, sentence).map(PagePlace::unknown);
-    };
+    // "Except node1" names a machine that it does not mean, so these words go before any name.
+    if has_word(phrase, &OTHERS) {
+        let others: Vec<usize> = (1..machines.len()).collect();
+        return Some(group_place(phrase, &others, machines));
+    }
 
-    let name = phrase.trim_matches(|it: char| !it.is_alphanumeric());
-    Some(PagePlace {
-        name: name.to_owned(),
-        ..PagePlace::from_indices(&group, machines)
-    })
+    let named = mentioned_by_name(phrase, machines);
+    if !named.is_empty() {
+        return Some(PagePlace::from_indices(&named, machines));
+    }
+
+    if has_word(phrase, &WORKER_WORDS) && !has_word(phrase, &["manager", "매니저"]) {
+        let workers: Vec<usize> = (0..machines.len())
+            .filter(|&index| !machines[index].is_manager)
+            .collect();
+        return Some(group_place(phrase, &workers, machines));
+    }
+    lone_name(phrase, sentence).map(PagePlace::unknown)
 }
 
-/// Returns the machine to which a sentence sends its reader, as "Log in to worker2" and the heading
-/// "worker2" do.
-fn destination<'s>(sentence: &'s str, machines: &[PageMachine]) -> Option<&'s str> {
+/// Returns the place for a group of machines, named by the `phrase` that describes them.
+fn group_place(phrase: &str, group: &[usize], machines: &[PageMachine]) -> PagePlace {
+    let name = phrase.trim_matches(|it: char| !it.is_alphanumeric());
+    PagePlace {
+        name: name.to_owned(),
+        ..PagePlace::from_indices(group, machines)
+    }
+}
+
+/// Returns what follows the last verb such as "go to" in a sentence.
+fn after_verb_of_motion(sentence: &str) -> Option<&str> {
     const VERBS: [&str; 9] = [
         "back to ",
         "go to ",
@@ -265,19 +273,24 @@ fn destination<'s>(sentence: &'s str, machines: &[PageMachine]) -> Option<&'s st
         "ssh to ",
         "switch to ",
     ];
-    const PHRASE_WORD_COUNT_MAX: usize = 3;
-
-    let after_last_verb = VERBS
+    VERBS
         .iter()
         .filter_map(|verb| sentence.rsplit_once(verb))
         .map(|(_, after)| after)
-        .min_by_key(|after| after.len());
+        .min_by_key(|after| after.len())
+}
+
+/// Returns the machine to which a sentence sends its reader, as "Log in to worker2" and the heading
+/// "worker2" do.
+fn destination<'s>(sentence: &'s str, machines: &[PageMachine]) -> Option<&'s str> {
+    const PHRASE_WORD_COUNT_MAX: usize = 3;
+
     // A heading such as "worker2" or "node 2" is one word, followed at most by numbers.
     let is_one_name = sentence
         .split(' ')
         .skip(1)
         .all(|word| word.starts_with(char::is_numeric));
-    let target = match after_last_verb {
+    let target = match after_verb_of_motion(sentence) {
         Some(target) => target,
         None if is_one_name => sentence,
         None => return None,

@@ -119,6 +119,23 @@ fn at_end(claim: Claim, why: &str) -> Expectation {
     }
 }
 
+/// Turns a chosen goal into an expectation. `translation` replaces its title, if it has one.
+fn goal_expectation(fact: &GoalFact, translation: Option<&str>, why: &str) -> Expectation {
+    let title = match (&fact.title, translation) {
+        (None, _) => String::new(),
+        (Some(_), Some(translation)) => translation.to_owned(),
+        (Some(english), None) => english.to_string(),
+    };
+
+    // Default to the title. With an empty `why`, a learner would be shown the command that checks
+    // the goal.
+    let why = if why.is_empty() { title.as_str() } else { why };
+    Expectation {
+        goal: translated(&title),
+        ..at_end(fact.claim.clone(), why)
+    }
+}
+
 /// Builds a lesson from the session and the teacher's input.
 pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedScenario {
     let begins = SimTime(draft.begins_ns);
@@ -126,19 +143,8 @@ pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedSce
 
     let reachable = find_reachable_goals(console, begins);
     let goals = draft.goals.iter().filter_map(|(index, why)| {
-        let GoalFact { claim, title } = reachable.get(*index)?;
-        let title = match (title, texts.titles.get(*index)) {
-            (None, _) => String::new(),
-            (Some(_), Some(translation)) => translation.clone(),
-            (Some(english), None) => english.to_string(),
-        };
-        // Default to the title. With an empty `why`, a learner would be shown the command that
-        // checks the goal.
-        let why = if why.is_empty() { &title } else { why };
-        Some(Expectation {
-            goal: translated(&title),
-            ..at_end(claim.clone(), why)
-        })
+        let translation = texts.titles.get(*index).map(String::as_str);
+        Some(goal_expectation(reachable.get(*index)?, translation, why))
     });
     scenario.expectations = goals.collect();
 

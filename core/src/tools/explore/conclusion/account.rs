@@ -290,6 +290,19 @@ fn describe_update_settings(
     lines
 }
 
+/// Returns whether the broken requirement may be about the nodes on which tasks run.
+fn may_be_about_placement(breach: &Breach<'_>) -> bool {
+    match breach.claim {
+        Some(Claim::Placement(claim)) => claim.total.is_none() || claim.nodes.is_some(),
+        Some(Claim::Service(claim)) => claim.node.is_some(),
+        Some(Claim::Task(claim)) => claim.node.is_some(),
+        Some(_) => false,
+        // The invariant of a Rust test has no claim, effects or services, and may be about
+        // anything.
+        None => breach.effects.is_empty() && breach.services.is_empty(),
+    }
+}
+
 /// Explains the placement of the services, if the requirement may be about it. Otherwise it only
 /// explains the services that were uneven just before.
 fn describe_placements(
@@ -297,16 +310,12 @@ fn describe_placements(
     chains: &[CauseChain],
     breach: &Breach<'_>,
 ) -> Vec<String> {
-    let is_about_placement = match breach.claim {
-        Some(Claim::Placement(claim)) => claim.total.is_none() || claim.nodes.is_some(),
-        Some(Claim::Service(claim)) => claim.node.is_some(),
-        Some(Claim::Task(claim)) => claim.node.is_some(),
-        Some(Claim::Quorum(_)) => return Vec::new(),
-        Some(_) => false,
-        // The invariant of a Rust test has no claim, effects or services, and may be about
-        // anything.
-        None => breach.effects.is_empty() && breach.services.is_empty(),
-    };
+    // The placement of tasks has no bearing on the quorum.
+    if matches!(breach.claim, Some(Claim::Quorum(_))) {
+        return Vec::new();
+    }
+
+    let is_about_placement = may_be_about_placement(breach);
     let moment = if is_about_placement {
         breach.broken_at
     } else {

@@ -82,6 +82,7 @@ impl ClientGroups {
         let mut clients = FlatSet::new();
         let mut stamps = Vec::new();
         for group in &self.groups {
+            // Through the mesh, requests can hit a failed node that has none of the group's tasks.
             if group.uses_mesh && has_node_failure {
                 continue;
             }

@@ -11,7 +11,7 @@ use crate::run::scenario::{Claim, Count};
 use crate::state::model::Service;
 use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::explore::requirements::requirement::{
-    Requirement, at_least, serving_requirements,
+    MonitoredRequirement, Requirement, at_least, serving_requirements,
 };
 use crate::tools::explore::scheduler::draws::DrawQueue;
 use crate::tools::explore::scheduler::rounds::FINISH_FACTOR;
@@ -79,7 +79,7 @@ fn under_replicated_services(swarm: &Swarm) -> Vec<UnderReplicatedService<'_>> {
 
 impl SearchSpace {
     /// Raises the requirements of the services that lack tasks at `start`, but get more under other
-    /// ties and timing.
+    /// ties and timing. Notes in `may_start_better` whether some of those were left untried.
     pub(crate) fn require_best_start(&mut self, start: &SequenceBranch) {
         let mut services = under_replicated_services(start.run.swarm());
         // If the cluster has not settled, its task counts keep changing and cannot be compared.
@@ -127,7 +127,6 @@ impl SearchSpace {
             is_single,
         );
 
-        let requirements = &mut self.requirements;
         for mut new in raised {
             let is_recovery = matches!(new.requirement, Requirement::Recovers { .. });
             if is_recovery
@@ -136,18 +135,26 @@ impl SearchSpace {
             {
                 claim.pending = score.is_placed.then_some(Count::Exactly(0));
             }
+            self.merge_requirement(new);
+        }
+    }
 
-            let existing = requirements
-                .iter()
-                .position(|it| it.requirement == new.requirement);
-            match existing {
-                Some(index) if is_recovery => requirements[index] = new,
-                Some(_) => {}
-                None => {
-                    // Requirements without an expectation have to stay last.
-                    let index = requirements.partition_point(|it| it.expectation.is_some());
-                    requirements.insert(index, new);
-                }
+    /// Adds a requirement that the search lacks. Of those that it has, only a recovery is replaced,
+    /// because the others do not depend on the number of tasks.
+    fn merge_requirement(&mut self, new: MonitoredRequirement) {
+        let requirements = &mut self.requirements;
+        let existing = requirements
+            .iter()
+            .position(|it| it.requirement == new.requirement);
+        match existing {
+            Some(index) if matches!(new.requirement, Requirement::Recovers { .. }) => {
+                requirements[index] = new;
+            }
+            Some(_) => {}
+            None => {
+                // Requirements without an expectation have to stay last.
+                let index = requirements.partition_point(|it| it.expectation.is_some());
+                requirements.insert(index, new);
             }
         }
     }

@@ -108,7 +108,7 @@ impl TreeLanes<'_> {
     }
 
     /// Admits the due states that the default choices reach. Their runs get a draw in this round.
-    fn admit_first_states(&mut self, round: u32, level: usize, lanes: &mut Vec<Lane>) {
+    fn admit_first_states(&mut self, round: u32, level: usize) -> Vec<Lane> {
         let mut states = self.take_waiting(level, |state| state.is_first);
         let admitted_count = self.tree.admitted_counts[level].first;
         let due_count = self.due_count(admitted_count, states.len(), round + FIRST_STATE_LEAD);
@@ -123,14 +123,16 @@ impl TreeLanes<'_> {
         self.tree.waiting[level].extend(states.split_off(due_count));
         self.tree.admitted_counts[level].first += due_count;
 
+        let mut lanes = Vec::new();
         for (position, state) in (admitted_count..).zip(states) {
             let ranks = self.expand(state, position);
             lanes.extend(ranks.map(|rank| Lane::new(level, rank, round).covering()));
         }
+        lanes
     }
 
     /// Admits the other due states. Their runs get no draw before the round of their rank.
-    fn admit_other_states(&mut self, round: u32, level: usize, lanes: &mut Vec<Lane>) {
+    fn admit_other_states(&mut self, round: u32, level: usize) -> Vec<Lane> {
         let mut states = self.take_waiting(level, |state| !state.is_first && !state.is_repeat);
         let admitted_count = self.tree.admitted_counts[level].other;
         let due_count = self.due_count(admitted_count, states.len(), round);
@@ -141,10 +143,12 @@ impl TreeLanes<'_> {
         self.tree.waiting[level].extend(states.split_off(due_count));
         self.tree.admitted_counts[level].other += due_count;
 
+        let mut lanes = Vec::new();
         for (position, state) in (admitted_count..).zip(states) {
             let ranks = self.expand(state, position);
             lanes.extend(ranks.map(|rank| Lane::new(level, rank, rank)));
         }
+        lanes
     }
 }
 
@@ -155,9 +159,8 @@ impl LaneSource for TreeLanes<'_> {
             return vec![Lane::SETUP.covering(); self.tree.runs.len()];
         }
 
-        let mut lanes = Vec::new();
-        self.admit_first_states(round, level, &mut lanes);
-        self.admit_other_states(round, level, &mut lanes);
+        let mut lanes = self.admit_first_states(round, level);
+        lanes.extend(self.admit_other_states(round, level));
         lanes
     }
 

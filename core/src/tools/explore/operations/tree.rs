@@ -361,7 +361,8 @@ impl SequenceTree {
     }
 
     /// Ends the listing. Drops the runs that got no draw, and sorts the others so that the first
-    /// run to break a requirement has a shortest sequence.
+    /// run to break a requirement has a shortest sequence. Also lists the random runs, unless the
+    /// search was interrupted or has broken every requirement.
     pub(crate) fn close(&mut self, space: &SearchSpace, spent_count: usize) {
         let breaking_length = self.breaking_length(space);
         self.depth = breaking_length.unwrap_or(space.search.depth);

@@ -61,6 +61,18 @@ fn named_services<'s>(
     (!named.is_empty()).then_some(named)
 }
 
+/// Returns the names of the active workers that are not among `nodes`.
+fn active_workers_except(swarm: &Swarm, nodes: &FlatSet<NodeId>) -> FlatSet<String> {
+    live_nodes(swarm)
+        .filter(|node| {
+            node.role != NodeRole::Manager
+                && node.spec.availability == Availability::Active
+                && !nodes.contains(&node.id)
+        })
+        .map(|node| node.hostname().to_owned())
+        .collect()
+}
+
 impl Unrelated {
     /// Finds the unrelated services and workers. There are none if a requirement is about anything
     /// but services of this swarm.
@@ -94,17 +106,12 @@ impl Unrelated {
             }
         }
 
-        let workers = live_nodes(swarm).filter(|node| {
-            node.role != NodeRole::Manager
-                && node.spec.availability == Availability::Active
-                && !related_nodes.contains(&node.id)
-        });
         Self {
             services: unrelated
                 .iter()
                 .map(|(service, _)| service.name().to_owned())
                 .collect(),
-            workers: workers.map(|node| node.hostname().to_owned()).collect(),
+            workers: active_workers_except(swarm, &related_nodes),
             neighbours,
         }
     }

@@ -263,6 +263,7 @@ impl RunScheduler {
 
     /// Hands out the grants of the level, in their order. Returns false if the draws run out.
     fn serve(&mut self) -> bool {
+        // `begin_level` has already moved `level` past the one whose grants are served.
         let is_deferred = self.is_deferring && self.level > self.last_level;
         while let Some(&grant) = self.grants.front() {
             let left_count = self.draw_limit().saturating_sub(self.spent_count);
@@ -288,8 +289,15 @@ impl RunScheduler {
         true
     }
 
-    /// Lists the grants of the next level, which may be in the next round. Returns false if no lane
-    /// needs draws.
+    /// Whether a decided search has had its last round. It still goes on if the `estimate` for
+    /// every choice fits into a sample.
+    fn has_had_last_round(&self, estimate: usize) -> bool {
+        self.last_round.is_some_and(|last| last <= self.round)
+            && estimate > self.budget.sample_count
+    }
+
+    /// Lists the grants of the next level, which may be in the next round, and decides whether they
+    /// may exceed a sample or are left to the batch. Returns false if the search is over.
     fn begin_level(&mut self, source: &mut dyn LaneSource) -> bool {
         let outlook = source.outlook(self.round);
         let estimate = self.estimate(source, outlook);
@@ -301,9 +309,7 @@ impl RunScheduler {
 
         let is_round_over = self.level >= outlook.level_count;
         if is_round_over {
-            let is_search_over = self.last_round.is_some_and(|last| last <= self.round)
-                && estimate > self.budget.sample_count;
-            if is_search_over || !self.has_open_lanes(source, outlook) {
+            if self.has_had_last_round(estimate) || !self.has_open_lanes(source, outlook) {
                 return false;
             }
             self.round += 1;

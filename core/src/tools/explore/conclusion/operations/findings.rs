@@ -332,8 +332,6 @@ impl SequenceBatch {
         let coverage = tree.coverage(space, results);
         let origins = self.worst_findings(results);
 
-        let has_stopped_early = space.early_stop_count(results.iter()).is_some();
-        let lacks_results = !has_stopped_early && results.len() < tree.run_count();
         let operations = space
             .operations
             .iter()
@@ -353,7 +351,7 @@ impl SequenceBatch {
             ties: space.scenario.ties,
             seeds: tree.starts().map(|run| run.seed).collect(),
             coverage,
-            is_interrupted: tree.is_interrupted || lacks_results,
+            is_interrupted: tree.is_interrupted || self.lacks_results(results),
             requirements: self.requirement_findings(results, &origins, coverage, extent),
             verdict: space.baseline_verdict.clone(),
             origins,
@@ -365,6 +363,12 @@ impl SequenceBatch {
         self.assign_certainty(&mut findings, results);
         self.note_irregular_runs(&mut findings.verdict, results);
         findings
+    }
+
+    /// Whether runs are left unplayed, although the search had no reason to stop early.
+    fn lacks_results(&self, results: &[SequenceResult]) -> bool {
+        let has_stopped_early = self.space.early_stop_count(results.iter()).is_some();
+        !has_stopped_early && results.len() < self.tree.run_count()
     }
 
     /// Returns each requirement with its counterexample, and the untested ones last.
@@ -533,7 +537,8 @@ impl SequenceBatch {
             .set_findings("sequences", rated.into_iter().chain(space.unmet.clone()));
     }
 
-    /// Notes in the verdict what the search has left untested.
+    /// Notes in the verdict what the search has left untested. Marks the verdict as aborted if the
+    /// search was interrupted or has tested nothing.
     fn note_gaps(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let SequenceFindings {
             verdict,
