@@ -218,21 +218,25 @@ fn write_text(out: &mut impl Write, document: &Document) -> io::Result<()> {
     Ok(())
 }
 
+/// Only a bad case fails its test. The format has no status for a warning.
+fn junit_status(rating: Rating, text: &str) -> TestCaseStatus {
+    match rating {
+        Rating::Good | Rating::Warning => TestCaseStatus::success(),
+        Rating::Bad => {
+            let mut failure = TestCaseStatus::non_success(NonSuccessKind::Failure);
+            failure.set_message(text.lines().next().unwrap_or_default());
+            failure.set_description(text);
+            failure
+        }
+    }
+}
+
 /// The cases as a test report, which CI servers read.
 fn junit(name: &str, document: &Document) -> quick_junit::Report {
     let mut suite = TestSuite::new(XmlString::new(name));
     let mut names = crate::test_names::TestNames::default();
     for case in &document.cases {
-        let status = match case.verdict {
-            Rating::Good | Rating::Warning => TestCaseStatus::success(),
-            Rating::Bad => {
-                let mut failure = TestCaseStatus::non_success(NonSuccessKind::Failure);
-                failure.set_message(case.text.lines().next().unwrap_or_default());
-                failure.set_description(&case.text);
-                failure
-            }
-        };
-
+        let status = junit_status(case.verdict, &case.text);
         let mut test = TestCase::new(names.unique(&case.name), status);
         test.set_classname(name);
         if let Some(place) = case.place.as_ref().filter(|it| !it.file.is_empty()) {

@@ -166,9 +166,11 @@ pub fn install(tools: &[Tool]) -> anyhow::Result<()> {
         .with_context(|| format!("missing: {names}. Install them and run this command again"))?;
 
     let is_root = process::run(process::program("id").arg("-u"))?.trim() == "0";
+    // Homebrew refuses to run as root.
     let needs_sudo = !is_root && MANAGERS[manager_index].program != "brew";
     let line = install_line(manager_index, &missing, needs_sudo);
     let advice = format!("missing: {names}. Install them with\n\n    {line}\n\nand run this again");
+    // `sudo -n` fails instead of asking for a password.
     if needs_sudo && process::run(process::program("sudo").args(["-n", "true"])).is_err() {
         anyhow::bail!(advice);
     }

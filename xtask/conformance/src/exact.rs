@@ -190,11 +190,16 @@ fn observe(vector: &Vector, swarm: &Swarm, service: ServiceId) -> Expectation {
     seen
 }
 
-fn node(described: &VectorNode) -> swarmlab_core::model::Node {
-    let platform = (!described.arch.is_empty()).then(|| Platform {
+/// Converts an architecture of a vector, where an empty one means that there is no platform.
+fn linux_platform(architecture: &str) -> Option<Platform> {
+    (!architecture.is_empty()).then(|| Platform {
         os: "linux".to_owned(),
-        architecture: described.arch.clone(),
-    });
+        architecture: architecture.to_owned(),
+    })
+}
+
+fn node(described: &VectorNode) -> swarmlab_core::model::Node {
+    let platform = linux_platform(&described.arch);
     let generic = described.generic.iter().map(|(kind, &value)| {
         let kind = kind.clone();
         GenericResource::Discrete { kind, value }
@@ -232,10 +237,7 @@ fn task_template(described: &VectorService, service: ServiceId) -> VectorTaskTem
         memory_bytes: described.reserve_memory_bytes,
         generic: generic.collect(),
     };
-    let platform = (!described.platform_arch.is_empty()).then(|| Platform {
-        os: "linux".to_owned(),
-        architecture: described.platform_arch.clone(),
-    });
+    let platform = linux_platform(&described.platform_arch);
 
     let spec = TaskSpec {
         resources: ResourceRequirements {
