@@ -99,13 +99,10 @@ impl MaintenanceClients {
         };
         scenario.traffic = clients.iter().map(|it| it.setup.clone()).collect();
 
-        let waiting = store
-            .tasks()
-            .filter(|it| it.is_wanted() && it.status.state < TaskState::Running);
         let state = Self {
             sending: (0..clients.len()).collect(),
             clients,
-            always_watched: waiting.filter_map(|it| it.service_id).collect(),
+            always_watched: services_with_waiting_tasks(store),
             missed: FlatSet::new(),
         };
         (state, untested)
@@ -132,16 +129,9 @@ impl MaintenanceClients {
             return;
         }
 
-        // All clients of the simulation are replaced below, so keep their results.
-        for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
-            let client = &mut self.clients[index];
-            client.earlier_sums.merge(&sums);
-            // Keep a client sending if its last requests have failed. A request that hangs fails
-            // only after the maintenance of its node has ended.
-            if client.earlier_sums.counts.failed() > client.failed_count {
-                sending.push(index);
-            }
-        }
+        // Keep a client sending if its last requests have failed. A request that hangs fails only
+        // after the maintenance of its node has ended.
+        sending.extend(self.keep_final_results(simulation));
         sending.order();
         sending.dedup();
 
@@ -152,6 +142,20 @@ impl MaintenanceClients {
         });
         simulation.replace_clients(&setups.collect::<Vec<_>>());
         self.sending = sending;
+    }
+
+    /// Keeps the results of the sending clients, before the simulation's clients are replaced.
+    /// Returns those that end with more failed requests than their `failed_count`.
+    fn keep_final_results(&mut self, simulation: &Simulation) -> Vec<usize> {
+        let mut failing = Vec::new();
+        for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
+            let client = &mut self.clients[index];
+            client.earlier_sums.merge(&sums);
+            if client.earlier_sums.counts.failed() > client.failed_count {
+                failing.push(index);
+            }
+        }
+        failing
     }
 
     /// Updates the `failed_count` of each sending client, and returns those where it has grown.
@@ -233,6 +237,15 @@ impl MaintenanceClient {
                 || needs.services.iter().any(|it| services.contains(it))
         })
     }
+}
+
+/// Returns the services with a task that does not run yet, and so may start during any turn.
+fn services_with_waiting_tasks(store: &Store) -> FlatSet<ServiceId> {
+    store
+        .tasks()
+        .filter(|task| task.is_wanted() && task.status.state < TaskState::Running)
+        .filter_map(|task| task.service_id)
+        .collect()
 }
 
 /// Returns the services that have a live task on `node`.

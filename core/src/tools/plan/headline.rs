@@ -41,12 +41,8 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
     if gets_all_tasks(plan) {
         let subject = if clauses.is_empty() {
             "Everything"
-        } else if first_finding(plan, FindingKind::Exits).is_some() {
-            "everything else"
-        } else if left_to_chance(plan).next().is_some() {
-            "with luck, everything"
         } else {
-            "everything"
+            subject_after_problems(plan)
         };
         clauses.push(format!("{subject} {}", result(plan)));
     }
@@ -63,6 +59,18 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
         "are not in the files and stay (--prune removes them)",
     ));
     format!("{}.", clauses.join("; "))
+}
+
+/// Returns the subject of the overall result, so that it does not contradict the problems that the
+/// headline has named before it.
+fn subject_after_problems(plan: &DeploymentPlan) -> &'static str {
+    if first_finding(plan, FindingKind::Exits).is_some() {
+        "everything else"
+    } else if left_to_chance(plan).next().is_some() {
+        "with luck, everything"
+    } else {
+        "everything"
+    }
 }
 
 /// Whether all services end with their tasks, apart from tasks that may fit in the real cluster.

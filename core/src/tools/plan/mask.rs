@@ -141,12 +141,15 @@ impl HiddenValues {
             self.hide_unknown_values(field, is_free_text);
         }
         mark_hidden_changes(field, &plain_before, &plain_after);
+        self.mask_path(&mut field.path, &field_mask);
+    }
 
-        // Mask the path too, because the key of a label or an option can come from a variable.
-        let key_start = field.path.find("Labels.").or(field.path.find("Options."));
-        let mut key = field.path.split_off(key_start.unwrap_or(field.path.len()));
+    /// Masks the path of a field, because the key of a label or an option can come from a variable.
+    fn mask_path(&self, path: &mut String, field_mask: &ValueMask) {
+        let key_start = path.find("Labels.").or(path.find("Options."));
+        let mut key = path.split_off(key_start.unwrap_or(path.len()));
         field_mask.edit(&mut key);
-        field.path += &self.mask.text(&key);
+        path.push_str(&self.mask.text(&key));
     }
 
     /// Returns the names and values of the hidden variables that may end up in a field of a
@@ -217,17 +220,7 @@ fn holds_free_text(path: &str) -> bool {
 /// are affected.
 fn hide_old_words(old: &mut Value, is_free_text: bool, is_known: &dyn Fn(&str) -> bool) {
     match old {
-        Value::String(text) if is_free_text => {
-            let words = text.split_inclusive(is_word_separator).map(|part| {
-                let word = part.trim_end_matches(is_word_separator);
-                // Keep `CMD`, `CMD-SHELL` and `NONE` visible, since they are docker's own prefixes
-                // of a health check.
-                let is_kept = ["", "CMD", "CMD-SHELL", "NONE"].contains(&word) || is_known(word);
-                let separator = &part[word.len()..];
-                [if is_kept { word } else { MASK }, separator].concat()
-            });
-            *text = words.collect();
-        }
+        Value::String(text) if is_free_text => *text = without_unknown_words(text, is_known),
         Value::Array(items) => {
             for item in items {
                 hide_old_words(item, is_free_text, is_known);
@@ -244,6 +237,19 @@ fn hide_old_words(old: &mut Value, is_free_text: bool, is_known: &dyn Fn(&str) -
         }
         _ => {}
     }
+}
+
+/// Returns a text with a mask in place of each unknown word. The separators stay.
+fn without_unknown_words(text: &str, is_known: &dyn Fn(&str) -> bool) -> String {
+    let words = text.split_inclusive(is_word_separator).map(|part| {
+        let word = part.trim_end_matches(is_word_separator);
+        // Keep `CMD`, `CMD-SHELL` and `NONE` visible, since they are docker's own prefixes of a
+        // health check.
+        let is_kept = ["", "CMD", "CMD-SHELL", "NONE"].contains(&word) || is_known(word);
+        let separator = &part[word.len()..];
+        [if is_kept { word } else { MASK }, separator].concat()
+    });
+    words.collect()
 }
 
 /// Hides what looks like a credential in a value, given its key.

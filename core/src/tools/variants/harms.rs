@@ -132,6 +132,7 @@ pub(super) fn group_by_worst_harm<'f>(
         let harms = rows
             .iter()
             .filter_map(|&row| Some((row, harm_at(row, run)?)));
+        // Of equally bad facts this takes the first, whereas `max_by_key` would take the last.
         let Some((_, worst)) = harms
             .clone()
             .min_by_key(|(_, fact)| Reverse(fact.severity_key()))
