@@ -333,7 +333,8 @@ impl TaskHistoryReader {
         self.push(at, message::deleted(), Some(why));
     }
 
-    /// Adds an event if the task has a new state or a new error.
+    /// Adds an event if the task has a new state or a new error. If the task has ended by itself,
+    /// remembers that event, because only later records show whether the task was replaced.
     fn add_status_change(&mut self, at: SimTime, old: &Task, new: &Task) {
         let state = new.status.state;
         let err = new.status.err.as_str();

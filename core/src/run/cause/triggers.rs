@@ -227,21 +227,32 @@ impl<'s> SwarmCauseIndex<'s> {
                 Vec::from_iter(self.setback_at(life.node, at, &[NodeSetback::Drained]))
             }
             ShutdownReason::Updated | ShutdownReason::Unsuited => {
-                if let Some(node_change) = self.disqualification(life.node, &life.task.spec, at) {
-                    return vec![node_change.into()];
-                }
-
-                // The update that has created a task is not why its node no longer suits it.
-                let was_updated_since = self.updates(life, at).any(|update| {
-                    update.at > life.created_at
-                        || (update.at == life.created_at && reason == ShutdownReason::Updated)
-                });
-                if was_updated_since {
-                    self.last_update(life, at)
-                } else {
-                    Vec::new()
-                }
+                self.why_outdated_or_unsuited(life, at, reason)
             }
+        }
+    }
+
+    /// Returns the change of a task's node that has made it unsuitable, or else the last update of
+    /// the task's service, if there was one since the task was created.
+    fn why_outdated_or_unsuited(
+        &self,
+        life: &TaskLifecycle<'s>,
+        at: SimTime,
+        reason: ShutdownReason,
+    ) -> Vec<Trigger<'s>> {
+        if let Some(node_change) = self.disqualification(life.node, &life.task.spec, at) {
+            return vec![node_change.into()];
+        }
+
+        // The update that has created a task is not why its node no longer suits it.
+        let was_updated_since = self.updates(life, at).any(|update| {
+            update.at > life.created_at
+                || (update.at == life.created_at && reason == ShutdownReason::Updated)
+        });
+        if was_updated_since {
+            self.last_update(life, at)
+        } else {
+            Vec::new()
         }
     }
 

@@ -405,27 +405,38 @@ impl NodeViewInputs {
     }
 }
 
-fn service_view(simulation: &Simulation, service: &Service) -> ServiceView {
-    let swarm = simulation.swarm();
-    // `running` is what the managers believe, and `alive` counts those that really run.
-    let mut wanted = 0;
-    let mut running = 0;
-    let mut alive = 0;
+/// The task counts of a [`ServiceView`].
+#[derive(Default)]
+struct ShownTaskCounts {
+    wanted: u64,
+    /// The wanted tasks that the managers believe to run.
+    running: u64,
+    /// The `running` tasks that really run.
+    alive: u64,
+}
+
+fn count_wanted_tasks(swarm: &Swarm, service: &Service) -> ShownTaskCounts {
+    let mut counts = ShownTaskCounts::default();
     for task in swarm.kernel.store.tasks_of_service(service.id) {
         if task.desired_state > TaskState::Running {
             continue;
         }
-        wanted += 1;
+        counts.wanted += 1;
         if task.status.state == TaskState::Running {
-            running += 1;
+            counts.running += 1;
             if swarm.is_alive(task) {
-                alive += 1;
+                counts.alive += 1;
             }
         }
     }
+    counts
+}
 
+fn service_view(simulation: &Simulation, service: &Service) -> ServiceView {
+    let counts = count_wanted_tasks(simulation.swarm(), service);
     let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
     let update = service.update_status.as_ref();
+
     ServiceView {
         id: service.id.0,
         name: service.name().to_owned(),
@@ -435,9 +446,9 @@ fn service_view(simulation: &Simulation, service: &Service) -> ServiceView {
             ServiceMode::Replicated { replicas } => Some(replicas),
             _ => None,
         },
-        wanted,
-        running,
-        alive,
+        wanted: counts.wanted,
+        running: counts.running,
+        alive: counts.alive,
         ports: ports.map(port_text).collect(),
         constraints: service.spec.task.placement.constraints.clone(),
         update: update.map(|status| status.state.to_string()),

@@ -78,6 +78,14 @@ impl<'s> ServiceDiagnosis<'s> {
             || self.has_stall(StallKind::Job)
     }
 
+    /// Whether the tasks without a node explain the whole shortage.
+    fn is_only_unplaced(&self, swarm: &Swarm) -> bool {
+        let unplaced_count = stalls::unplaced(swarm, self.service).len() as u64;
+        unplaced_count > 0
+            && self.status.started() + unplaced_count >= self.status.wanted
+            && !self.has_blocked_tasks()
+    }
+
     /// Describes a problem by `first_reasons`, followed by the stalls whose kinds are in `causes`.
     /// The last of those stalls gives the remedy.
     fn problem(
@@ -190,11 +198,7 @@ impl SwarmObserver<'_> {
         }
 
         let service = diagnosis.service;
-        let unplaced_count = stalls::unplaced(self.simulation.swarm(), service).len() as u64;
-        // Whether the tasks without a node explain the whole shortage.
-        let is_only_unplaced = unplaced_count > 0
-            && diagnosis.status.started() + unplaced_count >= diagnosis.status.wanted
-            && !diagnosis.has_blocked_tasks();
+        let is_only_unplaced = diagnosis.is_only_unplaced(self.simulation.swarm());
 
         let kind = if diagnosis.has_stall(StallKind::GivenUp) {
             FindingKind::RestartsUsedUp
@@ -208,6 +212,7 @@ impl SwarmObserver<'_> {
         let mut problem = diagnosis.problem(kind, SHORTAGE, reasons);
         problem.is_unplaced = is_only_unplaced;
 
+        // Blame a late first health check only if no error or stall explains the shortage.
         if problem.why.is_none()
             && let Some(wait_ns) = self.health_wait_ns(service)
         {
@@ -218,8 +223,9 @@ impl SwarmObserver<'_> {
         Some(problem)
     }
 
-    /// Returns the failed update of a service whose tasks run only now and then. [`Self::troubles`]
-    /// reports nothing about such a service, but the command that deploys it fails.
+    /// Returns the failed update of a service whose tasks run only now and then.
+    /// [`Self::service_problems`] reports nothing about such a service, but the command that
+    /// deploys it fails.
     pub(crate) fn failed_one_off_update(&self, service: &Service) -> Option<ServiceProblem> {
         use UpdateState::{Completed, Updating};
         let swarm = self.simulation.swarm();

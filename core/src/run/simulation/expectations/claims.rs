@@ -191,6 +191,7 @@ fn evaluate_properties(
     report: &mut ClaimReport,
 ) {
     if let Some(exists) = claim.exists {
+        // The service exists, so only `exists: true` holds.
         report.value(exists, message::exists);
     }
 
@@ -336,6 +337,23 @@ fn evaluate_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimRepor
         return report.text("client", false, "");
     };
 
+    evaluate_request_counts(swarm, claim, &sums, report);
+    for (what, permille, limit) in claim.percentiles() {
+        if let Some(limit) = limit {
+            let seen = sums.latencies.permille_ns(permille);
+            report.value(seen <= limit.0, || message::latency(what, Duration(seen)));
+        }
+    }
+}
+
+/// Compares the numbers of requests by result. A node in the claim restricts only the number of
+/// answered requests.
+fn evaluate_request_counts(
+    swarm: &Swarm,
+    claim: &TrafficClaim,
+    sums: &Sums,
+    report: &mut ClaimReport,
+) {
     let counts = &sums.counts;
     let ok = match &claim.node {
         Some(name) => {
@@ -347,6 +365,7 @@ fn evaluate_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimRepor
         }
         None => counts.ok,
     };
+
     // The order is that of `TrafficClaim::counts`.
     let seen = [
         counts.sent,
@@ -359,13 +378,6 @@ fn evaluate_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimRepor
     ];
     for ((what, wanted), seen) in claim.counts().into_iter().zip(seen) {
         report.count(what, wanted, || seen);
-    }
-
-    for (what, permille, limit) in claim.percentiles() {
-        if let Some(limit) = limit {
-            let seen = sums.latencies.permille_ns(permille);
-            report.value(seen <= limit.0, || message::latency(what, Duration(seen)));
-        }
     }
 }
 

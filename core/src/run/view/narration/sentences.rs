@@ -29,7 +29,8 @@ pub(super) struct StopWriter<'w, 's> {
 }
 
 impl<'s> StopWriter<'_, 's> {
-    /// Merges events, which must be sorted by time, into one stop.
+    /// Merges events into one stop. There must be at least one, and they must be sorted by time.
+    /// They are left sorted by importance.
     pub(super) fn write_stop(&self, events: &mut [NarratedEvent<'s>]) -> NarratorStop {
         let from_ns = events[0].at;
         let at_ns = events[events.len() - 1].at;
