@@ -439,7 +439,11 @@ impl PinnedServices {
         {
             return Err(Error::UnknownLabel(label.clone()));
         }
+        Ok(Self::in_cluster(&simulation, &resized))
+    }
 
+    /// Collects the services that no added node of a cluster can run, with the nodes that can.
+    fn in_cluster(simulation: &Simulation, resized: &ResizedCluster) -> Self {
         let context = &simulation.swarm().kernel;
         let mut pinned = Self::default();
         let nodes = context.store.nodes();
@@ -459,7 +463,7 @@ impl PinnedServices {
             .nodes()
             .filter(|it| pinned.nodes.contains(it.hostname()));
         pinned.worker_count = needed.filter(|it| it.role == NodeRole::Worker).count();
-        Ok(pinned)
+        pinned
     }
 
     fn has(&self, service: &str) -> bool {
@@ -502,18 +506,31 @@ fn deploy_at_size(
         simulation.run_to_end();
     }
 
-    if let Some(line) = simulation.failed_lines().iter().find(|it| it.at_ns >= from) {
-        // The deployments are one second apart, so the time says which stack was refused.
-        let index = usize::try_from(line.at_ns.since(from) / SECOND).unwrap_or(0);
-        return Err(Error::Refused {
-            stack: stacks
-                .get(index)
-                .map(|stack| stack.stack.clone())
-                .unwrap_or_default(),
-            error: line.masked(simulation.mask()).error,
-        });
+    match refused_deployment(&simulation, stacks, from) {
+        Some(error) => Err(error),
+        None => Ok((simulation, resized)),
     }
-    Ok((simulation, resized))
+}
+
+/// Returns the error for the first stack that docker has refused. The deployments began at `from`.
+fn refused_deployment(
+    simulation: &Simulation,
+    stacks: &[Deployment],
+    from: SimTime,
+) -> Option<Error> {
+    let line = simulation
+        .failed_lines()
+        .iter()
+        .find(|it| it.at_ns >= from)?;
+    // The deployments are one second apart, so the time says which stack was refused.
+    let index = usize::try_from(line.at_ns.since(from) / SECOND).unwrap_or(0);
+    Some(Error::Refused {
+        stack: stacks
+            .get(index)
+            .map(|stack| stack.stack.clone())
+            .unwrap_or_default(),
+        error: line.masked(simulation.mask()).error,
+    })
 }
 
 /// Adds a step for each stack, one second apart, that deploys it with the variables of `caller`.

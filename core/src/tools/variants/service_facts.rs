@@ -32,6 +32,7 @@ impl<'r> FactSource<'r> {
     /// service only gets an entry that says so.
     pub(super) fn add_services(&mut self, outcome: &'r Outcome, finder: &CauseFinder<'_>) {
         let store = &self.simulation.swarm().kernel.store;
+        // A service that was removed and created again has several uptimes under one name.
         let mut uptimes_by_name = FlatMap::<_, Vec<_>>::new();
         for uptime in &outcome.verdict.uptime {
             let name = uptime.service.as_str();
@@ -81,6 +82,7 @@ impl<'r> FactSource<'r> {
         uptime: Option<&'r ServiceUptime>,
         unavailable_ns: u64,
     ) {
+        // Ask before `add_final_tasks` takes the finding.
         let is_looping = self.has_finding(FindingKind::Loop, service.name());
         let first_fact = self.facts.len();
 
@@ -160,18 +162,23 @@ impl<'r> FactSource<'r> {
         }
     }
 
+    /// Whether a service that is down at the end of the run would stay down.
+    fn is_last_outage_final(&self, uptime: &'r ServiceUptime) -> bool {
+        let name = uptime.service.as_str();
+        // In a restart loop, a single outage means that no restart made a task available.
+        self.simulation.is_settled()
+            || self.has_finding(FindingKind::Short, name)
+            || self.has_finding(FindingKind::RestartsUsedUp, name)
+            || (self.has_finding(FindingKind::Loop, name) && uptime.outages.len() == 1)
+    }
+
     /// Puts the downtime of a service that has had outages into `fact`, with its cause.
     fn with_outages(&self, fact: OutcomeFact, uptime: &'r ServiceUptime) -> OutcomeFact {
         let name = uptime.service.as_str();
         let count = uptime.outages.len() as u64;
         let is_looping = self.has_finding(FindingKind::Loop, name);
 
-        // In a restart loop, a single outage means that no restart made a task available, so it
-        // counts as final.
-        let is_final = self.simulation.is_settled()
-            || self.has_finding(FindingKind::Short, name)
-            || self.has_finding(FindingKind::RestartsUsedUp, name)
-            || (is_looping && count == 1);
+        let is_final = self.is_last_outage_final(uptime);
         let is_down_at_end = uptime
             .outages
             .last()

@@ -110,25 +110,34 @@ fn harm_groups<'f>(grid: &FactGrid<'f>, rows: &[usize], run_count: usize) -> Vec
                 .all(|fact| fact.is_some_and(|it| it.is_like(first)))
         })
     };
-    let (mut constant, varying): (Vec<usize>, Vec<usize>) =
-        rows.iter().copied().partition(is_constant);
+    let (constant, varying): (Vec<usize>, Vec<usize>) = rows.iter().copied().partition(is_constant);
 
-    let mut groups = Vec::new();
-    while groups.len() < HARM_COUNT_MAX
-        && let Some(worst) = group_by_worst_harm(grid, &constant, run_count)
-            .into_iter()
-            .next()
-    {
-        let stated_rows = &worst.runs[0].rows;
-        constant.retain(|row| !stated_rows.contains(row));
-        groups.push(worst);
-    }
-
+    let mut groups = constant_harm_groups(grid, constant, run_count);
     let (frequent, rare): (Vec<_>, Vec<_>) = group_by_worst_harm(grid, &varying, run_count)
         .into_iter()
         .partition(|it| is_frequent(it.runs.len(), run_count));
     groups.extend(frequent.into_iter().take(HARM_COUNT_MAX));
     groups.extend(rare.into_iter().next());
+    groups
+}
+
+/// Returns the worst harms of `rows`, which are alike in all runs. Grouping finds only the worst
+/// harm of a run, so it is repeated without the rows that are stated already.
+fn constant_harm_groups<'f>(
+    grid: &FactGrid<'f>,
+    mut rows: Vec<usize>,
+    run_count: usize,
+) -> Vec<FactGroup<'f>> {
+    let mut groups = Vec::new();
+    while groups.len() < HARM_COUNT_MAX
+        && let Some(worst) = group_by_worst_harm(grid, &rows, run_count)
+            .into_iter()
+            .next()
+    {
+        let stated_rows = &worst.runs[0].rows;
+        rows.retain(|row| !stated_rows.contains(row));
+        groups.push(worst);
+    }
     groups
 }
 
