@@ -89,7 +89,8 @@ pub(super) struct ServiceRead {
     pub(super) past: ImportedService,
 }
 
-/// Reads a service. Services that do not run containers are left out.
+/// Reads a service. One that runs no containers, or whose spec cannot be read, is noted in `ids` as
+/// left out. `ids` also gets names for the service's unknown networks.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     part: &InputPart,
@@ -97,18 +98,11 @@ pub(super) fn read(
 ) -> Option<ServiceRead> {
     let head: ServiceHead = reader.decode_subset(part)?;
 
-    // The service counts as left out until its spec has been accepted.
-    ids.left_out_services.insert(head.id.clone());
-    let spec_part = reader.member(part, "Spec")?;
-    let mut spec: ServiceSpec = reader.decode(&spec_part, ExtraKeys::REPORT)?;
-    if !matches!(spec.task_template.runtime.as_str(), "" | "container") {
-        let message = format!(
-            "the service `{}` runs no containers and is left out",
-            spec.name
-        );
-        reader.leave_out(&spec_part, message);
+    let Some((spec_part, mut spec)) = read_container_service_spec(reader, part) else {
+        ids.left_out_services.insert(head.id);
         return None;
-    }
+    };
+    // An earlier input may have had an unreadable copy of the service.
     ids.left_out_services.remove(&head.id);
 
     name_unknown_networks(reader, &spec_part, &spec, ids);
@@ -145,6 +139,24 @@ pub(super) fn read(
         spec,
         previous,
     })
+}
+
+/// Returns the spec of a service with its place in the input, if the service runs containers.
+fn read_container_service_spec(
+    reader: &mut InspectReader<'_>,
+    service: &InputPart,
+) -> Option<(InputPart, ServiceSpec)> {
+    let part = reader.member(service, "Spec")?;
+    let spec: ServiceSpec = reader.decode(&part, ExtraKeys::REPORT)?;
+    if !matches!(spec.task_template.runtime.as_str(), "" | "container") {
+        let message = format!(
+            "the service `{}` runs no containers and is left out",
+            spec.name
+        );
+        reader.leave_out(&part, message);
+        return None;
+    }
+    Some((part, spec))
 }
 
 /// Generates a name for each network of a service that no input describes.
@@ -360,20 +372,7 @@ impl ServiceRead {
         task: &TaskSpec,
         created_at: Option<WallTime>,
     ) -> Option<usize> {
-        let mut spec = ServiceSpec {
-            task_template: task.clone(),
-            ..self.spec.clone()
-        };
-        if spec.task_template.networks.is_empty()
-            && self.spec.task_template.container_spec == task.container_spec
-        {
-            // Copy the service's networks to the task. Engines up to 28 omit them from tasks if the
-            // client was old.
-            spec.task_template
-                .networks
-                .clone_from(&self.spec.task_template.networks);
-        }
-        self.unset_uncertain_fields(&mut spec);
+        let spec = self.spec_with_task(task);
         let is_current = is_same(&spec.task_template, &self.spec.task_template);
 
         if let Some(previous) = self.previous_spec()
@@ -386,6 +385,22 @@ impl ServiceRead {
             return None;
         }
         Some(self.intern_earlier(spec))
+    }
+
+    /// Returns the current spec with the template of a task, in a form in which the two compare.
+    fn spec_with_task(&self, task: &TaskSpec) -> ServiceSpec {
+        let current = &self.spec.task_template;
+        let mut spec = ServiceSpec {
+            task_template: task.clone(),
+            ..self.spec.clone()
+        };
+        if task.networks.is_empty() && current.container_spec == task.container_spec {
+            // Copy the service's networks to the task. Engines up to 28 omit them from tasks if the
+            // client was old.
+            spec.task_template.networks.clone_from(&current.networks);
+        }
+        self.unset_uncertain_fields(&mut spec);
+        spec
     }
 
     /// Whether a task is older than a change of the ports whose update has not finished.

@@ -103,6 +103,25 @@ fn passwords(service: &ServiceSpec) -> impl Iterator<Item = String> {
 /// Whether the file of a scenario may hold secrets or the values of environment variables, so that
 /// only its owner should read it.
 pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
+    !scenario.environment.is_empty()
+        || has_variables_or_data(&scenario.existing)
+        || mentions_secrets(scenario)
+        || !found_in(&[scenario.to_yaml()]).is_empty()
+}
+
+/// Whether an earlier or current spec has variables, or a config or a secret has its content.
+fn has_variables_or_data(existing: &Existing) -> bool {
+    let mut histories = existing.snapshot.iter().flat_map(|it| it.services.values());
+    let mut specs = existing.services.iter().map(|it| &it.what.task_template);
+    let mut objects = existing.configs.iter().chain(&existing.secrets);
+
+    histories.any(|it| it.specs.iter().any(SpecPatch::has_variables))
+        || specs.any(|spec| !spec.container_spec.env.is_empty())
+        || objects.any(|object| !object.what.data.is_empty())
+}
+
+/// Whether a command or a file of a scenario seems to set a secret or a variable.
+fn mentions_secrets(scenario: &ParsedScenario) -> bool {
     const SIGNS: [&str; 6] = [
         "secret",
         "environment",
@@ -112,9 +131,6 @@ pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
         "export ",
     ];
 
-    let existing = &scenario.existing;
-    let mut specs = existing.services.iter().map(|it| &it.what.task_template);
-    let mut objects = existing.configs.iter().chain(&existing.secrets);
     let lines = scenario.steps.iter().filter_map(|step| match &step.action {
         Action::Run { line, .. } => Some(line),
         _ => None,
@@ -123,14 +139,7 @@ pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
         .chain(scenario.files.values())
         .map(String::as_str)
         .chain(scenario.operations.commands());
-    let mut histories = existing.snapshot.iter().flat_map(|it| it.services.values());
-
-    !scenario.environment.is_empty()
-        || histories.any(|it| it.specs.iter().any(SpecPatch::has_variables))
-        || specs.any(|spec| !spec.container_spec.env.is_empty())
-        || objects.any(|object| !object.what.data.is_empty())
-        || texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
-        || !found_in(&[scenario.to_yaml()]).is_empty()
+    texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
 }
 
 /// Whether a text, such as a report, has something that looks like a credential.

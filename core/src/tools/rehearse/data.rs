@@ -88,7 +88,6 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
 
     // An anonymous volume is lost with its task. A tmpfs is too, but on purpose, so it is not
     // reported.
-    let is_anonymous = |mount: &Mount| mount.kind == MountType::Volume && mount.source.is_empty();
     if holding_mount(image, container).is_some_and(|it| !is_anonymous(it)) {
         return None;
     }
@@ -96,8 +95,7 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
     let other_places: Vec<&Mount> = container
         .mounts
         .iter()
-        .filter(|it| !it.read_only && !is_anonymous(it))
-        .filter(|it| !it.target.starts_with("/docker-entrypoint") && !is_within(&it.target, "/etc"))
+        .filter(|mount| may_hold_data(mount))
         .collect();
     // The image of another publisher, such as bitnami/mysql, may have a path of its own.
     if WellKnownImage::of(container.origin()).is_none() && !other_places.is_empty() {
@@ -111,6 +109,17 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
         path,
         is_certain: !may_be_moved,
     })
+}
+
+fn is_anonymous(mount: &Mount) -> bool {
+    mount.kind == MountType::Volume && mount.source.is_empty()
+}
+
+/// Whether a database could keep its data in a mount, unlike in one for init scripts or settings.
+fn may_hold_data(mount: &Mount) -> bool {
+    let is_for_setup =
+        mount.target.starts_with("/docker-entrypoint") || is_within(&mount.target, "/etc");
+    !mount.read_only && !is_anonymous(mount) && !is_for_setup
 }
 
 /// Whether the tag of a database hides its version, and an older one would keep its data in an

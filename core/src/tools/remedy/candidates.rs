@@ -158,15 +158,18 @@ impl TrialCluster<'_> {
             }
         }
 
-        // Propose more managers if at least half of them fail, because no task is replaced without
-        // a quorum.
-        let lost_managers = self
-            .managers()
-            .filter(|node| need.lost.iter().any(|it| matches_name_or_label(node, it)));
-        if 2 * lost_managers.count() >= self.managers().count() {
+        // No task is replaced without a quorum.
+        if self.loses_half_of_managers(need) {
             changes.extend(self.more_managers(1));
         }
         changes
+    }
+
+    fn loses_half_of_managers(&self, need: &RemedyNeed<'_>) -> bool {
+        let lost_managers = self
+            .managers()
+            .filter(|node| need.lost.iter().any(|it| matches_name_or_label(node, it)));
+        2 * lost_managers.count() >= self.managers().count()
     }
 
     fn managers(&self) -> impl Iterator<Item = &Node> {
@@ -331,7 +334,8 @@ impl TrialCluster<'_> {
         if need.has_failure {
             alternatives.extend(separately(self.more_restarts(service)));
         }
-        if need.has_failure || !need.has_update || need.finding.kind == FindingKind::Expected {
+        let is_only_from_update = need.has_update && !need.has_failure;
+        if !is_only_from_update || need.finding.kind == FindingKind::Expected {
             alternatives.extend(separately(self.spreads(service)));
         }
 
@@ -347,17 +351,20 @@ impl TrialCluster<'_> {
             alternatives.push(vec![SpecEdit::ContinueOnFailure]);
         }
 
-        // Services that an expectation counts together are often the members of a quorum, of which
-        // none may run twice.
-        let store = &self.swarm().kernel.store;
-        let is_quorum_member = replicas(service) == Some(1)
-            && need
-                .claim
-                .is_some_and(|claim| claim.main_services(store).len() > 1);
-        if !is_quorum_member {
+        if !self.may_be_quorum_member(need, service) {
             alternatives.extend(separately(self.more_replicas(service)));
         }
         alternatives
+    }
+
+    /// Whether an expectation counts a service with one replica together with others. Such services
+    /// are often the members of a quorum, of which none may run twice.
+    fn may_be_quorum_member(&self, need: &RemedyNeed<'_>, service: &Service) -> bool {
+        let store = &self.swarm().kernel.store;
+        replicas(service) == Some(1)
+            && need
+                .claim
+                .is_some_and(|claim| claim.main_services(store).len() > 1)
     }
 
     /// Returns the edits that add a health check together with the restart condition `any`. With

@@ -171,17 +171,23 @@ impl LoneStack {
         let place = self.place(file, line_number);
         let unset = self.blamed_variables(file, line_number, &text);
 
-        let mut finding = if !unset.is_empty() {
+        if !unset.is_empty() {
+            // A placeholder may be to blame, so the help for the error does not apply.
             let message = message::for_lack_of(message::not_checked(&text), &unset);
-            SwarmFinding::new(FindingKind::NotChecked, "", message)
-        } else if failed_line.failure == Some(Failure::NotSimulated) {
+            let finding = SwarmFinding {
+                remedy: None,
+                ..SwarmFinding::new(FindingKind::NotChecked, "", message)
+            };
+            return RatedFinding::from(finding).failing(false).at(Some(place));
+        }
+
+        let mut finding = if failed_line.failure == Some(Failure::NotSimulated) {
             SwarmFinding::new(FindingKind::NotChecked, "", message::not_checked(&text))
         } else {
             SwarmFinding::new(FindingKind::Refused, "", message::refused(&text))
         };
 
         let help = match error {
-            _ if !unset.is_empty() => None,
             Some(error) => error.help.map(|help| options.mask.text(&help).into_owned()),
             None => failed_line.hint,
         };
