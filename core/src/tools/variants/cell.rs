@@ -83,12 +83,6 @@ impl CellOutcome {
             (seed_of(median.index), median.fact)
         };
 
-        let usual_amount_max = amount(typical).saturating_add(amount(typical) / 2);
-        let outlier = group
-            .runs
-            .last()
-            .filter(|run| amount(run.fact) > usual_amount_max);
-
         let amounts = || group.facts().map(|it| it.amount);
         Self {
             value: group_value(group),
@@ -97,12 +91,19 @@ impl CellOutcome {
             least: amounts().min().unwrap_or(0),
             most: amounts().max().unwrap_or(0),
             seed,
-            worst_seed: outlier.and_then(|run| seed_of(run.index)),
+            worst_seed: outlier_index(group, typical).and_then(seed_of),
             cause: typical.and_then(|it| it.cause.clone()),
             chain: typical.and_then(|it| it.chain.clone()),
             is_absent: typical.is_none(),
         }
     }
+}
+
+/// Returns the index of a group's worst run, if it has more than 1.5 times the `typical` amount.
+fn outlier_index(group: &RunGroup<'_>, typical: MaybeFact<'_>) -> Option<usize> {
+    let usual_amount_max = amount(typical).saturating_add(amount(typical) / 2);
+    let worst = group.runs.last()?;
+    (amount(worst.fact) > usual_amount_max).then_some(worst.index)
 }
 
 /// Whether neither fact has more than twice the amount of the other.

@@ -295,18 +295,7 @@ impl ExperimentResult {
         let runs = ExperimentRuns::new(outcomes, count);
         let mut rows = RowFacts::all(&variant_runs(runs.first, runs.sampled));
 
-        let mut variants = runs.first.to_vec();
-        for (index, variant) in variants.iter_mut().enumerate() {
-            // Listings are long, and an output may have a secret. They are only reported as rows,
-            // where they differ.
-            variant
-                .facts
-                .retain(|it| !matches!(it.topic, FactTopic::ListedTasks | FactTopic::Output));
-
-            let seeds: Vec<_> = runs.counted(index).map(|run| run.seed).collect();
-            variant.outcomes = harms::outcomes(&pooled(&rows, &[index]), &seeds);
-        }
-
+        let mut variants = reported_variants(&runs, &rows);
         let answers = answer_groups(&runs, &mut rows, &mut variants);
         let rows: Vec<OutcomeRow> = rows
             .into_iter()
@@ -374,6 +363,22 @@ fn runs_of_variant(
     variant_count: usize,
 ) -> impl Iterator<Item = &VariantOutcome> + Clone {
     rounds.iter().skip(variant).step_by(variant_count)
+}
+
+/// Returns the first run of each variant, with the outcomes of all runs that count for it.
+fn reported_variants(runs: &ExperimentRuns<'_>, rows: &[RowFacts<'_>]) -> Vec<VariantOutcome> {
+    let mut variants = runs.first.to_vec();
+    for (index, variant) in variants.iter_mut().enumerate() {
+        // Listings are long, and an output may have a secret. They are only reported as rows, where
+        // they differ.
+        variant
+            .facts
+            .retain(|it| !matches!(it.topic, FactTopic::ListedTasks | FactTopic::Output));
+
+        let seeds: Vec<_> = runs.counted(index).map(|run| run.seed).collect();
+        variant.outcomes = harms::outcomes(&pooled(rows, &[index]), &seeds);
+    }
+    variants
 }
 
 /// Returns an answer for each group of variants that do not differ, and gives it to its `variants`.
