@@ -133,7 +133,8 @@ impl VariantNumber {
             (vec![change], WrittenAmount::parse(&edit.setting.value)?)
         };
         let is_overruled = edits[change + 1..].iter().any(|it| it.overrules(edit));
-        if changes[0] != change || is_overruled {
+        let is_repeat = changes[0] != change;
+        if is_repeat || is_overruled {
             return None;
         }
 

@@ -130,26 +130,12 @@ impl StackProject {
             *path = absolute(&self.folder, path);
         }
 
-        // Move overrides behind their base files, since `*.yml` lists `shop.prod.yml` before
-        // `shop.yml`.
-        let paths: Vec<String> = files.iter().map(|(path, _)| path.clone()).collect();
-        files.order_by_key(|(path, _)| {
-            let mut later_paths = paths.iter().skip_while(|it| *it != path);
-            later_paths.any(|base| is_version_of(path, base))
-        });
+        move_overrides_last(&mut files);
 
         let mut groups: Vec<OverriddenFile> = Vec::new();
         for (path, text) in files {
             let outline = StackOutline::parse(&text);
-            let overridden = groups
-                .iter()
-                .rposition(|group| is_version_of(&path, &group.base_path))
-                .or_else(|| {
-                    groups
-                        .iter()
-                        .rposition(|group| completes(&outline, &group.base_outline))
-                });
-            match overridden {
+            match overridden_index(&groups, &path, &outline) {
                 Some(index) => groups[index].files.push((path, text)),
                 None => groups.push(OverriddenFile {
                     base_path: path.clone(),
@@ -305,6 +291,32 @@ struct OverriddenFile {
     base_outline: StackOutline,
     /// All files, beginning with the base file.
     files: Vec<ProjectFile>,
+}
+
+/// Moves the overrides that precede their base files to the end, since `*.yml` lists
+/// `shop.prod.yml` before `shop.yml`.
+fn move_overrides_last(files: &mut [ProjectFile]) {
+    let paths: Vec<String> = files.iter().map(|(path, _)| path.clone()).collect();
+    files.order_by_key(|(path, _)| {
+        let mut later_paths = paths.iter().skip_while(|it| *it != path);
+        later_paths.any(|base| is_version_of(path, base))
+    });
+}
+
+/// Returns the last group that a file overrides by its name, or else the last by its content.
+fn overridden_index(
+    groups: &[OverriddenFile],
+    path: &str,
+    outline: &StackOutline,
+) -> Option<usize> {
+    let by_name = groups
+        .iter()
+        .rposition(|group| is_version_of(path, &group.base_path));
+    by_name.or_else(|| {
+        groups
+            .iter()
+            .rposition(|group| completes(outline, &group.base_outline))
+    })
 }
 
 /// Whether a file belongs with `base` by its content: it has no services, or the two share a

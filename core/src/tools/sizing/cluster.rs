@@ -158,11 +158,7 @@ impl ResizableCluster {
                 node.availability = Availability::Active;
             }
 
-            // The range has more names than there are nodes, so one is free.
-            let mut free = (index + 1..=index + 1 + names.len())
-                .map(|number| format!("worker{number}"))
-                .filter(|name| !names.contains(name));
-            node.name = free.next().unwrap_or_default();
+            node.name = free_worker_name(index + 1, &names);
             names.insert(node.name.clone());
             resized.added.insert(node.name.clone());
 
@@ -231,6 +227,15 @@ impl ResizedCluster {
                 .or_insert_with(|| (*zone).to_owned());
         }
     }
+}
+
+/// Returns the first name such as `worker3` that is not taken, counting from `first_number`.
+fn free_worker_name(first_number: usize, taken: &FlatSet<String>) -> String {
+    // The range has more names than are taken, so one is free.
+    (first_number..=first_number + taken.len())
+        .map(|number| format!("worker{number}"))
+        .find(|name| !taken.contains(name))
+        .unwrap_or_default()
 }
 
 fn node_names(nodes: &[NodeSetup]) -> FlatSet<&String> {
