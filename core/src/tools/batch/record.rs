@@ -233,9 +233,14 @@ impl Cursor {
             );
         }
 
-        let run = origin.run;
+        self.require_next_run(origin.run, batch.run_count())?;
+        Ok(origin)
+    }
+
+    /// Fails unless `run` is the next run of this shard, in a batch of `run_count` runs.
+    fn require_next_run(self, run: usize, run_count: usize) -> Result<(), String> {
         let next = self.shard.number(self.position);
-        if next >= batch.run_count() {
+        if next >= run_count {
             return Err(format!(
                 "found run {run} after the last run of shard {}",
                 self.shard
@@ -247,6 +252,6 @@ impl Cursor {
                  or put all shards together with `swarmlab merge`"
             ));
         }
-        Ok(origin)
+        Ok(())
     }
 }

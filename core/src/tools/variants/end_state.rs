@@ -387,36 +387,37 @@ fn departure_facts(service: &Service, finder: &CauseFinder<'_>) -> Vec<OutcomeFa
         return Vec::new();
     };
 
-    let fact = |topic, title, tasks: &[String]| {
-        let amount = tasks.len() as u64;
-        let (value, shape) = match tasks.len() {
-            0 => (message::no_task(), None),
-            1..=NAME_COUNT_MAX => {
-                let names: Vec<&str> = tasks.iter().map(String::as_str).collect();
-                (message::names(&names), Some(message::task_count(amount)))
-            }
-            _ => (message::task_count(amount), None),
-        };
-        OutcomeFact {
-            amount,
-            shape,
-            ..OutcomeFact::new(topic, name, title, value)
-        }
-    };
-
-    let mut facts = vec![fact(
-        FactTopic::Replaced,
-        message::replaced_of(name),
-        &replaced,
-    )];
+    let title = message::replaced_of(name);
+    let mut facts = vec![task_list_fact(FactTopic::Replaced, name, title, &replaced)];
     if !removed.is_empty() {
-        facts.push(fact(
-            FactTopic::Removed,
-            message::removed_of(name),
-            &removed,
-        ));
+        let title = message::removed_of(name);
+        facts.push(task_list_fact(FactTopic::Removed, name, title, &removed));
     }
     facts
+}
+
+/// Returns a fact that names a few tasks, or counts many. Named tasks have their count as the
+/// shape, so that runs which differ only in the names have one kind of outcome.
+fn task_list_fact(
+    topic: FactTopic,
+    service: &str,
+    title: Message,
+    tasks: &[String],
+) -> OutcomeFact {
+    let amount = tasks.len() as u64;
+    let (value, shape) = match tasks.len() {
+        0 => (message::no_task(), None),
+        1..=NAME_COUNT_MAX => {
+            let names: Vec<&str> = tasks.iter().map(String::as_str).collect();
+            (message::names(&names), Some(message::task_count(amount)))
+        }
+        _ => (message::task_count(amount), None),
+    };
+    OutcomeFact {
+        amount,
+        shape,
+        ..OutcomeFact::new(topic, service, title, value)
+    }
 }
 
 /// Returns how often a job has run, and how long its last run took.
