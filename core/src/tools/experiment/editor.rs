@@ -100,7 +100,8 @@ fn columns_of(scenario: &ParsedScenario) -> Result<Vec<ExperimentColumn>, Diagno
 }
 
 impl ExperimentEdit {
-    /// The scenario with this change, or why it cannot be made.
+    /// The scenario with this change, or why it cannot be made. Any change also fixes the times of
+    /// the variants' relative events.
     pub fn apply(self, mut scenario: ParsedScenario) -> Result<ParsedScenario, String> {
         pin_event_times(&mut scenario)?;
 

@@ -209,7 +209,8 @@ impl Session {
     }
 
     /// Fails if an expectation or an invariant would be broken, or a container would have a
-    /// problem, if the run ended now.
+    /// problem, if the run ended now. Also notes an unfinished update, and marks the broken
+    /// invariants as reported.
     pub(super) fn check_properties(&mut self) -> Result<(), Error> {
         self.note_unfinished_update();
 
