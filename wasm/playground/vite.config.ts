@@ -59,7 +59,7 @@ function early(): Plugin {
         const core = Object.keys(bundle ?? {}).find((name) => /\bfirst-.*\.wasm$/.test(name));
         const attrs = { rel: "preload", as: "fetch", type: "application/wasm", crossorigin: "", href: `./${core}` };
         const start = Object.values(bundle ?? {}).find((file) => file.type === "chunk" && file.name === "start");
-        if (!core || !start) throw new Error("the bundle lacks first.wasm or src/start.ts");
+        if (!core || !start) throw new Error("the bundle lacks first.wasm or src/simulation/start.ts");
         // Before the other scripts, but after the content security policy.
         const script = `<script type="module" async crossorigin src="./${start.fileName}"></script>`;
         return {
@@ -105,11 +105,8 @@ export default defineConfig({
         // What the first picture shares with parts that come later is one file, not one for each module.
         codeSplitting: {
           groups: [
-            { name: "start", test: /src\/start\.ts$/, priority: 1 },
-            {
-              name: "shared",
-              test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|scenarios|sim|places|works|news|standing|(?:player|clock|run|terminal|pages\/reader)\.svelte)\.ts$|parts\/(?:Glyph|Waiting)\.svelte|pages\/Content\.svelte|playground\.yaml|first-minute\.md/,
-            },
+            { name: "start", test: /src\/simulation\/start\.ts$/, priority: 1 },
+            { name: "shared", tags: ["$initial"], test: (id) => !/(main\.ts|\.html)$/.test(id) },
           ],
         },
       },

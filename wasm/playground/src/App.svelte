@@ -1,25 +1,25 @@
 <script lang="ts">
   /** The layout of the page. */
   import { tick } from "svelte";
-  import type { Brought } from "./intake";
-  import { onKey } from "./keys";
-  import { isEmbedded, isFigure, layout } from "./layout.svelte";
-  import { projector } from "./mechanism/projector.svelte";
+  import type { Brought } from "./work/intake";
+  import { onKey } from "./frame/keys";
+  import { isEmbedded, isFigure, preferences } from "./frame/preferences.svelte";
+  import { projector } from "./frame/projector.svelte";
   import { t } from "./messages";
-  import type { Opened } from "./opened.svelte";
-  import type { Player } from "./player.svelte";
-  import { PAGE, shownTitle } from "./scenarios";
-  import { painted, settled } from "./sim";
+  import type { Opened } from "./work/opened.svelte";
+  import type { Player } from "./simulation/player.svelte";
+  import { PAGE, shownTitle } from "./examples/scenarios";
+  import { painted, settled } from "./simulation/sim";
   import "./pages/layout.css";
   import "./narrator/frame.css";
   import Exits from "./narrator/Exits.svelte";
   import Narrator from "./narrator/Narrator.svelte";
-  import Cluster from "./parts/Cluster.svelte";
-  import Drop from "./parts/Drop.svelte";
-  import Header from "./parts/Header.svelte";
+  import Cluster from "./picture/Stage.svelte";
+  import Drop from "./work/Drop.svelte";
+  import Header from "./header/Header.svelte";
   import Side from "./parts/Side.svelte";
-  import Timeline from "./parts/Timeline.svelte";
-  import type { default as Work, Tab } from "./parts/Work.svelte";
+  import Timeline from "./timeline/Timeline.svelte";
+  import type { default as Work, Tab } from "./sheet/files/Files.svelte";
 
   /** How long the page waits for its first picture before it shows itself without. */
   const PATIENCE_MS = 400;
@@ -46,9 +46,9 @@
   setTimeout(() => (isLate = true), PATIENCE_MS);
   let isSearching = $state(false);
   /** The first picture does not need these. */
-  const workPart = painted.then(() => import("./parts/Work.svelte"));
+  const workPart = painted.then(() => import("./sheet/files/Files.svelte"));
 
-  const panesPart = settled.then(() => import("./parts/Panes.svelte"));
+  const panesPart = settled.then(() => import("./frame/Edge.svelte"));
 
   $effect(() => {
     if (player.changes > 0) return opened.saveSoon();
@@ -75,7 +75,7 @@
   });
 
   let stack = $derived(experiment || isEmbedded || projector.isWhole ? null : opened.stack);
-  let isFolded = $derived(!lesson && (!layout.showsAll || stack !== null || reader?.isTour === true));
+  let isFolded = $derived(!lesson && (!preferences.showsAll || stack !== null || reader?.isTour === true));
   /** Where the narrator stands. A lesson has none, because what happens and why is its exercise. */
   let place = $derived.by(() => {
     if (lesson) return null;
@@ -193,7 +193,7 @@
         {#await import("./browser/Browser.svelte") then { default: Browser }}<Browser {player} />{/await}
       {/if}
       {#if opened.course && lesson}
-        {#await import("./parts/Lesson.svelte") then { default: Lesson }}
+        {#await import("./lessons/Lesson.svelte") then { default: Lesson }}
           <Lesson
             course={opened.course}
             {player}
@@ -249,27 +249,27 @@
     {/await}
   {/if}
   {#if opened.course}
-    {#await import("./parts/Lessons.svelte") then { default: Lessons }}
+    {#await import("./lessons/Lessons.svelte") then { default: Lessons }}
       <Lessons course={opened.course} onopen={(name) => opened.learn(name)} />
     {/await}
     {#if opened.course.isForTeachers}
-      {#await import("./parts/Teachers.svelte") then { default: Teachers }}
+      {#await import("./lessons/Teachers.svelte") then { default: Teachers }}
         <Teachers course={opened.course} />
       {/await}
     {/if}
     {#if opened.course.isMaking}
-      {#await import("./parts/Author.svelte") then { default: Author }}
+      {#await import("./lessons/Author.svelte") then { default: Author }}
         <Author course={opened.course} player={active} />
       {/await}
     {/if}
   {/if}
   {#if hasHelp}
-    {#await import("./parts/Help.svelte") then { default: Help }}
+    {#await import("./header/Help.svelte") then { default: Help }}
       <Help fingerprint={active.frame?.fingerprint ?? ""} onclose={() => (hasHelp = false)} />
     {/await}
   {/if}
   <Drop ontake={take} />
-  {#if lesson}{#await import("./parts/Announcer.svelte") then { default: Announcer }}<Announcer
+  {#if lesson}{#await import("./lessons/Announcer.svelte") then { default: Announcer }}<Announcer
         player={active}
       />{/await}{/if}
 </div>

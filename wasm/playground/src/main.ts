@@ -1,13 +1,13 @@
 import { mount } from "svelte";
 import "./style.css";
 import App from "./App.svelte";
-import { isEmbedded } from "./layout.svelte";
+import { isEmbedded } from "./frame/preferences.svelte";
 import { language } from "./messages";
-import { Opened } from "./opened.svelte";
-import { Player } from "./player.svelte";
-import { settled } from "./sim";
-import { begun } from "./start";
-import { restoreTheme } from "./theme";
+import { Opened } from "./work/opened.svelte";
+import { Player } from "./simulation/player.svelte";
+import { settled } from "./simulation/sim";
+import { begun } from "./simulation/start";
+import { restoreTheme } from "./frame/theme";
 
 /** How long the page is not built, for the worker to begin. */
 const HEAD_START_MS = 250;
@@ -20,7 +20,7 @@ opened.listen();
 restoreTheme();
 document.documentElement.lang = language;
 void Promise.race([begun, new Promise((resolve) => setTimeout(resolve, HEAD_START_MS))]).then(async () => {
-  if (isEmbedded) (await import("./embed")).embed(player, opened);
+  if (isEmbedded) (await import("./frame/embed")).embed(player, opened);
   const target = document.getElementById("app");
   if (target) mount(App, { target, props: { player, opened } });
 });

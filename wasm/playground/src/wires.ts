@@ -1,6 +1,6 @@
 /** The wires between the cards. Heartbeats, votes and assignments all travel along them. */
 import type { Box } from "./places";
-import type { Point } from "./stream";
+import type { Point } from "./picture/requests/stream";
 
 /** A curve is drawn through so many points. */
 const POINT_COUNT = 33;

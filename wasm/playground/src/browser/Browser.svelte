@@ -3,7 +3,7 @@
   import { untrack } from "svelte";
   import Content from "../pages/Content.svelte";
   import { texts } from "../pages/texts";
-  import type { Player } from "../player.svelte";
+  import type { Player } from "../simulation/player.svelte";
   import { requestLine } from "./address";
   import { elements } from "./elements";
 

@@ -1,5 +1,5 @@
 /** Addresses for the browser pane. */
-import { leading } from "../actions";
+import { leading } from "../build/actions";
 import type { View } from "../core";
 
 /** What a URL in a page means in the cluster; null if it leads elsewhere. Any node stands in for a placeholder. */

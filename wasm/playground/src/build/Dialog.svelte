@@ -1,8 +1,8 @@
 <script lang="ts">
   /** A form that shows its command while it is filled in, and then types it. */
-  import { perform } from "../actions";
-  import Prose from "../parts/Prose.svelte";
-  import type { Player } from "../player.svelte";
+  import { perform } from "./actions";
+  import Prose from "../widgets/Prose.svelte";
+  import type { Player } from "../simulation/player.svelte";
   import type { Form } from "./forms";
   import { texts } from "./texts";
 

@@ -1,14 +1,14 @@
 <script lang="ts">
   /** The changes that can be made to a service. */
   import { openForm } from ".";
-  import { perform } from "../actions";
+  import { perform } from "./actions";
   import type { ServiceView, View } from "../core";
   import { t } from "../messages";
-  import Popup from "../parts/Popup.svelte";
-  import type { Player } from "../player.svelte";
+  import Popup from "../widgets/Popup.svelte";
+  import type { Player } from "../simulation/player.svelte";
   import { quoted, rollBack } from "./commands";
   import { constraintForm, scaleForm, updateForm, type Form } from "./forms";
-  import MenuItem from "./MenuItem.svelte";
+  import MenuItem from "../widgets/MenuItem.svelte";
   import { texts } from "./texts";
 
   interface Props {

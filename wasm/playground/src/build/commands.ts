@@ -1,5 +1,5 @@
 /** The command lines that forms, menus and the main button share. */
-import { leading, type Action } from "../actions";
+import { leading, type Action } from "./actions";
 import type { ServiceView, View } from "../core";
 import { texts } from "./texts";
 

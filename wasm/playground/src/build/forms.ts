@@ -1,5 +1,5 @@
 /** The forms of the picture. Each turns what was entered so far into its fields and its command. */
-import { operand, scale } from "../actions";
+import { operand, scale } from "./actions";
 import type { NodeView, ServiceView, View } from "../core";
 import { addNode, forceUpdate, machineNames, nextName, quoted } from "./commands";
 import { texts } from "./texts";

@@ -1,6 +1,6 @@
 /** Opens a form above the page. It outlives the menu or the card that it was opened from. */
 import { mount, tick, unmount } from "svelte";
-import type { Player } from "../player.svelte";
+import type { Player } from "../simulation/player.svelte";
 import Dialog from "./Dialog.svelte";
 import type { Form } from "./forms";
 

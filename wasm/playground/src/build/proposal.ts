@@ -1,5 +1,5 @@
 /** What the main button offers in free play: a repair if something is wrong, or else something not tried yet. */
-import { availability, leading, rejoin, scale, type Action } from "../actions";
+import { availability, leading, rejoin, scale, type Action } from "./actions";
 import type { Line, NodeView, View } from "../core";
 import { t } from "../messages";
 import { addNode, forceUpdate, rollBack } from "./commands";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** A document of the core. These are English only. */
   import type { DocumentView } from "../core";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
 
   let { view }: { view: DocumentView } = $props();
 

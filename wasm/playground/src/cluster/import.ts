@@ -1,7 +1,7 @@
 /** Imports the output of `docker inspect`, which may come in several pastes. */
-import { show } from "../alerts.svelte";
-import type { Named } from "../files";
-import type { Player } from "../player.svelte";
+import { show } from "../frame/alerts.svelte";
+import type { Named } from "../work/files";
+import type { Player } from "../simulation/player.svelte";
 import { texts } from "./texts";
 
 /** Opens a scenario. False if it has mistakes. */

@@ -1,9 +1,9 @@
 /** The plan of stack files that are at the node of the console. */
 import { mount, unmount } from "svelte";
-import { show, withdraw } from "../alerts.svelte";
-import { deployLine, type Named } from "../files";
-import { filePath } from "../paths";
-import type { Player } from "../player.svelte";
+import { show, withdraw } from "../frame/alerts.svelte";
+import { deployLine, type Named } from "../work/files";
+import { filePath } from "../console/paths";
+import type { Player } from "../simulation/player.svelte";
 import Plan from "./Plan.svelte";
 import { texts } from "./texts";
 

@@ -1,6 +1,6 @@
 /** The first page has the service of a course, whose readers create it themselves. */
-import type { Player } from "../player.svelte";
-import { first } from "../scenarios";
+import type { Player } from "../simulation/player.svelte";
+import { first } from "../examples/scenarios";
 
 export const DEMO = "web-alb";
 

@@ -1,9 +1,9 @@
 /** The line of the console: what Enter, Tab, the arrows and a paste do to it. */
-import { withdraw } from "../alerts.svelte";
-import { isFile } from "../files";
-import type { Player } from "../player.svelte";
-import { CLEAR_SCREEN } from "../console/transcript";
-import { texts } from "../texts";
+import { withdraw } from "../frame/alerts.svelte";
+import { isFile } from "../work/files";
+import type { Player } from "../simulation/player.svelte";
+import { CLEAR_SCREEN } from "./transcript";
+import { texts } from "../work/texts";
 import { isOpen, isCommands, placeholder } from "./lines";
 import { run } from "./run";
 

@@ -1,5 +1,5 @@
 /** What kind of text is typed or pasted into the console. */
-import type { Player } from "../player.svelte";
+import type { Player } from "../simulation/player.svelte";
 
 /** The first word in angle brackets that the reader is to replace: `<NODE>`. Quoted text is literal. */
 export function placeholder(text: string): { at: number; text: string } | null {

@@ -1,10 +1,10 @@
 /** Runs the lines of the console. A few belong to the page: editors, `save`, and the words of a lesson. */
-import { drafts } from "../drafts.svelte";
-import { fileName } from "../paths";
-import type { Player } from "../player.svelte";
-import type { Answer } from "../protocol";
-import { saveText } from "../save";
-import { texts } from "../texts";
+import { drafts } from "../work/drafts.svelte";
+import { fileName } from "./paths";
+import type { Player } from "../simulation/player.svelte";
+import type { Answer } from "../simulation/protocol";
+import { saveText } from "../work/save";
+import { texts } from "../work/texts";
 import { DEMO, dismissClient, isDemoInTheWay } from "./demo";
 
 export interface Page {

@@ -3,7 +3,7 @@
  * others can be typed, as in a second terminal.
  */
 import type { Line } from "../core";
-import type { Said } from "../terminal.svelte";
+import type { Said } from "../simulation/terminal.svelte";
 
 export interface Entry {
   key: string;

@@ -2,7 +2,7 @@
 import english from "virtual:descriptions";
 import titles from "virtual:titles";
 import { language, t } from "../messages";
-import { menu } from "../topics";
+import { menu } from "./topics";
 
 const translated = language === "ko" ? (await import("../messages/descriptions.ko")).descriptions : {};
 

@@ -4,7 +4,7 @@
 
   import { t, words } from "../messages";
   import { sentences } from "../narrator/sentences";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
   import Slider from "./Slider.svelte";

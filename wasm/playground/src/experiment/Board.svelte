@@ -1,10 +1,10 @@
 <script lang="ts">
   /** An experiment on the page: the question, the answers, and the swarms that give them. */
   import { untrack } from "svelte";
-  import FullScreen from "../mechanism/FullScreen.svelte";
-  import { layout } from "../layout.svelte";
+  import FullScreen from "../header/FullScreen.svelte";
+  import { preferences } from "../frame/preferences.svelte";
   import { t } from "../messages";
-  import { shownTitle } from "../scenarios";
+  import { shownTitle } from "../examples/scenarios";
   import Told from "../search/Told.svelte";
   import Answers from "./Answers.svelte";
   import Details from "./Details.svelte";
@@ -65,7 +65,7 @@
           onchange={(question) => experiment.edit({ question })}
           {onclose}
         />
-      {:else if !layout.showsAll}{question}
+      {:else if !preferences.showsAll}{question}
       {:else}<button title={texts.editQuestion} onclick={() => (opened = "question")}>{question}</button>{/if}
     </h2>
     <div class="controls">

@@ -2,7 +2,7 @@
   /** The outcomes of one variant in one row, the usual one first. */
   import type { Message, OutcomeCell } from "../core";
   import { words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import { texts } from "./texts";
 
   let { cell }: { cell: OutcomeCell } = $props();

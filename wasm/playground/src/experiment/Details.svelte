@@ -2,12 +2,12 @@
   /** All that is known of an experiment: what it teaches, every row of every variant, and what was assumed. */
   import type { ExperimentResult, Message } from "../core";
   import { t, words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
-  import { shownDescription, shownTitle } from "../scenarios";
+  import Prose from "../widgets/Prose.svelte";
+  import { shownDescription, shownTitle } from "../examples/scenarios";
   import Cell from "./Cell.svelte";
   import type { Experiment } from "./experiment.svelte";
   import { shownName } from "./names";
-  import Sheet from "./Sheet.svelte";
+  import Sheet from "../widgets/Modal.svelte";
   import { texts } from "./texts";
 
   let { experiment, result, onclose }: { experiment: Experiment; result: ExperimentResult; onclose: () => void } =

@@ -1,8 +1,8 @@
 <script lang="ts">
   /** The name of a column, which chooses it, and the menu of its variant. */
-  import { open } from "../intake";
-  import { layout } from "../layout.svelte";
-  import Popup from "../parts/Popup.svelte";
+  import { open } from "../work/intake";
+  import { preferences } from "../frame/preferences.svelte";
+  import Popup from "../widgets/Popup.svelte";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Rename from "./Rename.svelte";
@@ -31,7 +31,7 @@
       onchange={(name) => experiment.edit({ rename: [column.index, name] })}
       onclose={() => (isRenaming = false)}
     />
-  {:else if !layout.showsAll && !isChosen}{column.name}
+  {:else if !preferences.showsAll && !isChosen}{column.name}
   {:else}
     <button
       class="name"

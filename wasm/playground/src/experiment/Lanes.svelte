@@ -2,7 +2,7 @@
 
 <script lang="ts">
   /** A lane in the timeline for each column: missing tasks, failed requests, outages, a lost quorum and updates. */
-  import { shortened, textWidth } from "../labels";
+  import { shortened, textWidth } from "../widgets/labels";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import { texts } from "./texts";

@@ -1,9 +1,9 @@
 <script lang="ts">
   /** The items of a menu that make a variant, each from the present moment or from the start. */
   import { onMount } from "svelte";
-  import { alert } from "../alerts.svelte";
+  import { alert } from "../frame/alerts.svelte";
   import { t } from "../messages";
-  import type { Player } from "../player.svelte";
+  import type { Player } from "../simulation/player.svelte";
   import { offers, wish, type Offer, type Subject, type Time } from "./offers";
   import { reason, texts } from "./texts";
   import { tryOffers } from "./trial";

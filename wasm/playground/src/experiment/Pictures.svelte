@@ -37,14 +37,14 @@
     >
       {#if isTable}
         <div class="many">
-          {#await import("../parts/Tables.svelte") then { default: Tables }}<Tables
+          {#await import("../picture/overview/Tables.svelte") then { default: Tables }}<Tables
               player={column}
               overview={undefined}
             />{/await}
         </div>
       {:else if names.length > TILE_COUNT_MAX}
         <div class="many">
-          {#await import("../parts/Cells.svelte") then { default: Cells }}<Cells
+          {#await import("../picture/overview/Cells.svelte") then { default: Cells }}<Cells
               room={names.length}
               player={column}
               overview={undefined}

@@ -1,14 +1,14 @@
 <script lang="ts">
   /** The experiments of the project, and variants of the swarm that is open. */
-  import { menu } from "../menu";
+  import { menu } from "../widgets/menu";
   import { t } from "../messages";
-  import Prose from "../parts/Prose.svelte";
-  import type { Player } from "../player.svelte";
-  import { menu as topics } from "../topics";
+  import Prose from "../widgets/Prose.svelte";
+  import type { Player } from "../simulation/player.svelte";
+  import { menu as topics } from "../examples/topics";
   import { vary } from ".";
   import { classroom } from "./classroom.svelte";
   import Offers from "./Offers.svelte";
-  import Sheet from "./Sheet.svelte";
+  import Sheet from "../widgets/Modal.svelte";
   import { reason, texts } from "./texts";
 
   interface Props {

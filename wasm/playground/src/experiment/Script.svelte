@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The steps of all columns. Each leads to its moment. */
-  import { clock } from "../format";
-  import { layout } from "../layout.svelte";
+  import { clock } from "../messages/format";
+  import { preferences } from "../frame/preferences.svelte";
   import { eventText } from "../messages";
   import { brief } from "../console/transcript";
   import type { Experiment } from "./experiment.svelte";
@@ -50,7 +50,7 @@
             <WhatIf player={columns[having[0] ?? 0] ?? lead} subject={{ step: line }} name={when} />
           </div>
         {/if}
-        {#if layout.showsAll}<button class="step {line.kind}" title={text} onclick={() => lead.clock.seek(line.at_ns)}>
+        {#if preferences.showsAll}<button class="step {line.kind}" title={text} onclick={() => lead.clock.seek(line.at_ns)}>
             {short}
           </button>
         {:else}<div class="step {line.kind}" title={text}>{short}</div>{/if}

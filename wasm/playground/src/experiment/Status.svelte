@@ -1,11 +1,11 @@
 <script lang="ts">
   /** A column at the present moment, in a few lines: its quorum, its services and their updates, and its requests. */
-  import { texts as mechanism } from "../mechanism/texts";
+  import { texts as mechanism } from "../messages/mechanism";
   import { failures, t } from "../messages";
-  import { colour } from "../palette";
-  import Glyph from "../parts/Glyph.svelte";
-  import Waiting from "../parts/Waiting.svelte";
-  import { isJob, NO_TASKS, tally } from "../standing";
+  import { colour } from "../picture/palette";
+  import Glyph from "../picture/Glyph.svelte";
+  import Waiting from "../picture/nodes/Waiting.svelte";
+  import { isJob, NO_TASKS, tally } from "../simulation/standing";
   import type { Column } from "./column.svelte";
   import { texts } from "./texts";
   import WhatIf from "./WhatIf.svelte";

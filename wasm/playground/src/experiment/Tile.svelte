@@ -1,13 +1,13 @@
 <script lang="ts">
   /** A node in a column: only what can be read from afar. Nothing on it is ever cut off. */
-  import { at, cutOff } from "../actions";
+  import { at, cutOff } from "../build/actions";
   import type { NodeView } from "../core";
-  import { isLost } from "../standing";
+  import { isLost } from "../simulation/standing";
   import { nodeState, t } from "../messages";
-  import { colour } from "../palette";
-  import Glyph from "../parts/Glyph.svelte";
-  import NodeMenu from "../parts/NodeMenu.svelte";
-  import { isOver, isShown, look, taskName } from "../tasks";
+  import { colour } from "../picture/palette";
+  import Glyph from "../picture/Glyph.svelte";
+  import NodeMenu from "../build/NodeMenu.svelte";
+  import { isOver, isShown, look, taskName } from "../simulation/tasks";
   import type { Column } from "./column.svelte";
 
   let { column, node }: { column: Column; node: NodeView } = $props();

@@ -1,8 +1,8 @@
 <script lang="ts">
   /** The button "What if…" of a service or a step. */
   import { t } from "../messages";
-  import Popup from "../parts/Popup.svelte";
-  import type { Player } from "../player.svelte";
+  import Popup from "../widgets/Popup.svelte";
+  import type { Player } from "../simulation/player.svelte";
   import type { Subject } from "./offers";
   import Offers from "./Offers.svelte";
   import { texts } from "./texts";

@@ -1,7 +1,7 @@
 /** The swarm of one variant. It follows the clock of the page, and leaves it to the experiment where lines go. */
-import type { Named } from "../files";
-import { Sight } from "../mechanism/sight.svelte";
-import { Player } from "../player.svelte";
+import type { Named } from "../work/files";
+import { Sight } from "../picture/sight.svelte";
+import { Player } from "../simulation/player.svelte";
 
 export class Column extends Player {
   /** The name of its variant, in the language of the page. */

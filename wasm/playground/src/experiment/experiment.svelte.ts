@@ -1,12 +1,12 @@
 /** An open experiment: its file, and a column for each variant. The core makes every change to the file. */
 import type { Component } from "svelte";
-import { alert, withdraw } from "../alerts.svelte";
+import { alert, withdraw } from "../frame/alerts.svelte";
 import type { ExperimentEdit, ExperimentView, StoryView, VariantNumber } from "../core";
-import type { Named } from "../files";
-import { Player } from "../player.svelte";
-import type { Entered } from "../terminal.svelte";
-import type { Ahead } from "../protocol";
-import { settled } from "../sim";
+import type { Named } from "../work/files";
+import { Player } from "../simulation/player.svelte";
+import type { Entered } from "../simulation/terminal.svelte";
+import type { Ahead } from "../simulation/protocol";
+import { settled } from "../simulation/sim";
 import { classroom } from "./classroom.svelte";
 import { Column } from "./column.svelte";
 import { nameWith, nounOf, shownName } from "./names";

@@ -1,7 +1,7 @@
 /** The ways into an experiment: a file, a "What if…", and a failure that "Break it" has found. */
-import { alert, withdraw } from "../alerts.svelte";
+import { alert, withdraw } from "../frame/alerts.svelte";
 import type { ExperimentEdit, StoryView } from "../core";
-import type { Player } from "../player.svelte";
+import type { Player } from "../simulation/player.svelte";
 import Board from "./Board.svelte";
 import { Column } from "./column.svelte";
 import { COLUMN_COUNT_MAX, Experiment, LEAD_NS } from "./experiment.svelte";

@@ -1,7 +1,7 @@
 /** What "What if…" offers for a node, a service, a step or the whole swarm, as changes in the words of `--set`. */
 import type { ExperimentEdit, Line, NodeView, ServiceView } from "../core";
-import { clock } from "../format";
-import type { Player } from "../player.svelte";
+import { clock } from "../messages/format";
+import type { Player } from "../simulation/player.svelte";
 import { texts } from "./texts";
 
 export type Subject = { node: NodeView } | { service: ServiceView } | { step: Line } | "swarm";

@@ -1,7 +1,7 @@
 /** The outcomes of an experiment, from a worker of its own: first those of the columns' runs, then their odds. */
 import type { ExperimentBoard } from "../core";
 import { t } from "../messages";
-import { Sim } from "../sim";
+import { Sim } from "../simulation/sim";
 import { reason } from "./texts";
 
 export class Outcomes {

@@ -1,6 +1,6 @@
 /** Tries the offers of a menu in a worker of their own, and reports those that change nothing in this swarm. */
-import type { Player } from "../player.svelte";
-import { Sim } from "../sim";
+import type { Player } from "../simulation/player.svelte";
+import { Sim } from "../simulation/sim";
 import { editsOf, wish, type Offer } from "./offers";
 
 /** An offer is withdrawn if nothing differs in so many runs of each variant. */

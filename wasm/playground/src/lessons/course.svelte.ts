@@ -5,10 +5,10 @@
 import type { AccountEntry, Goal, LessonView, Prediction } from "../core";
 import { language } from "../messages";
 import { Reader } from "../pages/reader.svelte";
-import type { Player } from "../player.svelte";
-import { saveText } from "../save";
-import { digest, store } from "../storage";
-import { texts as common } from "../texts";
+import type { Player } from "../simulation/player.svelte";
+import { saveText } from "../work/save";
+import { digest, store } from "../work/storage";
+import { texts as common } from "../work/texts";
 import { demonstration } from "./demonstration";
 import { files } from "./files";
 import { KEEP, kept, merge, type Attempt, type Help, type Progress } from "./progress";

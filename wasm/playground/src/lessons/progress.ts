@@ -1,5 +1,5 @@
 /** What a learner has solved, and where each lesson was left. It is kept in the browser, and can be carried on. */
-import type { Typed } from "../terminal.svelte";
+import type { Typed } from "../simulation/terminal.svelte";
 
 export interface Help {
   hints: number;

@@ -1,6 +1,6 @@
 /** Wires that would pass behind another card go around it, through the gaps between the cards. */
 import type { Box, Places } from "../places";
-import type { Point } from "../stream";
+import type { Point } from "../picture/requests/stream";
 import { directWire } from "../wires";
 
 /** The distance from the edges of cards. Requests keep a larger one. */

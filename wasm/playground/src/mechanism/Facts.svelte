@@ -1,13 +1,13 @@
 <script lang="ts">
   /** What a card shows below its tasks, each only while it matters. */
   import type { NodeView } from "../core";
-  import { bytes, cpus } from "../format";
+  import { bytes, cpus } from "../messages/format";
   import { t } from "../messages";
   import Timer from "../narrator/Timer.svelte";
-  import type { Sight } from "./sight.svelte";
-  import { left, texts } from "./texts";
-  import Verdict from "./Verdict.svelte";
-  import Wanted from "./Wanted.svelte";
+  import type { Sight } from "../picture/sight.svelte";
+  import { left, texts } from "../messages/mechanism";
+  import Verdict from "../sheet/Verdict.svelte";
+  import Wanted from "../lessons/Wanted.svelte";
 
   /** `isBrief` leaves the meters to those who ask for details. */
   let { sight, node, isBrief, hasScene }: { sight: Sight; node: NodeView; isBrief: boolean; hasScene: boolean } =

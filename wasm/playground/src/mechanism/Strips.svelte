@@ -1,11 +1,11 @@
 <script lang="ts">
   /** A line beside the picture for each thing that is going on. */
-  import Quorum from "./Quorum.svelte";
-  import Request from "./Request.svelte";
-  import type { Sight } from "./sight.svelte";
-  import { texts } from "./texts";
-  import Update from "./Update.svelte";
-  import Wanted from "./Wanted.svelte";
+  import Quorum from "../sheet/services/Quorum.svelte";
+  import Request from "../sheet/Request.svelte";
+  import type { Sight } from "../picture/sight.svelte";
+  import { texts } from "../messages/mechanism";
+  import Update from "../sheet/services/Update.svelte";
+  import Wanted from "../lessons/Wanted.svelte";
 
   let { sight }: { sight: Sight } = $props();
 

@@ -1,8 +1,8 @@
 <script lang="ts">
   /** The buttons that show more: details on the cards, and the picture on the whole screen. */
-  import FullScreen from "./FullScreen.svelte";
-  import type { Sight } from "./sight.svelte";
-  import { texts } from "./texts";
+  import FullScreen from "../header/FullScreen.svelte";
+  import type { Sight } from "../picture/sight.svelte";
+  import { texts } from "../messages/mechanism";
 
   let { sight }: { sight: Sight } = $props();
 </script>

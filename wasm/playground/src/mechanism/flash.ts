@@ -1,4 +1,4 @@
-import type { Motion } from "../run.svelte";
+import type { Motion } from "../simulation/run.svelte";
 
 /** The state in which each card was drawn last. */
 const states = new WeakMap<HTMLElement, string>();

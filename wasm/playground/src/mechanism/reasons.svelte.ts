@@ -1,6 +1,6 @@
 /** The scheduler's reasons for the selected task. The inspector asks for them, and the cards show them, too. */
 import type { Why } from "../core";
-import type { Player } from "../player.svelte";
+import type { Player } from "../simulation/player.svelte";
 
 class Reasons {
   /** There is one inspector, also where two swarms are shown. */

@@ -1,6 +1,6 @@
 /** Every text of the page in English, from which the type of the catalogues is made. */
-import type { Topic } from "../topics";
-import type { Look } from "../tasks";
+import type { Topic } from "../examples/topics";
+import type { Look } from "../simulation/tasks";
 
 export const en = {
   name: "swarmlab",

@@ -1,5 +1,5 @@
 /** The texts of the list of keys and signs. A first visit does not wait for them. */
-import { language } from "../messages";
+import { language } from ".";
 
 export const en = {
   keysTitle: "Keys",

@@ -1,5 +1,5 @@
 /** Every text of the page in Korean. Words of docker stay as docker writes them. */
-import type { Messages } from "../messages";
+import type { Messages } from ".";
 
 export const ko: Messages = {
   name: "swarmlab",

@@ -1,5 +1,5 @@
 /** The texts of the menu of a node and of the inspector of a task. A first visit does not wait for them. */
-import { language } from "../messages";
+import { language } from ".";
 
 const en = {
   drainShort: "Drain",

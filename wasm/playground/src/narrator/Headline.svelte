@@ -1,9 +1,9 @@
 <script lang="ts">
   /** A sentence in which each name has the colour of its node or its service. */
   import type { Message } from "../core";
-  import { colour } from "../palette";
-  import type { Player } from "../player.svelte";
-  import { nodeLook } from "../standing";
+  import { colour } from "../picture/palette";
+  import type { Player } from "../simulation/player.svelte";
+  import { nodeLook } from "../simulation/standing";
   import { argumentTexts, sentence } from "./sentences";
 
   let { player, message }: { player: Player; message: Message } = $props();

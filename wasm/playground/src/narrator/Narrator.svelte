@@ -1,14 +1,14 @@
 <script lang="ts">
   /** The frame of every run: one sentence about what has just happened, and one button that goes on. */
   import type { Snippet } from "svelte";
-  import { clock } from "../format";
-  import { isFigure, layout } from "../layout.svelte";
-  import { projector } from "../mechanism/projector.svelte";
+  import { clock } from "../messages/format";
+  import { isFigure, preferences } from "../frame/preferences.svelte";
+  import { projector } from "../frame/projector.svelte";
   import { t } from "../messages";
   import Content from "../pages/Content.svelte";
   import type { Reader } from "../pages/reader.svelte";
-  import type { Player } from "../player.svelte";
-  import { settled } from "../sim";
+  import type { Player } from "../simulation/player.svelte";
+  import { settled } from "../simulation/sim";
   import Remarks from "./Remarks.svelte";
   import { lastStop, sentence } from "./sentences";
   import Steps from "./Steps.svelte";
@@ -56,7 +56,7 @@
 
   /** Whether the run has more to show before the next block of a page, or before an offer. */
   let hasMore = $derived(
-    !(reader && (layout.playsThrough || player.terminal.log.length === 0) && (block || tour)) &&
+    !(reader && (preferences.playsThrough || player.terminal.log.length === 0) && (block || tour)) &&
       (player.clock.nextStop !== undefined || player.future?.complete === false),
   );
   /** The words of the first minute about its next block. */

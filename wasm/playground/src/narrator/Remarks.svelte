@@ -1,11 +1,11 @@
 <script lang="ts">
   /** One remark under the headline, such as what the swarm waits for. The reasons and the rest are behind More. */
-  import { at } from "../actions";
+  import { at } from "../build/actions";
   import { eventText, t, told } from "../messages";
-  import Prose from "../parts/Prose.svelte";
-  import type { Player } from "../player.svelte";
-  import { shownDescription } from "../scenarios";
-  import { taskName } from "../tasks";
+  import Prose from "../widgets/Prose.svelte";
+  import type { Player } from "../simulation/player.svelte";
+  import { shownDescription } from "../examples/scenarios";
+  import { taskName } from "../simulation/tasks";
   import { capitalized, noteAt, sentence, sentences } from "./sentences";
   import Timer from "./Timer.svelte";
 
@@ -55,7 +55,7 @@
 
 {#if (isWhole || !stop) && details}<p class="situation"><Prose text={details} /></p>{/if}
 {#if player.marked?.scene === "victory" && player.view?.nodes.some(({ state }) => state === "unknown")}
-  {#await import("../loop/texts") then { texts }}<p>{texts.unknown}</p>{/await}
+  {#await import("../picture/texts") then { texts }}<p>{texts.unknown}</p>{/await}
 {/if}
 {#if timer && !scene}<p><Timer {player} {timer} label={sentence(timer.message)} /></p>{/if}
 {#each shown as { what, wayOut }, index (index)}

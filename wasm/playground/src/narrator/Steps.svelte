@@ -1,14 +1,14 @@
 <script lang="ts">
   /** The main button, which takes the next step, and the controls of the pace. */
   import type { Snippet } from "svelte";
-  import { perform } from "../actions";
-  import { isFigure, layout } from "../layout.svelte";
-  import { projector } from "../mechanism/projector.svelte";
+  import { perform } from "../build/actions";
+  import { isFigure, preferences } from "../frame/preferences.svelte";
+  import { projector } from "../frame/projector.svelte";
   import { t } from "../messages";
   import { linesOf, type Reader } from "../pages/reader.svelte";
-  import type { Player } from "../player.svelte";
-  import { first } from "../scenarios";
-  import { painted } from "../sim";
+  import type { Player } from "../simulation/player.svelte";
+  import { first } from "../examples/scenarios";
+  import { painted } from "../simulation/sim";
 
   interface Props {
     player: Player;
@@ -54,7 +54,7 @@
 
   let step = $derived.by((): Step => {
     const isOfferDue =
-      offer && (offer.isUrgent || layout.playsThrough || (!nextStop && player.terminal.log.length === 0));
+      offer && (offer.isUrgent || preferences.playsThrough || (!nextStop && player.terminal.log.length === 0));
     if ((hasMore && !isOfferDue) || (!reader && !proposal))
       return { label: t.narrator.next, act: () => player.clock.goOn() };
     if (reader?.asking?.isOpen) {
@@ -121,10 +121,10 @@
         <input
           type="checkbox"
           role="switch"
-          checked={layout.playsThrough}
+          checked={preferences.playsThrough}
           onchange={(event) => {
-            layout.playThrough(event.currentTarget.checked);
-            if (layout.playsThrough) player.isPlaying = true;
+            preferences.playThrough(event.currentTarget.checked);
+            if (preferences.playsThrough) player.isPlaying = true;
           }}
         />
         {t.narrator.through}

@@ -2,7 +2,7 @@
   /** A wait of the swarm as a countdown. Its bar is full at the last stop. */
   import type { RunningTimer } from "../core";
   import { t } from "../messages";
-  import type { Player } from "../player.svelte";
+  import type { Player } from "../simulation/player.svelte";
 
   let { player, timer, label }: { player: Player; timer: RunningTimer; label: string } = $props();
 

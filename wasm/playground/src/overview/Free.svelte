@@ -1,10 +1,10 @@
 <script lang="ts">
   /** On the cards of a large cluster, one line in place of the meters. Its bar is the resource that is scarcer. */
   import type { NodeView } from "../core";
-  import { takesTasks } from "./capacity";
-  import type { Overview } from "./overview.svelte";
-  import { texts } from "./texts";
-  import { freeOn } from "./words";
+  import { takesTasks } from "../picture/overview/capacity";
+  import type { Overview } from "../picture/overview/overview.svelte";
+  import { texts } from "../messages/overview";
+  import { freeOn } from "../picture/overview/words";
 
   let { overview, node }: { overview: Overview; node: NodeView } = $props();
 

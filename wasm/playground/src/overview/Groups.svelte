@@ -2,8 +2,8 @@
   /** The cards in groups. Small groups stand beside each other. */
   import type { Snippet } from "svelte";
   import type { NodeView } from "../core";
-  import Heading from "./Heading.svelte";
-  import type { Overview } from "./overview.svelte";
+  import Heading from "../picture/overview/Heading.svelte";
+  import type { Overview } from "../picture/overview/overview.svelte";
 
   let { overview, card }: { overview: Overview; card: Snippet<[NodeView]> } = $props();
 </script>

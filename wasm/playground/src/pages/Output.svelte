@@ -1,14 +1,14 @@
 <script lang="ts">
   /** What one run of a block has printed up to the moment on the clock. */
   import { untrack } from "svelte";
-  import { isAboutClock } from "../terminal.svelte";
+  import { isAboutClock } from "../simulation/terminal.svelte";
   import Printed from "../console/Printed.svelte";
   import { entries, hasFailed as endsBadly } from "../console/transcript";
   import type { PageBlock, PageRepair } from "../core";
-  import type { Named } from "../files";
+  import type { Named } from "../work/files";
   import { words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
-  import type { Answer } from "../protocol";
+  import Prose from "../widgets/Prose.svelte";
+  import type { Answer } from "../simulation/protocol";
   import { linesOf, type Reader, type Run } from "./reader.svelte";
   import { texts } from "./texts";
 

@@ -3,7 +3,7 @@
   import { untrack } from "svelte";
   import type { PageRepair } from "../core";
   import { t, words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import Article from "./Article.svelte";
   import type { Reader } from "./reader.svelte";
   import { texts } from "./texts";

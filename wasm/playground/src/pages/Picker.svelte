@@ -2,7 +2,7 @@
   /** Asks for the value of a placeholder, and offers those that the cluster has. */
   import { onMount } from "svelte";
   import type { PlaceholderChoice } from "../core";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import { texts } from "./texts";
 
   interface Props {

@@ -2,8 +2,8 @@
 import tour from "../../../../pages/first-minute.md?page";
 import type { MarkdownPage } from "../core";
 import { language } from "../messages";
-import { hasVariants, type Player } from "../player.svelte";
-import { load } from "../scenarios";
+import { hasVariants, type Player } from "../simulation/player.svelte";
+import { load } from "../examples/scenarios";
 import { Reader, TOUR, type Reading, type Source } from "./reader.svelte";
 
 /** The pages of the project are parsed when the playground is built, so the first minute needs no parser. */
@@ -32,7 +32,7 @@ function runsIn({ blocks }: MarkdownPage, { source, runs }: Reading) {
 
 /** Opens the cluster of a page, as far as it was read. Null if it cannot be opened; the user is told why. */
 export async function openPage(player: Player, reading: Reading, at?: number): Promise<Reader | null> {
-  const texts = async () => (await import("../texts")).texts;
+  const texts = async () => (await import("../work/texts")).texts;
   try {
     let page = await find(player, reading);
     if (!page) return null;
@@ -50,7 +50,7 @@ export async function openPage(player: Player, reading: Reading, at?: number): P
     if (at === undefined || reader.isTour) player.begin();
     return reader;
   } catch (why) {
-    const { alert } = await import("../alerts.svelte");
+    const { alert } = await import("../frame/alerts.svelte");
     alert("page", (await texts()).pageRefused(why instanceof Error ? why.message : String(why)));
     return null;
   }

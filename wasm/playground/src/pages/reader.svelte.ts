@@ -1,8 +1,8 @@
 /** A Markdown page beside a swarm: which blocks have run, what they have printed, and the way back. */
 import type { MarkdownPage, PageBlock, PagePane } from "../core";
-import type { Player } from "../player.svelte";
-import type { Typed } from "../terminal.svelte";
-import type { Answer } from "../protocol";
+import type { Player } from "../simulation/player.svelte";
+import type { Typed } from "../simulation/terminal.svelte";
+import type { Answer } from "../simulation/protocol";
 
 /** How long a block may take on the screen. */
 const SHOW_SECONDS = 13;

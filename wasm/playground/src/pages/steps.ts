@@ -1,7 +1,7 @@
 /** Types the commands of a block as the core prepares them. `swarmlab run` follows the same steps. */
 import type { Message, PageBlock, PageStep } from "../core";
 import { words } from "../messages";
-import type { Player } from "../player.svelte";
+import type { Player } from "../simulation/player.svelte";
 import type { Keyboard } from "./reader.svelte";
 
 /** A command that cannot be typed yet, with its index. */

@@ -3,8 +3,8 @@
   import type { Snippet } from "svelte";
   import type { FindingView } from "../core";
   import { sentence } from "../narrator/sentences";
-  import Prose from "../parts/Prose.svelte";
-  import type { RankedReport } from "../protocol";
+  import Prose from "../widgets/Prose.svelte";
+  import type { RankedReport } from "../simulation/protocol";
   import { texts } from "./texts";
 
   interface Props {

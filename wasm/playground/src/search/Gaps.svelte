@@ -2,8 +2,8 @@
   /** What a search has found beside its requirements, and what it has left out or assumed. */
   import type { RatedFinding, Verdict } from "../core";
   import { t, words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
-  import Races from "../parts/Races.svelte";
+  import Prose from "../widgets/Prose.svelte";
+  import Races from "./Races.svelte";
   import { withoutFlags } from "./advice";
 
   interface Props {

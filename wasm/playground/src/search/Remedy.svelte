@@ -3,7 +3,7 @@
   import { untrack } from "svelte";
   import type { CheckRemedy, ClientRemedy, PromiseView } from "../core";
   import { words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import Change from "./Change.svelte";
   import { texts } from "./texts";
 

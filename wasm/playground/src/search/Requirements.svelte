@@ -2,7 +2,7 @@
   /** Every requirement, with the failures that break it. */
   import type { Sheet } from "../core";
   import { words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import { texts } from "./texts";
 
   interface Props {

@@ -6,12 +6,12 @@
 <script lang="ts">
   /** "Break it": single failures, the worst first, and then sequences of operations. */
   import { onDestroy, untrack } from "svelte";
-  import { withdraw } from "../alerts.svelte";
+  import { withdraw } from "../frame/alerts.svelte";
   import type { CheckRemedy, FindingView, StoryView } from "../core";
-  import { open } from "../intake";
+  import { open } from "../work/intake";
   import { t, words } from "../messages";
-  import type { Player } from "../player.svelte";
-  import Prose from "../parts/Prose.svelte";
+  import type { Player } from "../simulation/player.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import Findings from "./Findings.svelte";
   import Gaps from "./Gaps.svelte";
   import { Job } from "./job.svelte";

@@ -2,8 +2,8 @@
   /** A sequence that breaks a requirement, and the search for a change that helps. */
   import type { RemedyView, StoryView } from "../core";
   import { words } from "../messages";
-  import Prose from "../parts/Prose.svelte";
-  import type { Sim } from "../sim";
+  import Prose from "../widgets/Prose.svelte";
+  import type { Sim } from "../simulation/sim";
   import Change from "./Change.svelte";
   import { operation, placement } from "./stories";
   import { texts } from "./texts";

@@ -2,8 +2,8 @@
   /** The steps of the story that is watched. Each leads to its moment. */
   import type { StoryView } from "../core";
   import { words } from "../messages";
-  import type { Player } from "../player.svelte";
-  import Prose from "../parts/Prose.svelte";
+  import type { Player } from "../simulation/player.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import { operation } from "./stories";
   import { texts } from "./texts";
 

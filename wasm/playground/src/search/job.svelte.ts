@@ -1,6 +1,6 @@
 /** A search in a worker of its own: the page goes on while hundreds of runs are played. */
 import { t } from "../messages";
-import { Sim } from "../sim";
+import { Sim } from "../simulation/sim";
 
 export class Job<T> {
   count = $state(0);

@@ -8,7 +8,7 @@
   import type { Snippet } from "svelte";
   import type { FindingView } from "../core";
   import { sentence } from "../narrator/sentences";
-  import Prose from "../parts/Prose.svelte";
+  import Prose from "../widgets/Prose.svelte";
   import { texts } from "../search/texts";
 
   interface Props {

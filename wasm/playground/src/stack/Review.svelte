@@ -2,13 +2,13 @@
   /** The user's stack file as the main pane. Beside it stand its mistakes, what failures do to it, or its cluster. */
   import { onMount, tick, untrack, type Snippet } from "svelte";
   import type { FindingView } from "../core";
-  import { create, type Handle } from "../editor";
-  import type { Named } from "../files";
+  import { create, type Handle } from "../sheet/files/editor";
+  import type { Named } from "../work/files";
   import { t } from "../messages";
   import { sentence } from "../narrator/sentences";
-  import Prose from "../parts/Prose.svelte";
-  import type { Player } from "../player.svelte";
-  import { saveText } from "../save";
+  import Prose from "../widgets/Prose.svelte";
+  import type { Player } from "../simulation/player.svelte";
+  import { saveText } from "../work/save";
   import Findings from "../search/Findings.svelte";
   import Gaps from "../search/Gaps.svelte";
   import { texts } from "../search/texts";

@@ -1,6 +1,6 @@
 /** The drawing of what the managers do. `core/tests/properties/results/drawings.rs` has its law. */
 import { expect, test, type Page } from "@playwright/test";
-import { colour } from "../../src/palette";
+import { colour } from "../../src/picture/palette";
 import { drop } from "./bring";
 import { goOnTo, happened, line, open, pause, seek, state, type, violations, watch } from "./page";
 

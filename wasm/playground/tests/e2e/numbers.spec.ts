@@ -1,7 +1,7 @@
 /** After any input the page shows the numbers of the core. */
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
-import { all, isShown, isWanted } from "../../src/tasks";
+import { all, isShown, isWanted } from "../../src/simulation/tasks";
 import { dice } from "../dice";
 import { viewAt } from "./core";
 import { open, pause, seek, state, type, watch } from "./page";

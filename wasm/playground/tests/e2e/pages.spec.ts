@@ -1,6 +1,6 @@
 /** The first minute, and Markdown pages beside the cluster. */
 import { expect, test, type Page } from "@playwright/test";
-import { pack } from "../../src/share";
+import { pack } from "../../src/work/share";
 import { drop, paste } from "./bring";
 import { open, pause, state, violations, watch } from "./page";
 

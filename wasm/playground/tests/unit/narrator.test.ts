@@ -6,13 +6,13 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
-import { at, leading } from "../../src/actions";
+import { at, leading } from "../../src/build/actions";
 import type { Line, Mechanism, Message, Narration, News, NodeView } from "../../src/core";
 import { say } from "../../src/messages/words.ko";
 import { noteAt, sentences } from "../../src/narrator/sentences";
-import { nodeActions } from "../../src/node-actions";
-import { isLost } from "../../src/standing";
-import { all, isOver, isWanted, RUNNING, taskName } from "../../src/tasks";
+import { nodeActions } from "../../src/build/node-actions";
+import { isLost } from "../../src/simulation/standing";
+import { all, isOver, isWanted, RUNNING, taskName } from "../../src/simulation/tasks";
 import { dice } from "../dice";
 import "../e2e/core";
 

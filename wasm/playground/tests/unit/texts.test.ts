@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { isCommands, placeholder } from "../../src/console/lines";
 import { cells } from "../../src/console/table";
 import { PREMISES } from "../../src/experiment/premises";
-import { menu } from "../../src/topics";
-import { freeName, isInspected, isScenario, isStack } from "../../src/files";
-import { valuesIn } from "../../src/link";
+import { menu } from "../../src/examples/topics";
+import { freeName, isInspected, isScenario, isStack } from "../../src/work/files";
+import { valuesIn } from "../../src/work/link";
 import { withoutFlags } from "../../src/search/advice";
 import { ko, texts } from "../../src/search/texts";
 

@@ -5,13 +5,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
-import { at, joinable, joinLine, leading, remove, scale, takesChanges } from "../../src/actions";
+import { at, joinable, joinLine, leading, remove, scale, takesChanges } from "../../src/build/actions";
 import { proposal } from "../../src/build/proposal";
 import type { Line, Mechanism, News, View } from "../../src/core";
 import { nodeState } from "../../src/messages";
-import { nodeActions } from "../../src/node-actions";
-import { isLost, tally } from "../../src/standing";
-import { all, RUNNING, type Task } from "../../src/tasks";
+import { nodeActions } from "../../src/build/node-actions";
+import { isLost, tally } from "../../src/simulation/standing";
+import { all, RUNNING, type Task } from "../../src/simulation/tasks";
 import { dice } from "../dice";
 import "../e2e/core";
 

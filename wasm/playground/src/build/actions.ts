@@ -1,0 +1,88 @@
+/** Buttons, and the command lines that they run. */
+import type { CutView, NodeView, QuorumSight, ServiceView, View } from "../core";
+import { t } from "../messages";
+import type { Player } from "../simulation/player.svelte";
+import { isOver, type Task } from "../simulation/tasks";
+
+export interface Action {
+  label: string;
+  /** One command, or several with a line each. */
+  line: string;
+  warning?: string | undefined;
+  /** Whether a menu folds the action away at first. */
+  isRare?: boolean;
+}
+
+/** How commands name a node. */
+export const operand = (node: NodeView) => node.id_text ?? node.name;
+
+/** Where lines about the swarm are typed: the leader, or else a manager that answers. */
+export function leading(view: View | null): NodeView | undefined {
+  const managers = view?.nodes.filter((node) => node.role === "manager") ?? [];
+  return managers.find((node) => node.manager === "leader") ?? managers.find((node) => node.is_up) ?? managers[0];
+}
+
+/** Whether that manager takes commands. The quorum is not known before the whole core is there. */
+export function takesChanges(view: View | null, quorum: QuorumSight | null | undefined): boolean {
+  const manager = leading(view);
+  return !!manager?.is_up && !manager.is_frozen && (!quorum || quorum.state === "held");
+}
+
+/** The machines outside of the swarm that could join it. */
+export const joinable = (view: View) => view.machines.filter((name) => !view.stopped_machines.includes(name));
+
+/** A machine whose node was removed by force still takes itself for a member. */
+export const joinLine = (machine: string) => `@${machine} docker swarm leave --force >/dev/null 2>&1; join ${machine}`;
+
+/** For a node that has left. Its entry goes first, or its name would mean two nodes from then on. */
+export function rejoin(node: NodeView, view: View): Action {
+  const [manager, id] = [`@${leading(view)?.name}`, operand(node)];
+  const demote = node.manager ? `${manager} docker node demote ${id} && sleep 1 && ` : "";
+  const line = `${demote}${manager} docker node rm --force ${id}`;
+  const isBack = view.nodes.some((one) => one.name === node.name && !one.has_left);
+  return isBack
+    ? { label: t.forget(node.name), line }
+    : { label: t.rejoin(node.name), line: `${line} && join ${node.name}` };
+}
+
+export const availability = (node: NodeView, word: string) =>
+  `docker node update --availability ${word} ${operand(node)}`;
+
+/** Whether messages from one node reach another. */
+export const reaches = (cuts: CutView[], from: number, to: number) =>
+  from === to || !cuts.some((cut) => stops(cut, from, to) || (cut.is_both_ways && stops(cut, to, from)));
+
+const stops = (cut: CutView, from: number, to: number) =>
+  cut.from.includes(from) && (cut.to ? cut.to.includes(to) : !cut.from.includes(to));
+
+/** How a node is cut off: in both directions, or only what it sends; null if it is not. */
+export function cutOff(cuts: CutView[], node: number): "whole" | "mute" | null {
+  const own = cuts.filter((cut) => cut.from.includes(node));
+  if (own.length === 0) return null;
+  return own.some((cut) => cut.is_both_ways) ? "whole" : "mute";
+}
+
+export const scale = (service: ServiceView, replicas: number) => `docker service scale ${service.name}=${replicas}`;
+
+export const remove = (service: ServiceView) => `docker service rm ${service.name}`;
+
+/** Where the first published TCP port of a service is reached; empty if it has none. */
+export function entrance(service: ServiceView, view: View | null, tasks: Task[]): string {
+  const [, port, isLocal] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(service.ports.join("\n")) ?? [];
+  const hasTask = (node: number) =>
+    tasks.some((one) => one.node === node && one.service === service.id && !isOver(one));
+  const node = port && view?.nodes.find((one) => one.is_up && (!isLocal || hasTask(one.id)));
+  return node ? `${node.address}:${port}` : "";
+}
+
+/** Runs a docker line on a manager if the console is at another node. */
+export const at = (line: string, manager: string | null, here: string) =>
+  line.startsWith("docker") && manager !== null && manager !== here ? `@${manager} ${line}` : line;
+
+/** Types the commands of an action, up to the first that fails. */
+export function perform(player: Player, lines: string) {
+  const [line = "", ...rest] = lines.split("\n");
+  void player.type(at(line, player.manager, player.machine)).then((answer) => {
+    if (rest.length > 0 && answer?.exitCode === 0) perform(player, rest.join("\n"));
+  });
+}

@@ -1,0 +1,63 @@
+/** What the menu of a node offers, and the command lines that do it. */
+import { availability, cutOff, operand, rejoin, type Action } from "./actions";
+import { quoted } from "./commands";
+import { texts as building } from "./texts";
+import { NODE_FAULTS, type CutView, type NodeView, type View } from "../core";
+import { texts } from "../messages/selection";
+
+type Fault = (typeof NODE_FAULTS)[number];
+
+/** Whether something about a node needs to be reverted, by the word that does it. */
+const NEEDED: Record<Fault["undone_by"], (node: NodeView, cuts: CutView[]) => boolean> = {
+  recover: (node) => !node.is_up && !node.is_booting,
+  thaw: (node) => node.is_up && node.is_frozen,
+  heal: (node, cuts) => node.is_data_blocked || cutOff(cuts, node.id) !== null,
+};
+
+/** The faults that the core knows, without those that a node has already; and what reverts these. */
+function faults(node: NodeView, cuts: CutView[]): Action[] {
+  const reverts = Object.entries(NEEDED).filter(([, isNeeded]) => isNeeded(node, cuts));
+  // Without an engine only the machine and its network can fail.
+  const isPossible = (fault: Fault) =>
+    !NEEDED[fault.undone_by](node, cuts) && (node.is_up || fault.undone_by === "heal");
+  return [
+    ...reverts.map(([word]) => ({
+      label: texts.reverts[word as Fault["undone_by"]],
+      line: word === "heal" ? word : `${word} ${node.name}`,
+    })),
+    ...NODE_FAULTS.filter(isPossible).map(({ word, help }) => ({
+      label: (texts.faults as Record<string, string>)[word] ?? help,
+      isRare: !["crash", "partition"].includes(word),
+      line: `${word} ${node.name}`,
+    })),
+  ];
+}
+
+/** SwarmKit keeps a manager if the others that it reaches would be no majority, and demotes only members of Raft. */
+function isSpare(node: NodeView, { nodes, cuts }: View): boolean {
+  const others = nodes.filter((one) => one.manager && one !== node);
+  const reached = others.filter((one) => one.is_up && one.manager !== "unreachable" && !cutOff(cuts, one.id));
+  return node.manager !== null && 2 * reached.length > others.length;
+}
+
+/** `canChange` if the managers take commands; faults need none. */
+export function nodeActions(node: NodeView, view: View, canChange: boolean): Action[] {
+  if (node.has_left) return canChange ? [rejoin(node, view)] : [];
+  const labels = { active: texts.activateShort, drain: texts.drainShort, pause: texts.pauseNode };
+  const actions = Object.entries(labels)
+    .filter(([word]) => word !== node.availability)
+    .map(([word, label]): Action => ({ label, line: availability(node, word) }));
+  const warning = view.nodes.some((one) => one.role === "worker" && one.id !== node.id)
+    ? undefined
+    : building.lastWorker;
+  if (node.role !== "manager")
+    actions.push({ label: texts.promote, warning, line: `docker node promote ${operand(node)}` });
+  else if (isSpare(node, view)) actions.push({ label: texts.demote, line: `docker node demote ${operand(node)}` });
+  for (const key of Object.keys(node.labels))
+    actions.push({
+      label: building.removeLabel(key),
+      line: `docker node update --label-rm ${quoted(key)} ${operand(node)}`,
+      isRare: true,
+    });
+  return [...(canChange ? actions : []), ...faults(node, view.cuts)];
+}

@@ -1,0 +1,49 @@
+/** The page inside an `<iframe>`: it leaves the focus and the scroll position of its host alone. */
+import { mount } from "svelte";
+import { isFigure } from "./preferences.svelte";
+import type { Opened } from "../work/opened.svelte";
+import type { Player } from "../simulation/player.svelte";
+import Embed from "./Embed.svelte";
+
+/** Scrolls the nearest box of this page. The browser's own method scrolls the host, too. */
+function reveal(this: Element) {
+  for (let box = this.parentElement; box; box = box.parentElement) {
+    if (box.scrollHeight <= box.clientHeight || !/auto|scroll/.test(getComputedStyle(box).overflowY)) continue;
+    const [outer, inner] = [box.getBoundingClientRect(), this.getBoundingClientRect()];
+    box.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
+    return;
+  }
+}
+
+/**
+ * The layout for narrow pages grows downwards, which a frame cannot. So a frame has that of a wide page, unless it is
+ * as narrow as a phone. Media queries take no variables: their limits are changed where they are read.
+ */
+function stayWide() {
+  const lower = (query: string) => query.replace(/\b(1000|760)(?=(\.1)?px)/, "520");
+  const match = matchMedia.bind(window);
+  window.matchMedia = (query) => match(lower(query));
+  const adapt = () => {
+    for (const rule of [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules])) {
+      if (rule instanceof CSSMediaRule) rule.media.mediaText = lower(rule.media.mediaText);
+    }
+  };
+  adapt();
+  // The style sheets of parts that come later.
+  document.head.addEventListener("load", adapt, true);
+}
+
+export function embed(player: Player, opened: Opened) {
+  // Replaced here once, so that no part and no library has to know where it is shown.
+  const { focus } = HTMLElement.prototype;
+  HTMLElement.prototype.focus = function (options) {
+    if (document.hasFocus()) focus.call(this, { ...options, preventScroll: true });
+  };
+  Element.prototype.scrollIntoView = reveal;
+  // The back button belongs to the host.
+  history.pushState = history.replaceState;
+  stayWide();
+  document.documentElement.classList.add("embedded");
+  document.documentElement.classList.toggle("figure", isFigure);
+  mount(Embed, { target: document.body, anchor: document.body.firstChild as Node, props: { player, opened } });
+}

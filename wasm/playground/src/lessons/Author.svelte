@@ -1,0 +1,174 @@
+<script lang="ts">
+  /** Makes a lesson: the swarm as it is now is its start, and what the teacher types next is its solution. */
+  import { texts } from "./texts";
+  import type { PossibleGoal } from "../core";
+  import type { Course } from "./course.svelte";
+  import { t, words } from "../messages";
+  import type { Player } from "../simulation/player.svelte";
+  import { guard } from "../work/storage";
+  import { valuesIn } from "../work/link";
+  import { texts as common } from "../work/texts";
+
+  let { course, player }: { course: Course; player: Player } = $props();
+
+  /** When the learner begins to type; null while the teacher prepares that. */
+  let begins = $state<number | null>(null);
+  let end = 0;
+  let found = $state.raw<PossibleGoal[] | null>(null);
+  let title = $state("");
+  let task = $state("");
+  /** One in each line. */
+  let hints = $state("");
+  let chosen = $state<boolean[]>([]);
+  let whys = $state<string[]>([]);
+  /** The variables and secrets whose values the lesson holds. */
+  let values = $state.raw<string[]>([]);
+  let told = $state("");
+  let isWhole = $derived(title.trim() !== "" && task.trim() !== "" && chosen.some(Boolean));
+
+  // What a teacher has written is in no store.
+  $effect(() => guard(() => title + task + hints !== ""));
+
+  const moment = () => Math.round(Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0));
+
+  function start() {
+    player.isPlaying = false;
+    begins = moment();
+  }
+
+  async function choose() {
+    player.isPlaying = false;
+    end = moment();
+    found = await player.sim.ask("differences", begins ?? 0, end);
+    chosen = found.map((_, index) => index === 0);
+    whys = found.map(() => "");
+    values = valuesIn(await player.sim.ask("session", end));
+  }
+
+  async function write(): Promise<string> {
+    const goals = chosen.flatMap((isChosen, index): [number, string][] =>
+      isChosen ? [[index, whys[index]?.trim() ?? ""]] : [],
+    );
+    const lines = hints.split("\n").flatMap((one) => one.trim() || []);
+    const titles = (found ?? []).map((goal) => words(goal.text, goal.message));
+    return player.sim.ask("makeLesson", { begins_ns: begins ?? 0, title, task, goals, hints: lines, titles }, end);
+  }
+
+  async function save() {
+    const [{ saveText }, yaml] = await Promise.all([import("../work/save"), write()]);
+    saveText("lesson.yaml", yaml);
+  }
+
+  const fragment = async () => (await import("../work/share")).pack({ yaml: await write(), at: begins ?? 0 });
+
+  async function copy() {
+    const address = new URL(location.href);
+    address.hash = await fragment();
+    try {
+      await navigator.clipboard.writeText(address.href);
+      told = t.course.copied;
+    } catch {
+      told = address.href;
+    }
+  }
+
+  async function attempt() {
+    location.hash = await fragment();
+    course.isMaking = false;
+  }
+
+  const show = (dialog: HTMLDialogElement) => dialog.showModal();
+</script>
+
+<p class="making" role="status">
+  {begins === null ? texts.makeStart : texts.makeSolve}
+  <button class="primary" onclick={() => (begins === null ? start() : choose())}>
+    {begins === null ? texts.makeBegins : texts.makeGoals}
+  </button>
+  <button class="outlined" onclick={() => (course.isMaking = false)}>{texts.cancel}</button>
+</p>
+{#if found}
+  <dialog use:show onclose={() => (found = null)} aria-label={texts.make}>
+    <h1>{texts.make}</h1>
+    <label>{texts.makeTitle}<input bind:value={title} /></label>
+    <label>{texts.makeTask}<textarea rows="3" bind:value={task}></textarea></label>
+    <label>{texts.makeHints}<textarea rows="2" bind:value={hints}></textarea></label>
+    <h2>{texts.makeDifferences}</h2>
+    {#each found as goal, index (index)}
+      <label class="goal">
+        <input type="checkbox" bind:checked={chosen[index]} />
+        <span>{words(goal.text, goal.message)}</span>
+      </label>
+      {#if chosen[index]}
+        <input class="why" bind:value={whys[index]} placeholder={texts.makeWhy} aria-label={texts.makeWhy} />
+      {/if}
+    {:else}
+      <p>{texts.makeNothing}</p>
+    {/each}
+    {#if values.length > 0}<p role="note">{common.holdsValues(values)}</p>{/if}
+    <p class="tools">
+      <button class="primary" disabled={!isWhole} onclick={attempt}>{texts.makeTry}</button>
+      <button class="outlined" disabled={!isWhole} onclick={save}>{texts.makeSave}</button>
+      <button class="outlined" disabled={!isWhole} onclick={copy}>{texts.copyProgress}</button>
+      <button onclick={() => (found = null)}>{t.dismiss}</button>
+    </p>
+    <p role="status">{told}</p>
+  </dialog>
+{/if}
+
+<style>
+  .making {
+    order: -1;
+    margin: 0;
+    padding: 0.4rem 1.25rem;
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem 0.75rem;
+    align-items: center;
+    background: var(--wash);
+    border-bottom: 1px solid var(--line);
+  }
+  dialog {
+    width: min(40rem, 94vw);
+  }
+  h1 {
+    margin: 0 0 0.5rem;
+    font-size: 19px;
+  }
+  h2 {
+    margin: 1rem 0 0.3rem;
+    font-size: 13.5px;
+    letter-spacing: 0;
+    text-transform: none;
+  }
+  label {
+    display: grid;
+    gap: 0.2rem;
+    margin-top: 0.6rem;
+  }
+  .goal {
+    display: flex;
+    gap: 0.5rem;
+    overflow-wrap: anywhere;
+  }
+  input:not([type="checkbox"]),
+  textarea {
+    padding: 0.35rem 0.5rem;
+    border: 1px solid var(--line-strong);
+    border-radius: 5px;
+    background: var(--paper);
+    width: 100%;
+  }
+  .why {
+    margin: 0.25rem 0 0.25rem 1.5rem;
+    width: calc(100% - 1.5rem) !important;
+  }
+  .tools {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.4rem;
+  }
+  p {
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,104 @@
+/**
+ * The texts of the page. `?lang=ko` or `?lang=en` chooses a language, which is remembered; the browser's is
+ * the default. The core reports messages with a code, which every language words itself. Command lines and
+ * docker's output stay English.
+ */
+import type { Counts, Line, Message, NodeView, Notice } from "../core";
+import { en } from "./en";
+import { plainly } from "./words.en";
+
+/** Texts of the same kind, with other words. */
+type Like<T> = T extends string
+  ? string
+  : T extends (...parts: infer P) => string
+    ? (...parts: P) => string
+    : { readonly [K in keyof T]: Like<T[K]> };
+
+export type Messages = Like<typeof en>;
+
+export type Language = "en" | "ko";
+
+const KEEP = "swarmlab.language";
+
+function choose(): Language {
+  if (typeof location === "undefined") return "en";
+  const asked = new URLSearchParams(location.search).get("lang");
+  if (asked === "en" || asked === "ko") {
+    remember(asked);
+    return asked;
+  }
+  try {
+    const kept = localStorage.getItem(KEEP);
+    if (kept === "en" || kept === "ko") return kept;
+  } catch {
+    // A closed store remembers nothing.
+  }
+  return navigator.language.startsWith("ko") ? "ko" : "en";
+}
+
+function remember(language: Language) {
+  try {
+    localStorage.setItem(KEEP, language);
+  } catch {
+    // It is asked again the next time.
+  }
+}
+
+export const language = choose();
+
+/** Korean is fetched only where it is shown. */
+const korean =
+  language === "ko" ? await Promise.all([import("./ko"), import("./words.ko")] as const) : null;
+
+export const t: Messages = korean ? korean[0].ko : en;
+
+/** Translates a message of the core. */
+const say = korean ? korean[1].say : (message: Message) => message.text;
+
+/** What a node is to the managers, or what it lacks where that is more. */
+export const nodeState = (node: NodeView) =>
+  node.is_up
+    ? node.state
+    : node.has_left
+      ? t.left
+      : node.is_booting
+        ? t.booting
+        : node.has_power
+          ? t.noEngine
+          : t.power;
+
+/** A text of the core, which is also given as data. */
+export const words = (english: string, message: Message | null | undefined) =>
+  !message ? english : language === "en" ? plainly(english, message) : say(message);
+
+/** A note or a reason in a scenario: those of the project are translated. */
+export const note = korean ? korean[1].note : (text: string) => text;
+
+/** The text of an event. Texts of users and docker are not translated. */
+export const eventText = (line: Line) => (line.kind === "note" ? note(line.text) : words(line.text, line.message));
+
+/** A notice, and what helps. */
+export function told(notice: Notice): { what: string; wayOut: string } {
+  if (language === "en") return { what: notice.what, wayOut: notice.way_out };
+  const what = say(notice.message);
+  return {
+    what: notice.subject ? `${notice.subject}: ${what}` : what,
+    wayOut: notice.remedy ? say(notice.remedy) : "",
+  };
+}
+
+/** Shows the page in another language. The fragment, and with it what it links to, is kept. */
+export function speak(other: Language) {
+  remember(other);
+  const address = new URL(location.href);
+  address.searchParams.delete("lang");
+  if (address.href === location.href) location.reload();
+  else location.href = address.href;
+}
+
+/** How requests failed, each kind with its sign in the picture. */
+export function failures(counts: Counts): [string, string][] {
+  const signs = { refused: "×", reset: "◇", timed_out: "○", unresolved: "×", errors: "×" } as const;
+  const ways = Object.keys(signs) as (keyof typeof signs)[];
+  return ways.flatMap<[string, string]>((way) => (counts[way] ? [[signs[way], t.fates[way](counts[way])]] : []));
+}

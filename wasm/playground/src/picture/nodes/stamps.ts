@@ -1,0 +1,83 @@
+/** The few words that a stop writes on a card: the scheduler's verdict, or the votes of a candidate. */
+import type { Message, NarratorStop, Why, WhyRank } from "../../core";
+import { words } from "../../messages";
+import { texts } from "../texts";
+
+export interface Stamp {
+  kind: "struck" | "compared" | "winner" | "candidate";
+  text: string;
+  /** The stamps of a stop appear in this order. */
+  turn: number;
+}
+
+/** Returns the shortest words for a comparison that a node has failed. */
+function mismatch(message: Message): string {
+  const { code, args } = message;
+  if (code === "placement.not_available") return args.state === "ready" ? args.availability : args.state;
+  return "constraint" in args ? texts.demands(String(args.constraint)) : words(message.text, message);
+}
+
+/** Returns the shortest words for the rule by which a node has won or lost. */
+function comparison(node: WhyRank, { reason }: Why, service: string, isReceiver: boolean): string {
+  const rule = node.is_chosen ? reason.rule : reason.rivals.find((rival) => rival.node === node.name)?.rule;
+  const had = texts.had(node.service_tasks, service);
+
+  switch (rule) {
+    case "only-node":
+      return texts.onlyNode;
+    case "fewer-failures":
+      return isReceiver ? had : texts.failures;
+    case "fewer-service-tasks":
+      return node.is_chosen ? `${had}, ${texts.fewest}` : had;
+    case "fewer-tasks":
+      return `${had}, ${texts.inAll(node.active_tasks)}`;
+    case "tie":
+      return `${had}, ${texts.tie}`;
+    case "share":
+    case "group-tie":
+    case "full-group":
+    case "filled-first":
+    case "handed-on-share":
+      return isReceiver ? texts.groupTurn : texts.otherGroup;
+    default:
+      return had;
+  }
+}
+
+/** Returns the verdicts by hostname. `receivers` are the nodes that got a task of the service at this stop. */
+export function verdicts(why: Why, service: string, receivers: string[]): Map<string, Stamp> {
+  const filters = [...new Set(why.matrix.flatMap((one) => one.counted_under ?? []))].sort((a, b) => a - b);
+  const stamps = new Map<string, Stamp>();
+  for (const { name, counted_under: filter, findings } of why.matrix) {
+    const failed = findings[filter ?? -1]?.[0];
+    if (filter === null || !failed) continue;
+    stamps.set(name, {
+      kind: "struck",
+      text: `✗ ${texts.ruledOut}: ${mismatch(failed)}`,
+      turn: filters.indexOf(filter),
+    });
+  }
+
+  const turn = filters.length;
+  for (const node of why.ranking) {
+    const isReceiver = receivers.includes(node.name);
+    const text = comparison(node, why, service, isReceiver);
+    stamps.set(
+      node.name,
+      isReceiver ? { kind: "winner", text: `✓ ${texts.chosen}: ${text}`, turn } : { kind: "compared", text, turn },
+    );
+  }
+  return stamps;
+}
+
+/** Returns the votes of a node, if it is a candidate at this stop. */
+export function tally({ tallies, scene }: NarratorStop, node: number): Stamp | undefined {
+  const own = tallies.find((one) => one.candidate === node);
+  if (!own) return undefined;
+  const count = own.voters.length;
+  const votes = `${"●".repeat(count).padEnd(own.manager_count, "○")} ${texts.tally(count, own.manager_count)}`;
+  if (scene === "victory") return { kind: "winner", text: `${texts.elected} ${votes}`, turn: 0 };
+  const text = `${votes}, ${count < own.needed ? texts.needs(own.needed) : texts.majority}`;
+  // The count rises once the votes have arrived.
+  return { kind: "candidate", text, turn: scene === "votes" ? 2 : 0 };
+}

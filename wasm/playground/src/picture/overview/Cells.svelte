@@ -1,0 +1,181 @@
+<script lang="ts">
+  import type { Player } from "../../simulation/player.svelte";
+  import { draw, find, layout } from "./cells";
+  import { nodeState, t } from "../../messages";
+  import type { Shown } from "../../overview";
+  import Heading from "./Heading.svelte";
+  import type { Overview } from "./overview.svelte";
+  import { texts } from "../../messages/overview";
+  import { freeOn } from "./words";
+  import { isShown, stateName } from "../../simulation/tasks";
+  import type { Wiring } from "../../wires";
+
+  interface Props {
+    player: Player;
+    overview: Overview | undefined;
+    /** The drawing of the managers' messages. The columns of an experiment have none. */
+    more?: Shown | null;
+    /** For how many nodes it is laid out at least, to match the swarms beside it. */
+    room?: number;
+  }
+  let { player, overview, more, room = 0 }: Props = $props();
+
+  /** The pixels that stay free for the line about an update, so that no cell moves for it. */
+  const RESERVE = 80;
+  /** The cells make room for so many more marks at a time. */
+  const MARK_STEP = 4;
+  /** The share of the window's height that the main picture usually has. */
+  const USUAL_SHARE = 0.38;
+
+  let canvas: HTMLCanvasElement | undefined = $state();
+  let width = $state(0);
+  let height = $state(0);
+  let pointer = $state.raw<[x: number, y: number] | null>(null);
+
+  let groups = $derived(overview?.groups);
+  let nodes = $derived(groups?.flatMap((group) => group.nodes) ?? player.view?.nodes ?? []);
+  let tasks = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
+  let old = $derived(new Set(player.loop?.services.flatMap((one) => one.old_tasks ?? [])));
+  let struck = $derived(new Set(nodes.filter((one) => more?.scene.stamp(one)?.kind === "struck").map(({ id }) => id)));
+  let scene = $derived({
+    nodes,
+    tasks,
+    marked: overview?.marked ?? null,
+    old,
+    struck,
+    leader: player.loop?.leader ?? null,
+  });
+  let sizes = $derived(groups?.map((group) => group.nodes.length));
+  /** What the cells were last laid out for. They keep that while it fits. */
+  let kept = $derived.by(() => (void player.yaml, { height: 0, markCount: 0 }));
+  let planHeight = $derived.by(() => {
+    const reserve = more === undefined ? 0 : Math.min(RESERVE, height / 5);
+    kept.height = Math.min(height, Math.max(kept.height, height - reserve));
+    return kept.height;
+  });
+  let markCount = $derived.by(() => {
+    const counts: number[] = [];
+    for (const { node } of tasks) if (node !== null) counts[node] = (counts[node] ?? 0) + 1;
+    const most = counts.reduce((a, b) => Math.max(a, b), 0);
+    if (most > kept.markCount) kept.markCount = most + MARK_STEP;
+    return kept.markCount;
+  });
+  let usualHeight = $derived(more === undefined ? height : innerHeight * USUAL_SHARE);
+  let plan = $derived(
+    layout(Math.max(room, nodes.length), width, planHeight, { groups: sizes, markCount, usualHeight }),
+  );
+  const wire: Wiring = (from, to) =>
+    (from === to ? [] : [from, to]).flatMap((id) => {
+      const corner = plan.corners[nodes.findIndex((one) => one.id === id)];
+      return corner ? [{ x: corner[0] + plan.cellWidth * 0.8, y: corner[1] + plan.cellHeight * 0.8 }] : [];
+    });
+  let spot = $derived(pointer && find(plan, scene, ...pointer));
+  let legend = $derived(
+    [texts.marks, old.size > 0 && texts.oldMarks, struck.size > 0 && texts.struckMarks].filter(Boolean).join("   "),
+  );
+  let caption = $derived.by(() => {
+    if (!spot) return plan.pitch === 0 ? texts.heat : legend;
+    const { node, task, count } = spot;
+    if (task) {
+      const service = player.serviceNames.get(task.service ?? -1) ?? "?";
+      return `${node.name}: ${service}.${task.slot || node.name} ${stateName(task)}`;
+    }
+    const free = overview?.sight.knowsFree ? `, ${freeOn(node)}` : "";
+    return `${node.name}: ${nodeState(node)}, ${node.availability}, ${t.tasks(count)}${free}`;
+  });
+
+  $effect(() => {
+    const context = canvas?.getContext("2d");
+    if (!canvas || !context || !player.view || width === 0) return;
+    const ratio = devicePixelRatio || 1;
+    if (canvas.width !== Math.round(width * ratio) || canvas.height !== Math.round(plan.height * ratio)) {
+      canvas.width = Math.round(width * ratio);
+      canvas.height = Math.round(plan.height * ratio);
+    }
+    context.setTransform(ratio, 0, 0, ratio, 0, 0);
+    const style = getComputedStyle(canvas);
+    const paint = (name: string) => style.getPropertyValue(name);
+    draw(context, plan, scene, {
+      paper: paint("--paper"),
+      ink: paint("--ink"),
+      muted: paint("--muted"),
+      line: paint("--line-strong"),
+      wash: paint("--wash"),
+      accent: paint("--accent"),
+      good: paint("--good"),
+      outdated: paint("--outdated"),
+      trouble: paint("--trouble"),
+    });
+  });
+</script>
+
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<div
+  class="cells"
+  class:grouped={groups}
+  tabindex={groups ? 0 : undefined}
+  bind:clientWidth={width}
+  bind:clientHeight={height}
+>
+  <!-- The table is the way for those who do not point. -->
+  <!-- svelte-ignore a11y_no_interactive_element_to_noninteractive_role -->
+  <canvas
+    bind:this={canvas}
+    style:width="{width}px"
+    style:height="{plan.height}px"
+    role="img"
+    aria-label="{t.nodes(player.view?.nodes.length ?? 0)}. {t.table}: t"
+    onmousemove={(event) => (pointer = [event.offsetX, event.offsetY])}
+    onmouseleave={() => (pointer = null)}
+    onclick={(event) => {
+      const found = find(plan, scene, event.offsetX, event.offsetY);
+      if (found?.task) player.selected = found.task.id;
+    }}
+  ></canvas>
+  {#if more}<more.Messages scene={more.scene} {wire} />{/if}
+  {#each groups ?? [] as group, index (group.title)}
+    {#if overview}<h2 style:top="{plan.tops[index]}px"><Heading {overview} {group} /></h2>{/if}
+  {/each}
+</div>
+<p class:mono={spot}>{caption}</p>
+
+<style>
+  .cells {
+    position: absolute;
+    inset: 0.2rem 1.25rem 1.7rem;
+  }
+  .grouped {
+    overflow: hidden auto;
+    scrollbar-gutter: stable;
+  }
+  h2 {
+    position: absolute;
+    max-width: 100%;
+    max-height: 2lh;
+    overflow: hidden;
+    translate: 0 calc(-100% - 2px);
+    line-height: 1.3;
+    font-size: 11.5px;
+    letter-spacing: 0;
+    text-transform: none;
+  }
+  /* A narrow page is as high as its content, and a canvas has no height of its own. */
+  @media (max-width: 1000px) {
+    :global(.cluster .stage):has(> .cells) {
+      min-height: 24rem;
+    }
+  }
+  canvas {
+    position: absolute;
+  }
+  p {
+    position: absolute;
+    left: 1.25rem;
+    bottom: 0.2rem;
+    margin: 0;
+    color: var(--muted);
+    font-size: 12px;
+    white-space: pre-wrap;
+    pointer-events: none;
+  }
+</style>

@@ -1,0 +1,48 @@
+/** Nodes in groups, by a label or by their role. */
+import type { NodeView } from "../../core";
+import { texts } from "../../messages/overview";
+
+export interface Group {
+  title: string;
+  nodes: NodeView[];
+}
+
+/** Ways to group are named as in constraints, so a label called `role` is not the role. */
+export const ROLE = "node.role";
+const LABELS = "node.labels.";
+
+/** A label with more values names nodes rather than groups them. */
+const VALUE_COUNT_MAX = 24;
+
+export const labelOf = (key: string) => key.slice(LABELS.length);
+
+/** `rack10` comes after `rack9`. */
+export const byName = new Intl.Collator("en", { numeric: true }).compare;
+
+/** What these nodes can be grouped by; nothing if they have no labels. */
+export function keysOf(nodes: NodeView[]): string[] {
+  const values = new Map<string, Set<string>>();
+  for (const [label, value] of nodes.flatMap((node) => Object.entries(node.labels))) {
+    values.set(label, (values.get(label) ?? new Set<string>()).add(value));
+  }
+  if (values.size === 0) return [];
+  const labels = [...values].filter(([, all]) => all.size <= VALUE_COUNT_MAX).map(([label]) => LABELS + label);
+  return [...labels.sort(byName), ROLE];
+}
+
+/** In the order of the values; the nodes without the label come last. */
+export function grouped(nodes: NodeView[], key: string): Group[] {
+  const label = key === ROLE ? "role" : labelOf(key);
+  const found = new Map<string, NodeView[]>();
+  const others: NodeView[] = [];
+  for (const node of nodes) {
+    const value = key === ROLE ? node.role : Object.hasOwn(node.labels, label) ? node.labels[label] : undefined;
+    if (value === undefined) others.push(node);
+    else if (found.has(value)) found.get(value)?.push(node);
+    else found.set(value, [node]);
+  }
+  const groups = [...found]
+    .sort(([a], [b]) => byName(a, b))
+    .map(([value, nodes]) => ({ title: `${label}=${value}`, nodes }));
+  return others.length > 0 ? [...groups, { title: texts.without(label), nodes: others }] : groups;
+}

@@ -1,0 +1,108 @@
+/** How the user looks at one swarm: which services are marked, and how its nodes are grouped. */
+import type { NodeView, ServiceView } from "../../core";
+import type { Sight } from "../sight.svelte";
+import type { Player } from "../../simulation/player.svelte";
+import { isShown, type Task } from "../../simulation/tasks";
+import { grouped, keysOf, type Group } from "./groups";
+import { texts } from "../../messages/overview";
+
+/** More services than this are a list with a search field. */
+const SERVICE_COUNT_MAX = 6;
+/** More nodes than this have no room for their meters. */
+const NODE_COUNT_MAX = 10;
+
+/** Every word is part of the name, which begins with the stack, or of the image. A digest would match by chance. */
+function matches({ name, image }: ServiceView, query: string): boolean {
+  const text = `${name} ${image.replace(/@.*$/, "")}`.toLowerCase();
+  return query
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => text.includes(word));
+}
+
+function perNode(tasks: Task[]): Map<number | null, number> {
+  const found = new Map<number | null, number>();
+  for (const { node } of tasks) found.set(node, (found.get(node) ?? 0) + 1);
+  return found;
+}
+
+export class Overview {
+  query = $state("");
+  /** What the user wants the nodes grouped by. It is kept while no node has that label. */
+  wanted = $state("");
+  /** With its name, because after an undo another service can get its number. */
+  #chosen = $state.raw<{ id: number; name: string } | null>(null);
+
+  readonly nodes: NodeView[];
+  readonly hasList: boolean;
+  readonly isLarge: boolean;
+  readonly isSearching: boolean;
+  /** The services that the search leaves. */
+  readonly found: ServiceView[];
+  readonly selected: ServiceView | null;
+  /** The numbers of the services whose tasks stand out; null if all are alike. */
+  readonly marked: Set<number | null> | null;
+  readonly keys: string[];
+  /** What the nodes are grouped by; empty if they are not. */
+  readonly key: string;
+  readonly groups: Group[] | null;
+  /** How many tasks are drawn on each node, and how many of them are marked. */
+  readonly counts: Map<number | null, number>;
+  readonly markedCounts: Map<number | null, number>;
+  /** Whether free resources are worth showing. */
+  readonly hasCapacity: boolean;
+
+  constructor(
+    readonly player: Player,
+    readonly sight: Sight,
+  ) {
+    const services = $derived(player.view?.services ?? []);
+    this.nodes = $derived(player.view?.nodes ?? []);
+    this.hasList = $derived(services.length > SERVICE_COUNT_MAX);
+    this.isLarge = $derived(this.hasList || this.nodes.length > NODE_COUNT_MAX);
+    this.isSearching = $derived(this.hasList && this.query.trim() !== "");
+    this.found = $derived(this.isSearching ? services.filter((one) => matches(one, this.query)) : services);
+    this.selected = $derived(
+      this.found.find(({ id, name }) => id === this.#chosen?.id && name === this.#chosen.name) ?? null,
+    );
+    this.marked = $derived.by(() => {
+      if (this.selected) return new Set([this.selected.id]);
+      return this.isSearching ? new Set(this.found.map((one) => one.id)) : null;
+    });
+    // A lesson needs the room, and shows only what it is about.
+    this.keys = $derived(player.isLesson ? [] : keysOf(this.nodes));
+    this.key = $derived(this.keys.includes(this.wanted) ? this.wanted : "");
+    this.groups = $derived(this.key ? grouped(this.nodes, this.key) : null);
+    const drawn = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
+    this.counts = $derived(perNode(drawn));
+    this.markedCounts = $derived(perNode(drawn.filter((task) => this.marked?.has(task.service))));
+    this.hasCapacity = $derived(
+      sight.facts.quorum !== null &&
+        (sight.hasDetails || (!player.isLesson && (this.isLarge || sight.hasReservations))),
+    );
+  }
+
+  /** Selects a service, or none if it is the selected one. */
+  toggle(service: ServiceView) {
+    this.#chosen = this.selected?.id === service.id ? null : service;
+  }
+
+  /** The search is about all services, so it ends a selection. */
+  search(query: string) {
+    this.query = query;
+    this.#chosen = null;
+  }
+
+  /** Takes one step back: from a service to the search, and from there to everything. */
+  back() {
+    this.search(this.selected ? this.query : "");
+  }
+
+  /** The class of a task of this service; see `marks.css`. */
+  emphasis(service: number | null): "" | "marked" | "dimmed" {
+    return this.marked ? (this.marked.has(service) ? "marked" : "dimmed") : "";
+  }
+
+  /** What a click on a service does. */
+  readonly hint = texts.markAbout;
+}

@@ -1,0 +1,79 @@
+/** What is shown of the mechanism of one swarm: the core's facts, and what the user has asked to see. */
+import type { Mechanism, NodeView, RequestSight } from "../core";
+import type { Player } from "../simulation/player.svelte";
+import { marks, type Mark } from "./nodes/marks";
+import { reasons } from "../mechanism/reasons.svelte";
+import { texts } from "../messages/mechanism";
+
+/** How long the way of a request stays after its end, in nanoseconds of the simulation. */
+const REQUEST_NS = 10e9;
+
+const NOTHING: Mechanism = {
+  updates: [],
+  quorum: null,
+  request: null,
+  refusing: [],
+  networks: [],
+  volumes: [],
+  standalones: [],
+  lacks_details: false,
+  lacks_updates: false,
+  changes_at_ns: null,
+  situation: [],
+  timers: [],
+};
+
+export class Sight {
+  /** Whether addresses and resources are shown without an occasion. */
+  hasDetails = $state(false);
+  /** The name of the network whose tasks are marked. */
+  network = $state<string | null>(null);
+  /** When the request that the user has closed was sent. */
+  closedAt = $state<number | null>(null);
+
+  readonly facts: Mechanism;
+  readonly request: RequestSight | null;
+  readonly marks: Map<number, Mark>;
+  readonly hasReservations: boolean;
+
+  constructor(readonly player: Player) {
+    this.facts = $derived(player.mechanism ?? NOTHING);
+    this.request = $derived.by(() => {
+      const it = this.facts.request;
+      if (!it || it.began_ns === this.closedAt) return null;
+      return (player.frame?.now ?? 0) < (it.ended_ns ?? Infinity) + REQUEST_NS ? it : null;
+    });
+    const network = $derived(this.facts.networks.find((one) => one.name === this.network));
+    this.marks = $derived(marks(this.facts, this.request, network));
+    const reserves = (it: NodeView) => it.cpu_free_nano < it.cpu_nano || it.memory_free_bytes < it.memory_bytes;
+    this.hasReservations = $derived(player.view?.nodes.some(reserves) ?? false);
+  }
+
+  /** Without a leader nothing is placed, and the managers do not learn which tasks have ended. */
+  get knowsFree() {
+    return this.facts.quorum?.state === "held";
+  }
+
+  get why() {
+    return reasons.shown?.player === this.player ? reasons.shown.why : null;
+  }
+
+  /** The name of a node. */
+  name(node: number | null) {
+    return this.player.view?.nodes.find((one) => one.id === node)?.name ?? "?";
+  }
+
+  /** A manager whose process runs, where there are several. */
+  voter(node: number) {
+    const voters = this.facts.quorum?.voters ?? [];
+    return voters.length > 1 ? voters.find((one) => one.node === node && one.role !== "absent") : undefined;
+  }
+
+  /** What a manager takes itself for, and in which term. */
+  rank(node: number) {
+    const it = this.voter(node);
+    // The winner of an election leads the swarm only once a majority has its first entry.
+    const isElect = it?.role === "leader" && this.player.stop?.scene === "votes" && this.player.loop?.leader === null;
+    return it && `${texts.roles[isElect ? "candidate" : it.role]} · ${texts.term(it.term)}`;
+  }
+}

@@ -1,0 +1,201 @@
+<script lang="ts">
+  import type { Player } from "../simulation/player.svelte";
+  import { isStep } from "../experiment/steps";
+  import WhatIf from "../experiment/WhatIf.svelte";
+  import { clock } from "../messages/format";
+  import { eventText, t } from "../messages";
+  import { shownDescription } from "../examples/scenarios";
+  import { brief, isExitCode } from "../console/transcript";
+  import Prose from "../widgets/Prose.svelte";
+  let { player, isPlain }: { player: Player; isPlain: boolean } = $props();
+
+  /** Only the last so many are written out. */
+  const COUNT_MAX = 250;
+  const SIGNS: Record<string, string> = {
+    trouble: "!",
+    fault: "↯",
+    error: "!",
+    note: "¶",
+    holds: "✓",
+    fails: "✗",
+    command: "›",
+  };
+
+  let list: HTMLElement | undefined = $state();
+  let width = $state(0);
+  /** Output of commands is shown in the console. */
+  let lines = $derived(player.lines.filter((line) => line.kind !== "output" && !isExitCode(line)));
+  /** State instead of a derived value, which would make Svelte check every row in every frame. */
+  let past = $state(0);
+  $effect.pre(() => {
+    const now = player.frame?.now ?? 0;
+    let [low, high] = [0, lines.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((lines[middle]?.at_ns ?? 0) <= now) low = middle + 1;
+      else high = middle;
+    }
+    past = low;
+  });
+  let first = $derived(Math.max(0, past - COUNT_MAX));
+  let shown = $derived(lines.slice(first, past));
+
+  $effect(() => {
+    void past;
+    void width;
+    const turn = requestAnimationFrame(() => list?.scrollTo({ top: list.scrollHeight }));
+    return () => cancelAnimationFrame(turn);
+  });
+
+  /** What the scenario teaches begins there; the rest comes when it is asked for. */
+  let isWhole = $state(false);
+  let about = $state("");
+  $effect(() => {
+    const [title, text] = [player.view?.title ?? "", player.view?.description ?? ""];
+    let isWanted = true;
+    void shownDescription(title, text).then((found) => {
+      if (isWanted) about = found;
+    });
+    return () => (isWanted = false);
+  });
+  /** The lines of a file are no lines of the page: only what stands apart is a paragraph. */
+  const paragraphs = $derived(about.split(/\n\s*\n/).filter(Boolean));
+</script>
+
+<div class="events">
+  {#if paragraphs.length > 0 && !isPlain}
+    <button class="about" class:whole={isWhole} onclick={() => (isWhole = !isWhole)} aria-expanded={isWhole}>
+      {#each paragraphs as paragraph, index (index)}<span><Prose text={paragraph} /></span>{/each}
+    </button>
+  {/if}
+  <h2>{t.events}</h2>
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <ol bind:this={list} bind:clientWidth={width} tabindex="0" aria-label={t.events}>
+    {#each shown as line, index (first + index)}
+      {@const isSame = shown[index - 1]?.at_ns === line.at_ns}
+      <li class={line.kind}>
+        <button
+          class="mono at"
+          onclick={() => player.clock.seek(line.at_ns)}
+          tabindex={isSame ? -1 : 0}
+          aria-label={clock(line.at_ns, 2)}
+        >
+          {isSame ? "" : clock(line.at_ns, 2)}
+        </button>
+        <span class="sign" aria-hidden="true">{SIGNS[line.kind] ?? "·"}</span>
+        <span class="text" class:mono={line.kind === "command"} title={line.kind === "error" ? line.text : undefined}>
+          {line.kind === "command" ? brief(line.text) : eventText(line)}
+        </span>
+        {#if isStep(line)}<span class="ask">
+            <WhatIf {player} subject={{ step: line }} name={clock(line.at_ns, 2)} />
+          </span>{/if}
+      </li>
+    {:else}
+      <li class="muted">{t.noEvents}</li>
+    {/each}
+  </ol>
+</div>
+
+<style>
+  .events {
+    height: 100%;
+    display: flex;
+    flex-direction: column;
+  }
+  h2 {
+    padding: 0.6rem 1.1rem 0.3rem;
+  }
+  .about {
+    flex: none;
+    margin: 0.6rem 0.55rem 0;
+    padding-block: 0;
+    color: var(--muted);
+    font-size: 12.5px;
+    text-align: left;
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
+    overflow: hidden;
+  }
+  .about.whole {
+    display: block;
+    max-height: 45%;
+    overflow: auto;
+  }
+  .about span {
+    display: block;
+  }
+  .about span + span {
+    margin-top: 0.5em;
+  }
+  ol {
+    flex: 1;
+    min-height: 6rem;
+    overflow: auto;
+    margin: 0;
+    padding: 0 0.8rem 1rem 0.4rem;
+    list-style: none;
+    font-size: 13px;
+  }
+  li {
+    display: grid;
+    grid-template-columns: 4.2rem 1rem minmax(0, 1fr);
+    align-items: baseline;
+    padding: 0.06rem 0;
+  }
+  li.muted {
+    display: block;
+    padding-left: 0.7rem;
+  }
+  .at {
+    padding: 0 0.4rem 0 0;
+    text-align: right;
+    color: var(--muted);
+    font-size: 11.5px;
+    border-radius: 3px;
+  }
+  .ask {
+    grid-column: 3;
+    margin-left: -0.4rem;
+    font-size: 12px;
+  }
+  .sign {
+    color: var(--faint);
+    text-align: center;
+  }
+  .text {
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  .command .text {
+    font-size: 12px;
+  }
+  /* All of it stands in the console. */
+  .error .text {
+    white-space: normal;
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+  }
+  .note .text {
+    color: var(--muted);
+    font-style: italic;
+  }
+  .trouble .sign,
+  .fault .sign,
+  .error .sign,
+  .fails .sign,
+  .fails .text,
+  .error .text {
+    color: var(--trouble);
+  }
+  .holds .sign {
+    color: var(--good);
+  }
+  .holds .text {
+    color: var(--muted);
+  }
+</style>

@@ -1,0 +1,99 @@
+<script lang="ts">
+  import { untrack } from "svelte";
+  import type { Player } from "../../simulation/player.svelte";
+  import type { Handle } from "./editor";
+  import { alert, withdraw } from "../../frame/alerts.svelte";
+  import { runningStack, showPlan } from "../../cluster/plan";
+  import { texts as planTexts } from "../../cluster/texts";
+  import { drafts, keepDraft } from "../../work/drafts.svelte";
+  import { deployLine, isStack } from "../../work/files";
+  import { t } from "../../messages";
+  import { filePath } from "../../console/paths";
+  import { texts } from "../../work/texts";
+  interface Props {
+    player: Player;
+    /** A file of the node that is typed at. It need not be there yet. */
+    name: string;
+    onclose: () => void;
+    prefill: (line: string, select: string) => void;
+  }
+  let { player, name, onclose, prefill }: Props = $props();
+
+  let host: HTMLElement | undefined = $state();
+  let handle = $state.raw<Handle | null>(null);
+  let kept = $derived(player.terminal.files.find((one) => one.name === name)?.text);
+  let key = $derived(`/${name}`);
+  let text = $derived(drafts[key] ?? kept ?? "");
+  let isChanged = $derived(text !== (kept ?? ""));
+
+  /** The editor knows only one kind of line end. */
+  const same = (a: string, b: string) => a.replace(/\r\n?/g, "\n") === b.replace(/\r\n?/g, "\n");
+
+  $effect(() => {
+    const element = host;
+    if (!element || handle) return;
+    let isGone = false;
+    void import("./editor").then(({ create }) => {
+      if (isGone) return;
+      const change = (now: string) => keepDraft(key, same(now, kept ?? "") ? null : now);
+      handle = create(element, { text, label: name, change, play: () => void save() });
+      handle.focus();
+    });
+    return () => (isGone = true);
+  });
+
+  // Without an edit it shows what the file holds, also after a command or the clock has changed that.
+  $effect(() => {
+    const [editor, now] = [handle, text];
+    untrack(() => editor && !same(editor.text(), now) && editor.replace(now));
+  });
+
+  async function save(): Promise<boolean> {
+    const [draft, saved, file] = [key, text, name];
+    const isWritten = await player.write({ name: await filePath(player, file), text: saved });
+    if (!isWritten) alert("edit", texts.notWritten(file));
+    else withdraw("edit");
+    if (isWritten && drafts[draft] === saved) keepDraft(draft, null);
+    return isWritten;
+  }
+
+  async function deploy() {
+    if (isChanged && !(await save())) return;
+    const running = await runningStack(player, [{ name, text }]);
+    const line = deployLine([{ name: await filePath(player, name), text }], running);
+    if (line) prefill(line.text, line.select);
+  }
+
+  async function plan() {
+    if (!isChanged || (await save())) await showPlan(player, [{ name, text }], prefill);
+  }
+</script>
+
+<div class="tools">
+  {#if isChanged || kept !== undefined}<span class="muted">{isChanged ? texts.changed : texts.saved}</span>{/if}
+  {#if key in drafts}<button onclick={() => keepDraft(key, null)}>{texts.discard}</button>{/if}
+  {#if isStack(text) && !player.isLesson}<button class="outlined" onclick={plan}>{planTexts.plan}</button>{/if}
+  {#if isStack(text)}<button class="outlined" onclick={deploy}>{texts.deploy}</button>{/if}
+  <button class:primary={isChanged} class="outlined" disabled={!isChanged} onclick={save}>{texts.saveFile}</button>
+  <button onclick={onclose} aria-label={t.dismiss} title={t.dismiss}>×</button>
+</div>
+<div class="host" bind:this={host}></div>
+
+<style>
+  .tools {
+    position: absolute;
+    right: 0.9rem;
+    top: -2rem;
+    display: flex;
+    align-items: center;
+    gap: 0.5rem;
+    font-size: 12.5px;
+  }
+  .tools button {
+    padding-block: 0.1rem;
+  }
+  .host {
+    height: 100%;
+    overflow: hidden;
+  }
+</style>

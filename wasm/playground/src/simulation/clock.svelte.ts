@@ -1,0 +1,201 @@
+/** The time of the page: how fast it passes, and where it stops. The columns of an experiment share it. */
+import type { NarratorStop } from "../core";
+import { preferences } from "../frame/preferences.svelte";
+import { lastStop } from "../narrator/sentences";
+import type { Ahead } from "./protocol";
+import type { Motion } from "./run.svelte";
+
+/** Seconds of the simulation in a second. */
+export const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 30, 60] as const;
+const SECOND = 1e9;
+/** The way to the next stop takes at most so many seconds on the screen. */
+const GO_ON_SECONDS = 4;
+
+const speedFor = (ns: number, seconds: number) =>
+  SPEEDS.find((speed) => speed >= 1 && ns / SECOND / speed <= seconds) ?? Math.max(...SPEEDS);
+
+/** What a clock plays. */
+interface Played {
+  readonly future: Ahead | null;
+  readonly stops: NarratorStop[];
+  readonly stop: NarratorStop | undefined;
+  readonly isLesson: boolean;
+  /** Asks for the frame of the present moment. */
+  refresh(motion?: Motion): void;
+  /** Computes the run up to a later moment. */
+  extend(until: number): void;
+}
+
+export class Clock {
+  /** The moment that is wanted; frames follow it. */
+  now = $state(0);
+  isPlaying = $state(false);
+  speed = $state<number>(1);
+  /** Lines that have been typed and are not answered yet. No frame is requested meanwhile. */
+  typing = $state(0);
+  /** Up to this moment, lines have been given that the clock has not reached. A line before them would drop them. */
+  queuedUntil = 0;
+  /** In a lesson, when the last line returns: as in a terminal, the next one begins then. */
+  returnsAt = 0;
+  /** When it stops playing by itself. */
+  stopAt = Infinity;
+
+  #played: Played;
+  #last = 0;
+  /** Whether the clock has yet to halt for a stop at this very moment, as after a line that has caused it. */
+  #isFresh = false;
+  /** Until when it plays faster than the user has chosen, and what that was. */
+  #haste: { until: number; speed: number } | null = null;
+
+  constructor(played: Played) {
+    this.#played = played;
+  }
+
+  get end() {
+    return Math.max(this.#played.future?.end ?? 0, this.now);
+  }
+
+  get nextStop(): NarratorStop | undefined {
+    return this.#played.stops.find((one) => one.at_ns > this.now);
+  }
+
+  /** The stop before the one that is shown. */
+  get previousStop(): NarratorStop | undefined {
+    const shown = lastStop(this.#played.stops, this.now);
+    return shown && lastStop(this.#played.stops, shown.at_ns - 1);
+  }
+
+  /** Sets the clock for a run that was just opened. */
+  reset(at: number) {
+    this.#isFresh = false;
+    this.#slowDown();
+    this.stopAt = Infinity;
+    this.returnsAt = this.queuedUntil = 0;
+    this.now = at;
+  }
+
+  /** Goes to a moment. */
+  seek(at: number) {
+    this.#isFresh = false;
+    this.returnsAt = this.queuedUntil = 0;
+    this.now = Math.max(0, at);
+    this.#played.refresh("jump");
+  }
+
+  /** Stops the clock, and forgets where it would have stopped by itself. */
+  pause() {
+    this.isPlaying = false;
+    this.stopAt = Infinity;
+  }
+
+  toggle() {
+    if (!this.isPlaying && this.#played.future?.quiet && this.now >= this.#played.future.end) this.seek(0);
+    this.isPlaying = !this.isPlaying;
+  }
+
+  /** Plays to the next stop. A clock that is on its way already skips the rest of the wait. */
+  goOn() {
+    const at = this.nextStop?.at_ns;
+    if (at === undefined) this.isPlaying = true;
+    else if (this.isPlaying) {
+      this.seek(at);
+      this.#isFresh = true;
+    } else {
+      this.hurry(this.now, at, GO_ON_SECONDS);
+      this.#isFresh = false;
+    }
+  }
+
+  goBack() {
+    this.pause();
+    this.#slowDown();
+    this.seek(this.previousStop?.at_ns ?? 0);
+  }
+
+  /** To the next or previous moment at which something happens. */
+  step(direction: 1 | -1) {
+    this.isPlaying = false;
+    const moments = (this.#played.future?.lines ?? []).map((line) => line.at_ns);
+    const found =
+      direction > 0 ? moments.find((at) => at > this.now + 0.5) : moments.findLast((at) => at < this.now - 0.5);
+    if (found !== undefined) this.seek(found);
+    else this.seek(direction > 0 ? this.end : 0);
+  }
+
+  faster(direction: 1 | -1) {
+    const place = SPEEDS.findIndex((speed) => speed >= this.speed);
+    this.speed = SPEEDS[Math.min(SPEEDS.length - 1, Math.max(0, place + direction))] ?? 1;
+  }
+
+  /** Plays from a moment on. */
+  playFrom(at: number) {
+    this.#isFresh = at !== this.#played.stop?.at_ns;
+    this.now = at;
+    this.#played.refresh("flow");
+    this.isPlaying = true;
+  }
+
+  /** Plays up to a moment, as fast as that takes at most so many seconds. */
+  playUntil(at: number, seconds: number) {
+    this.speed = speedFor(at - this.now, seconds);
+    this.stopAt = at;
+    this.isPlaying = at > this.now;
+  }
+
+  /** Plays a period in at most so many seconds, and goes on as before. */
+  hurry(from: number, until: number, seconds: number) {
+    this.#slowDown();
+    const { speed } = this;
+    this.playFrom(from);
+    this.speed = Math.max(speed, speedFor(until - from, seconds));
+    if (this.speed > speed) this.#haste = { until, speed };
+  }
+
+  #slowDown() {
+    if (this.#haste) this.speed = this.#haste.speed;
+    this.#haste = null;
+  }
+
+  /** Returns how far the clock gets on its way to a moment, and halts it at a stop. */
+  #stopped(wanted: number, { stops, complete }: Ahead): number {
+    const next = stops.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
+    const isLast = !next || next === stops.at(-1);
+    // The clock must not pass a stop that is still being computed.
+    if (isLast && !complete) return this.now;
+    this.#isFresh = false;
+    // No sentence follows the last one, so there is nothing to hold back.
+    if (isLast || wanted < next.at_ns) return wanted;
+    this.isPlaying = false;
+    return next.at_ns;
+  }
+
+  /** Moves the clock, once in every animation frame. */
+  turn(time: number) {
+    const passed = Math.min(100, time - this.#last);
+    this.#last = time;
+    if (this.isPlaying) {
+      const ahead = this.#played.future;
+      let now = this.now + (passed / 1000) * this.speed * SECOND;
+      if (ahead && !preferences.playsThrough && !this.#played.isLesson) now = this.#stopped(now, ahead);
+      if (ahead?.complete && now >= ahead.end) {
+        if (ahead.quiet || ahead.tooLarge) {
+          now = Math.max(this.now, ahead.end);
+          this.isPlaying = false;
+          this.stopAt = Infinity;
+        } else {
+          this.#played.extend(ahead.end + 60 * SECOND);
+        }
+      }
+      if (now >= this.stopAt) {
+        now = Math.max(this.now, this.stopAt);
+        this.stopAt = Infinity;
+        this.isPlaying = false;
+      }
+      if (!this.isPlaying || now >= (this.#haste?.until ?? 0)) this.#slowDown();
+      if (now !== this.now) {
+        this.now = now;
+        this.#played.refresh();
+      }
+    }
+  }
+}

@@ -1,0 +1,261 @@
+/** What the page and the worker with the simulation say to each other. */
+import type {
+  AccountEntry,
+  CauseView,
+  CheckRemedy,
+  ClientRemedy,
+  DocumentView,
+  ExperimentBoard,
+  ExperimentEdit,
+  ExperimentView,
+  Goal,
+  ImportView,
+  LessonView,
+  Line,
+  LintView,
+  MarkdownPage,
+  Message,
+  NarratorStop,
+  News,
+  PageBlock,
+  PageRepair,
+  PageStep,
+  PossibleGoal,
+  Prediction,
+  Pulse,
+  RemedyView,
+  ReportView,
+  Requests,
+  Sheet,
+  StackMistake,
+  StoriesView,
+  TaskView,
+  VariantNumber,
+  Why,
+  WireMessage,
+} from "../core";
+
+export interface Diagnostic {
+  code: string;
+  severity: "error" | "warning";
+  message: string;
+  /** Byte offsets, and line and column from 1 on. */
+  span: { start: number; end: number; line: number; column: number };
+  help: string | null;
+}
+
+/** The swarm at a moment. */
+export interface Frame {
+  now: number;
+  next: number | null;
+  events: number;
+  fingerprint: string;
+  /** What of the nodes and services is new since the last frame; null if nothing is. */
+  news: News | null;
+  /** The clients with their requests of this second; null as above. */
+  requests: Requests[] | null;
+  /** Rows of numbers, see `tasks.ts`; null as above. */
+  tasks: Uint32Array | null;
+  /** The JSON of `[Mechanism, ControlLoop]`, as text because most frames have the same; null until the whole core is there. */
+  mechanism: string | null;
+  /** Terminals whose line has not returned, with what they show. */
+  screens: { terminal: number; text: string }[];
+  prompt: string;
+  undoCount: number;
+  redoCount: number;
+}
+
+/** A line over time: how many tasks of a service were available to its clients. */
+export interface Series {
+  /** The number of the service: another one may have had its name before. */
+  id: number;
+  service: string;
+  lowest: SeriesPoint | null;
+  series: SeriesPoint[];
+}
+
+export interface SeriesPoint {
+  at_ns: number;
+  available: number;
+  desired: number;
+}
+
+/** What lies ahead. */
+export interface Ahead {
+  /** Up to which moment it is known. */
+  end: number;
+  /** Whether nothing happens after it. */
+  quiet: boolean;
+  /** Whether that is all that was asked for. */
+  complete: boolean;
+  /** Whether the run is so large that looking ahead was given up. */
+  tooLarge: boolean;
+  lines: Line[];
+  series: Series[];
+  stops: NarratorStop[];
+  /** The votes and assignments. */
+  messages: WireMessage[];
+  /** What became of requests. */
+  pulse: Pulse[];
+}
+
+export interface Answer {
+  text: string;
+  exitCode: number;
+  /** As a reader sees it: a log that is followed and left has not failed. */
+  hasFailed: boolean;
+  from: number;
+  to: number;
+  request: string | null;
+  path: string | null;
+  content: string | null;
+  /** What a newcomer is told after it. */
+  tips: Message[];
+}
+
+export interface Completions {
+  start: number;
+  end: number;
+  words: string[];
+}
+
+export interface Paste {
+  commands: string[];
+  rest: string;
+}
+
+/** What a teacher says about a new lesson. */
+export interface Draft {
+  begins_ns: number;
+  title: string;
+  task: string;
+  /** Positions among the differences, each with what a learner reads while it is not reached. */
+  goals: [number, string][];
+  hints: string[];
+  /** All differences in the teacher's language. */
+  titles: string[];
+}
+
+/** The findings of a search. Each row has the indexes of those about one service, and the worst come first. */
+export type RankedReport = ReportView & { rows: number[][] };
+
+/** Every question, with its answer. */
+export interface Questions {
+  /** Begins with a scenario; an empty list of errors means that it did. */
+  open(yaml: string, at: number): { diagnostics: Diagnostic[]; frame: Frame | null };
+  check(yaml: string): Diagnostic[];
+  frame(at: number): Frame;
+  /** Types a line at a moment. What leaves a trace is shown from there. */
+  type(line: string, at: number): { answer: Answer; isTraced: boolean; prompt: string; frame: Frame };
+  /** What a line would print. It runs in a copy, and leaves no trace. */
+  peek(line: string, at: number): string;
+  complete(line: string, cursor: number): Completions;
+  /** The commands in a pasted text, and what has to be finished. */
+  paste(text: string): Paste;
+  /** The files at the node where lines are typed, with their names; null if they are as they were. */
+  files(at: number): [string, string][] | null;
+  /** Writes a file there, at a moment. */
+  write(name: string, text: string, at: number): Frame & { isWritten: boolean };
+  task(id: number): TaskView | null;
+  why(id: number, at: number): Why | null;
+  /** What a frame of that moment has under this name. */
+  mechanism(at: number): string | null;
+  /** The cluster at a moment as an SVG file. */
+  picture(at: number): string;
+  /** The whole history as a scenario file. */
+  scenario(): string;
+  /** The whole history as JSON lines. */
+  trace(): string;
+  /** More of the future is wanted. */
+  extend(to: number): null;
+  /** Prepares runs of a scenario in which something goes wrong, and says how many. */
+  search(yaml: string, onlyWhenSettled: boolean): number;
+  /** The same for sequences of operations. */
+  searchStories(yaml: string, depth: number, runs: number): number;
+  /** Plays some of them, and says how many have been played. */
+  searchOn(most?: number): number;
+  /** Prepares the search for stack files, on a generated cluster. */
+  searchStack(name: string, files: [string, string][]): { count: number; yaml: string } | StackMistake;
+  /** The short report, when all runs have been played. */
+  report(triesRemedies: boolean): RankedReport;
+  /** After the report: each requirement with the failures that violate it, and the same by failure. */
+  found(): [Sheet, CauseView[]];
+  /** Tests a more careful client against a broken promise; null unless that helps. */
+  clientRemedy(promise: number): ClientRemedy | null;
+  /** Tests changes of the swarm against the worst of them. */
+  remedies(): CheckRemedy[];
+  foundStories(): StoriesView;
+  /** The run of a story, as a scenario. */
+  storyRun(index: number): string;
+  /** Tries changes against a story; null if no operation is to blame. */
+  remedy(index: number): RemedyView | null;
+  /** Imports the output of `docker inspect`: texts with their names. */
+  importCluster(sources: [string, string][], redact: boolean): ImportView;
+  /** What deploying some of the files would do at a moment. */
+  plan(files: string[], stack: string, prune: boolean, at: number): DocumentView;
+  /** The running stack that they are a new version of. */
+  likelyStack(files: string[], at: number): string | undefined;
+  /** The run in which a way broke a promise, and when something went wrong in it. */
+  foundRun(promise: number, way: number): { yaml: string; at: number };
+  /** The variants of a scenario, each as a plain one. */
+  variants(yaml: string): ExperimentView;
+  /** The file after some edits. */
+  edit(yaml: string, edits: ExperimentEdit[]): string;
+  /** Prepares the runs of an experiment for `searchOn`, and says how many. */
+  experiment(yaml: string): number;
+  /** What they have shown so far. Each variant must have been played once. */
+  outcomes(): ExperimentBoard;
+  /** The run of a variant with a seed, as a scenario. */
+  replay(variant: string, seed: number): string | undefined;
+  /** The numbers that the variants of a scenario set. */
+  numbers(yaml: string): VariantNumber[];
+  /** The file with another value for one of them. */
+  setNumber(yaml: string, variant: number, change: number, value: number): string;
+  /** The mistakes and warnings in stack files. */
+  lint(name: string, files: [string, string][], testsFixes: boolean): LintView;
+  /** Reads a Markdown page. */
+  page(markdown: string): MarkdownPage;
+  /** Reads a page on the scenario that was stored with it. Version 0.3 stored none. */
+  storedPage(markdown: string, scenario: string | undefined): MarkdownPage;
+  /** Reads a page with the machines and the timing that it passes with. `scenario` is null for a new page. */
+  fittedPage(markdown: string, yaml: string, scenario: string | null | undefined): MarkdownPage;
+  /** How to type a command of a block at a moment. */
+  step(block: PageBlock, index: number, at: number): PageStep;
+  /** How the line that was just typed for a command of a block contradicts the page. */
+  pageWarnings(block: PageBlock, index: number, output: string, at: number): Message[];
+  /** The ways to get on with a line that fails at a machine. */
+  repairs(machine: string, line: string, at: number): PageRepair[];
+  /** The ways into the swarm for the machines outside of it. */
+  joins(at: number): PageRepair[];
+  /** The texts of a lesson. */
+  lesson(yaml: string, language: string): LessonView;
+  /** The moment that is shown while the question of a lesson is open. */
+  questionAt(yaml: string): number;
+  /** The run that answers the question of a lesson, if it has one. */
+  prediction(yaml: string): Prediction | null;
+  /** Which goals of the lesson will be reached if nothing more is typed after a moment. */
+  goals(language: string, at: number): Goal[];
+  /** False if the lesson is certain to be beyond solving from a moment on. */
+  isRepairable(at: number): boolean;
+  /** What has happened in the lesson, and what will if nothing more is typed after a moment. */
+  account(language: string, at: number): AccountEntry[];
+  /** Notes for the teacher what the learner has read. */
+  noteHelp(hintCount: number, sawSolution: boolean): void;
+  /** Everything typed up to a moment as a scenario file. */
+  session(at: number): string;
+  /** What has changed between two moments, as possible goals of a lesson. */
+  differences(begins: number, at: number): PossibleGoal[];
+  /** Makes a lesson from what was done up to a moment. */
+  makeLesson(draft: Draft, at: number): string;
+}
+
+export type Method = keyof Questions;
+
+export interface Request {
+  id: number;
+  method: Method;
+  args: unknown[];
+}
+
+export type Reply =
+  { id: number; result: unknown } | { id: number; error: string } | { ahead: Ahead } | { ready: true };

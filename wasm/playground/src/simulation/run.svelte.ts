@@ -1,0 +1,93 @@
+/** The run of one swarm: the frame that is shown, and what lies ahead of it. */
+import { leading, takesChanges } from "../build/actions";
+import type { ControlLoop, Line, Mechanism, Pulse, Requests, View } from "../core";
+import { lastStop } from "../narrator/sentences";
+import { renew } from "./news";
+import type { Ahead, Frame, Series } from "./protocol";
+import { presentRequests, runningTasks } from "./standing";
+import { AFTERGLOW_MS, all, isOver, type Task } from "./tasks";
+
+/** How the last frame was reached: animations are shown only while the run plays. */
+export type Motion = "flow" | "jump";
+
+export class Run {
+  view = $state.raw<View | null>(null);
+  rows = $state.raw<Uint32Array>(new Uint32Array());
+  tasks: Task[] = $derived(all(this.rows));
+  running = $derived(runningTasks(this.view, this.tasks));
+  /** The requests of the whole second in which the frame lies. */
+  #requests = $state.raw<Requests[]>([]);
+  requests = $derived(this.#requests.map((one) => presentRequests(one, this.tasks, this.running)));
+  /** When ended tasks start and stop being shown. */
+  #fades = $derived(this.tasks.filter(isOver).flatMap((one) => [one.sinceMs, one.sinceMs + AFTERGLOW_MS]));
+  /** The last of these moments so far. It gives the same picture as the clock, but does not change in every frame. */
+  fadeMs = $state(0);
+  frame = $state.raw<Frame | null>(null);
+  /** The mechanism of a frame that was made before the whole core was there. */
+  lateMechanism = $state<string | null>(null);
+  /** Most frames bring the same text, and then nothing is computed again. */
+  #mechanismText = $derived(this.frame?.mechanism ?? this.lateMechanism);
+  #facts = $derived(JSON.parse(this.#mechanismText ?? "[]") as [Mechanism?, ControlLoop?]);
+  /** What updaters and managers are doing; null until the whole core is there. */
+  mechanism = $derived(this.#facts[0] ?? null);
+  /** The leader's slots and the heartbeats; null as above. */
+  loop = $derived(this.#facts[1] ?? null);
+  /** The countdowns to show. A node that is about to connect to a new leader has none. */
+  timers = $derived(
+    (this.mechanism?.timers ?? []).filter(
+      (timer) => !this.loop?.heartbeats.some(({ node, state }) => node === timer.node && state === "connecting"),
+    ),
+  );
+  /** Whether the managers take commands. */
+  canChange = $derived(takesChanges(this.view, this.mechanism?.quorum));
+  ahead = $state.raw<Ahead | null>(null);
+  /** By their numbers, with services that were removed: their tasks take a while to stop. */
+  serviceNames = $derived(
+    new Map([
+      ...this.series.map((one) => [one.id, one.service] as const),
+      ...(this.view?.services ?? []).map((one) => [one.id, one.name] as const),
+    ]),
+  );
+  /** The last stop up to the frame that is shown. */
+  stop = $derived(lastStop(this.ahead?.stops ?? [], this.frame?.now ?? 0));
+  motion: Motion = "jump";
+
+  get lines(): Line[] {
+    return this.ahead?.lines ?? [];
+  }
+
+  get series(): Series[] {
+    return this.ahead?.series ?? [];
+  }
+
+  get pulse(): Pulse[] {
+    return this.ahead?.pulse ?? [];
+  }
+
+  /** A manager that answers, the leader if there is one: where lines about the swarm are typed. */
+  get manager(): string | null {
+    return leading(this.view)?.name ?? null;
+  }
+
+  /** The machine of the console; empty inside a container. */
+  get machine(): string {
+    return /(\S+)\$\s*$/.exec(this.frame?.prompt ?? "")?.[1] ?? "";
+  }
+
+  show(frame: Frame, motion: Motion) {
+    this.motion = motion;
+    if (frame.news) this.view = renew(this.view, frame.news);
+    if (frame.requests) this.#requests = frame.requests;
+    if (frame.tasks) this.rows = frame.tasks;
+    this.frame = frame;
+    this.fadeMs = this.#fades.reduce((last, at) => (at <= frame.now / 1e6 ? Math.max(last, at) : last), 0);
+  }
+
+  /** Notes that the run changes after a moment, and that the rest is not computed yet. */
+  changeAfter(at: number) {
+    if (!this.ahead) return;
+    const stops = this.ahead.stops.filter((one) => one.at_ns <= at);
+    const messages = this.ahead.messages.filter((one) => one.at_ns <= at);
+    this.ahead = { ...this.ahead, complete: false, stops, messages };
+  }
+}

@@ -1,0 +1,63 @@
+/** The page's side of the worker: every question is a promise. */
+import restUrl from "../../../pkg/rest.wasm?url";
+import type { Ahead, Method, Questions, Reply } from "./protocol";
+import { compile, takeWorker } from "./start";
+
+type Waiting = { resolve: (value: never) => void; reject: (why: Error) => void };
+
+/** The rest of the core comes when there is a picture to look at. */
+let rest: Promise<WebAssembly.Module> | null = null;
+
+let settle: () => void;
+/** Resolved when the whole core is loaded. What is not urgent waits for it. */
+export const settled = new Promise<void>((resolve) => (settle = resolve));
+
+/** A hidden page paints nothing: after this long it goes on as if it had. */
+const PAINT_MS = 500;
+
+let show: () => void;
+/** Resolved when the first picture is on the screen. */
+export const painted = new Promise<void>((resolve) => (show = resolve));
+
+export class Sim {
+  #worker: Worker;
+  #waiting = new Map<number, Waiting>();
+  #next = 0;
+
+  constructor(onAhead: (ahead: Ahead) => void, onCrash: (why: string) => void) {
+    const { worker, crashed } = takeWorker();
+    void crashed.then(onCrash);
+    this.#worker = worker;
+    this.#worker.onmessage = (event: MessageEvent<Reply>) => {
+      const reply = event.data;
+      if ("ahead" in reply) return onAhead(reply.ahead);
+      if (!("id" in reply)) return;
+      if (reply.id === 0) void this.complete();
+      const waiting = this.#waiting.get(reply.id);
+      this.#waiting.delete(reply.id);
+      if ("error" in reply) waiting?.reject(new Error(reply.error));
+      else waiting?.resolve(reply.result as never);
+    };
+  }
+
+  /** Gives the worker the second half of the core. */
+  async complete() {
+    requestAnimationFrame(() => setTimeout(show));
+    setTimeout(show, PAINT_MS);
+    rest ??= painted.then(() => compile(restUrl));
+    const forget = () => (rest = null); // The worker asks for it once more when it needs it.
+    await rest.then((module) => this.#worker.postMessage({ rest: module }), forget).then(settle);
+  }
+
+  close() {
+    this.#worker.terminate();
+  }
+
+  ask<M extends Method>(method: M, ...args: Parameters<Questions[M]>): Promise<ReturnType<Questions[M]>> {
+    const id = this.#next++;
+    return new Promise((resolve, reject) => {
+      this.#waiting.set(id, { resolve, reject });
+      this.#worker.postMessage({ id, method, args });
+    });
+  }
+}

@@ -1,0 +1,301 @@
+/**
+ * What is open: a scenario of the project, a link, or a work of the user. It is saved when it changes, and the
+ * address and the browser's history follow it.
+ */
+import { isEmbedded, preferences } from "../frame/preferences.svelte";
+import type { Course } from "../lessons/course.svelte";
+import { isReading, openPage, unread } from "../pages/open";
+import { TOUR, type Reader, type Reading } from "../pages/reader.svelte";
+import type { Shared } from "./share";
+import type { Player } from "../simulation/player.svelte";
+import { address, first, load, OWN, PAGE, wanted } from "../examples/scenarios";
+import { settled } from "../simulation/sim";
+import { areFiles, OwnStack } from "../stack/own.svelte";
+import type { Named } from "./files";
+import { t } from "../messages";
+import { keepMoment, takeMoment, works, type Work } from "./works";
+
+/** How long after a change it is saved. */
+const SAVE_MS = 400;
+
+/** What is opened if nothing else is asked for. */
+const front = () => (preferences.isFirstVisit ? PAGE + TOUR : first.name);
+
+/** What an entry of the browser's history stores. */
+interface Entry {
+  work?: number;
+  /** A scenario of the project, where the address does not name it. */
+  name?: string;
+  at?: number;
+}
+
+const entry = () => history.state as Entry | null;
+
+/** Identifies the present entry of the browser's history. */
+const entryName = () => `${entry()?.work ?? ""}${location.hash}`;
+
+export class Opened {
+  /** Its name in the menu. */
+  name = $state<string>(first.name);
+  mine = $state.raw<Work[]>(works());
+  /** The work that a link was opened over. */
+  before = $state<number | null>(null);
+  isReady = $state(false);
+  /** The lessons, once they are wanted. */
+  course = $state.raw<Course | null>(null);
+
+  /** The stack files that are being reviewed, on a cluster of their own. */
+  stack = $state.raw<OwnStack | null>(null);
+
+  #player: Player;
+  #reader = $state.raw<Reader | null>(null);
+  /** The work that is being changed; null before the first change. */
+  #work: number | null = null;
+  /** What the store held of it when this tab last read or wrote it. */
+  #stored: string | null = null;
+  #isUnsaved = false;
+  /** The saves that are on their way, one after the other. */
+  #saving: Promise<void> | null = null;
+
+  constructor(player: Player) {
+    this.#player = player;
+  }
+
+  /** The page that is read. It ends when its cluster is replaced. */
+  get reader(): Reader | null {
+    const { experiment, yaml } = this.#player;
+    return !experiment && !this.course?.isMaking && this.#reader?.yaml === yaml ? this.#reader : null;
+  }
+
+  get title(): string {
+    return this.reader?.page.title || (this.#player.title ?? "");
+  }
+
+  /** Opens a page of the user as a new work. False if it has mistakes. */
+  read(markdown: string): Promise<boolean> {
+    return this.#player.change(async () => {
+      await this.save();
+      if (!(await this.#read(unread({ markdown })))) return false;
+      this.course?.leave();
+      this.#work = null;
+      this.name = OWN;
+      this.#player.changes += 1;
+      return true;
+    });
+  }
+
+  async #read(reading: Reading, at?: number): Promise<boolean> {
+    const reader = await openPage(this.#player, reading, at);
+    this.#reader = reader ?? this.#reader;
+    if (reader) this.stack = null;
+    return reader !== null;
+  }
+
+  /** Opens stack files as a new work. */
+  async review(files: Named[]) {
+    await this.part(true);
+    this.stack = new OwnStack(files, false);
+    this.name = OWN;
+  }
+
+  /** Opens a link or a work, with its page if it has one. */
+  async #unfold({ yaml, page, stack }: Shared, at: number): Promise<boolean> {
+    this.stack = areFiles(stack) ? new OwnStack(stack, true) : null;
+    this.#reader = null;
+    return (isReading(page) && (await this.#read(page, at))) || this.#player.open(yaml, at);
+  }
+
+  /** Closes the page, and keeps its cluster. After the first minute, that is remembered. */
+  closePage() {
+    const reader = this.reader;
+    this.#reader = null;
+    if (this.#work !== null) this.#player.changes += 1;
+    else {
+      this.name = reader?.page.example ?? OWN;
+      history.replaceState({}, "", address(OWN));
+    }
+    if (reader?.isTour) preferences.showAll(preferences.showsAll);
+  }
+
+  /** Opens what the address or the history names, now and whenever the user goes back or forward. */
+  listen() {
+    const begin = () => void this.#player.change(() => this.#begin());
+    begin();
+    addEventListener("popstate", begin);
+    addEventListener("pagehide", () => keepMoment(entryName(), this.#player.now));
+    addEventListener("storage", () => (this.mine = works()));
+    addEventListener("beforeunload", (event) => {
+      // A lesson is saved as the page is left.
+      const isAtRisk = this.#saving || (this.#isUnsaved && !this.course?.current);
+      if (isAtRisk && !isEmbedded) event.preventDefault();
+    });
+  }
+
+  async #begin() {
+    // The browser is at another entry already, whose address must stay.
+    await this.save(false);
+    const opened = { ...entry() };
+    const left = takeMoment(entryName());
+    if (left !== null) opened.at = left;
+    const own = this.mine.find((one) => one.id === opened.work);
+    const link = location.hash.length > 1 ? await (await import("./share")).unpack(location.hash.slice(1)) : null;
+    if (await this.#teach(link?.yaml ?? "")) {
+      this.isReady = true;
+      return;
+    }
+    const named = wanted(location.hash || `#${opened.name ?? ""}`);
+    const last = isEmbedded ? undefined : this.mine[0];
+    if (own && (await this.#restore(own, opened.at))) this.before = null;
+    else if (link && (await this.#unfold(link, opened.at ?? link.at))) {
+      this.#work = null;
+      this.name = OWN;
+      this.before = last && last.yaml !== link.yaml ? last.id : null;
+    } else if (named && (await this.#choose(named.name, opened.at ?? named.at))) this.before = null;
+    else if (!last || !(await this.#restore(last, opened.at))) await this.#choose(front(), opened.at);
+    // Back leads here, even after later changes.
+    if (location.hash === "") {
+      history.replaceState(this.#work === null ? { name: this.name } : { work: this.#work }, "");
+    }
+    this.isReady = true;
+  }
+
+  /** Opens the list of lessons. */
+  async list() {
+    const course = await this.#attend();
+    course.isListed = true;
+  }
+
+  async #attend(): Promise<Course> {
+    if (!this.course) {
+      const { Course } = await import("../lessons/course.svelte");
+      this.course = new Course(
+        () => this.#player,
+        (name) => this.learn(name),
+      );
+    }
+    await this.course.prepare();
+    return this.course;
+  }
+
+  /** Opens a lesson. The browser's back button returns to what was open before. */
+  learn(name: string) {
+    void this.#player.change(async () => {
+      await this.save();
+      history.replaceState({ ...entry(), at: Math.round(this.#player.now) }, "");
+      history.pushState({}, "", address(`lesson=${name}`));
+      await this.#begin();
+    });
+  }
+
+  /** Opens the lesson that the address names or holds: `#lesson=first-service`. `#lessons` is the list. */
+  async #teach(yaml: string): Promise<boolean> {
+    this.course?.leave();
+    const [, isList, name = ""] = /^#lesson(s?)(?:=(.*))?$/.exec(location.hash) ?? [];
+    const isOwn = /^lesson:/m.test(yaml);
+    if (isList === undefined && !isOwn) return false;
+    const course = await this.#attend();
+    if (isOwn ? await course.openText(yaml) : !isList && (await course.open(name))) {
+      this.#work = this.#reader = this.stack = null;
+      this.before = null;
+      this.name = OWN;
+      return true;
+    }
+    // A link from another computer names what was solved there.
+    if (isList && name) course.take({ solved: name.split("+"), attempts: {} });
+    course.isListed = !isOwn && !isEmbedded;
+    return false;
+  }
+
+  /** Opens a scenario from the menu. The browser's back button returns to what was open before. */
+  open(name: string) {
+    void this.#player.change(async () => {
+      const at = Math.round(this.#player.now);
+      if (!(await this.#choose(name))) return;
+      history.replaceState({ ...entry(), at }, "");
+      history.pushState(this.#work === null ? {} : { work: this.#work }, "", address(name));
+    });
+  }
+
+  /** Back to the work that a link was opened over. */
+  openBefore() {
+    this.open(OWN + this.before);
+    this.before = null;
+  }
+
+  async #choose(name: string, at?: number): Promise<boolean> {
+    await this.save();
+    this.course?.leave();
+    const own = this.mine.find((one) => OWN + one.id === name);
+    if (own) return this.#restore(own, at);
+    if (name.startsWith(PAGE)) {
+      if (!(await this.#read(unread({ name: name.slice(PAGE.length) }), at))) return false;
+      this.#work = null;
+      this.name = name;
+      return true;
+    }
+    const yaml = await load(name);
+    if (yaml === null) return false;
+    const player = this.#player;
+    player.isPlaying = false;
+    if (!(await player.open(yaml, at ?? (name === first.name ? first.at : 0)))) return false;
+    this.#work = this.#reader = this.stack = null;
+    this.name = name;
+    if (at === undefined) player.begin();
+    return true;
+  }
+
+  async #restore(own: Work, at = own.at): Promise<boolean> {
+    this.#player.isPlaying = false;
+    if (!(await this.#unfold(own, at))) return false;
+    this.#work = own.id;
+    this.#stored = own.yaml;
+    this.name = OWN + own.id;
+    return true;
+  }
+
+  /** Saves a change soon, unless another one comes first. Returns what cancels it. */
+  saveSoon(): () => void {
+    this.#isUnsaved = true;
+    const timer = setTimeout(() => void this.save(), SAVE_MS);
+    return () => clearTimeout(timer);
+  }
+
+  /** Saves what was changed. It gets the present entry of the browser's history, unless the browser has left it. */
+  async save(isPresent = true) {
+    const startedAt = entryName();
+    while (this.#saving) await this.#saving;
+    if (!this.#isUnsaved) return;
+    this.#isUnsaved = false;
+    // A lesson is no work: it is kept with the progress.
+    if (this.course?.current) return this.course.save();
+    if (isEmbedded) return;
+    await (this.#saving = this.#keep(isPresent ? startedAt : null).finally(() => (this.#saving = null)));
+  }
+
+  async #keep(startedAt: string | null) {
+    const id = (this.#work ??= Date.now());
+    // Writing a scenario needs the second half of the core.
+    const [{ keep }] = await Promise.all([import("./keep"), settled]);
+    const [title, at, page] = [this.title || t.untitled, this.#player.now, this.reader?.reading];
+    const stack = this.stack?.files;
+    keep({ id, title, at, page, stack, yaml: await this.#player.file() }, this.#stored, (kept) => {
+      this.mine = works();
+      if (this.#work !== id) return;
+      this.#work = kept.id;
+      this.#stored = kept.yaml;
+      this.name = OWN + kept.id;
+      // A link that was opened meanwhile must keep its address.
+      if (entryName() === startedAt && entry()?.work !== kept.id) {
+        history.replaceState({ work: kept.id }, "", address(this.name));
+      }
+    });
+  }
+
+  /** Saves what is open. What is changed from now on is another work if `isNew`. */
+  async part(isNew: boolean) {
+    await this.save();
+    this.course?.leave();
+    this.#reader = this.stack = null;
+    if (isNew) this.#work = null;
+  }
+}

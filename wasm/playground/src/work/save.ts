@@ -1,0 +1,32 @@
+/** Downloads: scenarios, traces and pictures. */
+import type { Player } from "../simulation/player.svelte";
+
+function give(name: string, blob: Blob) {
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(blob);
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
+}
+
+export function saveText(name: string, text: string) {
+  give(name, new Blob([text], { type: "text/plain;charset=utf-8" }));
+}
+
+/** How much larger than the drawing a PNG is: sharp on every screen. */
+const SCALE = 2;
+
+/** The cluster at the present moment as an image file. */
+export async function savePicture(player: Player, kind: "svg" | "png") {
+  const blob = new Blob([await player.sim.ask("picture", player.now)], { type: "image/svg+xml" });
+  if (kind === "svg") return give("cluster.svg", blob);
+  const image = new Image();
+  image.src = URL.createObjectURL(blob);
+  await image.decode();
+  const canvas = document.createElement("canvas");
+  canvas.width = image.naturalWidth * SCALE;
+  canvas.height = image.naturalHeight * SCALE;
+  canvas.getContext("2d")?.drawImage(image, 0, 0, canvas.width, canvas.height);
+  URL.revokeObjectURL(image.src);
+  canvas.toBlob((png) => png && give("cluster.png", png));
+}

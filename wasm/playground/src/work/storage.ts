@@ -1,0 +1,38 @@
+/** Writes to the browser's store, and says so where work is not safe. */
+import { alert, withdraw, type Choice } from "../frame/alerts.svelte";
+import { texts } from "./texts";
+
+/** Makes the browser ask before the page is left with something that would be lost. Returns what ends that. */
+export function guard(isAtRisk: () => boolean): () => void {
+  const ask = (event: Event) => {
+    // The page that embeds this one is not held up by it.
+    if (self === top && isAtRisk()) event.preventDefault();
+  };
+  globalThis.addEventListener?.("beforeunload", ask);
+  return () => removeEventListener("beforeunload", ask);
+}
+
+/** The keys whose last value was refused. */
+const refused = new Set<string>();
+guard(() => refused.size > 0);
+
+/** False if the store is full or closed. A warning with the ways out then stays until the key is written. */
+export function store(key: string, value: unknown, choices: () => Choice[]): boolean {
+  try {
+    localStorage.setItem(key, JSON.stringify(value));
+  } catch {
+    refused.add(key);
+    alert(key, texts.notKept, choices());
+    return false;
+  }
+  refused.delete(key);
+  withdraw(key);
+  return true;
+}
+
+/** A short name for a text (FNV-1a). */
+export function digest(text: string): string {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return `${(hash >>> 0).toString(36)}-${text.length.toString(36)}`;
+}

@@ -1,0 +1,123 @@
+/** The texts about pastes, files, editors, the browser's store and links. The first picture does not load them. */
+import { language } from "../messages";
+
+/** So many names of variables are listed. */
+const NAMED_MAX = 6;
+const some = (names: string[]) => [...names].slice(0, NAMED_MAX).join(", ") + (names.length > NAMED_MAX ? ", …" : "");
+
+const en = {
+  placeholder: (word: string) => `Replace \`${word}\` and press Enter.`,
+  skipped: (line: string) => `The lines from \`${line}\` on did not run; ↑ brings them back.`,
+  demoRemoved: (service: string) =>
+    `The demo had a service \`${service}\`. It was removed to make room for yours, with its client.`,
+  unsaved: (file: string) =>
+    `Your edit of \`${file}\` is not saved, so commands do not see it. Open its tab and press “Save the file”.`,
+  takesTurns: (client: string) =>
+    `The client \`${client}\` uses this port too, so your own requests may not alternate.`,
+  pageRefused: (why: string) => `The page was not opened: ${why}`,
+  noExample: (name: string) => `there is no example called ${name}`,
+  hasVariants: "its cluster has `variants`; give it one without",
+  noCluster: "its cluster cannot be simulated; `swarmlab run` says why",
+  onlyInLessons: "No lesson is open. “Lessons” at the top of the page lists them.",
+
+  tooLarge: (file: string, size: number, limit: number) =>
+    `${file} was not read: it has ${size} MB, and the limit is ${limit} MB.`,
+  tooMany: (file: string, count: number, limit: number) =>
+    `${file} and the files after it were not read: the limit is ${count} files or ${limit} MB at once.`,
+  unreadable: (file: string) => `${file} cannot be read.`,
+  noText: (file: string) => `${file} was not read: it is not a text file.`,
+  notOpened: (file: string) => `${file} was not opened: the scenario has errors.`,
+  notWritten: (file: string) => `${file} cannot be written on this node.`,
+  moreRefused: (count: number) => `${count} more were left out.`,
+
+  editorLoading: "Loading the editor…",
+  apply: "Run",
+  applyAbout: "Run: play it from the beginning",
+  applied: "Up to date",
+  changed: "Changed",
+  wrong: (count: number) => (count === 1 ? "1 error" : `${count} errors`),
+  warned: (count: number) => (count === 1 ? "1 warning" : `${count} warnings`),
+  openFile: "Open files",
+  saved: "Saved",
+  saveFile: "Save the file",
+  deploy: "Deploy…",
+  discard: "Discard",
+  strayEdit: "An edit of another scenario was never run.",
+  bringBack: "Bring it back",
+  discardIt: "Discard it",
+
+  notKept: "Your latest work is not saved: the browser's storage is full or turned off.",
+  saveToFile: "Save it to a file",
+  deleteOldest: (title: string) => `Delete my oldest work, “${title}”`,
+
+  shareCopied: "The link is in your clipboard. It holds the scenario, everything typed, and this moment.",
+  shareLong: (length: number) =>
+    `The link has ${length} characters, which some programs cut off. Saving the scenario is safer.`,
+  shareFailed: "The clipboard is closed to this page. The link is in the address bar.",
+  holdsValues: (names: string[]) =>
+    `The link would hold the values of ${some(names)}. Everyone who gets it can read them.`,
+  shareAnyway: "Copy the link anyway",
+  embed: "Embed in a page",
+  figure: "Only picture and sentence",
+  embedCode: "The HTML to embed",
+  embedCopied: "This HTML is in your clipboard. Paste it into a blog post or a slide.",
+  embedFailed: "Copy this HTML into a blog post or a slide.",
+  openWhole: "Open in swarmlab",
+};
+
+export const ko: typeof en = {
+  placeholder: (word) => `\`${word}\` 부분을 바꾸고 Enter를 누르세요.`,
+  skipped: (line) => `\`${line}\` 줄부터는 실행하지 않았습니다. ↑ 키로 다시 불러올 수 있습니다.`,
+  unsaved: (file) =>
+    `\`${file}\`의 수정 내용이 저장되지 않아 명령에 반영되지 않습니다. 그 탭을 열고 파일을 저장하세요.`,
+  takesTurns: (client) => `클라이언트 \`${client}\`도 이 포트를 쓰므로, 직접 보낸 요청은 번갈아 가지 않을 수 있습니다.`,
+  pageRefused: (why) => `문서를 열지 못했습니다: ${why}`,
+  noExample: (name) => `${name} 예제가 없습니다`,
+  hasVariants: "클러스터에 `variants`가 있습니다. 없는 것을 쓰세요",
+  noCluster: "클러스터를 시뮬레이션할 수 없습니다. 이유는 `swarmlab run`이 알려 줍니다",
+  demoRemoved: (service) => `데모에 있던 \`${service}\` 서비스는 새 서비스와 겹쳐서 삭제했습니다.`,
+  onlyInLessons: "열려 있는 레슨이 없습니다. 페이지 위쪽의 ‘레슨’에서 고르세요.",
+
+  tooLarge: (file, size, limit) => `${file}: 크기가 ${size} MB여서 읽지 않았습니다. 한도는 ${limit} MB입니다.`,
+  tooMany: (file, count, limit) =>
+    `${file}부터는 읽지 않았습니다. 한 번에 파일 ${count}개, ${limit} MB까지 읽을 수 있습니다.`,
+  unreadable: (file) => `${file}: 읽을 수 없습니다.`,
+  noText: (file) => `${file}: 텍스트 파일이 아니어서 읽지 않았습니다.`,
+  notOpened: (file) => `${file}: 시나리오에 오류가 있어 열지 않았습니다.`,
+  notWritten: (file) => `${file}: 이 노드에 쓸 수 없습니다.`,
+  moreRefused: (count) => `그 밖에 ${count}개가 빠졌습니다.`,
+
+  editorLoading: "편집기를 불러오는 중…",
+  apply: "실행하기",
+  applyAbout: "실행하기: 처음부터 재생합니다",
+  applied: "실행 중인 내용과 같음",
+  changed: "수정됨",
+  wrong: (count) => `오류 ${count}개`,
+  warned: (count) => `경고 ${count}개`,
+  openFile: "파일 열기",
+  saved: "저장됨",
+  saveFile: "파일 저장",
+  deploy: "배포…",
+  discard: "변경 취소",
+  strayEdit: "다른 시나리오에 실행하지 않은 편집 내용이 있습니다.",
+  bringBack: "불러오기",
+  discardIt: "버리기",
+
+  notKept: "브라우저 저장 공간이 가득 찼거나 꺼져 있어 최근 작업을 저장하지 못했습니다.",
+  saveToFile: "파일로 저장",
+  deleteOldest: (title) => `가장 오래된 작업 ‘${title}’ 삭제`,
+
+  shareCopied: "링크를 클립보드에 복사했습니다. 시나리오와 입력한 모든 줄, 지금 시점이 들어 있습니다.",
+  shareLong: (length) => `링크가 ${length}자라서 어떤 프로그램은 잘라 버립니다. 시나리오를 저장하는 편이 안전합니다.`,
+  shareFailed: "이 페이지는 클립보드를 쓸 수 없습니다. 링크는 주소창에 있습니다.",
+  holdsValues: (names) => `링크에 ${some(names)} 값이 들어갑니다. 링크를 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
+  shareAnyway: "그래도 링크 복사",
+  embed: "페이지에 삽입",
+  figure: "그림과 해설만",
+  embedCode: "삽입할 HTML",
+  embedCopied: "이 HTML을 클립보드에 복사했습니다. 블로그 글이나 슬라이드에 붙여 넣으세요.",
+  embedFailed: "이 HTML을 복사해 블로그 글이나 슬라이드에 붙여 넣으세요.",
+  openWhole: "swarmlab에서 열기",
+};
+
+export const texts = language === "ko" ? ko : en;
