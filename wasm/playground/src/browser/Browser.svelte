@@ -1,6 +1,6 @@
 <script lang="ts">
   /** A published port as a page. Each load is a `curl` in the console, so it takes its turn at the load balancer. */
-  import { untrack } from "svelte";
+  import { onDestroy, untrack } from "svelte";
   import Content from "../pages/Content.svelte";
   import { texts } from "../pages/texts";
   import type { Player } from "../simulation/player.svelte";
@@ -23,10 +23,14 @@
   );
   let box: HTMLElement | undefined = $state();
 
+  /** An answer can come after the pane is closed, when its derived values can no longer be read. */
+  let isOpen = true;
+  onDestroy(() => (isOpen = false));
+
   async function load() {
     box?.scrollIntoView({ block: "nearest" });
     answer = (line && (await player.type(line))) || { text: texts.badAddress, to: 0 };
-    isVisualizer = shown.title === "Visualizer";
+    if (isOpen) isVisualizer = shown.title === "Visualizer";
   }
 
   $effect(() => {
@@ -77,6 +81,8 @@
 <style>
   .browser {
     flex: none;
+    max-height: 50%;
+    overflow: auto;
     padding: 0.4rem 0.6rem 0.2rem;
     border-bottom: 1px solid var(--line-strong);
     background: var(--wash);

@@ -82,8 +82,6 @@
   h2 {
     color: inherit;
     font-size: 16px;
-    letter-spacing: 0;
-    text-transform: none;
   }
   p {
     margin: 0;

@@ -1,8 +1,11 @@
 /** Buttons, and the command lines that they run. */
 import type { CutView, NodeView, QuorumSight, ServiceView, View } from "../core";
+import { frame } from "../frame/state.svelte";
 import { t } from "../messages";
 import type { Player } from "../simulation/player.svelte";
 import { isOver, type Task } from "../simulation/tasks";
+
+const REFUSAL_NS = 1e9;
 
 export interface Action {
   label: string;
@@ -83,6 +86,8 @@ export const at = (line: string, manager: string | null, here: string) =>
 export function perform(player: Player, lines: string) {
   const [line = "", ...rest] = lines.split("\n");
   void player.type(at(line, player.manager, player.machine)).then((answer) => {
+    // A click leaves the picture its room, unless docker refuses it at once.
+    if (answer?.hasFailed && answer.to - answer.from < REFUSAL_NS) frame.openConsole();
     if (rest.length > 0 && answer?.exitCode === 0) perform(player, rest.join("\n"));
   });
 }

@@ -2,6 +2,8 @@
 import { operand, scale } from "./actions";
 import type { NodeView, ServiceView, View } from "../core";
 import { addNode, forceUpdate, machineNames, nextName, quoted } from "./commands";
+import { placementWords } from "../sheet/services/placement";
+import { nodeActions } from "./node-actions";
 import { texts } from "./texts";
 
 export interface Field {
@@ -33,17 +35,74 @@ function nameField(value: string, taken: string[]): Field {
 
 const listed = (values: string[]) => Object.fromEntries(values.map((one) => [one, one]));
 
-export const nodeForm =
-  (view: View, firstRole = "worker"): Form =>
-  ({ role = firstRole, name = nextName(view, role) }) => ({
-    title: texts.addNode,
-    fields: {
-      role: { label: texts.role, value: role, options: texts.roles },
-      name: nameField(name, machineNames(view)),
-    },
-    line: addNode(view, role, name),
-    about: texts.aboutToken(role),
-  });
+/** Returns the labels of the nodes, each with its values. */
+export function labelsOf({ nodes }: View): Map<string, Set<string>> {
+  const labels = new Map<string, Set<string>>();
+  for (const [key, value] of nodes.flatMap((node) => Object.entries(node.labels))) {
+    labels.set(key, (labels.get(key) ?? new Set<string>()).add(value));
+  }
+  return labels;
+}
+
+/** `preset` has what the button that opens the form already says. */
+export function nodeForm(view: View, preset: { role?: string; zone?: string; zoneLabel?: string } = {}): Form {
+  const { zoneLabel = "zone" } = preset;
+
+  return ({ role = preset.role ?? "worker", name = nextName(view, role), zone = preset.zone ?? "" }) => {
+    const lines = [addNode(view, role, name)];
+    if (zone.trim()) lines.push(`docker node update --label-add ${quoted(`${zoneLabel}=${zone.trim()}`)} ${name}`);
+
+    return {
+      title: texts.addNode,
+      fields: {
+        role: { label: texts.role, value: role, options: texts.roles },
+        name: nameField(name, machineNames(view)),
+        zone: { label: zoneLabel === "zone" ? texts.zone : zoneLabel, value: zone, isOptional: true },
+      },
+      line: lines.join("\n"),
+      about: texts.aboutToken(role),
+    };
+  };
+}
+
+/** A zone is only a label, so it begins with a node: a worker that has no zone yet, or a new one. */
+export function zoneForm(view: View): Form {
+  const taken = labelsOf(view).get("zone");
+  const free = [..."abcdefghijklmnopqrstuvwxyz"].find((letter) => !taken?.has(letter)) ?? "";
+  const unzoned = view.nodes.filter((node) => node.role === "worker" && !node.has_left && !("zone" in node.labels));
+  const options = { ...listed(unzoned.map(({ name }) => name)), "": texts.newWorker };
+
+  return ({ zone = free, member = unzoned[0]?.name ?? "" }) => {
+    const node = unzoned.find(({ name }) => name === member);
+    return {
+      title: texts.addZone,
+      fields: { zone: { label: texts.name, value: zone }, member: { label: texts.firstNode, value: member, options } },
+      line: (node ? labelForm(node)({ value: zone }) : nodeForm(view)({ zone })).line,
+      about: texts.aboutZone,
+    };
+  };
+}
+
+/** Lets something happen to a node at the present moment, which `when` names. */
+export function eventForm(view: View, when: string): Form {
+  const nodes = view.nodes.filter((node) => !node.has_left);
+
+  return ({ name = nodes.at(-1)?.name ?? "", what }) => {
+    const node = nodes.find((candidate) => candidate.name === name);
+    const actions = node ? nodeActions(node, view, true) : [];
+    const action = actions.find(({ label }) => label === what) ?? actions[0];
+
+    return {
+      title: texts.eventAt(when),
+      fields: {
+        name: { label: texts.node, value: name, options: listed(nodes.map((candidate) => candidate.name)) },
+        what: { label: texts.event, value: action?.label ?? "", options: listed(actions.map(({ label }) => label)) },
+      },
+      line: action?.line ?? "",
+      about: texts.aboutEvent,
+    };
+  };
+}
 
 export const labelForm =
   (node: NodeView): Form =>
@@ -54,20 +113,58 @@ export const labelForm =
     about: texts.aboutLabel,
   });
 
-export function serviceForm({ services }: View): Form {
-  const taken = services.map(({ name }) => name);
+/** Returns the constraints that a new service is offered, each with its words. */
+function placeOptions(view: View): Record<string, string> {
+  const byLabel = [...labelsOf(view)].flatMap(([key, values]) =>
+    [...values].map((value) => `node.labels.${key}==${value}`),
+  );
+  const constraints = ["node.role==worker", "node.role==manager", ...byLabel];
+  return {
+    "": texts.anywhere,
+    ...Object.fromEntries(constraints.map((constraint) => [constraint, placementWords(constraint)])),
+  };
+}
+
+/** Returns a placement preference for each label, with its words. */
+const spreadOptions = (view: View) =>
+  Object.fromEntries([...labelsOf(view).keys()].map((key) => [`spread=node.labels.${key}`, texts.spreadOver(key)]));
+
+export function serviceForm(view: View): Form {
+  const taken = view.services.map(({ name }) => name);
   let free = "web";
   for (let number = 2; taken.includes(free); number += 1) free = `web${number}`;
-  return ({ name = free, image = "nginx", replicas = "3", port = "", target = "80" }) => ({
-    title: texts.create,
-    fields: {
-      name: nameField(name, taken),
-      image: { label: texts.image, value: image },
-      replicas: { label: texts.replicas, value: replicas, range: REPLICAS },
-      port: { label: texts.port, value: port, range: PORTS, isOptional: true },
-      ...(port && { target: { label: texts.targetPort, value: target, range: PORTS } }),
-    },
-    line: `docker service create --name ${name} --replicas ${replicas}${port && ` --publish ${port}:${target}`} ${quoted(image.trim())}`,
+
+  const spreads = { "": texts.overNodes, ...spreadOptions(view), single: texts.onePerNode };
+
+  return ({ name = free, image = "nginx", replicas = "3", where = "", spread = "", port = "", target = "80" }) => {
+    const flags = [`--name ${name}`, `--replicas ${replicas}`];
+    if (where) flags.push(`--constraint ${quoted(where)}`);
+    if (spread) flags.push(spread === "single" ? "--replicas-max-per-node 1" : `--placement-pref ${quoted(spread)}`);
+    if (port) flags.push(`--publish ${port}:${target}`);
+
+    return {
+      title: texts.create,
+      fields: {
+        name: nameField(name, taken),
+        image: { label: texts.image, value: image },
+        replicas: { label: texts.replicas, value: replicas, range: REPLICAS },
+        where: { label: texts.where, value: where, options: placeOptions(view) },
+        spread: { label: texts.spreading, value: spread, options: spreads },
+        port: { label: texts.port, value: port, range: PORTS, isOptional: true },
+        ...(port && { target: { label: texts.targetPort, value: target, range: PORTS } }),
+      },
+      line: `docker service create ${flags.join(" ")} ${quoted(image.trim())}`,
+    };
+  };
+}
+
+export function spreadForm(service: ServiceView, view: View): Form {
+  const options = spreadOptions(view);
+  return ({ spread = Object.keys(options)[0] ?? "" }) => ({
+    title: texts.spread(service.name),
+    fields: { spread: { label: texts.spreading, value: spread, options } },
+    line: `docker service update --placement-pref-add ${quoted(spread)} --force ${service.name}`,
+    about: texts.aboutSpread,
   });
 }
 

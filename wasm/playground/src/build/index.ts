@@ -4,7 +4,7 @@ import type { Player } from "../simulation/player.svelte";
 import Dialog from "./Dialog.svelte";
 import type { Form } from "./forms";
 
-export { nodeForm, serviceForm } from "./forms";
+export { eventForm, nodeForm, serviceForm, zoneForm } from "./forms";
 
 export async function openForm(player: Player, form: Form, edit?: (line: string) => void) {
   // A menu that closes gives the focus to its button first, so that the dialog returns it there.

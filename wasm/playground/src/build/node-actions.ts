@@ -33,6 +33,19 @@ function faults(node: NodeView, cuts: CutView[]): Action[] {
   ];
 }
 
+/** `selector` names all `members` of the zone at once, as in `zone=a`. */
+export function zoneActions(selector: string, members: NodeView[], cuts: CutView[]): Action[] {
+  const nodes = quoted(selector);
+  const actions: Action[] = [];
+
+  if (members.some((node) => node.has_power)) actions.push({ label: texts.faults.crash, line: `crash ${nodes}` });
+  if (members.some((node) => NEEDED.recover(node, cuts)))
+    actions.push({ label: texts.reverts.recover, line: `recover ${nodes}` });
+  if (members.some((node) => NEEDED.heal(node, cuts))) actions.push({ label: texts.reverts.heal, line: "heal" });
+  else actions.push({ label: texts.faults.partition, line: `partition ${nodes}` });
+  return actions;
+}
+
 /** SwarmKit keeps a manager if the others that it reaches would be no majority, and demotes only members of Raft. */
 function isSpare(node: NodeView, { nodes, cuts }: View): boolean {
   const others = nodes.filter((one) => one.manager && one !== node);
@@ -46,7 +59,7 @@ export function nodeActions(node: NodeView, view: View, canChange: boolean): Act
   const labels = { active: texts.activateShort, drain: texts.drainShort, pause: texts.pauseNode };
   const actions = Object.entries(labels)
     .filter(([word]) => word !== node.availability)
-    .map(([word, label]): Action => ({ label, line: availability(node, word) }));
+    .map(([word, label]): Action => ({ label, line: availability(node, word), isRare: word === "pause" }));
   const warning = view.nodes.some((one) => one.role === "worker" && one.id !== node.id)
     ? undefined
     : building.lastWorker;

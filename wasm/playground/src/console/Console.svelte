@@ -3,7 +3,8 @@
   import type { Player } from "../simulation/player.svelte";
   import { clock } from "../messages/format";
   import type { Input } from "./input.svelte";
-  import { spareHeight } from "./room";
+  import type { Experiment } from "../experiment/experiment.svelte";
+  import { frame } from "../frame/state.svelte";
   import Printed from "./Printed.svelte";
   import { withoutTaskRows } from "./progress";
   import { texts } from "./texts";
@@ -13,18 +14,17 @@
   import Prose from "../widgets/Prose.svelte";
   interface Props {
     player: Player;
-    /** A file is to be edited. */
-    onedit: (name: string) => void;
+    /** The experiment of which the player is a column. */
+    experiment: Experiment | null;
     /** The text of a scenario or a stack file was pasted. */
     onfile: (text: string) => void;
     /** Enter was pressed on an empty line. */
     onempty: () => void;
   }
-  let { player, onedit, onfile, onempty }: Props = $props();
+  let { player, experiment, onfile, onempty }: Props = $props();
 
   /** Only the last so many entries are written out. */
   const COUNT_MAX = 150;
-  const MARGIN_PX = 8;
 
   let line = $state("");
   let field: HTMLTextAreaElement | undefined = $state();
@@ -35,7 +35,13 @@
   /** The first picture does not need what keys and pastes do. */
   const inputPart = painted.then(async () => {
     const { Input } = await import("./input.svelte");
-    return (input = new Input(player, { text: () => line, fill, field: () => field, onedit, onfile }));
+    return (input = new Input(player, {
+      text: () => line,
+      fill,
+      field: () => field,
+      onedit: (name) => frame.edit(name),
+      onfile,
+    }));
   });
 
   /** What is done before that has come is done then, in the same order. */
@@ -69,17 +75,21 @@
     ),
   );
   $effect(() => {
-    void length;
+    void [length, frame.isConsoleOpen];
     void tick().then(reveal);
   });
 
-  /** Asks the layout for room for what the user's last line has printed, and shows long output from its start. */
+  // A folded console has no room for a warning, or for a command of several lines.
+  $effect(() => {
+    if (player.terminal.dropped.length > 0 || input?.note || line.includes("\n")) frame.openConsole();
+  });
+
+  /** Scrolls to the last entry. Long output is shown from its start. */
   function reveal() {
-    const [last, pane] = [log?.lastElementChild as HTMLElement | null, log?.closest<HTMLElement>(".work")];
-    if (!log || !pane || !log.offsetParent) return;
-    const isOwn = last && player.terminal.said.length > 0;
-    const height = isOwn ? last.offsetHeight + pane.offsetHeight - log.clientHeight + MARGIN_PX : 0;
-    pane.parentElement?.style.setProperty("--output", `${Math.min(height, pane.offsetHeight + spareHeight())}px`);
+    if (!log || !frame.isConsoleOpen) return;
+
+    const last = log.lastElementChild as HTMLElement | null;
+    const isOwn = player.terminal.said.length > 0;
     // Of output that keeps coming, the newest part matters.
     const isWhole = last && !last.querySelector(".live") && last.querySelectorAll("pre:not(.code)").length <= 1;
     log.scrollTo({ top: last && (isWhole || !isOwn) ? last.offsetTop : log.scrollHeight });
@@ -101,7 +111,15 @@
     fill(text, at, at + select.length);
   }
 
-  export const paste = (text: string) => use((it) => it.paste(text));
+  /** An experiment needs the room for its pictures, and opens the console itself when a line prints something. */
+  function openForOutput() {
+    if (!experiment) frame.openConsole();
+  }
+
+  export function paste(text: string) {
+    openForOutput();
+    use((it) => it.paste(text));
+  }
 
   /** Ctrl-C where a line has been typed that has not returned. */
   function leave(entry: Entry | undefined) {
@@ -125,6 +143,7 @@
       const typed = line;
       line = "";
       if (!typed && player.clock.typing === 0) onempty();
+      if (typed) openForOutput();
       use((it) => it.enter(typed));
     } else if (key === "Tab" && words.length === 0 && !shiftKey && line.trim()) use((it) => void it.complete());
     else if (code === "KeyC" && ctrlKey && field?.selectionStart === field?.selectionEnd) {
@@ -135,16 +154,20 @@
 </script>
 
 <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
-<div class="console" onclick={(event) => event.target === log && field?.focus()}>
-  <label class="tools muted">
-    {t.typeAt}
-    <select value={node} onchange={(event) => player.type(`on ${event.currentTarget.value}`)}>
-      {#each player.view?.nodes ?? [] as one (one.id)}<option value={one.name}>{one.name}</option>{/each}
-      {#each player.view?.machines ?? [] as name (name)}<option value={name}>{name}</option>{/each}
-    </select>
-  </label>
+<div
+  class="console"
+  class:folded={!frame.isConsoleOpen}
+  onclick={(event) => event.target === event.currentTarget && field?.focus()}
+>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="log mono" bind:this={log} role="log" tabindex="0" aria-label={t.console}>
+  <div
+    class="log"
+    class:hidden={!frame.isConsoleOpen}
+    bind:this={log}
+    role="log"
+    tabindex={frame.isConsoleOpen ? 0 : -1}
+    aria-label={t.console}
+  >
     {#each shown as entry (entry.key)}
       {@const screen = entry.terminal === null ? undefined : screens.get(entry.terminal)}
       <div class="entry">
@@ -180,7 +203,7 @@
       <button class="outlined" onclick={() => void player.type("undo")}>{t.undo}</button>
     </p>
   {/if}
-  <div class="line mono">
+  <div class="line">
     <span class="muted">{prompt}</span>
     <textarea
       bind:this={field}
@@ -190,7 +213,7 @@
       {onpaste}
       oninput={() => input?.edited()}
       onblur={() => input?.close()}
-      placeholder={t.consoleHint}
+      placeholder={experiment?.consoleHint ?? t.consoleHint}
       aria-label={t.consoleInput}
       aria-controls="completions"
       aria-autocomplete="list"
@@ -198,6 +221,25 @@
       autocomplete="off"
       autocapitalize="off"
       spellcheck="false"></textarea>
+    <div class="tools muted">
+      {#if frame.isConsoleOpen}
+        {#if experiment}<experiment.parts.Target {experiment} choosesLines />{/if}
+        <label>
+          {t.typeAt}
+          <select value={node} onchange={(event) => player.type(`on ${event.currentTarget.value}`)}>
+            {#each player.view?.nodes ?? [] as { id, name } (id)}<option>{name}</option>{/each}
+            {#each player.view?.machines ?? [] as name (name)}<option>{name}</option>{/each}
+          </select>
+        </label>
+      {/if}
+      <button
+        class="fold"
+        aria-expanded={frame.isConsoleOpen}
+        onclick={() => (frame.isConsoleOpen = !frame.isConsoleOpen)}
+      >
+        {frame.isConsoleOpen ? t.frame.fold : t.console}
+      </button>
+    </div>
     <div id="completions" role="listbox" aria-label={t.completions} class:open={words.length > 0}>
       {#each words as word, index (word)}
         <div
@@ -219,32 +261,51 @@
 
 <style>
   .console {
+    position: relative;
     height: 100%;
     display: flex;
     flex-direction: column;
+    padding: 8px 16px;
+    font-family: var(--mono);
+    container-type: inline-size;
+    z-index: 1;
   }
   .tools {
-    position: absolute;
-    right: 0.9rem;
-    top: -1.9rem;
-    font-size: max(var(--least), 12px);
+    display: flex;
+    align-items: center;
+    gap: 1em;
+    height: 1lh;
+    font-family: var(--sans);
+    white-space: nowrap;
   }
   .tools select {
     padding-block: 0;
   }
-  .tip {
+  .fold {
+    padding: 4px 0;
+    color: var(--accent);
+  }
+  .fold::after {
+    content: " ▾" / "";
+  }
+  .folded .fold::after {
+    content: " ▴" / "";
+  }
+  .folded :is(.tip, .dropped, .leave) {
+    display: none;
+  }
+  .tip,
+  .dropped {
     margin: 0;
-    padding: 0.3rem 0.8rem;
-    font-size: max(var(--least), 13px);
+    padding-block: 2px;
     color: var(--muted);
+    font-family: var(--sans);
   }
   .tip :is(a, button) {
     padding-block: 0;
     color: var(--accent);
   }
   .dropped {
-    margin: 0.3rem 1.25rem 0;
-    font-size: max(var(--least), 12.5px);
     color: var(--drain);
   }
   .dropped .mono {
@@ -255,16 +316,10 @@
     margin-left: 0.4rem;
     color: var(--ink);
   }
-  .log {
+  .log:not(.hidden) {
     position: relative;
-    flex: 1;
     min-height: 0;
     overflow: auto;
-    padding: 0 1.25rem;
-    font-size: max(var(--least), 12px);
-  }
-  .entry {
-    margin-top: 0.35rem;
   }
   .typed {
     white-space: pre-wrap;
@@ -285,14 +340,14 @@
     padding: 0 0.4rem;
     margin: 0.15rem 0;
     color: var(--muted);
-    font-size: max(var(--least), 11px);
+    font-size: 12px;
   }
   pre.error {
     color: var(--trouble);
     white-space: pre-wrap;
   }
   .code {
-    color: var(--faint);
+    color: var(--muted);
   }
   .live {
     color: var(--accent);
@@ -300,9 +355,8 @@
   .line {
     position: relative;
     display: flex;
-    gap: 0.6ch;
-    padding: 0.45rem 1.25rem 0.7rem;
-    align-items: baseline;
+    gap: 1ch;
+    white-space: nowrap;
   }
   textarea {
     flex: 1;
@@ -310,15 +364,14 @@
     field-sizing: content;
     max-height: 6.3lh;
     color: inherit;
-    line-height: 1.4;
+
     min-width: 0;
     border: 0;
     background: none;
-    padding: 0.15rem 0;
-    border-bottom: 1px solid var(--line-strong);
-    border-radius: 0;
-    font-family: var(--mono);
-    font-size: max(var(--least), 13px);
+    padding: 0;
+  }
+  .folded textarea {
+    max-height: 1lh;
   }
   textarea:placeholder-shown {
     white-space: nowrap;
@@ -326,11 +379,12 @@
   }
   textarea:focus {
     outline: none;
-    border-bottom-color: var(--accent);
+
     box-shadow: 0 1px 0 var(--accent);
   }
   textarea::placeholder {
-    color: var(--faint);
+    font-style: italic;
+    color: var(--muted);
   }
   [role="listbox"] {
     display: none;
@@ -357,12 +411,10 @@
     background: var(--accent);
     color: var(--accent-ink);
   }
-  /* The tabs need the whole width. */
-  @media (max-width: 1000px) {
-    .tools {
-      position: static;
-      align-self: end;
-      padding-right: 0.9rem;
+  /* A narrow console needs its line for the command. `on NODE` and the names of the columns do the same. */
+  @container (max-width: 600px) {
+    .tools :global(label) {
+      display: none;
     }
   }
 </style>

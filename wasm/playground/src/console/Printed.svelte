@@ -42,15 +42,13 @@
   .cells {
     display: table-row;
   }
-  .cells:nth-child(even) {
-    background: var(--wash);
-  }
+
   .cells > span {
     display: table-cell;
     overflow-wrap: normal;
   }
   .cells > span + span {
-    padding-left: 1.5ch;
+    padding-left: 2ch;
   }
   .cells > .long {
     min-width: 14ch;

@@ -1,168 +1,80 @@
 <script lang="ts">
-  /** An experiment on the page: the question, the answers, and the swarms that give them. */
+  /** An experiment in the frame: the picture once for each variant, on one plan, each under one line of answer. */
   import { untrack } from "svelte";
-  import FullScreen from "../header/FullScreen.svelte";
-  import { preferences } from "../frame/preferences.svelte";
   import { t } from "../messages";
-  import { shownTitle } from "../examples/scenarios";
-  import Told from "../search/Told.svelte";
-  import Answers from "./Answers.svelte";
-  import Details from "./Details.svelte";
-  import { COLUMN_COUNT_MAX, type Experiment } from "./experiment.svelte";
-  import { fit } from "./fit";
-  import Pictures from "./Pictures.svelte";
-  import { premise } from "./premises";
-  import Questions from "./Questions.svelte";
-  import Rename from "./Rename.svelte";
-  import { texts } from "./texts";
-  import "../mechanism/marks.css";
+  import { largest } from "../picture/layout/blocks";
+  import { Planner } from "../picture/planner.svelte";
+  import Stage from "../picture/Stage.svelte";
+  import { isJob } from "../simulation/standing";
+  import Answer from "./Answer.svelte";
+  import type { Experiment } from "./experiment.svelte";
 
-  interface Props {
-    experiment: Experiment;
-    isTable: boolean;
-    /** Back to what "Break it" has found. */
-    onsearch: () => void;
-    /** Called before another scenario is opened. */
-    leave: () => Promise<void>;
-  }
-  let { experiment, isTable, onsearch, leave }: Props = $props();
+  /** `leave` is called before another scenario is opened. */
+  let { experiment, leave }: { experiment: Experiment; leave: () => Promise<void> } = $props();
 
-  let { lead, columns, view, watched, isHidden, outcomes } = $derived(experiment);
-  let question = $derived(shownTitle(view.question ?? t.whatIf));
-  let board: HTMLElement | undefined = $state();
-  let opened = $state<"question" | "variant" | "details" | null>(null);
-  const onclose = () => (opened = null);
-
-  $effect(() => {
-    void [outcomes.result, isHidden, isTable];
-    return board && fit(board);
-  });
+  let { columns, outcomes } = $derived(experiment);
+  let nodeCount = $derived(largest(columns, (column) => column.view?.nodes.length ?? 0));
+  const planner = new Planner(() => columns);
 
   $effect(() => {
     if (experiment.isCued && experiment.ahead?.complete) untrack(() => experiment.start());
   });
 
-  // The column of a task that is selected says why it is there.
+  // The sheet explains a selected task or node, and so has to show its column.
   $effect(() => {
-    const other = columns.find((one) => one.selected !== null && one !== experiment.active);
+    const other = columns.find((column) => column.hasSelection && column !== experiment.active);
     if (other) untrack(() => experiment.look(other));
   });
 </script>
 
-<div
-  class="board"
-  class:with-output={experiment.hasOutput}
-  class:with-side={experiment.hasEvents || lead.active.selected !== null}
-  style:--columns={columns.length}
-  bind:this={board}
->
-  <div class="asked">
-    <h2>
-      {#if opened === "question"}
-        <Rename
-          text={question}
-          label={texts.editQuestion}
-          onchange={(question) => experiment.edit({ question })}
-          {onclose}
-        />
-      {:else if !preferences.showsAll}{question}
-      {:else}<button title={texts.editQuestion} onclick={() => (opened = "question")}>{question}</button>{/if}
-    </h2>
-    <div class="controls">
-      {#if isHidden}<button class="primary" onclick={() => experiment.reveal()}>{texts.reveal}</button>{/if}
-      {#if watched}
-        <button class="outlined" onclick={() => experiment.back()}>{texts.back}</button>
-        <button class="outlined desk" onclick={onsearch}>{texts.moreFailures}</button>
-      {:else}
-        <button
-          class="muted author extra"
-          aria-pressed={view.hides_outcomes}
-          title={texts.hideAbout}
-          onclick={() => experiment.hide(!view.hides_outcomes)}
-        >
-          {texts.hide}
-        </button>
-        {#if columns.length < COLUMN_COUNT_MAX}<button
-            class="muted desk author extra"
-            onclick={() => (opened = "variant")}
-          >
-            {texts.addVariant}
-          </button>{/if}
-      {/if}
-      <button
-        class="muted desk wide extra"
-        aria-pressed={experiment.hasEvents}
-        onclick={() => experiment.toggleEvents()}
-      >
-        {t.events}
-      </button>
-      <FullScreen />
-    </div>
-  </div>
-  {#if premise(view.question)}<p class="premise">{premise(view.question)}</p>{/if}
-  {#if watched?.story}<p class="controls"><Told story={watched.story} player={lead} /></p>{/if}
-  {#if view.variants.length > columns.length}<p class="muted" role="note">{texts.unseen(view.variants.length)}</p>{/if}
-  <Answers {experiment} {leave} ondetails={() => (opened = "details")} />
-  <Pictures {experiment} {isTable} />
+<div class="board" aria-busy={outcomes.isStale}>
+  {#each columns as column (column)}
+    <section
+      class="column"
+      aria-label={column.name}
+      data-at={column.frame?.now}
+      data-fingerprint={column.frame?.fingerprint}
+    >
+      <Answer {experiment} {column} {leave} />
+      <Stage player={column} {planner} {nodeCount} isGuessing={column.isHidden} />
+
+      {#if column.crash}<p role="alert">{t.crashed}</p>{/if}
+      {#each column.view?.services.filter((service) => !isJob(service)) ?? [] as { id, name, alive, replicas, wanted } (id)}
+        <p class="hidden">{name}: {t.runningOf(alive, replicas ?? wanted)}</p>
+      {/each}
+    </section>
+  {/each}
 </div>
-{#if opened === "variant"}<Questions player={lead} {onclose} />
-{:else if opened === "details" && outcomes.result}<Details {experiment} result={outcomes.result} {onclose} />{/if}
 
 <style>
-  .asked {
+  .board {
+    flex: 1;
+    display: grid;
+    grid: minmax(0, 1fr) / auto-flow minmax(0, 1fr);
+    gap: 1px;
+    min-height: 0;
+    background: var(--line-strong);
+  }
+  .column {
+    position: relative;
     display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: 0.2em 1em;
-    margin-bottom: 0.5em;
+    flex-direction: column;
+    background: var(--paper);
   }
-  h2 {
-    flex: 1 1 12em;
-    color: inherit;
-    font-size: 1.75em;
-    font-weight: 700;
-    letter-spacing: -0.01em;
-    text-transform: none;
-    overflow-wrap: anywhere;
+  [role="alert"] {
+    position: absolute;
+    inset: auto 1rem 0;
+    background: var(--paper);
+    color: var(--trouble);
   }
-  h2 button {
-    padding: 0;
-    cursor: text;
-    text-align: left;
-  }
-  .controls {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: 0.3rem;
-    font-size: max(var(--least), 12.5px, 0.7em);
-  }
-  p {
-    margin: 0 0 0.5em;
-  }
-  .premise {
-    margin-top: -0.4em;
-  }
-  .primary {
-    padding-inline: 1.2em;
-    font-weight: 600;
-  }
-  [aria-pressed="true"] {
-    background: var(--wash);
-    color: var(--accent);
-  }
-  :global(.whole) .desk,
-  :global(.embedded) .author {
-    display: none;
-  }
-  @media (max-width: 1000px) {
-    .wide {
-      display: none;
+  /* A phone has room for two pictures. Further ones are scrolled to, since smaller ones could not be read. */
+  @media (max-width: 699.9px) {
+    .board {
+      grid: auto-flow minmax(305px, 1fr) / minmax(0, 1fr);
+      overflow: hidden auto;
     }
-  }
-  @media (max-width: 760px) {
-    h2 {
-      font-size: 1.35em;
+    .board:has(> :nth-child(3)) {
+      grid-auto-rows: 400px;
     }
   }
 </style>

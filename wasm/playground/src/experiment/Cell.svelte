@@ -25,13 +25,13 @@
   }
   .other {
     margin-left: 0.5em;
-    font-size: max(var(--least), 0.85em);
+    font-size: max(12px, 0.85em);
   }
   .other,
   small {
     font-weight: 400;
   }
   small {
-    font-size: max(var(--least), 11px, 0.85em);
+    font-size: max(12px, 0.85em);
   }
 </style>

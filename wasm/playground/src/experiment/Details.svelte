@@ -1,37 +1,41 @@
 <script lang="ts">
   /** All that is known of an experiment: what it teaches, every row of every variant, and what was assumed. */
-  import type { ExperimentResult, Message } from "../core";
+  import type { BoardAnswer, Message } from "../core";
+  import { shownDescription } from "../examples/scenarios";
   import { t, words } from "../messages";
+  import { sentences } from "../narrator/sentences";
   import Prose from "../widgets/Prose.svelte";
-  import { shownDescription, shownTitle } from "../examples/scenarios";
   import Cell from "./Cell.svelte";
   import type { Experiment } from "./experiment.svelte";
   import { shownName } from "./names";
-  import Sheet from "../widgets/Modal.svelte";
   import { texts } from "./texts";
 
-  let { experiment, result, onclose }: { experiment: Experiment; result: ExperimentResult; onclose: () => void } =
-    $props();
+  let { experiment }: { experiment: Experiment } = $props();
 
+  let { outcomes } = $derived(experiment);
+  let { result } = $derived(outcomes);
   let description = $derived(experiment.active?.view?.description ?? "");
   let assumed = $derived(
     new Set(
-      result.variants.flatMap((one) =>
-        one.assumed.map(({ what, subjects, remedy }) => `${what}: ${subjects.join(", ")} → ${remedy}`),
-      ),
+      result?.variants
+        .flatMap((variant) => variant.assumed)
+        .map(({ what, subjects, remedy }) => `${what}: ${subjects.join(", ")} → ${remedy}`),
     ),
   );
+
   const say = (message: Message) => words(message.text, message);
+  const isMain = ({ headline, further }: BoardAnswer, index: number) =>
+    headline.includes(index) || further.includes(index);
 </script>
 
-<Sheet title={shownTitle(experiment.title ?? t.whatIf)} {onclose}>
-  {#await shownDescription(experiment.title ?? "", description) then about}
-    {#each about.split(/\n\s*\n/) as text, index (index)}<p><Prose {text} /></p>{/each}
-  {/await}
-  <p class="muted">
-    {experiment.outcomes.isCounting ? texts.counting : `${texts.ofRuns(result.runs)}. ${texts.ranges}`}
-  </p>
-  <table>
+<p class="premise">{experiment.premise}</p>
+
+<!-- Even which rows differ would give the answer away. -->
+{#if result && !experiment.isHidden}
+  <table aria-label={texts.outcomes}>
+    <caption class="muted">
+      {outcomes.isFinal ? `${texts.ofRuns(result.runs)}. ${texts.ranges}` : texts.counting}
+    </caption>
     <thead>
       <tr>
         <td></td>
@@ -43,55 +47,86 @@
     <tbody>
       <tr>
         <th scope="row">{texts.answer}</th>
-        {#each result.variants as { answer }, index (index)}<td><Prose text="{say(answer)}." /></td>{/each}
+        {#each result.variants.keys() as variant (variant)}
+          {@const answer = outcomes.answer(variant)}
+          <td class="whole-answer">
+            {#if answer}
+              <Prose text={sentences(answer.sentences.filter((_, index) => isMain(answer, index)))} />
+              <details class="muted">
+                <summary>{t.narrator.more}</summary>
+                <Prose text={sentences(answer.sentences.filter((_, index) => !isMain(answer, index)))} />
+              </details>
+            {/if}
+          </td>
+        {/each}
       </tr>
-    </tbody>
-    {#each result.rows as { title, cells }, place (place)}
-      <tbody>
+
+      {#each result.rows as { title, cells, differs, gap }, row (row)}
         <tr>
-          <th scope="row"><Prose text={say(title)} /></th>
-          {#each cells as cell, index (index)}
-            {@const column = experiment.columns[index]}
-            {@const fact = column && experiment.outcomes.run(column)?.facts.find(({ row }) => row === place)}
+          <th scope="row">
+            <Prose text={say(title)} />
+            {#if gap === "small"}
+              <small class="muted">{texts.smallDifference}</small>
+            {:else if differs && gap !== "clear"}
+              <small class="muted">{texts.byChance}</small>
+            {/if}
+          </th>
+          {#each cells as cell, variant (variant)}
+            {@const column = experiment.columns[variant]}
+            {@const played = column && outcomes.run(column)?.facts.find((fact) => fact.row === row)}
             <td>
-              <Cell {cell} />{#if fact?.cause}<small class="muted">
-                  {texts.shownRun}
-                  <Prose text={say(fact.cause)} />
-                </small>{/if}
+              <Cell {cell} />
+              {#if played && (played.cause || cell.outcomes.some(({ value }) => value.text !== played.value.text))}
+                <small class="muted">
+                  {texts.shownRun} <b class="value"><Prose text={say(played.value)} /></b>
+                  {#if played.cause}· <span class="cause"><Prose text={say(played.cause)} /></span>{/if}
+                </small>
+              {/if}
             </td>
           {/each}
         </tr>
-      </tbody>
-    {/each}
+      {/each}
+    </tbody>
   </table>
-  {#each result.variants as { name, failed, cut_short }, index (index)}
-    {#each cut_short as text, place (place)}<p>
-        {t.notKnown} ({shownName(name)}): <span lang="en"><Prose {text} /></span>
-      </p>{/each}
-    {#each failed as text, place (place)}<p class="wrong">
-        {shownName(name)}: <span lang="en"><Prose {text} /></span>
-      </p>{/each}
+
+  {#await shownDescription(experiment.title ?? "", description) then about}
+    {#each about.split(/\n\s*\n/) as text, index (index)}<p><Prose {text} /></p>{/each}
+  {/await}
+
+  {#each result.variants as { name, failed, cut_short }, variant (variant)}
+    {#each cut_short as text, index (index)}
+      <p>{t.notKnown} ({shownName(name)}): <span lang="en"><Prose {text} /></span></p>
+    {/each}
+    {#each failed as text, index (index)}
+      <p class="wrong">{shownName(name)}: <span lang="en"><Prose {text} /></span></p>
+    {/each}
   {/each}
   {#each result.notes as text (text)}<p lang="en"><Prose {text} /></p>{/each}
   {#each assumed as text (text)}<p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>{/each}
-</Sheet>
+{/if}
 
 <style>
+  .premise {
+    margin-top: 0;
+  }
   table {
     width: 100%;
     border-collapse: collapse;
+    overflow-wrap: normal;
   }
-  tbody {
+  tbody tr {
     border-top: 1px solid var(--line);
   }
+  caption,
   th,
   td {
-    padding: 0.25rem 1rem 0.25rem 0;
+    padding: 0.25rem 0.8rem 0.25rem 0;
     text-align: left;
     vertical-align: baseline;
   }
   small {
     display: block;
+    font-size: max(12px, 0.88em);
     font-weight: 400;
   }
   .wrong {

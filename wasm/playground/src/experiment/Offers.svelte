@@ -60,7 +60,7 @@
     padding: 0.5rem 0.7rem;
     border-radius: 6px;
     background: var(--wash);
-    font-size: max(var(--least), 13.5px);
+    font-size: 13.5px;
   }
   .offer {
     display: flex;

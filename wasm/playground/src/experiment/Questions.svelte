@@ -8,7 +8,7 @@
   import { vary } from ".";
   import { classroom } from "./classroom.svelte";
   import Offers from "./Offers.svelte";
-  import Sheet from "../widgets/Modal.svelte";
+  import Modal from "../widgets/Modal.svelte";
   import { reason, texts } from "./texts";
 
   interface Props {
@@ -31,7 +31,7 @@
   }
 </script>
 
-<Sheet title={onchoose ? t.whatIf : texts.addVariant} {onclose}>
+<Modal title={onchoose ? t.whatIf : texts.addVariant} {onclose}>
   <div class="halves">
     {#if onchoose}
       <section>
@@ -83,7 +83,7 @@
     />
     {texts.guessFirst}
   </label>
-</Sheet>
+</Modal>
 
 <style>
   .halves {

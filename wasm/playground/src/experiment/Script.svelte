@@ -1,162 +1,149 @@
 <script lang="ts">
-  /** The steps of all columns. Each leads to its moment. */
-  import { clock } from "../messages/format";
-  import { preferences } from "../frame/preferences.svelte";
-  import { eventText } from "../messages";
+  /** The sheet of an experiment: its steps, each of which leads to its moment, and what can be varied. */
   import { brief } from "../console/transcript";
-  import type { Experiment } from "./experiment.svelte";
+  import { shownTitle } from "../examples/scenarios";
+  import { isEmbedded } from "../frame/preferences.svelte";
+  import { eventText, t } from "../messages";
+  import { clock } from "../messages/format";
+  import Told from "../search/Told.svelte";
+  import MenuButton from "../widgets/MenuButton.svelte";
+  import MenuItem from "../widgets/MenuItem.svelte";
+  import Causes from "./Causes.svelte";
+  import { COLUMN_COUNT_MAX, type Experiment } from "./experiment.svelte";
+  import Questions from "./Questions.svelte";
+  import Rename from "./Rename.svelte";
   import { command } from "./steps";
   import { texts } from "./texts";
   import WhatIf from "./WhatIf.svelte";
 
-  let { experiment }: { experiment: Experiment } = $props();
+  /** `onsearch` leads back to what "Break it" has found. */
+  let { experiment, onsearch }: { experiment: Experiment; onsearch: () => void } = $props();
 
-  /** Only the last so many are written out. */
+  /** Only the last so many steps are written out. */
   const COUNT_MAX = 100;
 
-  let { columns, lead } = $derived(experiment);
+  let { columns, lead, view, watched } = $derived(experiment);
   let steps = $derived(experiment.steps.slice(-COUNT_MAX));
   let current = $derived(steps.findLastIndex(({ line }) => line.at_ns <= lead.now));
-  let list: HTMLElement | undefined = $state();
+  let opened = $state<"question" | "variant" | null>(null);
 
-  let height = $state(0);
-  const moment = (index: number) => clock(steps[index]?.line.at_ns ?? 0).replace(".0", "");
+  const close = () => (opened = null);
+  const momentOf = (index: number) => clock(steps[index]?.line.at_ns ?? 0).replace(".0", "");
 
-  $effect(() => {
-    void height;
-    const first = steps.findIndex((_, index) => moment(index) === moment(current));
-    if (!list) return;
-    // The list begins with a whole step. Near its end, that takes some empty room after the last one.
-    list.style.removeProperty("--spare");
-    const tops = [...list.querySelectorAll("li")].map((item) => item.offsetTop);
-    const most = list.scrollHeight - list.clientHeight;
-    const top = tops.find((one, index) => index >= first || one >= most) ?? 0;
-    list.style.setProperty("--spare", `${Math.max(0, top - most)}px`);
-    list.scrollTo({ top });
-  });
+  async function addEvent() {
+    const { openForm, eventForm } = await import("../build");
+    const { active } = lead;
+    lead.clock.pause();
+    if (active.view) await openForm(active, eventForm(active.view, clock(lead.now)));
+  }
 </script>
 
-<div class="script">
-  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <ol bind:this={list} bind:clientHeight={height} tabindex="0" aria-label={texts.script}>
+<div class="leaf script">
+  {#if opened === "question"}
+    <Rename
+      text={shownTitle(view.question ?? t.whatIf)}
+      label={texts.editQuestion}
+      onchange={(question) => experiment.edit({ question })}
+      onclose={close}
+    />
+  {/if}
+  {#if watched?.story}<p><Told story={watched.story} player={lead} /></p>{/if}
+
+  <div class="title">
+    <h2>{texts.inEvery}</h2>
+    {#if !watched && !isEmbedded}
+      <MenuButton label={texts.menu}>
+        {#snippet menu(onclose)}
+          <MenuItem label={texts.editQuestion} onclick={() => (opened = "question")} {onclose} />
+          <MenuItem
+            label={texts.hide}
+            isChecked={view.hides_outcomes}
+            onclick={() => experiment.hide(!view.hides_outcomes)}
+            {onclose}
+          />
+        {/snippet}
+      </MenuButton>
+    {/if}
+  </div>
+
+  <ol aria-label={texts.script}>
     {#each steps as { line, columns: having }, index (index)}
       {@const text = line.kind === "command" ? brief(command(line)) : eventText(line)}
-      {@const short = text.replace(/^docker | --detach(?= )/g, "")}
-      {@const when = moment(index)}
-      <li class:past={index <= current}>
-        {#if index === 0 || when !== moment(index - 1)}
-          <div class="when">
-            <b>{when}</b>
-            <WhatIf player={columns[having[0] ?? 0] ?? lead} subject={{ step: line }} name={when} />
-          </div>
+      {@const isFirstOfMoment = index === 0 || momentOf(index) !== momentOf(index - 1)}
+      <li class:muted={index > current}>
+        {#if isFirstOfMoment}<time class="muted">{momentOf(index)}</time>{/if}
+        <button
+          class="step"
+          class:mono={line.kind === "command"}
+          title={text}
+          onclick={() => lead.clock.seek(line.at_ns)}
+        >
+          <span>{text.replace(/^docker (service )?| (--detach|-d|--name)(?= )/g, "")}</span>
+        </button>
+        {#if isFirstOfMoment}<WhatIf
+            player={columns[having[0] ?? 0] ?? lead}
+            subject={{ step: line }}
+            name={momentOf(index)}
+          />{/if}
+        {#if having.length < columns.length}
+          <i class="muted">{texts.only(having.map((column) => columns[column]?.name).join(", "))}</i>
         {/if}
-        {#if preferences.showsAll}<button class="step {line.kind}" title={text} onclick={() => lead.clock.seek(line.at_ns)}>
-            {short}
-          </button>
-        {:else}<div class="step {line.kind}" title={text}>{short}</div>{/if}
-        {#if having.length < columns.length}<i>{texts.only(having.map((one) => one + 1).join(", "))}</i>{/if}
       </li>
     {/each}
   </ol>
-  <p class="muted" aria-hidden="true">
-    {#each Object.entries(texts.lanes) as [key, name] (key)}<span class={key}>{name}</span>{/each}
+
+  <p class="link-row">
+    {#if watched}
+      <button class="link" onclick={() => experiment.back()}>{texts.back}</button>
+      <button class="link" onclick={onsearch}>{texts.moreFailures}</button>
+    {:else}
+      <button class="link" onclick={addEvent}>{texts.newEvent}</button>
+      {#if columns.length < COLUMN_COUNT_MAX}
+        <button class="link" onclick={() => (opened = "variant")}>{texts.newVariant}</button>
+      {/if}
+    {/if}
   </p>
+
+  {#if view.variants.length > columns.length}<p class="muted" role="note">{texts.unseen(view.variants.length)}</p>{/if}
+  <Causes {experiment} />
 </div>
+{#if opened === "variant"}<Questions player={lead} onclose={close} />{/if}
 
 <style>
-  /* It takes the height that the pictures have, and asks for none. */
-  .script {
-    grid-row: 1 / 4;
+  .title {
     display: flex;
-    flex-direction: column;
-    height: 0;
-    min-height: 100%;
-    font-size: max(var(--least), 0.87em);
-  }
-  ol {
-    flex: 1;
-    position: relative;
-    overflow: hidden auto;
-    list-style: none;
-    margin: 0;
-    padding: 0;
-  }
-  ol::after {
-    content: "";
-    display: block;
-    height: var(--spare, 0);
-  }
-  li {
-    padding: 0 0 0.25em 0.6em;
-    border-left: 2px solid var(--line);
-    color: var(--muted);
-  }
-  .past {
-    border-color: var(--accent);
-    color: var(--ink);
-  }
-  .when {
-    display: flex;
+    align-items: center;
     justify-content: space-between;
   }
-  .step {
+  h2 {
+    font-weight: 400;
+  }
+  ol {
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+  li {
+    display: grid;
+    grid-template-columns: minmax(3em, auto) minmax(0, 1fr) 24px;
+    align-items: center;
+    min-height: 2em;
+  }
+  time {
+    padding-right: 0.4em;
+    font-size: 0.93em;
+  }
+  .step,
+  i {
+    grid-column: 2;
+    padding: 0.15em 0;
+    text-align: left;
+  }
+  .step span {
     display: -webkit-box;
     -webkit-box-orient: vertical;
     -webkit-line-clamp: 2;
     line-clamp: 2;
     overflow: hidden;
-    overflow-wrap: anywhere;
-    padding: 0;
-    border-radius: 0;
-    text-align: left;
-  }
-  .fault {
-    color: var(--trouble);
-  }
-  i {
-    color: var(--muted);
-  }
-  /* The key to the lanes of the timeline below it. */
-  p {
-    margin: 0.3em 0 0;
-    font-size: max(var(--least), 0.85em);
-  }
-  span {
-    display: inline-block;
-    margin-right: 0.3em;
-  }
-  span::before {
-    content: "";
-    display: inline-block;
-    width: 0.8em;
-    height: 0.35em;
-    margin-right: 0.3em;
-    vertical-align: middle;
-    background: var(--trouble);
-  }
-  .short::before {
-    height: 0.8em;
-    background: var(--drain-line);
-  }
-  .outage::before {
-    height: 0.8em;
-  }
-  .update::before {
-    height: 0.2em;
-    background: var(--accent);
-  }
-  .quorum::before {
-    height: 0.2em;
-    background: var(--ink);
-  }
-  @media (max-width: 760px) {
-    .script {
-      grid-area: 4 / 1 / 5 / -1;
-      height: auto;
-      min-height: 0;
-      max-height: 16em;
-      padding-top: 0.6em;
-      font-size: 1em;
-    }
   }
 </style>

@@ -39,7 +39,7 @@
 </script>
 
 <label class="slider">
-  <span class="muted">{nounOf(number)}</span>
+  <span class="muted">{texts.inColumn(nounOf(number), number.variant + 1)}</span>
   <input
     type="range"
     min={number.least}
@@ -61,11 +61,11 @@
     grid-template-columns: auto minmax(3em, 1fr) 2.2em;
     align-items: center;
     gap: 0 0.4em;
-    font-size: max(var(--least), 0.9em);
+    font-size: max(12px, 0.9em);
   }
   input {
     width: 100%;
-    height: 1.4em;
+    height: 24px;
     margin: 0;
     padding: 0;
     accent-color: var(--accent);
@@ -73,20 +73,5 @@
   }
   b {
     white-space: nowrap;
-  }
-  @media (max-width: 760px) {
-    .slider {
-      grid-template-columns: minmax(0, 1fr) 2.2em;
-    }
-    span {
-      grid-column: 1 / -1;
-    }
-    /* The name of the variant says what its only number counts. */
-    .slider:only-of-type span {
-      display: none;
-    }
-    input {
-      height: 24px;
-    }
   }
 </style>

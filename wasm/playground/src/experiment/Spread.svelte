@@ -1,5 +1,6 @@
 <script lang="ts">
-  /** How the runs of a variant are distributed over its outcomes. A click on an outcome plays such a run. */
+  /** A chip for each outcome of a variant, with its share of the runs. A click plays such a run. */
+  import type { RunOutcome } from "../core";
   import { words } from "../messages";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
@@ -7,62 +8,59 @@
 
   let { experiment, column }: { experiment: Experiment; column: Column } = $props();
 
-  let { board } = $derived(experiment.outcomes);
-  let outcomes = $derived(board?.result.variants[column.index]?.outcomes ?? []);
-  let all = $derived(outcomes.reduce((sum, one) => sum + one.runs, 0));
+  let outcomes = $derived(experiment.outcomes.result?.variants[column.index]?.outcomes ?? []);
+  let runCount = $derived(outcomes.reduce((sum, outcome) => sum + outcome.runs, 0));
+
+  function wordOf({ worst, topic }: RunOutcome): string {
+    if (worst.code === "answer.update_is") return words(worst.args.state.text, worst.args.state);
+    return topic ? (texts.topics[topic] ?? texts.otherTopic) : texts.noHarm;
+  }
 </script>
 
-<div class="spread">
-  {#each outcomes.length > 1 ? outcomes : [] as { worst, runs, severity }, index (index)}
-    {@const seed = board?.runs[column.index]?.find(({ outcome }) => outcome === index)?.seed ?? null}
-    {@const share = `${Math.round((100 * runs) / all)}%`}
-    {@const label = `${share} ${words(worst.text, worst)}. ${texts.playRun}`}
-    <button
-      class={severity}
-      style:flex-grow={runs}
-      aria-pressed={seed === column.seed}
-      aria-label={label}
-      title={label}
-      disabled={experiment.outcomes.isStale}
-      onclick={() => experiment.replay(column, seed)}
-    >
-      {share}
-    </button>
-  {/each}
-</div>
+{#if outcomes.length > 1}
+  <div class="spread">
+    {#each outcomes as outcome, index (index)}
+      {@const seed = experiment.outcomes.seedOf(column.index, index)}
+      {@const share = `${Math.round((100 * outcome.runs) / runCount)}%`}
+      {@const label = `${wordOf(outcome)} ${share} ${words(outcome.worst.text, outcome.worst)}. ${texts.playRun}`}
+      <button
+        aria-pressed={seed === column.seed}
+        aria-label={label}
+        title={label}
+        onclick={() => experiment.replay(column, seed)}
+      >
+        <span class="clipped">{wordOf(outcome)}</span>
+        {share}
+      </button>
+    {/each}
+  </div>
+{/if}
 
 <style>
   .spread {
+    flex-shrink: 3;
     display: flex;
-    flex-wrap: wrap;
-    gap: 2px;
-    margin-top: 0.1em;
+    gap: 4px;
+    min-width: 0;
+    overflow: auto hidden;
+    scrollbar-width: none;
   }
   button {
-    --tone: var(--good);
-    flex-basis: 0;
-    padding: 0 0.3em;
-    border: 1px solid var(--tone);
-    border-radius: 3px;
-    color: var(--tone);
-    font-size: max(var(--least), 0.8em);
-    line-height: 1.15;
+    display: flex;
+    gap: 0.3em;
+    min-width: 4em;
+    padding: 0 0.55em;
+    border: 1px solid color-mix(in srgb, var(--ink) 20%, transparent);
+    border-radius: 1em;
+    outline-offset: -2px;
+    font-size: max(12px, 0.9rem);
     white-space: nowrap;
   }
-  button::before {
-    content: "▸ " / "";
+  [aria-pressed="true"] {
+    border-color: var(--tone);
+    background: var(--raised);
   }
-  .low,
-  .medium {
-    --tone: var(--drain);
-  }
-  .high,
-  .critical {
-    --tone: var(--down);
-  }
-  [aria-pressed="true"],
-  button[aria-pressed="true"]:hover {
-    background: var(--tone);
-    color: var(--raised);
+  [aria-pressed="true"]::before {
+    content: "▸" / "";
   }
 </style>

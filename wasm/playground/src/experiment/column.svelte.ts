@@ -1,6 +1,6 @@
 /** The swarm of one variant. It follows the clock of the page, and leaves it to the experiment where lines go. */
 import type { Named } from "../work/files";
-import { Sight } from "../picture/sight.svelte";
+
 import { Player } from "../simulation/player.svelte";
 
 export class Column extends Player {
@@ -10,7 +10,6 @@ export class Column extends Player {
   isHidden = $state(false);
   /** The seed of the run that is played in place of the file's own. */
   seed = $state<number | null>(null);
-  readonly sight = new Sight(this);
 
   /** The moment for which a frame was last requested. */
   #followed: number | null = null;
@@ -26,6 +25,10 @@ export class Column extends Player {
   /** A console may still have questions after its column has gone. */
   override get sim() {
     return this.#isGone ? this.lead.sim : super.sim;
+  }
+
+  override get canAddNodes() {
+    return false;
   }
 
   override type(line: string, wanted?: number, isPasted?: boolean) {

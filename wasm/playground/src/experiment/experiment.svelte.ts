@@ -6,7 +6,12 @@ import type { Named } from "../work/files";
 import { Player } from "../simulation/player.svelte";
 import type { Entered } from "../simulation/terminal.svelte";
 import type { Ahead } from "../simulation/protocol";
+import { NO_SURVEY } from "../simulation/survey";
 import { settled } from "../simulation/sim";
+import { isExample, withoutExpectations } from "../examples/expectations";
+import { shownTitle } from "../examples/scenarios";
+import { frame } from "../frame/state.svelte";
+import { premise } from "./premises";
 import { classroom } from "./classroom.svelte";
 import { Column } from "./column.svelte";
 import { nameWith, nounOf, shownName } from "./names";
@@ -23,9 +28,10 @@ const DELAY_NS = 1e6;
 
 /** What draws an experiment. The page finds it here, so that the first picture need not load it. */
 export interface Parts {
-  Board: Component<{ experiment: Experiment; isTable: boolean; onsearch: () => void; leave: () => Promise<void> }>;
-  Lanes: Component<{ experiment: Experiment; x: (at: number) => number; left: number; height: number }>;
-  Target: Component<{ experiment: Experiment }>;
+  Board: Component<{ experiment: Experiment; leave: () => Promise<void> }>;
+  Script: Component<{ experiment: Experiment; onsearch: () => void }>;
+  Details: Component<{ experiment: Experiment }>;
+  Target: Component<{ experiment: Experiment; choosesLines: boolean }>;
 }
 
 export class Experiment {
@@ -39,9 +45,7 @@ export class Experiment {
   active = $state.raw<Column | null>(null);
   /** Set while it shows what "Break it" has found, and the user has changed nothing. */
   watched = $state.raw<{ story: StoryView | undefined } | null>(null);
-  /** Whether the events and the output of the console have room. */
-  hasEvents = $state(false);
-  hasOutput = $state(false);
+
   /** Whether it goes to its opening as soon as that is known. */
   isCued = $state(false);
   readonly outcomes = new Outcomes();
@@ -59,13 +63,14 @@ export class Experiment {
       tooLarge: all.some((one) => one.tooLarge),
       lines: all.flatMap((one) => one.lines).sort((a, b) => a.at_ns - b.at_ns),
       series: [],
-      // The columns have no wires, so only the end of an election is seen there.
+
       stops: all
         .flatMap((one) => one.stops)
-        .filter(({ scene }) => scene !== "campaign" && scene !== "votes")
+
         .sort((a, b) => a.at_ns - b.at_ns),
       messages: [],
       pulse: [],
+      survey: NO_SURVEY,
     };
   });
 
@@ -77,6 +82,8 @@ export class Experiment {
   #unseen: string[] = [];
   /** The text that the lead's own swarm was opened with. */
   #leadYaml: string;
+  /** Whether a column was opened anew by a click on an outcome, and so no longer stems from `#opened`. */
+  #hasReplayed = false;
 
   /** `origin` is the file of the lead's own swarm, if the experiment is made from that. It waits there unchanged. */
   constructor(
@@ -89,6 +96,15 @@ export class Experiment {
 
   get title() {
     return this.view.question;
+  }
+
+  /** What one has to know before guessing the outcome. For a question of the user's, that is the question. */
+  get premise() {
+    return premise(this.title) ?? shownTitle(this.title ?? "");
+  }
+
+  get consoleHint() {
+    return this.chosen ? texts.runsIn(this.chosen.name) : texts.runsInAll;
   }
 
   get undoCount() {
@@ -135,14 +151,6 @@ export class Experiment {
     this.lead.isPlaying = true;
   }
 
-  toggleEvents() {
-    this.hasEvents = !this.hasEvents;
-  }
-
-  toggleOutput() {
-    this.hasOutput = !this.hasOutput;
-  }
-
   /** Puts a file on the page. One without variants ends the experiment. Throws if it has errors. */
   async show(yaml: string, at = this.lead.now) {
     const { lead } = this;
@@ -168,7 +176,8 @@ export class Experiment {
     if (lead.experiment !== this) lead.experiment?.end();
     lead.experiment = this;
     lead.clock.stopAt = Infinity;
-    this.#take((this.#opened = yaml));
+    this.#opened = yaml;
+    void this.#take(yaml).then(() => this.#playHeadlines(yaml));
   }
 
   /** A column for each variant. Those that are there keep their workers. */
@@ -188,7 +197,34 @@ export class Experiment {
 
   #take(yaml: string) {
     this.lead.yaml = yaml;
-    void this.outcomes.find(yaml, this.view.variants.length);
+    return this.outcomes.find(yaml, this.view.variants.length);
+  }
+
+  /**
+   * Lets each column play the outcome that its answer names first. A run that the user has typed into, or that
+   * "Break it" has found, is the one that they want to see, and stays.
+   */
+  #playHeadlines(yaml: string) {
+    return this.lead.inTurn(async () => {
+      const { lead, outcomes, columns } = this;
+      const isCurrent = () => lead.experiment === this && lead.yaml === yaml && outcomes.isFinal;
+      if (this.watched || columns.some((column) => column.terminal.log.length > 0)) return;
+
+      for (const column of columns) {
+        const seed = outcomes.headlineSeed(column.index);
+        if (seed === null || !isCurrent()) continue;
+
+        const run = await outcomes.replay(column.index, seed);
+        if (run && isCurrent() && (await column.load(run, null))) column.seed = seed;
+      }
+    });
+  }
+
+  /** Returns a file after some edits. An example loses its expectations as soon as its runs change. */
+  async #edited(yaml: string, edits: ExperimentEdit[]): Promise<string> {
+    const changesRuns = edits.some((edit) => "add" in edit || "share" in edit || "sessions" in edit);
+    const edited = await this.lead.sim.ask("edit", yaml, edits);
+    return changesRuns && isExample(this.lead.title) ? withoutExpectations(edited) : edited;
   }
 
   end() {
@@ -217,7 +253,7 @@ export class Experiment {
   /** Changes the file, as one step of undo. */
   async apply(edits: ExperimentEdit[]) {
     const before = this.lead.experiment ? this.lead.yaml : this.origin;
-    await this.show(await this.lead.sim.ask("edit", before, edits));
+    await this.show(await this.#edited(before, edits));
     this.#changed(before);
   }
 
@@ -251,7 +287,7 @@ export class Experiment {
   /** Shows the console and the events of a column. Lines never go only to one whose console is not shown. */
   look(column: Column | null) {
     if (!column) return;
-    for (const other of this.columns) if (other !== column) other.selected = null;
+    for (const other of this.columns) if (other !== column) other.deselect();
     this.active = column;
     this.chosen &&= column;
   }
@@ -261,8 +297,10 @@ export class Experiment {
     return this.attempt(async () => {
       const { lead, opening } = this;
       lead.clock.pause();
-      if (column.seed !== null) await this.#endReplays();
-      const yaml = seed === null ? undefined : await this.outcomes.replay(column.index, seed);
+
+      const { variants } = await lead.sim.ask("variants", lead.yaml);
+      const yaml = seed === null ? variants[column.index]?.yaml : await this.outcomes.replay(column.index, seed);
+      this.#hasReplayed = true;
       if (yaml && (await column.load(yaml, opening))) column.seed = seed;
       lead.clock.seek(opening);
       lead.isPlaying = true;
@@ -271,7 +309,9 @@ export class Experiment {
 
   /** Returns all columns to the runs of the file, which are the only ones that lines may change. */
   async #endReplays() {
-    if (this.columns.every((one) => one.seed === null)) return;
+    if (!this.#hasReplayed && this.columns.every((column) => column.seed === null)) return;
+    this.#hasReplayed = false;
+
     const { yaml, sim, now } = this.lead;
     const view = await sim.ask("variants", yaml);
     await this.#load(view, now);
@@ -307,7 +347,7 @@ export class Experiment {
         ({ answer: { text, exitCode }, isStep }) => exitCode !== 0 || (isStep ? text.trim().includes("\n") : text),
       )
     )
-      this.hasOutput = true;
+      frame.openConsole();
     const to = Math.max(...all.map((one) => one.answer.to));
     const first = all[0]?.answer ?? answer;
     // A clock that stands still shows the outcome of a line that takes next to no time.
@@ -343,7 +383,7 @@ export class Experiment {
     if (!chosen) await this.#eachUnseen(act);
     try {
       const before = lead.yaml;
-      this.#take(await lead.sim.ask("edit", this.#opened, [{ sessions: [...sessions, ...this.#unseen] }]));
+      void this.#take(await this.#edited(this.#opened, [{ sessions: [...sessions, ...this.#unseen] }]));
       this.#changed(before);
     } catch (why) {
       // The columns never show what the file does not hold.

@@ -5,15 +5,15 @@ import type { Player } from "../simulation/player.svelte";
 import Board from "./Board.svelte";
 import { Column } from "./column.svelte";
 import { COLUMN_COUNT_MAX, Experiment, LEAD_NS } from "./experiment.svelte";
-import Lanes from "./Lanes.svelte";
+import Details from "./Details.svelte";
+import Script from "./Script.svelte";
 import { editsOf, type Wish } from "./offers";
 import Target from "./Target.svelte";
 import { reason, texts } from "./texts";
-import "./layout.css";
 
 export { default as Questions } from "./Questions.svelte";
 
-const parts = { Board, Lanes, Target };
+const parts = { Board, Details, Script, Target };
 
 /** The nodes of a story are away for a minute each. */
 const STORY_SPEED = 5;
@@ -44,10 +44,14 @@ export function vary(player: Player, wish: Wish): Promise<void> {
     // A variant names the one that it was made from, unless that is the unchanged swarm.
     const origin = like === null ? undefined : columns[like]?.name;
     const name = origin && origin !== texts.asItIs ? `${origin} + ${wish.what}` : wish.what;
+
+    const onasked = lead.experiment ? undefined : await lead.onquestion?.();
     await experiment.apply([
       ...editsOf(wish, like, name),
       ...(like === null ? [{ question: texts.question(wish.what) }] : []),
     ]);
+    onasked?.();
+
     // A copy is made to be typed into.
     if (wish.set.length === 0) experiment.choose(experiment.columns.at(-1) ?? null);
   });

@@ -4,7 +4,8 @@ import { clock } from "../messages/format";
 import type { Player } from "../simulation/player.svelte";
 import { texts } from "./texts";
 
-export type Subject = { node: NodeView } | { service: ServiceView } | { step: Line } | "swarm";
+export type Subject =
+  { node: NodeView } | { service: ServiceView } | { step: Line } | { zone: string; selector: string } | "swarm";
 
 /** A variant to be made. */
 export interface Wish {
@@ -43,9 +44,9 @@ const updates = ({ lines }: Player) =>
 
 function forNode(player: Player, { name, role, is_up, availability, labels: { zone } }: NodeView) {
   return [
-    is_up && offer(ifs.fails(name), `down=${name}`, "now"),
-    updates(player).length > 0 && offer(ifs.failsInUpdate(name), `down=${name}@update`, "then"),
-    zone !== undefined && offer(ifs.zoneFails(zone), `down=zone=${zone}`, "now"),
+    is_up && offer(ifs.fails(name), `crash=${name}`, "now"),
+    updates(player).length > 0 && offer(ifs.failsInUpdate(name), `crash=${name}@update`, "then"),
+    zone !== undefined && offer(ifs.zoneFails(zone), `crash=zone=${zone}`, "now"),
     availability !== "drain" && offer(ifs.drained(name), `drain=${name}`, "now"),
     role === "worker" && offer(ifs.oneMore(name), `add-worker=${name}`, ...BOTH),
     ...(role === "manager" ? forManagers(player) : []),
@@ -94,7 +95,7 @@ function forStep({ view }: Player, { at_ns: at }: Line) {
   return [
     offer(ifs.skipped(clock(at, 1)), `skip=${duration(at)}`, "then"),
     ...nodes.map(({ name }) =>
-      offer(ifs.failsAt(name, clock(at + 1e9, 1)), `down=${name}@${duration(at + 1e9)}`, "then"),
+      offer(ifs.failsAt(name, clock(at + 1e9, 1)), `crash=${name}@${duration(at + 1e9)}`, "then"),
     ),
   ];
 }
@@ -112,6 +113,7 @@ const forSwarm = (player: Player) => [
 export function offers(player: Player, subject: Subject): Offer[] {
   const possible = (all: (Offer | false | undefined)[]) => all.flatMap((one) => one || []);
   if (subject === "swarm") return possible(forSwarm(player));
+  if ("zone" in subject) return [offer(ifs.zoneFails(subject.zone), `crash=${subject.selector}`, "now")];
   if ("node" in subject) return possible(forNode(player, subject.node));
   return possible("service" in subject ? forService(player, subject.service) : forStep(player, subject.step));
 }
@@ -127,7 +129,7 @@ export function wish(player: Player, { what, change, updated, failing = [] }: Of
   // A run that has a failure of its own needs no further one.
   const losses = player.lines.some(({ kind }) => kind === "fault")
     ? []
-    : failing.map((node) => `down=${node}@${duration(now + LOSS_AFTER_NS)}`);
+    : failing.map((node) => `crash=${node}@${duration(now + LOSS_AFTER_NS)}`);
   return {
     what,
     set: change === null ? [] : [time === "now" ? `${change}@${duration(now)}` : change],

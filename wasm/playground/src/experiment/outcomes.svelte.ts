@@ -1,5 +1,5 @@
 /** The outcomes of an experiment, from a worker of its own: first those of the columns' runs, then their odds. */
-import type { ExperimentBoard } from "../core";
+import type { ExperimentBoard, Message } from "../core";
 import { t } from "../messages";
 import { Sim } from "../simulation/sim";
 import { reason } from "./texts";
@@ -12,6 +12,7 @@ export class Outcomes {
   /** Whether runs for the odds are still being played. */
   isCounting = $state(false);
   failure = $state("");
+  isFinal = $derived(this.board !== null && !this.isStale && !this.isCounting);
 
   #sim: Sim | undefined;
   /** Counts the files. Only the last one is played on. */
@@ -41,6 +42,38 @@ export class Outcomes {
     }
   }
 
+  answer(variant: number) {
+    return this.board?.answers.find(({ variants }) => variants.includes(variant));
+  }
+
+  /** Returns the first sentence of a variant's answer. */
+  headline(variant: number): Message | undefined {
+    const answer = this.answer(variant);
+    return answer?.sentences[answer.headline[0] ?? 0];
+  }
+
+  /** Returns the seed of a run with some outcome; null for the run of the file. */
+  seedOf(variant: number, outcome: number): number | null {
+    return this.board?.runs[variant]?.find((run) => run.outcome === outcome)?.seed ?? null;
+  }
+
+  /** Returns the seed of a run with the outcome that the headline names. If it names none, the file's run will do. */
+  headlineSeed(variant: number): number | null {
+    const headline = this.headline(variant)?.text ?? "";
+    const outcomes = this.result?.variants[variant]?.outcomes ?? [];
+    return this.seedOf(
+      variant,
+      outcomes.findIndex(({ worst }) => headline.includes(worst.text)),
+    );
+  }
+
+  /** Returns the cause of the worst thing in the run that a column plays. */
+  cause(column: { index: number; seed: number | null }): Message | undefined {
+    const run = this.run(column);
+    const topic = this.result?.variants[column.index]?.outcomes?.[run?.outcome ?? -1]?.topic;
+    return run?.facts.find(({ row, cause }) => cause && this.result?.rows[row]?.topic === topic)?.cause ?? undefined;
+  }
+
   /** Returns the run that a variant plays with a seed. Without one, that is the run of the file. */
   run({ index, seed }: { index: number; seed: number | null }) {
     return this.board?.runs[index]?.find((one) => one.seed === seed);
@@ -51,7 +84,10 @@ export class Outcomes {
     return this.#sim?.ask("replay", this.result?.variants[index]?.name ?? "", seed);
   }
 
+  /** Ends the worker once it has answered what is on its way, since typed lines may wait for that. */
   close() {
-    this.#sim?.close();
+    const sim = this.#sim;
+    this.#turn += 1;
+    void sim?.ask("check", "").finally(() => sim.close());
   }
 }

@@ -26,7 +26,8 @@
   .alerts {
     position: fixed;
     right: 1rem;
-    bottom: 1rem;
+    /* The links at the foot of the sheet stay within reach. */
+    bottom: 2.6rem;
     z-index: 25;
     display: grid;
     gap: 0.5rem;
@@ -63,8 +64,8 @@
   button {
     text-align: left;
   }
-  /* The console has the whole width there, and its line is at the bottom. */
-  @media (max-width: 1000px) {
+  /* On a phone, the main button is at the bottom. */
+  @media (max-width: 699.9px) {
     .alerts {
       top: 1rem;
       bottom: auto;

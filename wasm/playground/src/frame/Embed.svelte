@@ -1,6 +1,6 @@
 <script lang="ts">
-  /** What stands in place of the header inside another page, and the layout for a frame of 720 by 480. */
-  import { isFigure } from "./preferences.svelte";
+  /** What stands in place of the header inside another page. */
+
   import { addressOf, link } from "../work/link";
   import { t } from "../messages";
   import type { Opened } from "../work/opened.svelte";
@@ -9,14 +9,6 @@
   import { texts } from "../work/texts";
 
   let { player, opened }: { player: Player; opened: Opened } = $props();
-
-  let hasEvents = $state(false);
-
-  // The column on the right is only there when it is needed.
-  $effect(() => {
-    const isNeeded = hasEvents || player.active.selected !== null || player.experiment?.hasEvents || player.isLesson;
-    document.documentElement.classList.toggle("aside", isNeeded || opened.reader !== null || player.visit !== null);
-  });
 
   /** Nothing is saved here, so the whole page gets what the reader has typed. */
   async function openWhole(event: MouseEvent) {
@@ -27,11 +19,9 @@
 </script>
 
 <header>
-  <h1>{opened.course?.current?.title ?? shownTitle((!player.experiment && opened.title) || t.name)}</h1>
+  <h1>{opened.course?.current?.title ?? shownTitle(opened.title || t.name)}</h1>
   <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")}>{t.undo}</button>
-  {#if !isFigure && !player.isLesson && !player.experiment && !opened.reader}
-    <button aria-pressed={hasEvents} onclick={() => (hasEvents = !hasEvents)}>{t.events}</button>
-  {/if}
+
   <a href={addressOf(location.hash)} target="_blank" rel="noopener" onclick={openWhole}>{texts.openWhole}</a>
 </header>
 
@@ -59,50 +49,12 @@
   a {
     color: var(--accent);
   }
-  /* The ID makes these rules stronger than those of the parts. */
-  :global {
-    .embedded {
-      font-size: 12px;
-      overflow: hidden;
-    }
-    .embedded #app {
-      height: calc(100% - 1.8rem);
-      overflow: auto;
-      .page > header,
-      .legend .image {
-        display: none;
-      }
-    }
-    @media (min-width: 520.1px) {
-      .embedded #app {
-        main {
-          grid-template-columns: minmax(0, 1fr) auto;
-          grid-template-rows: minmax(0, 1fr) auto 22%;
-        }
-        .page:not(.reading) .right {
-          width: 31vw;
-        }
-        .reading .head,
-        .reader .bar strong {
-          display: none;
-        }
-        .head {
-          padding-block: 0;
-        }
-        .legend .new {
-          display: none;
-        }
-        .lesson {
-          padding: 0.4rem 0.8rem;
-          font-size: 12px;
-        }
-        .lesson .place {
-          display: none;
-        }
-      }
-      .embedded:not(.aside) #app .right {
-        display: none;
-      }
-    }
+  :global(html.embedded) {
+    font-size: 13px;
+    overflow: hidden;
+  }
+  :global(.embedded #app) {
+    height: calc(100% - 1.8rem);
+    overflow: auto;
   }
 </style>

@@ -15,24 +15,6 @@ function reveal(this: Element) {
   }
 }
 
-/**
- * The layout for narrow pages grows downwards, which a frame cannot. So a frame has that of a wide page, unless it is
- * as narrow as a phone. Media queries take no variables: their limits are changed where they are read.
- */
-function stayWide() {
-  const lower = (query: string) => query.replace(/\b(1000|760)(?=(\.1)?px)/, "520");
-  const match = matchMedia.bind(window);
-  window.matchMedia = (query) => match(lower(query));
-  const adapt = () => {
-    for (const rule of [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules])) {
-      if (rule instanceof CSSMediaRule) rule.media.mediaText = lower(rule.media.mediaText);
-    }
-  };
-  adapt();
-  // The style sheets of parts that come later.
-  document.head.addEventListener("load", adapt, true);
-}
-
 export function embed(player: Player, opened: Opened) {
   // Replaced here once, so that no part and no library has to know where it is shown.
   const { focus } = HTMLElement.prototype;
@@ -42,7 +24,7 @@ export function embed(player: Player, opened: Opened) {
   Element.prototype.scrollIntoView = reveal;
   // The back button belongs to the host.
   history.pushState = history.replaceState;
-  stayWide();
+
   document.documentElement.classList.add("embedded");
   document.documentElement.classList.toggle("figure", isFigure);
   mount(Embed, { target: document.body, anchor: document.body.firstChild as Node, props: { player, opened } });

@@ -1,4 +1,5 @@
 /** What the user has chosen about the page itself. The browser remembers it. */
+/** Any value under this key means that the first minute was seen. Earlier releases kept their layout there. */
 const LAYOUT = "swarmlab.layout";
 const PACE = "swarmlab.pace";
 
@@ -25,12 +26,10 @@ function keep(key: string, value: string) {
   }
 }
 
-/** A page that embeds the whole playground counts on its panes, and on a run that plays by itself. */
+/** A page that embeds the whole playground counts on a run that plays by itself. */
 const isWholeEmbed = isEmbedded && !isFigure;
 
-class Layout {
-  /** Whether the events, the editor and all controls are unfolded. */
-  showsAll = $state(isWholeEmbed || kept(LAYOUT) === "all");
+class Preferences {
   /** Whether the clock runs past stops. */
   playsThrough = $state(isWholeEmbed || kept(PACE) === "through");
 
@@ -39,9 +38,8 @@ class Layout {
     return !isEmbedded && kept(LAYOUT) === null;
   }
 
-  showAll(showsAll: boolean) {
-    this.showsAll = showsAll;
-    keep(LAYOUT, showsAll ? "all" : "folded");
+  endFirstVisit() {
+    keep(LAYOUT, "folded");
   }
 
   playThrough(playsThrough: boolean) {
@@ -50,4 +48,4 @@ class Layout {
   }
 }
 
-export const preferences = new Layout();
+export const preferences = new Preferences();

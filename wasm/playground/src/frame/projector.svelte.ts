@@ -1,4 +1,4 @@
-/** The picture alone on the whole screen, with its clock. */
+/** The frame on the whole screen, without its console, for a lecture. */
 class Projector {
   isWhole = $state(false);
 

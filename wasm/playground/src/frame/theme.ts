@@ -5,7 +5,11 @@ function show(theme: string | null) {
   if (theme === "light" || theme === "dark") document.documentElement.dataset["theme"] = theme;
 }
 
-export function keepTheme(theme: "light" | "dark") {
+export function switchTheme() {
+  const chosen = document.documentElement.dataset["theme"];
+  const isDark = chosen ? chosen === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+  const theme = isDark ? "light" : "dark";
+
   show(theme);
   try {
     localStorage.setItem(KEEP, theme);

@@ -4,20 +4,17 @@
   import { projector } from "../frame/projector.svelte";
   import { texts } from "../messages/mechanism";
 
-  /** The letters go into the console, which has to be seen for that. */
-  const LEAVING_KEYS = ["Escape", "c", "d"];
-
   let { isWhole } = $derived(projector);
   onDestroy(() => projector.show(false));
 </script>
 
 <svelte:document
   onfullscreenchange={() => document.fullscreenElement || projector.show(false)}
-  onkeydown={(event) => LEAVING_KEYS.includes(event.key) && projector.show(false)}
+  onkeydown={(event) => event.key === "Escape" && projector.show(false)}
 />
 
 <button
-  class="muted screen"
+  class="screen"
   aria-pressed={isWhole}
   aria-label={texts.whole}
   title={texts.whole}
@@ -40,7 +37,7 @@
     stroke-width: 1.5;
   }
   /* Narrow pages give the picture their whole width anyway. */
-  @media (max-width: 1000px) {
+  @media (max-width: 699.9px) {
     .screen[aria-pressed="false"] {
       display: none;
     }

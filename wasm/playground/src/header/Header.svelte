@@ -1,17 +1,22 @@
 <script lang="ts">
-  import type { Player } from "../simulation/player.svelte";
+  /** One line: what is open, the ways to other things, and a menu with the rest. */
+  import { MediaQuery } from "svelte/reactivity";
+  import { frame } from "../frame/state.svelte";
   import { preferences } from "../frame/preferences.svelte";
+  import { projector } from "../frame/projector.svelte";
+  import { switchTheme } from "../frame/theme";
   import { language, speak, t } from "../messages";
+  import type { Player } from "../simulation/player.svelte";
+  import MenuButton from "../widgets/MenuButton.svelte";
+  import MenuItem from "../widgets/MenuItem.svelte";
   import type { Opened } from "../work/opened.svelte";
-  import { OWN, PAGE, shownTitle } from "../examples/scenarios";
-  import { painted } from "../simulation/sim";
-  import type { Work } from "../work/works";
-  import { keepTheme } from "../frame/theme";
+  import Chooser from "./Chooser.svelte";
+  import FullScreen from "./FullScreen.svelte";
+  import SaveMenu from "./SaveMenu.svelte";
 
   interface Props {
     player: Player;
     opened: Opened;
-    /** What it is called. */
     title: string;
     /** Whether the experiments are listed. */
     isAsking: boolean;
@@ -19,258 +24,146 @@
   }
   let { player, opened, title, isAsking = $bindable(), onhelp }: Props = $props();
 
-  let { name: scenario, mine } = $derived(opened);
-  let isBrief = $derived(opened.reader?.isTour);
+  interface Entry {
+    label: string;
+    act: () => unknown;
+    about?: string;
+    isChecked?: boolean;
+  }
+
+  const otherLanguage = language === "ko" ? "en" : "ko";
+  const narrow = new MediaQuery("max-width: 860px");
   const onchoose = (name: string) => opened.open(name);
 
-  /** The time of today, the day of all before. */
-  function when(moment: number): string {
-    const date = new Date(moment);
-    return date.toDateString() === new Date().toDateString()
-      ? date.toLocaleTimeString(language, { hour: "2-digit", minute: "2-digit" })
-      : date.toLocaleDateString(language, { month: "short", day: "numeric" });
-  }
-
-  /** So many works stand before the scenarios of the project, and older ones after them. */
-  const RECENT_COUNT = 12;
-
-  /** A closed menu shows one entry, but the browser lays out all: the others come after the first picture. */
-  let topics = $state.raw<typeof import("../examples/topics").menu>([]);
-  void painted.then(() => import("../examples/topics")).then((it) => (topics = it.menu));
-
-  const savesPart = painted.then(() => import("./SaveMenu.svelte"));
+  let isTour = $derived(opened.reader?.isTour ?? false);
+  /** Whether the menu takes the buttons of the line, too. */
+  let isFolded = $derived(narrow.current || projector.isWhole);
   let isFinding = $state(false);
-  let isSaving = $state(false);
   /** Counts the clicks on Share; 0 while nothing is shared. */
-  let shares = $state(0);
+  let shareCount = $state(0);
 
-  function switchTheme() {
-    const root = document.documentElement;
-    const isDark = root.dataset["theme"]
-      ? root.dataset["theme"] === "dark"
-      : matchMedia("(prefers-color-scheme: dark)").matches;
-    keepTheme(isDark ? "light" : "dark");
+  let ways: Entry[] = $derived([
+    { label: t.course.name, about: t.course.about, act: () => opened.list() },
+    { label: t.whatIf, about: t.whatIfAbout, act: () => (isAsking = true) },
+    ...(isTour ? [] : [{ label: t.share, act: () => (shareCount += 1) }]),
+  ]);
+
+  let { undoCount = 0, redoCount = 0 } = $derived(player.history ?? { undoCount: 0, redoCount: 0 });
+  let hasHistory = $derived(!isTour && undoCount + redoCount > 0);
+
+  function togglePace() {
+    preferences.playThrough(!preferences.playsThrough);
+    if (preferences.playsThrough) player.isPlaying = true;
   }
+
+  const moves: Entry[] = [
+    { label: t.toStart, act: () => player.clock.seek(0) },
+    { label: t.previous, act: () => player.clock.step(-1) },
+    { label: t.next, act: () => player.clock.step(1) },
+  ];
+  let isClockLocked = $derived(opened.course?.isPredicting || opened.course?.race === "running");
+
+  let settings: Entry[] = $derived([
+    { label: t.findExample, act: () => (isFinding = true) },
+    { label: t.table, isChecked: frame.isTable, act: () => (frame.isTable = !frame.isTable) },
+    ...(player.isLesson ? [] : [{ label: t.narrator.through, isChecked: preferences.playsThrough, act: togglePace }]),
+    ...(isClockLocked ? [] : moves),
+    { label: t.theme, act: switchTheme },
+    { label: t.help, act: onhelp },
+  ]);
 </script>
 
-<svelte:window
-  onclick={(event) => {
-    if (!(event.target as Element).closest(".menu")) isSaving = false;
-  }}
-/>
-
-{#snippet works(some: Work[])}
-  {#if some.length > 0}
-    <optgroup label={t.ownScenario}>
-      {#each some as own (own.id)}<option value={OWN + own.id}>{shownTitle(own.title)}, {when(own.id)}</option>{/each}
-    </optgroup>
-  {/if}
+{#snippet items(entries: Entry[], onclose: () => void)}
+  {#each entries as { label, act, isChecked } (label)}<MenuItem {label} {isChecked} onclick={act} {onclose} />{/each}
 {/snippet}
 
-<header class:brief={isBrief}>
-  <h1>{t.name}</h1>
-  {#if !isBrief}<span class="kind muted">{t.kind}</span>
-    <label>
-      <span class="hidden">{t.scenarios}</span>
-      <select
-        value={scenario}
-        onchange={(event) => event.currentTarget.value !== OWN && onchoose(event.currentTarget.value)}
-      >
-        {#if scenario === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
-        {@render works(mine.slice(0, RECENT_COUNT))}
-        {#if topics.length === 0 && !scenario.startsWith(OWN) && !scenario.startsWith(PAGE)}
-          <option value={scenario}>{title}</option>
-        {/if}
-        <optgroup label={t.tour.group}>
-          {#each Object.entries(t.pages) as [name, label] (name)}<option value={PAGE + name}>{label}</option>{/each}
-        </optgroup>
-        {#each topics as { topic, entries } (topic)}
-          <optgroup label={t.topics[topic]}>
-            {#each entries as one (one.name)}<option value={one.name}>{one.title}</option>{/each}
-          </optgroup>
-        {/each}
-        {@render works(mine.slice(RECENT_COUNT))}
-      </select>
-    </label>
-    <button class="sign" onclick={() => (isFinding = true)} aria-label={t.findExample} title={t.findExample}>
-      <svg width="15" height="15" viewBox="0 0 16 16" aria-hidden="true">
-        <path d="M10 10a5 5 0 1 0-7-7 5 5 0 0 0 7 7l5 5" fill="none" stroke="currentColor" stroke-width="1.6" />
-      </svg>
-    </button>
-    {#if isFinding}
-      {#await import("../examples/Examples.svelte") then { default: Examples }}<Examples
-          {onchoose}
-          onclose={() => (isFinding = false)}
-        />{/await}
+<header>
+  <h1 class:hidden={narrow.current && !isTour} title={t.kind}>{t.name}</h1>
+  <Chooser {opened} {title} isQuestion={player.experiment !== null} />
+
+  {#if isTour}<button class="outlined" onclick={() => opened.closePage()}>{t.tour.freePlay}</button>{/if}
+  {#if !isFolded}
+    {#if hasHistory}
+      <button disabled={undoCount === 0} onclick={() => player.type("undo")}>{t.undo}</button>
+      <button disabled={redoCount === 0} onclick={() => player.type("redo")}>{t.redo}</button>
     {/if}
-  {/if}
-  <button class="lessons" onclick={() => opened.list()} title={t.course.about}>{t.course.name}</button>
-  <button onclick={() => (isAsking = true)} title={t.whatIfAbout}>{t.whatIf}</button>
-  {#if isAsking}
-    {#await import("../experiment") then { Questions }}<Questions
-        {player}
-        {onchoose}
-        onclose={() => (isAsking = false)}
-      />{/await}
-  {/if}
-  <span class="space"></span>
-  {#if isBrief}<button class="outlined" onclick={() => opened.closePage()}>{t.tour.freePlay}</button>{:else}
-    <button
-      disabled={!player.history?.undoCount}
-      onclick={() => player.type("undo")}
-      class:extra={!player.history?.undoCount}
-    >
-      {t.undo}
-    </button>
-    <button
-      disabled={!player.history?.redoCount}
-      onclick={() => player.type("redo")}
-      class:extra={!player.history?.redoCount}
-    >
-      {t.redo}
-    </button>
-    <span class="rule"></span>
-    <button onclick={() => (shares += 1)}>{t.share}</button>
-    {#if shares > 0}
-      {#await import("./Share.svelte") then { default: Share }}
-        {#key shares}<Share {player} {opened} onclose={() => (shares = 0)} />{/key}
-      {/await}
+    {#each ways as { label, about, act } (label)}<button title={about} onclick={act}>{label}</button>{/each}
+    {#if !isTour}
+      <MenuButton label={t.keep}>
+        {t.keep}
+        {#snippet menu(onclose)}<SaveMenu {player} {onclose} />{/snippet}
+      </MenuButton>
     {/if}
-    <span class="menu">
-      <button aria-haspopup="menu" aria-expanded={isSaving} onclick={() => (isSaving = !isSaving)}>{t.keep}</button>
-      {#if isSaving}
-        {#await savesPart then { default: SaveMenu }}<SaveMenu {player} onclose={() => (isSaving = false)} />{/await}
+    <button lang={otherLanguage} title={t.languageLabel} onclick={() => speak(otherLanguage)}>{t.language}</button>
+  {/if}
+  <FullScreen />
+
+  <MenuButton label={t.frame.menu}>
+    <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d="M1 3h12M1 7h12M1 11h12" /></svg>
+    {#snippet menu(onclose)}
+      {#if isFolded}
+        {#if undoCount > 0}<MenuItem label={t.undo} onclick={() => player.type("undo")} {onclose} />{/if}
+        {#if redoCount > 0}<MenuItem label={t.redo} onclick={() => player.type("redo")} {onclose} />{/if}
+        {@render items([...ways, { label: t.language, act: () => speak(otherLanguage) }], onclose)}
+        <div role="group" aria-label={t.keep}>
+          <b aria-hidden="true">{t.keep}</b>
+          <SaveMenu {player} {onclose} />
+        </div>
       {/if}
-    </span>
+      {@render items(settings, onclose)}
+    {/snippet}
+  </MenuButton>
+
+  {#if isFinding}
+    {#await import("../examples/Examples.svelte") then { default: Examples }}
+      <Examples {onchoose} onclose={() => (isFinding = false)} />
+    {/await}
   {/if}
-  {#if !isBrief && !player.isLesson && !opened.stack}
-    <button class="unfold outlined" onclick={() => preferences.showAll(!preferences.showsAll)}>
-      <span>{preferences.showsAll ? t.tour.showLess : t.tour.showAll}</span>
-    </button>
+  {#if isAsking}
+    {#await import("../experiment") then { Questions }}
+      <Questions {player} {onchoose} onclose={() => (isAsking = false)} />
+    {/await}
   {/if}
-  <button class="sign" onclick={switchTheme} aria-label={t.theme} title={t.theme}>
-    <svg width="15" height="15" viewBox="0 0 16 16" aria-hidden="true">
-      <circle cx="8" cy="8" r="6.4" fill="none" stroke="currentColor" stroke-width="1.4" /><path
-        d="M8 1.6a6.4 6.4 0 0 1 0 12.8z"
-        fill="currentColor"
-      />
-    </svg>
-  </button>
-  <button
-    class="language"
-    lang={language === "ko" ? "en" : "ko"}
-    onclick={() => speak(language === "ko" ? "en" : "ko")}
-    title={t.languageLabel}
-  >
-    {t.language}
-  </button>
-  {#if !isBrief}<button class="sign extra" onclick={onhelp} aria-label={t.help} title={t.help}>?</button>{/if}
+  {#if shareCount > 0}
+    {#await import("./Share.svelte") then { default: Share }}
+      {#key shareCount}<Share {player} {opened} onclose={() => (shareCount = 0)} />{/key}
+    {/await}
+  {/if}
 </header>
 
 <style>
   header {
+    position: relative;
+    flex: none;
     display: flex;
     align-items: center;
-    gap: 0.15rem;
-    padding: 0.45rem 0.9rem 0.45rem 1.25rem;
+    gap: 0.5rem;
+    height: 40px;
+    padding: 0 12px 0 16px;
     border-bottom: 1px solid var(--line);
-    position: relative;
-    flex-wrap: wrap;
+    background: var(--raised);
+  }
+  header > :global(button) {
+    flex: none;
+    min-height: 30px;
+    padding-block: 0;
   }
   h1 {
-    margin: 0 0.9rem 0 0;
-    font-size: 15px;
-    font-weight: 650;
-    letter-spacing: -0.01em;
+    flex: none;
+    margin: 0 1rem 0 0;
+    font-size: 1.07rem;
   }
-  .kind {
-    margin: 0 1rem 0 -0.5rem;
+  svg {
+    display: block;
+    stroke: currentColor;
+    stroke-width: 1.5;
   }
-  @media (max-width: 1150px) {
-    .kind {
-      display: none;
-    }
+  [role="group"] {
+    display: grid;
+    margin-block: 0.3rem;
+    border-block: 1px solid var(--line);
   }
-  select {
-    color: var(--muted);
-    width: 21rem;
-    max-width: 21rem;
-    text-overflow: ellipsis;
-  }
-  .space {
-    flex: 1;
-  }
-  .rule {
-    width: 1px;
-    height: 1.1rem;
-    background: var(--line);
-    margin: 0 0.4rem;
-  }
-  .sign {
-    width: 2rem;
-    display: inline-grid;
-    place-items: center;
-    color: var(--muted);
-    min-height: 1.9rem;
-  }
-  .language {
-    color: var(--muted);
-  }
-  .menu {
-    position: relative;
-  }
-  @media (max-width: 640px) {
-    header {
-      padding: 0.45rem 0.75rem 0.3rem;
-    }
-    /* What is seldom needed stands beside the name, so that everything else has one line. */
-    h1,
-    label {
-      order: -3;
-    }
-    .sign,
-    .language {
-      order: -2;
-    }
-    .space {
-      order: -1;
-    }
-    label {
-      flex: 1;
-      min-width: 0;
-    }
-    select {
-      width: 100%;
-    }
-    .space {
-      flex: 0 0 100%;
-    }
-    /* A phone has room only for the sign of this button. */
-    .unfold {
-      order: -2;
-      border: 0;
-    }
-    .unfold::before {
-      content: "☰" / "";
-    }
-    .unfold span {
-      position: absolute;
-      clip-path: inset(50%);
-      width: 1px;
-      overflow: hidden;
-      white-space: nowrap;
-    }
-    .brief h1 {
-      flex: 1;
-    }
-    .brief .outlined {
-      margin-left: auto;
-    }
-    .rule {
-      display: none;
-    }
-    header button {
-      padding-inline: 0.4rem;
-    }
+  b {
+    padding: 0.3rem 0.55rem;
   }
 </style>

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** What can be saved as a file. */
-  import { menu } from "../widgets/menu";
+  import MenuItem from "../widgets/MenuItem.svelte";
   import { t } from "../messages";
   import type { Player } from "../simulation/player.svelte";
 
@@ -18,39 +18,6 @@
   ];
 </script>
 
-<div role="menu" tabindex="-1" aria-label={t.keep} use:menu={onclose}>
-  {#each saves as [label, save] (label)}
-    <button
-      role="menuitem"
-      onclick={() => {
-        onclose();
-        void import("../work/save").then(save);
-      }}
-    >
-      {label}
-    </button>
-  {/each}
-</div>
-
-<style>
-  [role="menu"] {
-    position: absolute;
-    right: 0;
-    top: calc(100% + 4px);
-    z-index: 20;
-    background: var(--raised);
-    border: 1px solid var(--line-strong);
-    border-radius: 7px;
-    padding: 0.25rem;
-    display: grid;
-    width: max-content;
-  }
-  [role="menuitem"] {
-    text-align: left;
-  }
-  @media (max-width: 640px) {
-    button {
-      padding-inline: 0.4rem;
-    }
-  }
-</style>
+{#each saves as [label, save] (label)}
+  <MenuItem {label} onclick={() => import("../work/save").then(save)} {onclose} />
+{/each}

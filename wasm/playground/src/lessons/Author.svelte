@@ -138,8 +138,6 @@
   h2 {
     margin: 1rem 0 0.3rem;
     font-size: 13.5px;
-    letter-spacing: 0;
-    text-transform: none;
   }
   label {
     display: grid;

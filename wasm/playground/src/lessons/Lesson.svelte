@@ -4,11 +4,13 @@
   import { untrack } from "svelte";
   import type { Course } from "./course.svelte";
   import { clock } from "../messages/format";
-  import { t } from "../messages";
+  import { t, words } from "../messages";
   import type { Player } from "../simulation/player.svelte";
   import Article from "../pages/Article.svelte";
   import Commands from "./Commands.svelte";
   import Countdown from "./Countdown.svelte";
+  import { frame, type Cue, type Step } from "../frame/state.svelte";
+  import Wanted from "./Wanted.svelte";
   import Goals from "./Goals.svelte";
   import Prose from "../widgets/Prose.svelte";
 
@@ -55,10 +57,60 @@
   $effect(() => {
     if (lesson && isWorking && focus && window === top) untrack(focus);
   });
-  // On a phone it is below the console, and after a long task below the edge.
+  // After a long task, what is said about a line would lie below the edge.
   $effect(() => {
     void [course.hintCount, hasSolution, course.account];
     if (course.goals || course.hintCount > 0) said?.scrollIntoView({ block: "nearest" });
+  });
+
+  /** What a step of a lesson brings is written in its sheet. */
+  const step = (label: string, act: () => unknown): Step => ({
+    label,
+    isOffer: true,
+    act() {
+      player.deselect();
+      frame.show("home");
+      act();
+    },
+  });
+
+  function questionCue(): Cue {
+    const { guess } = course;
+    const begin = step(texts.begin, () => course.learn());
+
+    if (!guess) return { sentence: texts.question, step: { ...begin, isDisabled: true } };
+    if (!isShown) return { sentence: texts.watching, step: step(texts.skip, () => player.clock.seek(answeredAt)) };
+    return { sentence: guess.right.includes(guess.chosen) ? texts.guessedRight : texts.guessedWrong, step: begin };
+  }
+
+  function helpStep(): Step {
+    if (course.hintCount < (lesson?.hints.length ?? 0)) {
+      return step(course.hintCount === 0 ? texts.hint : texts.nextHint, () => course.showHint());
+    }
+    return { ...step(texts.solution, () => course.showSolution()), isDisabled: hasSolution };
+  }
+
+  /** A lesson has no narrator, because what happens and why is its exercise. Its sentence is the next goal. */
+  function cue(): Cue {
+    if (course.demo) return { sentence: texts.showing, step: step(texts.shown, () => course.endShow()) };
+    if (course.isAsking) return questionCue();
+    if (missed?.state === "lost") return { sentence: `${texts.lost}.`, step: step(texts.undo, () => course.undo()) };
+
+    if (course.isSolved) {
+      const { next } = course;
+      return {
+        sentence: texts.allReached,
+        step: next ? step(texts.next(next.title), () => onopen(next.name)) : step(t.course.name, onlist),
+      };
+    }
+
+    const goal = lesson?.goals.find((_, index) => course.goals?.[index]?.state !== "reached");
+    return { sentence: goal ? texts.nextGoal(words(goal.text, goal.message)) : texts.open, step: helpStep() };
+  }
+
+  $effect(() => {
+    frame.cue = cue();
+    return () => (frame.cue = null);
   });
 
   async function handIn() {
@@ -68,7 +120,7 @@
 </script>
 
 {#if lesson}
-  <section class="lesson" aria-label={lesson.title}>
+  <section class="lesson leaf" aria-label={lesson.title}>
     <div class="task">
       <p class="place">
         <button onclick={onlist}>{t.course.name}</button>
@@ -76,7 +128,7 @@
           <span>{texts.chapter(listed.chapter, listed.chapter_title)}</span>
         {/if}
       </p>
-      <h1>{lesson.title}</h1>
+      <h1 class="hidden">{lesson.title}</h1>
       {#if lesson.concept}
         <p class="concept"><Commands text={lesson.concept} {prefill} /></p>
       {/if}
@@ -84,11 +136,8 @@
         <button class="outlined" onclick={() => course.show()}>{texts.show}</button>
       {/if}
       {#if course.demo}
-        <p class="muted">{texts.showing}</p>
         <Article reader={course.demo} {prefill} />
-        <button class="outlined" onclick={() => course.endShow()}>{texts.shown}</button>
       {:else if course.isAsking}
-        {#if !course.guess}<p class="muted">{texts.question}</p>{/if}
         <p><Commands text={lesson.question} {prefill} /></p>
         <div class="answers">
           {#each lesson.answers as answer, index (index)}
@@ -107,23 +156,11 @@
             </button>
           {/each}
         </div>
-        {#if course.guess}
-          <div class="result" role="status">
-            {#if isShown}
-              <p>
-                {course.guess.right.includes(course.guess.chosen) ? texts.guessedRight : texts.guessedWrong}
-              </p>
-              {#if lesson.because}<p><Commands text={lesson.because} {prefill} /></p>{/if}
-              <button class="primary" onclick={() => course.learn()}>{texts.begin}</button>
-            {:else}
-              <p>{texts.watching}</p>
-              <button class="outlined" onclick={() => player.clock.seek(answeredAt)}>{texts.skip}</button>
-            {/if}
-          </div>
-        {/if}
+        {#if isShown && lesson.because}<p role="status"><Commands text={lesson.because} {prefill} /></p>{/if}
       {:else}
         <p><Commands text={lesson.task} {prefill} /></p>
         <Goals names={lesson.goals} goals={course.goals} />
+        <Wanted {player} />
         {#if lesson.countdown_ns}<Countdown {course} {player} {lesson} onstart={() => prefill("")} />{/if}
       {/if}
     </div>
@@ -150,10 +187,7 @@
               </ol>
             {/if}
             {#if lesson.explanation}<p><Commands text={lesson.explanation} {prefill} /></p>{/if}
-            {#if course.next}
-              {@const next = course.next}
-              <button class="primary" onclick={() => onopen(next.name)}>{texts.next(next.title)}</button>
-            {:else if lesson.name}
+            {#if !course.next && lesson.name}
               <p>{texts.last}</p>
             {/if}
           {:else if missed}
@@ -164,7 +198,6 @@
             <p><Commands text={missed.why} {prefill} /></p>
             {#if missed.state === "lost"}
               <p class="muted">{texts.lostAbout}</p>
-              <button class="primary" onclick={() => course.undo()}>{texts.undo}</button>
             {:else if course.isAstray}
               <p class="muted">{texts.astray}</p>
               <button class="outlined" onclick={() => player.type("undo")}>{texts.undo}</button>
@@ -188,15 +221,6 @@
           </div>
         {/if}
         <div class="tools">
-          {#if course.isSolved}
-            <!-- What helped is no longer needed. -->
-          {:else if course.hintCount < lesson.hints.length}
-            <button class="outlined" onclick={() => course.showHint()}>
-              {course.hintCount === 0 ? texts.hint : texts.nextHint}
-            </button>
-          {:else if !hasSolution}
-            <button class="outlined" onclick={() => course.showSolution()}>{texts.solution}</button>
-          {/if}
           <button onclick={() => course.restart()}>{texts.restart}</button>
           <button onclick={handIn} title={texts.handInAbout}>{texts.handIn}</button>
         </div>
@@ -207,11 +231,6 @@
 
 <style>
   .lesson {
-    flex: 3 1 0;
-    min-height: 0;
-    overflow: auto;
-    padding: 0.8rem 1.25rem 1.25rem;
-    font-size: 14.5px;
     line-height: 1.5;
   }
   .place {
@@ -224,13 +243,7 @@
     margin-left: -0.4rem;
     color: var(--accent);
   }
-  h1 {
-    margin: 0.25rem 0 0.5rem;
-    font-size: 19px;
-    line-height: 1.25;
-    font-weight: 650;
-    letter-spacing: -0.01em;
-  }
+
   p {
     margin: 0.5rem 0;
     overflow-wrap: anywhere;
@@ -288,8 +301,6 @@
   .verdict h2,
   .hint h2 {
     font-size: 13.5px;
-    letter-spacing: 0;
-    text-transform: none;
   }
   .difference {
     font-weight: 600;
@@ -320,18 +331,5 @@
     gap: 0.3rem;
     margin-top: 0.9rem;
     font-size: 13px;
-  }
-  @media (max-width: 1000px) {
-    .lesson {
-      display: contents;
-    }
-    .task {
-      order: -4;
-      padding: 0.8rem 1.25rem 0.3rem;
-    }
-    .said {
-      order: -2;
-      padding: 0 1.25rem 0.2rem;
-    }
   }
 </style>

@@ -139,8 +139,6 @@
   }
   h2 {
     font-size: 13.5px;
-    letter-spacing: 0;
-    text-transform: none;
     color: var(--ink);
   }
   ol {

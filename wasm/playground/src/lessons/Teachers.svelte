@@ -63,8 +63,6 @@
   }
   h2 {
     font-size: 17px;
-    letter-spacing: 0;
-    text-transform: none;
     color: var(--ink);
     margin-top: 2rem;
   }

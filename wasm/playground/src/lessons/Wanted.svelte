@@ -1,24 +1,24 @@
 <script lang="ts">
-  /** The tasks that a lesson wants, in all or on one node: empty places that fill. */
-  import type { NodeView } from "../core";
+  /** The tasks that a lesson wants in all, as empty places that fill. */
+
   import { colour } from "../picture/palette";
   import type { Player } from "../simulation/player.svelte";
   import { isLost } from "../simulation/standing";
   import { isWanted, RUNNING } from "../simulation/tasks";
   import { texts } from "../messages/mechanism";
 
-  let { player, node }: { player: Player; node?: NodeView } = $props();
+  let { player }: { player: Player } = $props();
 
   /** More places than this are only counted. */
   const PLACE_COUNT_MAX = 12;
 
   let goals = $derived(
     player.wanted
-      .filter((one) => one.node === (node?.name ?? null))
+      .filter((one) => one.node === null)
       .map(({ service, count }) => {
         const id = player.view?.services.find(({ name }) => name === service)?.id;
         const running = player.tasks.filter((task) => {
-          const host = (node ? [node] : player.view?.nodes)?.find((one) => one.id === task.node);
+          const host = player.view?.nodes.find((one) => one.id === task.node);
           return host && task.service === id && task.state === RUNNING && isWanted(task) && !isLost(task, host);
         }).length;
         return { service, count, running, tint: id === undefined ? "var(--muted)" : colour(id) };
@@ -28,7 +28,7 @@
 </script>
 
 {#if goals.length > 0}
-  <p class="wanted" class:inside={node}>
+  <p class="wanted">
     <span class="muted">{texts.goal}</span>
     {#each goals as { service, count, running, tint }, index (index)}
       <span class="places" style:--tint={tint}>
@@ -53,12 +53,8 @@
   p {
     gap: 0 0.9em;
     margin: 0.15em 0;
-    font-size: 1.1em;
   }
-  .inside {
-    gap: 0 0.5em;
-    font-size: max(var(--least), 0.92em);
-  }
+
   i {
     width: 1em;
     height: 1em;

@@ -47,8 +47,7 @@ function remember(language: Language) {
 export const language = choose();
 
 /** Korean is fetched only where it is shown. */
-const korean =
-  language === "ko" ? await Promise.all([import("./ko"), import("./words.ko")] as const) : null;
+const korean = language === "ko" ? await Promise.all([import("./ko"), import("./words.ko")] as const) : null;
 
 export const t: Messages = korean ? korean[0].ko : en;
 
@@ -96,9 +95,8 @@ export function speak(other: Language) {
   else location.href = address.href;
 }
 
-/** How requests failed, each kind with its sign in the picture. */
-export function failures(counts: Counts): [string, string][] {
-  const signs = { refused: "×", reset: "◇", timed_out: "○", unresolved: "×", errors: "×" } as const;
-  const ways = Object.keys(signs) as (keyof typeof signs)[];
-  return ways.flatMap<[string, string]>((way) => (counts[way] ? [[signs[way], t.fates[way](counts[way])]] : []));
+/** Says how requests failed, with a phrase for each kind. */
+export function failures(counts: Counts): string[] {
+  const kinds = ["refused", "reset", "timed_out", "unresolved", "errors"] as const;
+  return kinds.flatMap((kind) => (counts[kind] ? t.fates[kind](counts[kind]) : []));
 }

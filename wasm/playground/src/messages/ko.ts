@@ -107,7 +107,7 @@ export const ko: Messages = {
   savePng: "PNG 이미지",
   theme: "밝게 또는 어둡게",
   help: "단축키와 기호",
-  panels: "콘솔, 시나리오, 파일",
+  panels: "시나리오와 파일",
   dropHere: "마크다운 문서나 시나리오, 스택 파일, 그리고 필요한 파일을 여기에 놓으세요",
   language: "English",
   languageLabel: "Show in English",
@@ -127,7 +127,6 @@ export const ko: Messages = {
   whatIfAbout: "질문 하나의 여러 경우를 나란히 비교합니다",
 
   cluster: "클러스터",
-  picture: "그림",
   table: "표",
   nodes: (count) => `노드 ${count}개`,
   tasks: (count) => `태스크 ${count}개`,
@@ -144,7 +143,6 @@ export const ko: Messages = {
   rejoin: (node) => `${node} 다시 참여시키기`,
   forget: (node) => `${node}의 이전 항목 삭제`,
   noChanges: "지금은 명령을 받는 매니저가 없습니다",
-  free: (cpu, memory) => `CPU ${cpu}, 메모리 ${memory} 남음`,
   manager: "매니저",
   ranks: { leader: "리더", reachable: "매니저", unreachable: "연결 안 됨" },
   raft: (role: string, term: number, end: number) => `raft: ${role}, ${term}번째 임기, 로그 ${end}까지`,
@@ -166,7 +164,6 @@ export const ko: Messages = {
     unresolved: (count) => `${count}건 주소 없음`,
     errors: (count) => `HTTP 오류 ${count}건`,
   },
-  worth: (count) => `점 하나가 요청 ${count}건`,
   perSecond: (count) => `초당 ${count}건`,
   requestsAt: (ok, failed) => `초당 요청: ${ok}건 응답, ${failed}건 실패`,
   ask: "요청 보내기",
@@ -174,6 +171,13 @@ export const ko: Messages = {
 
   services: "서비스",
   newNode: "+ 노드",
+  newZone: "+ 존",
+  placement: {
+    worker: "워커에서만 실행",
+    manager: "매니저에서만 실행",
+    zone: (zone) => `${zone}에서만 실행`,
+    other: (constraint) => `${constraint}인 노드에서만 실행`,
+  },
   newService: "+ 서비스",
   change: "변경…",
   changeService: (service) => `${service} 변경`,
@@ -196,6 +200,7 @@ export const ko: Messages = {
   stillStopping: (count) => `그 밖에 ${count}개는 중지 요청됨`,
   browse: (address) => `브라우저 창에서 ${address} 열기`,
   unnoticed: (count) => `docker에는 아직 ${count}개로 표시됩니다`,
+  unnoticedWhy: ". 노드가 종료를 보고할 때까지 태스크를 세기 때문입니다.",
   fewest: (running, when) => `최소 ${running}개 (${when})`,
   fewestAbout: "태스크가 가장 적었던 때입니다. 그 시점으로 갑니다.",
 
@@ -214,7 +219,6 @@ export const ko: Messages = {
   tooLarge: "규모가 커서 앞부분만 미리 계산합니다.",
   zoomIn: "확대",
   zoomOut: "축소",
-  lanes: { tasks: "태스크", requests: "요청" },
 
   console: "콘솔",
   consoleHint: "docker service ls, docker node ls, help",
@@ -260,6 +264,19 @@ export const ko: Messages = {
   },
 
   pages: { "first-minute": "첫 1분", "course-day": "Docker Swarm 하루 실습" },
+  frame: {
+    menu: "메뉴",
+    sheet: "시트",
+    sheets: "시트 목록",
+    file: "파일",
+    fold: "접기",
+    why: "이유",
+    reveal: "결과 공개",
+    closeNode: "노드 닫기",
+    homes: { lesson: "레슨", page: "문서", stack: "스택", experiment: "순서" },
+    freeOpening: "이 스웜을 마음대로 다뤄 보세요. 노드나 서비스를 바꾸거나 docker 명령을 입력하세요.",
+    pageOpening: "문서의 블록을 하나씩 실행하며 스웜이 하는 일을 지켜보세요.",
+  },
   narrator: {
     name: "해설",
     next: "계속",
@@ -275,9 +292,7 @@ export const ko: Messages = {
   },
   tour: {
     freePlay: "자유 실습",
-    showLess: "간단히",
     group: "따라 하기",
-    showAll: "모두 보기",
     back: "뒤로",
     step: (number, all) => `${all}단계 중 ${number}단계`,
     lessons: "레슨 시작하기",

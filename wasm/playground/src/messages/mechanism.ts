@@ -3,19 +3,16 @@ import type { RequestEnd, UpdateWaitKind, VoterRole } from "../core";
 import { language } from ".";
 
 const en = {
-  mechanism: "What the swarm is doing",
   details: "Details",
   detailsAbout: "Show the address and the reserved resources of each node",
   whole: "Full screen",
-  sideWidth: "Width of the events",
-  workHeight: "Height of the console",
+  sideWidth: "Width of the sheet",
 
   old: "old",
   new: "new",
   refuses: "refuses requests",
-  updating: (service: string) => `Update of ${service}`,
-  rollingBack: (service: string) => `Rollback of ${service}`,
-  done: (done: number, slots: number) => `${done} of ${slots} new`,
+  update: "Update",
+  rollback: "Rollback",
   atOnce: (count: number) => (count === 0 ? "all at once" : `${count} at a time`),
   startsFirst: "start first",
   stopsFirst: "stop first",
@@ -72,9 +69,7 @@ const en = {
     unanswered: "accepts, but does not answer",
   } satisfies Record<RequestEnd, string>,
 
-  chosen: "Chosen",
   lostTo: (node: string) => `Passed, but ${node} won`,
-  reserved: "reserved",
   memory: "memory",
 
   networks: "Networks",
@@ -87,19 +82,16 @@ const en = {
 };
 
 export const ko: typeof en = {
-  mechanism: "스웜이 하고 있는 일",
   details: "자세히",
   detailsAbout: "노드마다 주소와 예약된 자원을 표시합니다",
   whole: "전체 화면",
-  sideWidth: "이벤트 영역의 너비",
-  workHeight: "콘솔의 높이",
+  sideWidth: "시트의 너비",
 
   old: "이전",
   new: "신규",
   refuses: "요청 거부",
-  updating: (service) => `${service} 업데이트`,
-  rollingBack: (service) => `${service} 롤백`,
-  done: (done, slots) => `${slots}개 중 ${done}개 교체됨`,
+  update: "업데이트",
+  rollback: "롤백",
   atOnce: (count) => (count === 0 ? "한꺼번에" : `한 번에 ${count}개`),
   startsFirst: "먼저 시작",
   stopsFirst: "먼저 중지",
@@ -153,9 +145,7 @@ export const ko: typeof en = {
     unanswered: "연결은 받았지만 응답 없음",
   },
 
-  chosen: "선택됨",
   lostTo: (node) => `통과, ${node}에 밀림`,
-  reserved: "예약됨",
   memory: "메모리",
 
   networks: "네트워크",

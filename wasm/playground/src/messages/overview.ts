@@ -6,7 +6,7 @@ const en = {
   findHint: "Name, stack or image",
   found: (count: number, all: number) => `${count} of ${all}`,
   noneFound: "No service matches.",
-  markAbout: "Mark its tasks",
+  markAbout: "Explain it, and mark its tasks",
   marked: (count: number) => `${count} marked`,
   runsOn: (nodes: string) => `Runs on ${nodes}.`,
   runsNowhere: "Runs on no node.",
@@ -36,7 +36,6 @@ const en = {
     "Left out at this size: the progress of updates, networks, volumes, containers, and which tasks refuse requests.",
 
   marks: "Tasks: ● running   ○ not running yet   ▼ stopping   ╲ ended   ✕ failed",
-  oldMarks: "■ violet: old version",
   struckMarks: "⊘ node ruled out by the scheduler",
   heat: "the stronger, the more tasks",
   columns: {
@@ -65,7 +64,7 @@ export const ko: typeof en = {
   findHint: "이름, 스택, 이미지",
   found: (count, all) => `${all}개 중 ${count}개`,
   noneFound: "일치하는 서비스가 없습니다.",
-  markAbout: "이 서비스의 태스크 강조",
+  markAbout: "이 서비스를 설명하고 태스크 강조",
   marked: (count) => `${count}개 강조됨`,
   runsOn: (nodes) => `실행 중인 노드: ${nodes}.`,
   runsNowhere: "실행 중인 노드가 없습니다.",
@@ -94,7 +93,6 @@ export const ko: typeof en = {
   updatesLeftOut: "규모가 커서 생략함: 업데이트 진행 상황, 네트워크, 볼륨, 컨테이너, 태스크의 요청 거부 표시.",
 
   marks: "태스크: ● 실행 중   ○ 실행 전   ▼ 중지 중   ╲ 종료   ✕ 실패",
-  oldMarks: "■ 보라색: 이전 버전",
   struckMarks: "⊘ 스케줄러가 제외한 노드",
   heat: "진할수록 태스크가 많음",
   columns: {

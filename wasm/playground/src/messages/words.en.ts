@@ -20,6 +20,10 @@ function reworded({ code, args }: Message): string | undefined {
   return PLAINER[code];
 }
 
+/** A single manager is neither "the managers" nor "the leader". These verbs are the same in the singular. */
+export const forOneManager = (sentence: string) =>
+  sentence.replace(/\b(the) (?:managers|leader)(?= (told|heard|marked|gave|paused|began|learned)\b)/gi, "$1 manager");
+
 const isMessage = (value: unknown): value is Message => typeof value === "object" && value !== null && "code" in value;
 
 /** Rewords the parts of an English text that come from such messages. */

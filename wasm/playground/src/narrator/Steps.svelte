@@ -1,6 +1,6 @@
 <script lang="ts">
-  /** The main button, which takes the next step, and the controls of the pace. */
-  import type { Snippet } from "svelte";
+  /** The main button, which takes the next step, and the way back. */
+  import { frame, type Step } from "../frame/state.svelte";
   import { perform } from "../build/actions";
   import { isFigure, preferences } from "../frame/preferences.svelte";
   import { projector } from "../frame/projector.svelte";
@@ -15,21 +15,13 @@
     reader: Reader | null;
     /** Whether the run has more to show before the next block of a page, or before an offer. */
     hasMore: boolean;
-    /** Whether the first minute is still to begin. */
-    isOpening: boolean;
-    onlessons: () => void;
-    /** The other ways on from the end of the first minute. */
-    exits: Snippet;
-  }
-  let { player, reader, hasMore, isOpening, onlessons, exits }: Props = $props();
 
-  interface Step {
-    label: string;
-    act: () => unknown;
-    line?: string;
-    /** Whether the step leaves the run or changes it unasked. The key that goes on never does that. */
-    isOffer?: boolean;
+    onlessons: () => void;
   }
+  let { player, reader, hasMore, onlessons }: Props = $props();
+
+  /** A longer label has smaller letters, and may take two lines. */
+  const SHORT_LABEL_LENGTH = 20;
 
   let { experiment } = $derived(player);
   let { nextStop } = $derived(player.clock);
@@ -52,16 +44,34 @@
       : null;
   });
 
+  /** A block prints into the page, so the sheet returns to that. */
+  function startBlock(index: number) {
+    player.deselect();
+    frame.show("home");
+    reader?.starters.get(index)?.();
+  }
+
+  function watchAgain() {
+    player.clock.seek(experiment?.opening ?? 0);
+    player.isPlaying = true;
+  }
+
   let step = $derived.by((): Step => {
+    if (frame.cue) return frame.cue.step;
+    if (player.isLesson) return { label: t.narrator.next, act: () => undefined, isDisabled: true };
+    if (experiment?.isHidden) return { label: t.frame.reveal, act: () => experiment.reveal(), isOffer: true };
+
     const isOfferDue =
       offer && (offer.isUrgent || preferences.playsThrough || (!nextStop && player.terminal.log.length === 0));
     if ((hasMore && !isOfferDue) || (!reader && !proposal))
       return { label: t.narrator.next, act: () => player.clock.goOn() };
+
     if (reader?.asking?.isOpen) {
       const { block: index, choice } = reader.asking;
       const label = choice === undefined ? t.narrator.needsValue : t.narrator.choose(choice);
-      return { label, act: () => reader.starters.get(index)?.() };
+      return { label, act: () => startBlock(index) };
     }
+
     const repair = reader?.repair ?? reader?.join;
     if (repair) return repair;
     if (reader && block) {
@@ -69,12 +79,13 @@
       return {
         label: block.label ?? t.narrator.runBlock(index + 1),
         line: block.file ?? linesOf(block).join("; "),
-        act: () => (tour ? reader.run(index, block.node, linesOf(block)) : reader.starters.get(index)?.()),
+        act: () => (tour ? reader.run(index, block.node, linesOf(block)) : startBlock(index)),
       };
     }
+
     if (tour && !isFigure) return { label: t.tour.lessons, act: onlessons, isOffer: true };
     if (offer) return { ...offer, act: () => perform(player, offer.line), isOffer: true };
-    return { label: t.narrator.again, act: () => (player.clock.seek(0), (player.isPlaying = true)), isOffer: true };
+    return { label: t.narrator.again, act: watchAgain, isOffer: true };
   });
 
   async function act() {
@@ -107,28 +118,86 @@
 </script>
 
 <div class="steps">
+  {#if !isFigure}
+    <button
+      class="outlined drawer"
+      aria-expanded={frame.isDrawerOpen}
+      onclick={() => (frame.isDrawerOpen = !frame.isDrawerOpen)}
+    >
+      {frame.isDrawerOpen ? t.narrator.less : t.narrator.more}
+    </button>
+  {/if}
+  <button
+    class="outlined"
+    disabled={frame.cue !== null || tour?.next === 0}
+    onclick={goBack}
+    aria-keyshortcuts="ArrowLeft"
+  >
+    {t.tour.back}
+  </button>
   <!-- One button for all steps keeps the focus. -->
-  <button class="primary" bind:this={button} onclick={act} aria-keyshortcuts={step.isOffer ? undefined : "ArrowRight"}>
+  <button
+    class="primary"
+    class:long={step.label.length > SHORT_LABEL_LENGTH}
+    bind:this={button}
+    disabled={step.isDisabled}
+    onclick={act}
+    aria-keyshortcuts={step.isOffer ? undefined : "ArrowRight"}
+  >
     {step.label}
   </button>
-  {#if tour && !block && !hasMore && !isFigure}{@render exits()}{/if}
-  {#if step.line}<code title={step.line}>{step.line}</code>{/if}
-  {#if !isOpening}
-    <span class="pace">
-      {#if tour}<span>{t.tour.step(Math.max(1, tour.next), tour.page.blocks.length)}</span>{/if}
-      <button onclick={goBack} aria-keyshortcuts="ArrowLeft">{t.tour.back}</button>
-      <label>
-        <input
-          type="checkbox"
-          role="switch"
-          checked={preferences.playsThrough}
-          onchange={(event) => {
-            preferences.playThrough(event.currentTarget.checked);
-            if (preferences.playsThrough) player.isPlaying = true;
-          }}
-        />
-        {t.narrator.through}
-      </label>
-    </span>
-  {/if}
+  <code class="clipped muted" title={step.line}>{step.line}</code>
 </div>
+
+<style>
+  .steps {
+    display: grid;
+    grid-template: 3.3rem 1.75rem / 23% minmax(0, 1fr);
+    column-gap: 8px;
+    width: calc(var(--usual-side) - 2 * var(--inset));
+    margin-left: auto;
+  }
+  button {
+    padding: 0 0.3em;
+    border-radius: 8px;
+    overflow: hidden;
+    font-size: 1.07rem;
+    line-height: 1.15;
+  }
+  .primary {
+    font-size: 1.2rem;
+    font-weight: 700;
+  }
+  .primary:disabled {
+    background: var(--wash);
+  }
+  .long {
+    font-size: 1rem;
+  }
+  code {
+    grid-column: 1 / -1;
+    align-self: center;
+    font: 12px var(--mono);
+  }
+  .drawer {
+    display: none;
+  }
+  @media (max-width: 699.9px) {
+    .steps {
+      display: flex;
+      width: auto;
+      height: 44px;
+      margin-bottom: 8px;
+    }
+    .outlined {
+      display: block;
+      width: 19%;
+    }
+    .primary {
+      flex: 1;
+    }
+    code {
+      display: none;
+    }
+  }
+</style>

@@ -9,6 +9,10 @@ export function argumentTexts(value: unknown): string[] {
   return value && typeof value === "object" ? argumentTexts(Object.values((value as Message).args)) : [];
 }
 
+/** Returns the parts of a headline that joins two events. */
+export const clausesOf = (message: Message): Message[] =>
+  message.code === "narration.both" ? [message.args.first, message.args.second].flatMap(clausesOf) : [message];
+
 /** Capitalizes the text of a message. A name at its start keeps its small letter, since commands need that. */
 export function capitalized(text: string, message: Message): string {
   const isName = argumentTexts(message).includes(/^[^\s,:]*/.exec(text)?.[0] ?? "") || /[가-힣]/.test(text);

@@ -44,7 +44,7 @@
 
 <style>
   .article {
-    font-size: 15px;
+    font-size: 1.07em;
     line-height: 1.55;
     overflow-wrap: anywhere;
   }
@@ -53,9 +53,7 @@
     color: inherit;
     font-size: 1em;
     font-weight: 650;
-    letter-spacing: 0;
     line-height: 1.3;
-    text-transform: none;
   }
   h2.heading {
     margin-top: 1em;

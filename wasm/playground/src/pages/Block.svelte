@@ -87,7 +87,7 @@
 
 <div
   class="block"
-  class:present={index === (reader.asking?.block ?? Math.max(0, reader.next - 1))}
+  class:present={index === reader.present}
   class:next={reader.next === index}
   role="group"
   aria-label={texts.block(index + 1)}
@@ -99,7 +99,7 @@
     ></textarea>
   {/if}
   <div class="tools">
-    <button class="go outlined" class:primary={reader.next === index} bind:this={button} onclick={begin}>
+    <button class="go outlined" class:due={reader.next === index} bind:this={button} onclick={begin}>
       {name !== null ? texts.save : runs.length > 0 ? texts.runAgain : (block.label ?? texts.run)}
     </button>
     {#if name !== null}<input
@@ -155,7 +155,7 @@
     border: 1px solid var(--line-strong);
     border-radius: 8px;
     overflow: hidden;
-    font-size: 14px;
+    font-size: 0.93em;
   }
   .next {
     border-color: var(--accent);
@@ -168,7 +168,7 @@
     padding: 0.6em 0.8em;
     border: 0;
     background: var(--wash);
-    font: 14px/1.5 var(--mono);
+    font: 1em/1.5 var(--mono);
     white-space: pre-wrap;
     outline-offset: -2px;
     field-sizing: content;
@@ -183,10 +183,11 @@
   .go {
     padding: 0.2em 0.9em;
     font-weight: 600;
-    scroll-margin-top: 40vh;
+    scroll-margin-top: 4rem;
   }
-  .primary {
+  .due {
     border-color: var(--accent);
+    color: var(--accent);
   }
   input {
     max-width: 100%;

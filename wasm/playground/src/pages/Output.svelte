@@ -122,7 +122,10 @@
     {/if}
   {/each}
   {#if !isOver}
-    <button class="outlined" onclick={() => player.clock.seek(end)}>{texts.skip}</button>
+    <!-- While the run is watched again, a later block has not begun, and there is nothing to wait for. -->
+    {#if run.block === reader.present}<button class="outlined" onclick={() => player.clock.seek(end)}>
+        {texts.skip}
+      </button>{/if}
   {:else}
     {#if isMeant && failedAt >= 0}<p>{block.fails ? texts.meant : texts.printsError}</p>{/if}
     {#each run.warnings ?? [] as warning, place (place)}

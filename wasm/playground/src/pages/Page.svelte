@@ -2,7 +2,7 @@
   /** The column with a page: how far it is read, and the way back into the swarm for a machine that has left. */
   import { untrack } from "svelte";
   import type { PageRepair } from "../core";
-  import { t, words } from "../messages";
+  import { words } from "../messages";
   import Prose from "../widgets/Prose.svelte";
   import Article from "./Article.svelte";
   import type { Reader } from "./reader.svelte";
@@ -40,6 +40,17 @@
     return () => ([isCurrent, reader.join] = [false, null]);
   });
 
+  let scroller: HTMLElement | undefined = $state();
+  let { present } = $derived(reader);
+  let wasBehind = false;
+
+  // While the run is watched again, the text follows the picture, up to the last block that has run.
+  $effect(() => {
+    const isBehind = present < untrack(() => reader.next) - 1;
+    if (isBehind || wasBehind) scroller?.querySelectorAll(".block")[present]?.scrollIntoView({ block: "start" });
+    wasBehind = isBehind;
+  });
+
   /** A page that is opened again continues at its next block. */
   function showNext(column: HTMLElement) {
     const next = column.querySelector(".next");
@@ -53,13 +64,11 @@
   <div class="bar">
     <strong>{page.title}</strong>
     <span class="muted">{texts.progress(new Set(reader.runs.map(({ block }) => block)).size, page.blocks.length)}</span>
-    <button aria-pressed={reader.shows("console")} onclick={() => (reader.panes.console = !reader.shows("console"))}>
-      {t.console}
-    </button>
+
     <button onclick={onclose} aria-label={texts.close} title={texts.close}>×</button>
   </div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="scroll" tabindex="0" use:showNext>
+  <div class="scroll" tabindex="0" use:showNext bind:this={scroller}>
     {#if page.fallback}<p class="muted"><Prose text={words(page.fallback.text, page.fallback)} /></p>{/if}
     {#if page.is_cluster_inferred}<details class="muted">
         <summary>{texts.inferred}</summary>
@@ -101,7 +110,7 @@
     display: flex;
     align-items: center;
     gap: 0.5rem;
-    padding: 0.3rem 0.7rem 0.3rem 1.4rem;
+    padding: 0 0.7rem 0 var(--inset);
     border-bottom: 1px solid var(--line);
     white-space: nowrap;
   }
@@ -110,14 +119,12 @@
     overflow: hidden;
     text-overflow: ellipsis;
   }
-  [aria-pressed="true"] {
-    color: var(--accent);
-  }
+
   .scroll {
     flex: 1;
     position: relative;
     overflow: auto;
-    padding: 0 1.4rem 4rem;
+    padding: 0 var(--inset) 4rem;
     outline-offset: -2px;
   }
   .warning {
@@ -136,10 +143,21 @@
   .outside button {
     background: var(--raised);
   }
-  @media (max-width: 1000px) {
-    .reader {
-      flex: none;
-      order: 3;
+  /* A lecture shows only the present block, with the words before it. */
+  :global(.whole) .reader :global {
+    font-size: max(15px, 1.35vw);
+
+    .bar,
+    .scroll > :not(.article),
+    .article > :not(.present, :has(.present), :not(.block):has(+ .present)),
+    .block:not(.present),
+    .block .tools,
+    .block .output:not(:last-child) {
+      display: none;
+    }
+    .output pre {
+      max-height: none;
+      font-size: max(12px, 0.65em);
     }
   }
   pre {

@@ -101,6 +101,13 @@ export class Reader {
     return (this.runs.at(-1)?.block ?? -1) + 1;
   }
 
+  /** The index of the block whose effects the picture shows. It is an earlier one while the run is watched again. */
+  get present(): number {
+    const { terminal, now } = this.player;
+    const begun = this.runs.findLast(({ start }) => (terminal.log[start]?.at ?? 0) <= now);
+    return this.asking?.block ?? begun?.block ?? 0;
+  }
+
   get last(): PageBlock | undefined {
     return this.page.blocks[this.next - 1];
   }

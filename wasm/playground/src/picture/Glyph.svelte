@@ -1,96 +1,78 @@
 <script lang="ts">
   /**
-   * The icon of a task: a ring that fills as the task gets closer to running. It is one element, because
-   * hundreds of SVG icons cost several milliseconds in every frame.
+   * The mark of a task: hollow while it does not serve yet, full while it serves, and pale when it is gone. It is one
+   * element, because hundreds of SVG icons cost several milliseconds in every frame.
    */
   import type { Look } from "../simulation/tasks";
-  let { look, colour }: { look: Look; colour: string } = $props();
+  import type { Livery } from "./looks";
+
+  let { look, colour, figure = "circle" }: { look: Look; colour: string; figure?: Livery["figure"] } = $props();
 </script>
 
-<i class={look} style:color={colour}></i>
+<i class="glyph {look}" data-figure={figure} style:color={colour}></i>
 
 <style>
   i {
-    display: block;
+    display: inline-block;
     flex: none;
     width: 1em;
     height: 1em;
-    margin: 0.075em;
-    border: max(2px, 0.13em) solid;
+    border: max(1px, 0.14em) solid;
     border-radius: 50%;
+    font-size: var(--glyph, 0.86em);
+    vertical-align: -0.1em;
     forced-color-adjust: none;
     print-color-adjust: exact;
   }
+  [data-figure="square"] {
+    border-radius: 16%;
+    scale: 0.92;
+  }
+  [data-figure="diamond"] {
+    border-radius: 10%;
+    rotate: 45deg;
+    scale: 0.8;
+  }
+  [data-figure="leaf"] {
+    border-radius: 60% 0;
+  }
+
   .waiting {
     border-style: dotted;
   }
   .assigned {
     background: radial-gradient(closest-side, currentColor 45%, transparent 55%);
   }
-  .preparing {
-    background: conic-gradient(currentColor 50%, transparent 0);
-  }
-  .starting {
-    background: conic-gradient(currentColor 75%, transparent 0);
-  }
-  .running,
-  .leaving {
+  .running {
+    border: 0;
     background: currentColor;
-    border-style: none;
+  }
+  .leaving {
+    background: linear-gradient(transparent 50%, currentColor 0);
   }
   .complete,
   .stopped,
   .failed {
-    opacity: 0.75;
+    border: 0;
+    background: color-mix(in srgb, currentColor 28%, transparent);
   }
-  :is(.leaving, .complete, .stopped, .failed)::after {
+
+  /* A tick, and a cross. Both stay upright on a diamond. */
+  :is(.complete, .failed)::after {
     content: "";
     display: block;
     height: 100%;
-    background: currentColor;
   }
-  /* An arrow, a tick, a dash and a cross. */
-  .leaving::after {
-    background: var(--paper);
-    clip-path: polygon(42% 18%, 58% 18%, 58% 50%, 78% 50%, 50% 84%, 22% 50%, 42% 50%);
+  [data-figure="diamond"]::after {
+    rotate: -45deg;
   }
   .complete::after {
+    background: currentColor;
     clip-path: polygon(12% 56%, 26% 42%, 42% 57%, 74% 20%, 88% 34%, 43% 85%);
   }
-  .stopped::after {
-    clip-path: inset(40% 16%);
-  }
   .failed::after {
-    clip-path: polygon(
-      28% 15%,
-      50% 37%,
-      72% 15%,
-      85% 28%,
-      63% 50%,
-      85% 72%,
-      72% 85%,
-      50% 63%,
-      28% 85%,
-      15% 72%,
-      37% 50%,
-      15% 28%
-    );
-  }
-  /* Each animated icon is a compositor layer, so only maps with few tasks have them. */
-  :global(.animated) .waiting {
-    animation: turn 6s linear infinite;
-  }
-  :global(.animated) :is(.preparing, .starting) {
-    animation: breathe 1.2s ease-in-out infinite alternate;
-  }
-  @keyframes turn {
-    to {
-      transform: rotate(360deg);
-    }
-  }
-  @keyframes breathe {
-    to {
-      opacity: 0.55;
-    }
+    --stroke: transparent 42%, var(--down) 0 58%, transparent 0;
+    background: linear-gradient(45deg, var(--stroke)), linear-gradient(-45deg, var(--stroke));
+    scale: 0.75;
   }
 </style>

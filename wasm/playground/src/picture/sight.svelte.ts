@@ -2,7 +2,7 @@
 import type { Mechanism, NodeView, RequestSight } from "../core";
 import type { Player } from "../simulation/player.svelte";
 import { marks, type Mark } from "./nodes/marks";
-import { reasons } from "../mechanism/reasons.svelte";
+
 import { texts } from "../messages/mechanism";
 
 /** How long the way of a request stays after its end, in nanoseconds of the simulation. */
@@ -54,8 +54,8 @@ export class Sight {
     return this.facts.quorum?.state === "held";
   }
 
-  get why() {
-    return reasons.shown?.player === this.player ? reasons.shown.why : null;
+  toggleDetails() {
+    this.hasDetails = !this.hasDetails;
   }
 
   /** The name of a node. */

@@ -1,24 +1,23 @@
-/** The texts of the drawing of what the managers do. */
+/** The texts of the picture. */
 import type { ReplicaSlotState } from "../core";
 import { language } from "../messages";
 
 const en = {
   wants: (count: number, service: string) => `wants ${count} × ${service}`,
-  moreServices: (count: number) => `and ${count} more ${count === 1 ? "service" : "services"}`,
   slots: {
     empty: "empty",
     pending: "without a node",
     starting: "starting",
     running: "reported as running",
   } satisfies Record<ReplicaSlotState, string>,
-  silent: "no heartbeat",
+  silent: "silent",
   lastHeard: "as last heard",
   unknown: "A new leader lists every node as “unknown” until it hears from it. Running tasks are not affected.",
   vote_request: "vote for me?",
   vote: "✓ vote",
   refusal: "✗ no vote",
   assignment: (tasks: string) => `new ${tasks}`,
-  assignments: (count: number) => `${count} new tasks`,
+  assignments: (count: number) => (count === 1 ? "a new task" : `${count} new tasks`),
   tally: (votes: number, managers: number) => `${votes} of ${managers} votes`,
   needs: (count: number) => `needs ${count}`,
   majority: "a majority",
@@ -34,13 +33,26 @@ const en = {
   groupTurn: "its group’s turn",
   otherGroup: "not its group’s turn",
   tie: "a tie",
+  hadTasks: (count: number) => (count === 1 ? "had 1 task" : `had ${count} tasks`),
+
+  zone: (label: string, value: string) => `${label} ${value}`,
+  explain: (name: string) => `Explain ${name}`,
+  lost: "lost",
+  refuses: "refuses",
+  updated: (count: number) => `${count} updated`,
+  rolledBack: (count: number) => `${count} as before`,
+  quorum: { held: "✓ quorum", electing: "no leader", lost: "✗ no quorum" },
+  majorityOf: (present: number, all: number, needed: number) => `${present} of ${all}, needs ${needed}`,
+
+  allFail: "every request fails",
+  noAnswer: "nobody answers",
+  someFail: (client: string, failed: number, all: number) => `${client}: ${failed} of ${all} fail`,
 };
 
 export const ko: typeof en = {
   wants: (count, service) => `목표: ${service} ${count}개`,
-  moreServices: (count) => `그 밖에 서비스 ${count}개`,
   slots: { empty: "비어 있음", pending: "노드 없음", starting: "시작 중", running: "실행 중으로 보고됨" },
-  silent: "하트비트 없음",
+  silent: "신호 없음",
   lastHeard: "마지막 보고 기준",
   unknown:
     "새 리더는 하트비트를 받을 때까지 모든 노드를 “unknown”으로 표시합니다. 실행 중인 태스크에는 영향이 없습니다.",
@@ -64,6 +76,20 @@ export const ko: typeof en = {
   groupTurn: "이 그룹 차례",
   otherGroup: "다른 그룹 차례",
   tie: "동점",
+  hadTasks: (count) => `기존 ${count}개`,
+
+  zone: (label, value) => (label === "zone" ? `${value} 존` : `${label} ${value}`),
+  explain: (name) => `${name} 설명`,
+  lost: "유실",
+  refuses: "요청 거부",
+  updated: (count) => `${count}개 교체됨`,
+  rolledBack: (count) => `${count}개 이전 버전`,
+  quorum: { held: "✓ 쿼럼 유지", electing: "리더 없음", lost: "✗ 쿼럼 상실" },
+  majorityOf: (present, all, needed) => `${all}대 중 ${present}대, ${needed}대 필요`,
+
+  allFail: "모든 요청 실패",
+  noAnswer: "응답 없음",
+  someFail: (client, failed, all) => `${client}: ${all}건 중 ${failed}건 실패`,
 };
 
 export const texts = language === "ko" ? ko : en;

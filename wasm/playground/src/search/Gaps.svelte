@@ -42,6 +42,6 @@
 
 <style>
   .muted {
-    font-size: max(var(--least), 12.5px);
+    font-size: 12.5px;
   }
 </style>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Player } from "../simulation/player.svelte";
+  import { judgedLines } from "../examples/expectations";
   import { isStep } from "../experiment/steps";
   import WhatIf from "../experiment/WhatIf.svelte";
   import { clock } from "../messages/format";
@@ -23,8 +24,9 @@
 
   let list: HTMLElement | undefined = $state();
   let width = $state(0);
+  let isChanged = $derived((player.history?.undoCount ?? 0) > 0);
   /** Output of commands is shown in the console. */
-  let lines = $derived(player.lines.filter((line) => line.kind !== "output" && !isExitCode(line)));
+  let lines = $derived(judgedLines(player, isChanged).filter((line) => line.kind !== "output" && !isExitCode(line)));
   /** State instead of a derived value, which would make Svelte check every row in every frame. */
   let past = $state(0);
   $effect.pre(() => {
@@ -87,7 +89,7 @@
           {line.kind === "command" ? brief(line.text) : eventText(line)}
         </span>
         {#if isStep(line)}<span class="ask">
-            <WhatIf {player} subject={{ step: line }} name={clock(line.at_ns, 2)} />
+            <WhatIf {player} subject={{ step: line }} name={clock(line.at_ns, 2)}>{t.whatIf}</WhatIf>
           </span>{/if}
       </li>
     {:else}
@@ -131,7 +133,7 @@
   }
   ol {
     flex: 1;
-    min-height: 6rem;
+    min-height: 0;
     overflow: auto;
     margin: 0;
     padding: 0 0.8rem 1rem 0.4rem;
@@ -152,12 +154,12 @@
     padding: 0 0.4rem 0 0;
     text-align: right;
     color: var(--muted);
-    font-size: 11.5px;
+    font-size: 12px;
     border-radius: 3px;
   }
   .ask {
     grid-column: 3;
-    margin-left: -0.4rem;
+
     font-size: 12px;
   }
   .sign {

@@ -4,11 +4,11 @@
   import type { TaskView, Why } from "../core";
   import { at } from "../build/actions";
   import { clock } from "../messages/format";
-  import { reasons } from "../mechanism/reasons.svelte";
+  import Verdict from "./Verdict.svelte";
   import { t, words } from "../messages";
   import { texts } from "../messages/selection";
   import { look, stateName } from "../simulation/tasks";
-  import { colour } from "../picture/palette";
+
   import Glyph from "../picture/Glyph.svelte";
   let { player, id }: { player: Player; id: number } = $props();
 
@@ -47,16 +47,17 @@
     });
   });
   $effect(() => {
-    reasons.shown = why && { player, why };
-    return () => (reasons.shown = null);
+    const { scene } = player;
+    scene.selectedWhy = why;
+    return () => (scene.selectedWhy = null);
   });
 </script>
 
 <div class="inspector">
-  <button class="back" onclick={() => (player.selected = null)}>← {texts.back}</button>
+  <button class="link" onclick={() => player.deselect()}>← {texts.back}</button>
   {#if task}
     <div class="name">
-      {#if row}<Glyph look={look(row)} colour={colour(row.service)} />{/if}
+      {#if row}<Glyph look={look(row)} {...player.liveryOf(row)} />{/if}
       <span role="heading" aria-level="2">{task.name}</span>
       <span class="muted">{row ? stateName(row) : task.state}</span>
     </div>
@@ -100,6 +101,8 @@
         {/each}
       </ul>
     {/if}
+
+    {#each why.matrix.slice(0, 60) as { name }, index (index)}<Verdict {why} {name} />{/each}
 
     <h3>{texts.filtersTitle}</h3>
     <table>
@@ -173,15 +176,10 @@
 
 <style>
   .inspector {
-    height: 100%;
-    overflow: auto;
-    padding: 0.6rem 1.1rem 1.5rem;
-    font-size: max(var(--least), 13px);
+    font-size: 0.93rem;
+    overflow-wrap: break-word;
   }
-  .back {
-    margin-left: -0.55rem;
-    color: var(--muted);
-  }
+
   .name {
     display: flex;
     align-items: center;
@@ -191,7 +189,7 @@
     margin-top: 0.5rem;
   }
   .name .muted {
-    font-size: max(var(--least), 13px);
+    font-size: 13px;
     font-weight: 400;
   }
   p {
@@ -217,12 +215,12 @@
   }
   thead th {
     color: var(--muted);
-    font-size: max(var(--least), 11.5px);
+    font-size: 12px;
     border-bottom: 1px solid var(--line);
   }
   tbody th {
     font-family: var(--mono);
-    font-size: max(var(--least), 11.5px);
+    font-size: 12px;
     white-space: nowrap;
   }
   .good {
@@ -235,7 +233,7 @@
   .reason td {
     color: var(--muted);
     padding: 0 0 0.35rem 0.75rem;
-    font-size: max(var(--least), 12px);
+    font-size: 12px;
   }
   .chosen th,
   .chosen td {

@@ -12,7 +12,7 @@
   let end = $derived(`${texts.ends[request.end]} ${request.status ?? ""}`.trim());
 </script>
 
-<div class="doing request" role="group" aria-label={texts.request}>
+<div class="request" role="group" aria-label={texts.request}>
   <span>{texts.sent(request.from, request.to)}</span>
   {#if entry !== null}<span><b>1</b> {texts.enters(sight.name(entry))}</span>{/if}
   {#if backends.length > 0}
@@ -44,7 +44,13 @@
 <style>
   .request {
     position: relative;
-    padding-right: 2.2em;
+    display: grid;
+    gap: 0.3em;
+    margin-bottom: 0.6rem;
+    padding: 0.5em 2.2em 0.5em 0.7em;
+    border-radius: 10px;
+    background: var(--wash);
+    font-size: 0.93em;
   }
   b {
     display: inline-block;
@@ -67,10 +73,10 @@
     border-radius: 0.35em;
     background: var(--raised);
     font-family: var(--mono);
-    font-size: max(var(--least), 0.88em);
+    font-size: max(12px, 0.88em);
   }
   small {
-    font-size: max(var(--least), 0.92em);
+    font-size: max(12px, 0.92em);
     color: var(--muted);
   }
   .picked,

@@ -10,6 +10,8 @@ export const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 30, 60] as const;
 const SECOND = 1e9;
 /** The way to the next stop takes at most so many seconds on the screen. */
 const GO_ON_SECONDS = 4;
+/** Each stop that is passed on the way adds a second, up to so many. */
+const PASSING_SECONDS_MAX = 8;
 
 const speedFor = (ns: number, seconds: number) =>
   SPEEDS.find((speed) => speed >= 1 && ns / SECOND / speed <= seconds) ?? Math.max(...SPEEDS);
@@ -18,6 +20,7 @@ const speedFor = (ns: number, seconds: number) =>
 interface Played {
   readonly future: Ahead | null;
   readonly stops: NarratorStop[];
+  readonly halts: NarratorStop[];
   readonly stop: NarratorStop | undefined;
   readonly isLesson: boolean;
   /** Asks for the frame of the present moment. */
@@ -41,7 +44,8 @@ export class Clock {
   stopAt = Infinity;
 
   #played: Played;
-  #last = 0;
+  /** The time of the last animation frame; null while the clock stands. */
+  #last: number | null = null;
   /** Whether the clock has yet to halt for a stop at this very moment, as after a line that has caused it. */
   #isFresh = false;
   /** Until when it plays faster than the user has chosen, and what that was. */
@@ -56,13 +60,13 @@ export class Clock {
   }
 
   get nextStop(): NarratorStop | undefined {
-    return this.#played.stops.find((one) => one.at_ns > this.now);
+    return this.#played.halts.find((halt) => halt.at_ns > this.now);
   }
 
   /** The stop before the one that is shown. */
   get previousStop(): NarratorStop | undefined {
     const shown = lastStop(this.#played.stops, this.now);
-    return shown && lastStop(this.#played.stops, shown.at_ns - 1);
+    return shown && lastStop(this.#played.halts, shown.at_ns - 1);
   }
 
   /** Sets the clock for a run that was just opened. */
@@ -101,7 +105,8 @@ export class Clock {
       this.seek(at);
       this.#isFresh = true;
     } else {
-      this.hurry(this.now, at, GO_ON_SECONDS);
+      const passed = this.#played.stops.filter(({ at_ns }) => this.now < at_ns && at_ns < at);
+      this.hurry(this.now, at, GO_ON_SECONDS + Math.min(passed.length, PASSING_SECONDS_MAX));
       this.#isFresh = false;
     }
   }
@@ -157,9 +162,10 @@ export class Clock {
   }
 
   /** Returns how far the clock gets on its way to a moment, and halts it at a stop. */
-  #stopped(wanted: number, { stops, complete }: Ahead): number {
-    const next = stops.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
-    const isLast = !next || next === stops.at(-1);
+  #stopped(wanted: number, { complete }: Ahead): number {
+    const { halts } = this.#played;
+    const next = halts.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
+    const isLast = !next || next === halts.at(-1);
     // The clock must not pass a stop that is still being computed.
     if (isLast && !complete) return this.now;
     this.#isFresh = false;
@@ -171,8 +177,9 @@ export class Clock {
 
   /** Moves the clock, once in every animation frame. */
   turn(time: number) {
-    const passed = Math.min(100, time - this.#last);
-    this.#last = time;
+    const passed = Math.min(100, time - (this.#last ?? time));
+    this.#last = this.isPlaying ? time : null;
+
     if (this.isPlaying) {
       const ahead = this.#played.future;
       let now = this.now + (passed / 1000) * this.speed * SECOND;

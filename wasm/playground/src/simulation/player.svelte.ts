@@ -6,6 +6,10 @@ import type { LessonView, Line, NarratorStop } from "../core";
 import type { Ahead, Diagnostic, Frame } from "./protocol";
 import type { Named } from "../work/files";
 import { t } from "../messages";
+import { haltsAmong } from "../narrator/halts";
+import { Overview } from "../picture/overview/overview.svelte";
+import { Scene } from "../picture/scene.svelte";
+import { Sight } from "../picture/sight.svelte";
 import { Run, type Motion } from "./run.svelte";
 import { Terminal } from "./terminal.svelte";
 
@@ -17,10 +21,19 @@ export const hasVariants = (yaml: string) => /\bvariants["']?\s*:/.test(yaml);
 export class Player extends Run {
   readonly clock: Clock;
   readonly terminal: Terminal;
+  readonly sight: Sight = new Sight(this);
+  readonly overview: Overview = new Overview(this, this.sight);
+  readonly scene: Scene = new Scene(this);
+
   /** What the browser pane is asked for; null while it is closed. */
   visit = $state.raw<{ address: string } | null>(null);
   /** While one is open, its columns are shown. This player then keeps the time, and hands lines on to them. */
   experiment = $state.raw<Experiment | null>(null);
+  /** The stops at which the clock waits. */
+  halts: NarratorStop[] = $derived.by(() => {
+    if (!this.experiment) return haltsAmong(this.stops, this.lines);
+    return this.experiment.columns.flatMap((column) => column.halts).sort((a, b) => a.at_ns - b.at_ns);
+  });
   /** The stop while the picture marks its nodes and tasks. A lesson points nothing out. */
   marked = $derived.by(() => {
     const point = this.stop;
@@ -33,16 +46,22 @@ export class Player extends Run {
   diagnostics = $state.raw<Diagnostic[]>([]);
   /** The text that is played. */
   yaml = $state("");
+  /** The task or the node that the sheet explains. */
   selected = $state<number | null>(null);
+  selectedNode = $state<number | null>(null);
   crash = $state("");
   /** Incremented by every change that should be saved. */
   changes = $state(0);
+  /** Called before the run becomes an experiment. What it returns is called if that succeeds. */
+  onquestion: (() => Promise<() => void>) | null = null;
 
   #sim: Sim;
   #isAsking = false;
   #isStale = false;
   #wantsJump = true;
   #isClosed = false;
+  #hasTurn = false;
+  #stopWaking: () => void;
   /** Typed lines wait for this: another scenario is being opened, or another line runs. */
   #change: Promise<unknown> = Promise.resolve();
 
@@ -57,13 +76,53 @@ export class Player extends Run {
         this.isPlaying = false;
       },
     );
-    const turn = (time: number) => {
+
+    this.#stopWaking = $effect.root(() => {
+      $effect(() => {
+        void [this.clock.isPlaying, this.clock.now, this.clock.typing];
+        this.#wake();
+      });
+    });
+  }
+
+  /** Asks for an animation frame. They follow each other only while the clock runs, so a paused page does no work. */
+  #wake() {
+    if (this.#hasTurn) return;
+    this.#hasTurn = true;
+
+    requestAnimationFrame((time) => {
+      this.#hasTurn = false;
       if (this.#isClosed) return;
+
       this.turn(time);
       this.#look();
-      requestAnimationFrame(turn);
-    };
-    requestAnimationFrame(turn);
+      if (this.isPlaying) this.#wake();
+    });
+  }
+
+  /** The machines of a lesson and of an experiment's column are given. */
+  get canAddNodes() {
+    return !this.isLesson;
+  }
+
+  /** Selects a task, or none if it is the selected one. */
+  selectTask(task: number) {
+    this.selected = this.selected === task ? null : task;
+    this.selectedNode = null;
+  }
+
+  /** Selects a node, or none if it is the selected one. */
+  selectNode(node: number) {
+    this.selectedNode = this.selectedNode === node ? null : node;
+    this.selected = null;
+  }
+
+  get hasSelection() {
+    return this.selected !== null || this.selectedNode !== null;
+  }
+
+  deselect() {
+    this.selected = this.selectedNode = null;
   }
 
   get sim() {
@@ -139,15 +198,19 @@ export class Player extends Run {
     this.experiment?.cue();
   }
 
-  /** Gives this swarm a scenario. False if it has errors. */
-  async load(yaml: string, at: number): Promise<boolean> {
-    const { diagnostics, frame } = await this.#sim.ask("open", yaml, at);
+  /** Gives this swarm a scenario. False if it has errors. Without a moment, the clock goes on as it is. */
+  async load(yaml: string, at: number | null): Promise<boolean> {
+    const { diagnostics, frame } = await this.#sim.ask("open", yaml, at ?? this.now);
     this.diagnostics = diagnostics;
     if (!frame) return false;
     this.yaml = yaml;
-    this.selected = this.visit = this.ahead = null;
+    this.visit = this.ahead = null;
+    this.deselect();
+    // A search that was meant for one scenario would hide the services of the next.
+    this.overview.search("");
     this.terminal.reset();
-    this.clock.reset(at);
+    if (at === null) this.refresh();
+    else this.clock.reset(at);
     this.show(frame, "jump");
     return true;
   }
@@ -167,6 +230,7 @@ export class Player extends Run {
     this.#isStale = true;
     if (motion) this.#wantsJump = motion === "jump";
     if (motion === "jump") this.#look();
+    this.#wake();
   }
 
   /** Computes all swarms on the page up to a later moment. */
@@ -182,6 +246,7 @@ export class Player extends Run {
   /** Ends the simulation. */
   close() {
     this.#isClosed = true;
+    this.#stopWaking();
     this.terminal.close();
     this.#sim.close();
   }
@@ -190,6 +255,8 @@ export class Player extends Run {
     const isShown = (line: Line) => !this.isLesson || (line.kind !== "holds" && line.kind !== "fails");
     const ahead = { ...found, lines: found.lines.filter(isShown) };
     this.ahead = ahead;
+    // A clock that stands brings no frame with what the second half of the core knows.
+    if (this.frame?.mechanism === null) this.refresh();
     if (ahead.complete) this.terminal.noteDropped(ahead.lines);
   }
 

@@ -34,6 +34,8 @@ import type {
   Why,
   WireMessage,
 } from "../core";
+import type { Survey } from "./survey";
+import type { Images } from "./versions";
 
 export interface Diagnostic {
   code: string;
@@ -56,6 +58,8 @@ export interface Frame {
   requests: Requests[] | null;
   /** Rows of numbers, see `tasks.ts`; null as above. */
   tasks: Uint32Array | null;
+  /** The images of those tasks; null as above, and until the whole core is there. */
+  images: Images | null;
   /** The JSON of `[Mechanism, ControlLoop]`, as text because most frames have the same; null until the whole core is there. */
   mechanism: string | null;
   /** Terminals whose line has not returned, with what they show. */
@@ -97,6 +101,8 @@ export interface Ahead {
   messages: WireMessage[];
   /** What became of requests. */
   pulse: Pulse[];
+  /** While a changed run is being computed, this is still the survey of the run before. */
+  survey: Survey;
 }
 
 export interface Answer {
@@ -158,8 +164,7 @@ export interface Questions {
   write(name: string, text: string, at: number): Frame & { isWritten: boolean };
   task(id: number): TaskView | null;
   why(id: number, at: number): Why | null;
-  /** What a frame of that moment has under this name. */
-  mechanism(at: number): string | null;
+
   /** The cluster at a moment as an SVG file. */
   picture(at: number): string;
   /** The whole history as a scenario file. */

@@ -6,6 +6,8 @@ import { renew } from "./news";
 import type { Ahead, Frame, Series } from "./protocol";
 import { presentRequests, runningTasks } from "./standing";
 import { AFTERGLOW_MS, all, isOver, type Task } from "./tasks";
+import { findVersion, withoutDigest, withVersionsOf, type Images } from "./versions";
+import { liveryOf, type Livery } from "../picture/looks";
 
 /** How the last frame was reached: animations are shown only while the run plays. */
 export type Motion = "flow" | "jump";
@@ -14,6 +16,8 @@ export class Run {
   view = $state.raw<View | null>(null);
   rows = $state.raw<Uint32Array>(new Uint32Array());
   tasks: Task[] = $derived(all(this.rows));
+  #tasksById = $derived(new Map(this.tasks.map((task) => [task.id, task])));
+  #images = $state.raw<Images>(new Map());
   running = $derived(runningTasks(this.view, this.tasks));
   /** The requests of the whole second in which the frame lies. */
   #requests = $state.raw<Requests[]>([]);
@@ -23,10 +27,9 @@ export class Run {
   /** The last of these moments so far. It gives the same picture as the clock, but does not change in every frame. */
   fadeMs = $state(0);
   frame = $state.raw<Frame | null>(null);
-  /** The mechanism of a frame that was made before the whole core was there. */
-  lateMechanism = $state<string | null>(null);
-  /** Most frames bring the same text, and then nothing is computed again. */
-  #mechanismText = $derived(this.frame?.mechanism ?? this.lateMechanism);
+
+  /** Most frames bring the same text. Were it derived from the frame, Svelte would check every task in every frame. */
+  #mechanismText = $state<string | null>(null);
   #facts = $derived(JSON.parse(this.#mechanismText ?? "[]") as [Mechanism?, ControlLoop?]);
   /** What updaters and managers are doing; null until the whole core is there. */
   mechanism = $derived(this.#facts[0] ?? null);
@@ -50,7 +53,28 @@ export class Run {
   );
   /** The last stop up to the frame that is shown. */
   stop = $derived(lastStop(this.ahead?.stops ?? [], this.frame?.now ?? 0));
+  #versions = $derived(withVersionsOf(this.ahead?.survey.versions ?? [], this.tasks, this.#images));
   motion: Motion = "jump";
+
+  task(id: number | null): Task | undefined {
+    return this.#tasksById.get(id ?? -1);
+  }
+
+  /** Returns the colour and the figure of a task's version. */
+  liveryOf(task: Task | undefined): Livery {
+    if (!task) return liveryOf(null);
+    return liveryOf(task.service, findVersion(this.#versions, task.service, this.#images.get(task.id)));
+  }
+
+  /** Returns the image that an update replaces. Ended tasks of earlier updates are old, too, so the newest one counts. */
+  replacedImage(service: number): string | undefined {
+    const oldTasks = this.loop?.services.find((slots) => slots.service === service)?.old_tasks ?? [];
+    return this.#images.get(Math.max(...oldTasks));
+  }
+
+  liveryOfImage(service: number, image: string): Livery {
+    return liveryOf(service, findVersion(this.#versions, service, withoutDigest(image)));
+  }
 
   get lines(): Line[] {
     return this.ahead?.lines ?? [];
@@ -79,6 +103,8 @@ export class Run {
     if (frame.news) this.view = renew(this.view, frame.news);
     if (frame.requests) this.#requests = frame.requests;
     if (frame.tasks) this.rows = frame.tasks;
+    if (frame.images) this.#images = frame.images;
+    this.#mechanismText = frame.mechanism;
     this.frame = frame;
     this.fadeMs = this.#fades.reduce((last, at) => (at <= frame.now / 1e6 ? Math.max(last, at) : last), 0);
   }

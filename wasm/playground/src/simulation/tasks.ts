@@ -69,6 +69,10 @@ export const isWanted = (task: Task) => task.desired <= COMPLETE;
 /** The scheduler sees a task only once the allocator has given it its addresses. */
 export const lacksAddress = (task: Task) => task.state < PENDING && isWanted(task);
 
+/** Whether a task waits for an address, or the scheduler has found no node for it. */
+export const isStuck = (task: Task) =>
+  task.node === null && task.state <= PENDING && isWanted(task) && (task.isTroubled || lacksAddress(task));
+
 export function look(task: Task): Look {
   const state = stateName(task);
   if (!isOver(task) && !isWanted(task)) return "leaving";

@@ -28,6 +28,9 @@ import {
 } from "../../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, Narration, News, Pulse, Requests } from "../core";
 import type { Ahead, Diagnostic, Frame, Method, Questions, Reply, Request, Series } from "./protocol";
+import { imagesOf, NO_SURVEY, surveyRun } from "./survey";
+import { all, count } from "./tasks";
+import type { Images } from "./versions";
 
 /** How long a step of the computation may take, in milliseconds, before requests are answered. */
 const PIECE_MS = 25;
@@ -42,6 +45,8 @@ const MARGIN_NS = 30_000_000_000;
 /** How often the computed part is sent to the page, in milliseconds; less often where sending takes long. */
 const TELL_INTERVAL_MS = 150;
 const TELL_SHARE = 6;
+/** A frame with more tasks, ended ones included, is sent without their images. */
+const IMAGE_COUNT_MAX = 3_000;
 
 let swarm: Console | null = null;
 /** A worker that searches does nothing else, and makes one search. */
@@ -52,6 +57,8 @@ let experiment: Experiment | undefined;
 let source: string | null = null;
 let lastRequests = "";
 let lastFiles = "";
+let lastImages: Images = new Map();
+let survey = NO_SURVEY;
 /** The last facts about the mechanism, and for which events and moments they hold. */
 let known: { text: string; events: bigint; from: bigint; until: number } | null = null;
 /** How far the run has been computed, and how far it should be. */
@@ -86,6 +93,8 @@ function diagnostics(yaml: string): Diagnostic[] {
 function forgetFrame() {
   lastRequests = "";
   known = null;
+  // After an undo, another task can get the same number.
+  lastImages = new Map();
   need().lookAnew();
 }
 
@@ -100,6 +109,12 @@ function mechanism(it: Console): string | null {
   return known.text;
 }
 
+function images(rows: Uint32Array | null): Images | null {
+  if (!rows || !isWhole) return null;
+  lastImages = count(rows) > IMAGE_COUNT_MAX ? new Map() : imagesOf(need(), all(rows), lastImages);
+  return lastImages;
+}
+
 function frame(): Frame {
   const it = need();
   const news = it.news();
@@ -110,6 +125,8 @@ function frame(): Frame {
   lastRequests = sent;
   const screens = it.screens();
   const next = it.nextNs;
+  const tasks = it.tasks() ?? null;
+
   return {
     now: Number(it.nowNs),
     next: next === undefined ? null : Number(next),
@@ -117,7 +134,8 @@ function frame(): Frame {
     fingerprint: it.fingerprint(),
     news: news === undefined ? null : (JSON.parse(news) as News),
     requests,
-    tasks: it.tasks() ?? null,
+    tasks,
+    images: images(tasks),
     mechanism: mechanism(it),
     screens: Array.from(it.waiting(), (terminal, index) => ({ terminal, text: screens[index] ?? "" })),
     prompt: it.prompt(),
@@ -131,6 +149,8 @@ function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
   const it = need();
   const services = JSON.parse(it.availability()) as { id: number; uptime: Omit<Series, "id"> | null }[];
   const { stops, messages } = JSON.parse(it.narration()) as Narration;
+  if (complete) survey = surveyRun(it, { stops, messages });
+
   const ahead: Ahead = {
     end: Number(it.nowNs),
     quiet,
@@ -141,6 +161,7 @@ function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
     stops,
     messages,
     pulse: JSON.parse(it.pulse()) as Pulse[],
+    survey,
   };
   post({ ahead });
 }
@@ -221,6 +242,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     before?.free();
     forgetFrame();
     lastFiles = "";
+    survey = NO_SURVEY;
     limit = 0n;
     swarm.standAtNs(moment(at));
     const first = frame();
@@ -305,7 +327,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     const text = need().why(id);
     return text === undefined ? null : JSON.parse(text);
   },
-  mechanism: (at) => mechanism(standing(at)),
+
   picture(at) {
     need().standAtNs(moment(at));
     return need().picture();
@@ -425,6 +447,8 @@ self.onmessage = async (event: MessageEvent<Request | Core>) => {
   }
   if ("rest" in event.data) {
     (await ready).add(event.data.rest);
+    // The frames so far have lacked what only the whole core knows.
+    if (swarm) forgetFrame();
     becomeWhole();
     return;
   }

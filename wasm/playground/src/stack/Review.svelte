@@ -1,6 +1,6 @@
 <script lang="ts">
-  /** The user's stack file as the main pane. Beside it stand its mistakes, what failures do to it, or its cluster. */
-  import { onMount, tick, untrack, type Snippet } from "svelte";
+  /** The user's stack file in the place of the picture, and in the sheet its mistakes or what failures do to it. */
+  import { onMount, tick, untrack } from "svelte";
   import type { FindingView } from "../core";
   import { create, type Handle } from "../sheet/files/editor";
   import type { Named } from "../work/files";
@@ -15,18 +15,19 @@
   import { showChanged } from "./changed";
   import { StackCheck } from "./check.svelte";
   import { diff } from "./diff";
+  import Remarks from "../sheet/services/Remarks.svelte";
   import Diff from "./Diff.svelte";
   import Fix from "./Fix.svelte";
   import Lint, { severityOf } from "./Lint.svelte";
   import type { OwnStack } from "./own.svelte";
-  import "./layout.css";
+  import { frame } from "../frame/state.svelte";
 
   let {
     stack,
     player,
-    narration,
+    isInView,
     onclose,
-  }: { stack: OwnStack; player: Player; narration: Snippet; onclose: () => void } = $props();
+  }: { stack: OwnStack; player: Player; isInView: boolean; onclose: () => void } = $props();
 
   /** A check begins when the text has not changed for so long. */
   const PAUSE_MS = 250;
@@ -124,6 +125,21 @@
     else player.clock.pause();
   }
 
+  let hasCluster = $derived(!check?.mistake && !!check?.count);
+  let summary = $derived.by(() => {
+    if (pane === "lint" && shown?.lint) return texts.counts(count("error"), count("warning"));
+    return shown?.report ? texts.found(shown.report.findings.length) : status;
+  });
+
+  // The narrator speaks once the cluster is in view.
+  $effect(() => {
+    if (isWatching || !isInView) return;
+
+    const step = { label: texts.watchCluster, act: () => show("cluster"), isDisabled: !hasCluster };
+    frame.cue = { sentence: summary, step };
+    return () => (frame.cue = null);
+  });
+
   function watch({ finding }: FindingView) {
     const run = current?.runs.get(finding.id);
     pane = "cluster";
@@ -149,7 +165,7 @@
   }
 </script>
 
-<section class="source" aria-label={texts.stackFiles}>
+<section class="source" hidden={isWatching} aria-label={texts.stackFiles}>
   <div class="switch">
     {#each stack.files as one, index (index)}<button
         class="mono"
@@ -172,7 +188,7 @@
   <div class="switch">
     <button aria-pressed={pane === "lint"} onclick={() => show("lint")}>{texts.findings}</button>
     <button aria-pressed={pane === "search"} onclick={() => show("search")}>{t.search}</button>
-    <button aria-pressed={isWatching} disabled={!!check?.mistake || !check?.count} onclick={() => show("cluster")}>
+    <button aria-pressed={isWatching} disabled={!hasCluster} onclick={() => show("cluster")}>
       {t.cluster}
     </button>
     <span class="end muted" role="status">{status}</span>
@@ -184,14 +200,10 @@
   </div>
   {#if isWatching}
     {#if watched}<p class="watched"><strong>{texts.watched}</strong> <Prose text={watched} /></p>{/if}
-    {@render narration()}
+    <div class="leaf"><Remarks {player} isBrief={false} /></div>
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="list" tabindex="0">
-      {#if pane === "lint" && shown?.lint}<p class="summary" aria-live="polite">
-          {texts.counts(count("error"), count("warning"))}
-        </p>
-      {:else if shown?.report}<p class="summary">{texts.found(shown.report.findings.length)}</p>{/if}
       {#if applied?.after === stack.files}<div class="applied">
           <p>{texts.applied}</p>
           <Diff files={applied.before} fixed={applied.fixed} />
@@ -228,6 +240,20 @@
     flex-direction: column;
     min-width: 0;
     min-height: 0;
+  }
+  .review {
+    flex: 1;
+  }
+  .source {
+    flex: 1;
+    background: var(--paper);
+  }
+  /* The frame is the nearest positioned box, so the file lies over its left side. */
+  @media (min-width: 700px) {
+    .source {
+      position: absolute;
+      inset: 0 calc(var(--side) + 1px) 0 0;
+    }
   }
   .switch {
     flex: none;
@@ -267,11 +293,7 @@
     background: var(--wash);
     overflow-wrap: anywhere;
   }
-  .summary {
-    margin: 0.6rem 0;
-    font-size: 19px;
-    font-weight: 600;
-  }
+
   .mistake {
     color: var(--trouble);
     font-size: 16px;

@@ -1,100 +1,59 @@
 <script lang="ts">
-  /** The clock with its buttons, and the chart of the run. */
+  /** The button that plays, a thin lane for each swarm, and the speed. */
+  import { t } from "../messages";
   import { SPEEDS } from "../simulation/clock.svelte";
   import type { Player } from "../simulation/player.svelte";
-  import { clock } from "../messages/format";
-  import { t } from "../messages";
   import { painted } from "../simulation/sim";
-  import Icon, { type Sign } from "../parts/Icon.svelte";
 
-  let { player, hasChart }: { player: Player; hasChart: boolean } = $props();
+  let { player, hasLanes }: { player: Player; hasLanes: boolean } = $props();
 
-  /** The data of the chart arrives after the first picture, which need not wait for an empty chart. */
-  const chartPart = painted.then(() => import("./Lanes.svelte"));
+  /** What lies ahead is known only after the first picture, which need not wait for empty lanes. */
+  const lanesPart = painted.then(() => import("./Lanes.svelte"));
+
+  let label = $derived(player.isPlaying ? t.pause : t.play);
 </script>
 
-{#snippet button(sign: Sign, label: string, act: () => void)}
-  {@const isMain = sign === "play" || sign === "pause"}
-  <button class="sign" class:play={isMain} class:extra={!isMain} onclick={act} aria-label={label} title={label}>
-    <Icon {sign} />
+<div class="timeline" style:--lanes={player.experiment?.columns.length ?? 1}>
+  <button class="outlined" aria-label={label} title={label} onclick={() => player.clock.toggle()}>
+    <svg width="14" height="14" viewBox="0 0 16 16" aria-hidden="true">
+      <path d={player.isPlaying ? "M3 2h3.5v12H3zM9.5 2H13v12H9.5z" : "M4 1.5 15 8 4 14.5z"} />
+    </svg>
   </button>
-{/snippet}
-
-<div class="strip">
-  <div class="bar">
-    {@render button("start", t.toStart, () => player.clock.seek(0))}
-    {@render button("previous", t.previous, () => player.clock.step(-1))}
-    {@render button(player.isPlaying ? "pause" : "play", player.isPlaying ? t.pause : t.play, () =>
-      player.clock.toggle(),
-    )}
-    {@render button("next", t.next, () => player.clock.step(1))}
-    <label class="speed extra">
-      <span class="hidden">{t.speed}</span>
-      <select bind:value={player.clock.speed}>
-        {#each SPEEDS as speed (speed)}<option value={speed}>{speed}×</option>{/each}
-      </select>
-    </label>
-    <output class="mono clock" aria-label={t.moment}>{clock(player.now, 3)}</output>
-  </div>
-  {#await chartPart then { default: Chart }}{#if hasChart}<Chart {player} />{/if}{/await}
+  {#await lanesPart then { default: Lanes }}{#if hasLanes}<Lanes {player} />{/if}{/await}
+  <select aria-label={t.speed} title={t.speed} bind:value={player.clock.speed}>
+    {#each SPEEDS as speed (speed)}<option value={speed}>{speed}×</option>{/each}
+  </select>
 </div>
 
 <style>
-  .strip {
+  .timeline {
+    --lane: 15px;
+    --words: 20px;
     display: flex;
     align-items: center;
+    gap: 10px;
+    height: calc(var(--words) + var(--lanes) * var(--lane) + 5px);
+    padding: 0 4px 0 13px;
+    font-size: 12px;
   }
-  .bar {
+  button {
     flex: none;
     display: grid;
-    grid-template-columns: repeat(4, auto);
-    align-items: center;
-    justify-content: start;
-    gap: 0.1rem;
-    padding: 0.3rem 0.2rem 0.3rem 0.9rem;
-  }
-  .sign {
-    width: 2rem;
-    height: 1.9rem;
-    padding: 0;
-    display: inline-grid;
     place-items: center;
-  }
-  .play {
-    background: var(--accent);
-    color: var(--accent-ink);
+    width: 30px;
+    height: 30px;
+    padding: 0;
     border-radius: 50%;
-    width: 1.95rem;
-    margin: 0 0.15rem;
   }
-  .play:hover {
-    background: color-mix(in srgb, var(--accent) 85%, var(--ink)) !important;
+  path {
+    fill: currentColor;
   }
-  .speed {
-    grid-column: 1 / 3;
-  }
-  .speed select {
-    padding-block: 0.1rem;
-    color: var(--muted);
-  }
-  .clock {
-    grid-column: 3 / 5;
-    font-size: 14px;
-    min-width: 5.6rem;
-    text-align: right;
-    font-variant-numeric: tabular-nums;
-    white-space: nowrap;
-  }
-  @media (max-width: 1000px) {
-    .strip {
-      display: block;
-    }
-    .bar {
-      display: flex;
-      padding-block: 0.3rem 0;
-    }
-    .clock {
-      margin-left: 0.6rem;
-    }
+  select {
+    margin-left: auto;
+    padding-inline: 0;
+    appearance: none;
+    color: var(--accent);
+    text-align: center;
+    cursor: pointer;
   }
 </style>

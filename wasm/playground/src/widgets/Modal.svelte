@@ -31,8 +31,6 @@
   h2 {
     color: inherit;
     font-size: 22px;
-    letter-spacing: 0;
-    text-transform: none;
   }
   button {
     flex: none;

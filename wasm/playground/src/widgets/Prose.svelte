@@ -8,6 +8,6 @@
 <style>
   code {
     font-family: var(--mono);
-    font-size: max(var(--least), 0.92em);
+    font-size: max(12px, 0.92em);
   }
 </style>

@@ -1,13 +1,23 @@
 /** Fits names into the room of a drawing, where CSS cannot shorten them. */
 
+/** Texts are measured in large letters, whose widths hinting hardly changes. */
+const MEASURED_SIZE = 200;
+
 let context: CanvasRenderingContext2D | null = null;
 
-/** Returns the width of a text in the font of the page, in pixels. */
-export function textWidth(text: string, size: number): number {
+const widths = new Map<string, number>();
+
+/** Returns the width of a text in a font of the page, in whole pixels. */
+export function textWidth(text: string, size: number, face: "plain" | "bold" | "mono" = "plain"): number {
+  const key = `${face} ${text}`;
   context ??= document.createElement("canvas").getContext("2d");
-  if (!context) return text.length * size;
-  context.font = `${size}px ${getComputedStyle(document.body).fontFamily}`;
-  return context.measureText(text).width;
+
+  if (context && !widths.has(key)) {
+    const family = getComputedStyle(document.documentElement).getPropertyValue(face === "mono" ? "--mono" : "--sans");
+    context.font = `${face === "bold" ? 700 : 400} ${MEASURED_SIZE}px ${family}`;
+    widths.set(key, context.measureText(text).width / MEASURED_SIZE);
+  }
+  return Math.ceil(size * (widths.get(key) ?? text.length));
 }
 
 /** Leaves out whole words until a name fits. Variants often begin alike, so the end of a name stays. */

@@ -1,20 +1,7 @@
-/** Focuses a button, and then the one that replaces it: a node that changes its role gets a new card. */
-function hold(button?: HTMLElement | null) {
-  button?.focus({ preventScroll: true });
-  const watcher = new MutationObserver(() => {
-    if (document.activeElement === button) return;
-    watcher.disconnect();
-    if (button?.isConnected === false && document.activeElement === document.body) {
-      [...document.querySelectorAll("button")].find((one) => one.title && one.title === button.title)?.focus();
-    }
-  });
-  watcher.observe(document.body, { childList: true, subtree: true });
-}
-
 /** Menus by keys: the arrows walk through one, and Escape closes it. The focus then returns to its button. */
 export function menu(element: HTMLElement, close: () => void) {
   const opener = document.activeElement as HTMLElement | null;
-  const items = () => [...element.querySelectorAll<HTMLElement>("[role=menuitem]")];
+  const items = () => [...element.querySelectorAll<HTMLElement>("[role^=menuitem]")];
   const onkeydown = (event: KeyboardEvent) => {
     const all = items();
     const at = all.indexOf(document.activeElement as HTMLElement);
@@ -27,11 +14,19 @@ export function menu(element: HTMLElement, close: () => void) {
   };
   element.addEventListener("keydown", onkeydown);
   items()[0]?.focus();
+
+  // Items can be loaded late, or take the place of the one that had the focus.
+  const watcher = new MutationObserver(() => {
+    if (document.activeElement === opener || document.activeElement === document.body) items()[0]?.focus();
+  });
+  watcher.observe(element, { childList: true, subtree: true });
+
   return {
     destroy() {
+      watcher.disconnect();
       // Unless the user has put it elsewhere.
       const now = document.activeElement;
-      if (now === document.body || element.contains(now)) hold(opener);
+      if (now === document.body || element.contains(now)) opener?.focus({ preventScroll: true });
     },
   };
 }

@@ -59,6 +59,21 @@ export class Opened {
 
   constructor(player: Player) {
     this.#player = player;
+    player.onquestion = () => this.#beforeQuestion();
+  }
+
+  /** A question is a work of its own, and the browser's Back returns to the run that it was asked about. */
+  async #beforeQuestion() {
+    await this.save();
+    const at = Math.round(this.#player.now);
+    const origin: Entry = this.#work === null ? { name: this.name, at } : { work: this.#work, at };
+
+    return () => {
+      history.replaceState(origin, "");
+      history.pushState({}, "", address(OWN));
+      this.#work = null;
+      this.name = OWN;
+    };
   }
 
   /** The page that is read. It ends when its cluster is replaced. */
@@ -114,7 +129,7 @@ export class Opened {
       this.name = reader?.page.example ?? OWN;
       history.replaceState({}, "", address(OWN));
     }
-    if (reader?.isTour) preferences.showAll(preferences.showsAll);
+    if (reader?.isTour) preferences.endFirstVisit();
   }
 
   /** Opens what the address or the history names, now and whenever the user goes back or forward. */

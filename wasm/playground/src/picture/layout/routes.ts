@@ -1,67 +1,91 @@
-/** The paths of requests on the map: from a client through the gaps between the cards to a task. */
-import type { Box, Places } from "../../places";
-import type { Point } from "../requests/stream";
+/** The paths through the gaps of a plan. Hearts and orders use the upper gap, and requests the lower one. */
+import { bottom, centre, clamp, footOf, right, rounded, swing, topOf, type Point, type Rect } from "./geometry";
+import { voteRoom } from "./managers";
+import type { Plan, Seat } from "./plan";
 
-/** The distance from the edges of cards. */
-const MARGIN = 9;
-/** Requests enter a card this far below its top. */
-const ENTRY_EM = 1.5;
+/** Wires keep this distance from the corners of the managers' box. */
+const CORNER = 24;
+/** Requests to a manager pass the workers at this distance. */
+const LANE = 7;
+/** A request that hops between a manager and a worker travels this far beside their wire. */
+const BESIDE_WIRE = 26;
+const HOP_DEPTH = 22;
 
-/** From the gap above a card to a point on its left side. */
-const into = (card: Box, y: number): Point[] => [
-  { x: card.left - MARGIN, y: card.top - MARGIN },
-  { x: card.left - MARGIN, y },
-  { x: card.left, y },
-];
+/** Returns the wire from the managers down to a worker, or to a box of workers. */
+export function wireDown({ managers, workers }: Plan, dock: Rect, shift = 0): Point[] {
+  if (!managers || !workers) return [];
 
-/** From a client to the node that it connects to. Empty if one of them is not on the map. */
-export function toNode({ cards, clients, fontSize }: Places, index: number, node: number): Point[] {
-  const [client, card] = [clients[index], cards.get(node)];
-  if (!client || !card) return [];
-  const boxes = [...cards.values()];
-  const y = card.top + ENTRY_EM * fontSize;
-  if (client.top < y && y < client.top + client.height && card.left > client.left) {
-    const start = { x: client.left + client.width, y };
-    const firstLeft = boxes[0]?.left ?? 0;
-    const corner = firstLeft - 2 * MARGIN;
-    return card.left <= firstLeft
-      ? [start, { x: card.left, y }]
-      : [start, { x: corner, y }, { x: corner, y: card.top - MARGIN }, ...into(card, y)];
+  const end = { x: topOf(dock).x + clamp(shift, -dock.width / 3, dock.width / 3), y: dock.y };
+  const start = { x: clamp(end.x, managers.x + CORNER, right(managers) - CORNER), y: bottom(managers) };
+  return [...swing(start, { x: end.x, y: workers.y }), end];
+}
+
+/** Returns the middle of the side that a manager turns to the others. */
+function portOf({ card, facing }: Seat): Point {
+  if (facing === "up") return topOf(card);
+  if (facing === "down") return footOf(card);
+  return { x: facing === "left" ? card.x : right(card), y: centre(card).y };
+}
+
+/** Returns the wire between two managers: an arch along their row, or a line through the middle of their ring. */
+function wireAcross(from: Seat, to: Seat): Point[] {
+  const room = voteRoom(from.detail);
+  if (!from.facing || room === 0) return [];
+
+  const start = portOf(from);
+  const end = portOf(to);
+  if (from.facing !== to.facing) return [start, end];
+
+  // Longer arches rise higher, so that they do not run into the shorter ones.
+  const rise = room * clamp(0.7 + (0.2 * Math.abs(end.x - start.x)) / from.card.width, 0.9, 1.3);
+  return swing(start, end, from.facing === "down" ? start.y + rise : start.y - rise);
+}
+
+/** Returns the wire from a manager to another node; empty if the plan has no room for one. */
+export function wire(plan: Plan, from: Seat, to: Seat): Point[] {
+  if (from === to || !from.isManager) return [];
+  return to.isManager ? wireAcross(from, to) : wireDown(plan, to.dock);
+}
+
+/** Returns the lower edge of the nodes, where the gap of the requests begins. */
+export function floorOf({ workers, managers }: Plan): number {
+  const lowest = workers ?? managers;
+  return lowest ? bottom(lowest) : 0;
+}
+
+/** Returns the path of a request from a client to the node at which it enters. */
+export function entryPath(plan: Plan, client: Rect, door: Seat): Point[] {
+  const floor = floorOf(plan);
+  const source = centre(client);
+
+  if (!door.isManager || !plan.workers) {
+    const end = footOf(door.isManager ? door.card : door.dock);
+    const start = { x: source.x + clamp((end.x - source.x) / 6, -30, 30), y: client.y };
+    return [...swing(start, { x: end.x, y: floor }), end];
   }
-  // Straight down if no other client or card is below; otherwise along the left edge.
-  const inside = client.left + 24;
-  const isFree = index === clients.length - 1 && boxes.every((one) => inside + 2 * MARGIN < one.left);
-  const x = isFree ? inside : client.left - MARGIN;
-  const middle = client.top + client.height / 2;
-  const start = isFree
-    ? [{ x, y: client.top + client.height }]
-    : [
-        { x: client.left, y: middle },
-        { x, y: middle },
-      ];
-  return [...start, { x, y: card.top - MARGIN }, ...into(card, y)];
+
+  // The managers stand behind the workers, so a request goes around those.
+  const lane = Math.max(LANE - 1, Math.min(plan.workers.x, door.dock.x) - 2 * LANE);
+  const isFirstClient = client === plan.clients[0];
+  const level = isFirstClient ? source.y : client.y - LANE;
+  const start = isFirstClient ? [source] : [source, { x: source.x, y: level }];
+
+  const isAlone = door.card === door.dock;
+  const height = isAlone ? centre(door.card).y : bottom(door.card) + LANE;
+  const end = isAlone ? [{ x: door.card.x, y: height }] : [{ x: centre(door.card).x, y: height }, footOf(door.card)];
+  return rounded([...start, { x: lane, y: level }, { x: lane, y: height }, ...end], 28);
 }
 
-/** From the node `entry` to the icon of a task on the node `host`. */
-export function toTask({ cards, fontSize }: Places, entry: number, host: number, icon: Box): Point[] {
-  const [first, card] = [cards.get(entry), cards.get(host)];
-  if (!first || !card) return [];
-  const end = { x: icon.left + icon.width / 2, y: icon.top + icon.height / 2 };
-  if (first === card) return [{ x: card.left, y: end.y }, end];
-  const x = first.left - MARGIN;
-  const isBelow = card.top > first.top + first.height;
-  const gap = isBelow ? card.top - MARGIN : first.top - MARGIN;
-  return [
-    { x, y: first.top + ENTRY_EM * fontSize },
-    { x, y: gap },
-    ...(isBelow ? [] : [{ x: card.left - MARGIN, y: gap }]),
-    ...into(card, end.y),
-    end,
-  ];
-}
+/** Returns the hop through the routing mesh, from the node at which a request has entered to that of its task. */
+export function hopPath(plan: Plan, door: Seat, host: Seat): Point[] {
+  if (door === host) return [];
+  if (door.isManager && host.isManager) return wireAcross(door, host);
+  if (door.isManager) return wireDown(plan, host.dock, -BESIDE_WIRE);
+  if (host.isManager) return wireDown(plan, door.dock, -BESIDE_WIRE).reverse();
+  if (door.dock === host.dock) return [];
 
-/** A path along the upper edge of a client, for timeouts: only the client knows of them. */
-export function besideClient({ clients }: Places, index: number): Point[] {
-  const client = clients[index];
-  return client ? [0.2, 0.8].map((part) => ({ x: client.left + client.width * part, y: client.top })) : [];
+  const floor = floorOf(plan);
+  const start = footOf(door.dock);
+  const end = footOf(host.dock);
+  return [start, ...swing({ x: start.x, y: floor }, { x: end.x, y: floor }, floor + HOP_DEPTH), end];
 }

@@ -1,157 +1,105 @@
 <script lang="ts">
-  /** What the leader wants: a slot for each replica, filled as far as it has heard. */
-  import type { ReplicaSlotState, ServiceSlots } from "../../core";
-  import { colour } from "../palette";
-  import Glyph from "../Glyph.svelte";
+  /** What the leader wants of a service: a slot for each replica, filled as far as it has heard. */
+  import type { ReplicaSlotState } from "../../core";
   import type { Player } from "../../simulation/player.svelte";
   import type { Look } from "../../simulation/tasks";
+  import Glyph from "../Glyph.svelte";
+  import { placed } from "../place";
   import { texts } from "../texts";
+  import type { FilledRack } from "./slots";
 
-  /** `count` is how many services have room. Those that are changing get it first. */
-  let { player, count }: { player: Player; count: number } = $props();
+  let { player, filled }: { player: Player; filled: FilledRack } = $props();
 
-  /** More slots than these are the segments of a bar. */
-  const NUMBERED_COUNT_MAX = 8;
-  const LOOKS: Record<ReplicaSlotState, Look | null> = {
-    empty: null,
+  const LOOKS: Record<ReplicaSlotState, Look> = {
+    empty: "stopped",
     pending: "waiting",
-    starting: "preparing",
+    starting: "starting",
     running: "running",
   };
 
-  const isChanging = ({ slots, old_tasks }: ServiceSlots) =>
-    old_tasks !== null || slots.some((one) => one.state !== "running");
-  let all = $derived(player.loop?.services ?? []);
-  let shown = $derived(
-    all
-      .toSorted((a, b) => Number(isChanging(b)) - Number(isChanging(a)))
-      .slice(0, count)
-      .sort((a, b) => a.service - b.service),
-  );
-  let numbers = $derived(new Map(player.tasks.map((one) => [one.id, one.slot])));
+  let { rack, service, slots } = $derived(filled);
+  let { cell, columns } = $derived(rack.slots);
+  let caption = $derived(texts.wants(slots.length, player.serviceNames.get(service) ?? ""));
+  let update = $derived(player.sight.facts.updates.find((running) => running.service === service));
+  let isStale = $derived(slots.some(({ task, state }) => state === "running" && !player.running.has(task?.id ?? -1)));
 
-  const summary = ({ slots }: ServiceSlots) =>
-    [...new Set(slots.map((one) => one.state))]
-      .map((state) => `${slots.filter((one) => one.state === state).length} ${texts.slots[state]}`)
-      .join(", ");
+  let summary = $derived(
+    [...new Set(slots.map((slot) => slot.state))]
+      .map((state) => `${slots.filter((slot) => slot.state === state).length} ${texts.slots[state]}`)
+      .join(", "),
+  );
 </script>
 
-{#each shown as own (own.service)}
-  {@const isBar = own.slots.length > NUMBERED_COUNT_MAX}
-  {@const old = new Set<number | null>(own.old_tasks)}
-  <div class="replicas" style:--service={colour(own.service)}>
-    <span class="caption">{texts.wants(own.slots.length, player.serviceNames.get(own.service) ?? "")}</span>
-    {#if own.slots.length > 0}
-      <span class="places" class:segments={isBar} role="img" aria-label={summary(own)} title={summary(own)}>
-        {#each own.slots as { task, state }, index (task ?? `empty ${index}`)}
-          {@const look = LOOKS[state]}
-          <span
-            class="replica {state}"
-            class:outdated={old.has(task)}
-            data-slot={task}
-            data-number={numbers.get(task ?? -1) || undefined}
-          >
-            {#if look && !isBar}<Glyph {look} colour="inherit" />{/if}
-          </span>
-        {/each}
-      </span>
+<div class="replicas">
+  <p {@attach placed(rack.caption)}>
+    <span class="clipped" title={caption}>{caption}</span>
+    {#if isStale}
+      <span class="stale">{texts.lastHeard}</span>
+    {:else if update}
+      <b>{(update.is_rollback ? texts.rolledBack : texts.updated)(update.done)}</b>
     {/if}
-    {#if own.slots.some(({ task, state }) => state === "running" && !player.running.has(task ?? -1))}
-      <span class="caption stale">{texts.lastHeard}</span>
-    {/if}
-    {#if own === shown.at(-1) && all.length > count}<span title={texts.moreServices(all.length - count)}>…</span>{/if}
-  </div>
-{/each}
+  </p>
+
+  {#if slots.length > 0}
+    <div
+      class="slots"
+      class:framed={rack.isFramed}
+      role="img"
+      aria-label={summary}
+      title={summary}
+      style:grid-template-columns="repeat({columns}, {cell.width}px)"
+      style:grid-auto-rows="{cell.height}px"
+      style:--glyph="{rack.isFramed ? 16 : cell.height * 0.82}px"
+      {@attach placed(rack.slots)}
+    >
+      {#each slots as { task, state, predecessor }, index (index)}
+        <span class="replica {state}">
+          {#if predecessor && cell.width > cell.height}<Glyph look="running" {...player.liveryOf(predecessor)} />{/if}
+          {#if task}
+            {@const { colour, figure } = player.liveryOf(task)}
+            <Glyph look={LOOKS[state]} {colour} {figure} />
+          {/if}
+        </span>
+      {/each}
+    </div>
+  {/if}
+</div>
 
 <style>
-  .replicas {
+  p {
     display: flex;
-    flex: 1 1 auto;
-    align-items: center;
-    gap: 0.5em;
-    min-width: 0;
-    padding-right: 0.4em;
+    flex-direction: column;
+    justify-content: center;
+    margin: 0;
     color: var(--muted);
-    font-size: max(var(--least), 0.85em);
-    line-height: 1.4;
-  }
-  .caption {
-    overflow: hidden;
-    text-overflow: ellipsis;
+    font-size: 13px;
+    line-height: 15px;
+    text-align: right;
     white-space: nowrap;
   }
+  b {
+    color: var(--ink);
+  }
   .stale {
-    flex-shrink: 1000;
     color: var(--drain);
   }
-  .places {
-    display: flex;
-    gap: 0.2em;
+  .slots {
+    display: grid;
   }
   .replica {
     display: flex;
     align-items: center;
-    height: 1.4em;
-    min-width: 1.4em;
-    padding: 0 0.12em;
-    border: 1px solid var(--line-strong);
-    border-radius: 0.3em;
-    color: var(--service);
+    justify-content: center;
+    gap: 1px;
   }
-  .replica:not(.running) {
+  .framed .replica,
+  .empty {
+    margin: 1px;
     border: 1px dashed var(--ink);
+    border-radius: 6px;
+    background: var(--raised);
   }
-  :global(.animated) .replica:not(.running) {
-    animation: appear 0.6s;
-  }
-  .replica[data-number]::after {
-    content: attr(data-number);
-    padding-inline: 0.1em;
-    color: var(--ink);
-  }
-  .outdated {
-    color: var(--outdated);
-  }
-  .outdated :global(i) {
-    border-radius: 12%;
-  }
-  .segments {
-    flex: 1 0 8em;
-    gap: min(2px, 0.08%);
-  }
-  .segments .replica {
-    flex: 1;
-    min-width: 0;
-    height: 1em;
-    padding: 0;
-    border: 0;
-    border-radius: 0;
-    box-shadow: inset 0 0 0 1px;
-  }
-  .segments .running {
-    background: currentColor;
-  }
-  .segments .outdated {
-    height: 0.5em;
-    align-self: center;
-  }
-  .segments .replica::after {
-    display: none;
-  }
-  /* A narrow card has no room for the numbers. */
-  @container (max-width: 24em) {
-    .replica::after {
-      display: none;
-    }
-  }
-  @container (max-width: 18em) {
-    .places {
-      font-size: 0.6em;
-    }
-  }
-  @keyframes appear {
-    from {
-      scale: 0;
-    }
+  .framed .running {
+    border: 1px solid var(--line-strong);
   }
 </style>

@@ -1,92 +1,84 @@
 <script lang="ts">
-  /** A verdict or a count of votes on the edge of a card, which so keeps its size. */
-  import type { NodeView } from "../../core";
-  import { TURN_MS, type Scene } from "../scene.svelte";
+  /** A verdict, a count of votes or a countdown on the edge of a card or a zone, in room that the plan keeps for it. */
+  import { textWidth } from "../../widgets/labels";
+  import { LETTER_SIZE } from "../layout/plan";
+  import { TURN_MS } from "../scene.svelte";
+  import type { Stamp } from "./stamps";
 
-  let { scene, node }: { scene: Scene; node: NodeView } = $props();
+  interface Props {
+    stamp: Stamp;
+    /** The room for its words. */
+    width: number;
+    lineCount: 1 | 2;
+    isAbove?: boolean;
+  }
+  let { stamp, width, lineCount, isAbove = false }: Props = $props();
 
-  let stamp = $derived(scene.stamp(node));
+  const PADDING = 14;
+
+  function fits(text: string): boolean {
+    const lines = [""];
+    const isShort = (line: string) => textWidth(line.trim(), LETTER_SIZE, "bold") <= width - PADDING;
+
+    for (const word of text.split(" ")) {
+      if (isShort(`${lines.at(-1)} ${word}`)) lines.push(`${lines.pop()} ${word}`);
+      else lines.push(word);
+    }
+    return lines.length <= lineCount && lines.every(isShort);
+  }
+
+  let { text, brief } = $derived(stamp);
+  let shown = $derived([text, brief].find(fits) ?? /^[✓✗★]/.exec(text)?.[0]);
 </script>
 
-{#if stamp}
-  <div
+{#if shown}
+  <span
     class="stamp {stamp.kind}"
-    class:above={scene.stop?.scene === "placement" && scene.player.loop?.leader === node.id}
+    class:above={isAbove}
+    title={text}
+    style:max-width="{Math.max(width, 28)}px"
     style:animation-delay="{stamp.turn * TURN_MS}ms"
+    style:--part={stamp.part?.toFixed(2)}
   >
-    <span>{stamp.text}</span>
-  </div>
+    {shown}
+  </span>
 {/if}
 
 <style>
   .stamp {
-    --colour: var(--muted);
-    border-radius: inherit;
-    pointer-events: none;
+    position: absolute;
+    top: calc(100% - var(--stamp-inset, 10px));
+    left: 50%;
+    z-index: 4;
+    translate: -50%;
+    width: max-content;
+    padding: 2px 6px;
+    border-radius: 7px;
+    box-shadow: inset 0 0 0 1px var(--line-strong);
+    background: var(--raised);
+    color: var(--muted);
+    font-size: 13px;
+    line-height: 15px;
+    text-align: center;
     animation: appear 0.3s backwards;
   }
-  .stamp::before {
-    content: "";
-    position: absolute;
-    inset: -1px;
-    border: 2px solid var(--colour);
-    border-radius: inherit;
+  .above {
+    top: -11px;
   }
-  .struck::before {
-    border-style: dashed;
-    background: repeating-linear-gradient(
-      135deg,
-      transparent 0 9px,
-      color-mix(in srgb, var(--ink) 13%, transparent) 9px 11px
-    );
+  .winner,
+  .candidate {
+    box-shadow: none;
+    background: var(--good);
+    color: var(--paper);
+    font-weight: 700;
   }
   .candidate {
-    --colour: var(--accent);
+    background: var(--accent);
   }
-  .winner {
-    --colour: var(--good);
-  }
-  .winner::before {
-    box-shadow: 0 0 0 4px color-mix(in srgb, var(--good) 25%, transparent);
-  }
-  span {
-    position: absolute;
-    top: calc(100% - 0.6em);
-    left: 0.5em;
-    z-index: 3;
-    width: max-content;
-    max-width: calc(100% - 1em);
-    padding: 0 0.5em;
-    border-radius: 0.4em;
-    background: var(--colour);
-    color: var(--paper);
-    font-size: max(var(--least), 0.82em);
+  .countdown {
+    box-shadow: inset 0 0 0 1px var(--drain-line);
+    background: linear-gradient(90deg, var(--drain-wash) calc(var(--part) * 100%), var(--raised) 0);
+    color: var(--drain);
     font-weight: 600;
-    line-height: 1.3;
-  }
-  /* Assignments leave the leader at the bottom. Above it, there is room for only one line. */
-  @media (min-width: 760.1px) {
-    .above span {
-      inset: auto auto calc(100% - 0.5em) 50%;
-      max-width: none;
-      translate: -50%;
-    }
-  }
-  :global(.card.card.lit:has(.stamp)) {
-    outline: none;
-  }
-  /* A narrow page scrolls, and has more room inside its cards than between them. */
-  @media (max-width: 760px) {
-    span {
-      position: static;
-      display: block;
-      max-width: 100%;
-      margin-top: 0.2em;
-    }
-  }
-  @keyframes appear {
-    from {
-      opacity: 0;
-    }
   }
 </style>

@@ -1,46 +1,62 @@
 <script lang="ts">
-  import type { Player } from "../../simulation/player.svelte";
+  /** Tasks without a node or an address, each of which can be asked why. */
   import { t } from "../../messages";
-  import { colour } from "../palette";
-  import { isWanted, lacksAddress, look, PENDING, taskName } from "../../simulation/tasks";
+  import type { Player } from "../../simulation/player.svelte";
+  import { isStuck, lacksAddress, taskName } from "../../simulation/tasks";
+  import { textWidth } from "../../widgets/labels";
   import Glyph from "../Glyph.svelte";
-  /** Tasks without a node, each of which can be asked why. */
-  let { player, count = 24 }: { player: Player; count?: number } = $props();
+  import { largest } from "../layout/blocks";
+  import { TRAY_MARK_WIDTH, TRAY_REST_WIDTH } from "../layout/racks";
 
-  let waiting = $derived(player.tasks.filter((task) => task.node === null && task.state <= PENDING && isWanted(task)));
-  /** A task that the scheduler has not refused is seen in its slot. */
-  let hasSlots = $derived(!!player.loop?.services.length && player.loop.leader !== null);
-  let trays = $derived([
-    { title: t.waitingForAddress, tasks: waiting.filter(lacksAddress) },
-    { title: t.waitingTray, tasks: waiting.filter((task) => !lacksAddress(task) && (task.isTroubled || !hasSlots)) },
-  ]);
-  let services = $derived(player.serviceNames);
+  let { player, width }: { player: Player; width: number } = $props();
+
+  /** No tray is wide enough for more tasks, so the others need not be measured. */
+  const COUNT_MAX = 10;
+
+  let stuck = $derived(player.tasks.filter(isStuck));
+  let shown = $derived.by(() => {
+    const named = stuck.slice(0, COUNT_MAX).map((task) => ({ task, name: taskName(task, player.serviceNames) }));
+    const taskWidth = TRAY_MARK_WIDTH + largest(named, ({ name }) => textWidth(name, 14, "mono"));
+    return named.slice(0, Math.max(1, Math.floor((width - TRAY_REST_WIDTH) / taskWidth)));
+  });
 </script>
 
-{#each trays.filter(({ tasks }) => tasks.length > 0) as { title, tasks } (title)}
-  <span class="muted">{title}</span>
-  {#each tasks.slice(0, count) as task (task.id)}
-    {@const name = taskName(task, services)}
-    <button
-      class="mono"
-      data-task={task.id}
-      aria-pressed={player.selected === task.id}
-      onclick={() => (player.selected = task.id)}
-      title="{name}: {title}"
-    >
-      <Glyph look={look(task)} colour={colour(task.service)} />{name}
-    </button>
-  {/each}
-  {#if tasks.length > count}<span class="muted">+{tasks.length - count}</span>{/if}
-{/each}
+{#if stuck.length > 0}
+  <p>{stuck.every(lacksAddress) ? t.waitingForAddress : t.waitingTray}</p>
+  <div>
+    {#each shown as { task, name } (task.id)}
+      <button
+        data-task={task.id}
+        aria-pressed={player.selected === task.id}
+        title="{name}: {lacksAddress(task) ? t.waitingForAddress : t.waitingTray}"
+        onclick={() => player.selectTask(task.id)}
+      >
+        <Glyph look="waiting" {...player.liveryOf(task)} /><span class="clipped">{name}</span>
+      </button>
+    {/each}
+    {#if stuck.length > shown.length}+{stuck.length - shown.length}{/if}
+  </div>
+{/if}
 
 <style>
-  span {
-    padding: 0.1rem 0.45rem;
+  p {
+    margin: 0;
+    color: var(--drain);
+    font-size: 13px;
+    font-weight: 600;
+    line-height: 18px;
+    white-space: nowrap;
+  }
+  div,
+  button {
+    display: flex;
+    align-items: center;
   }
   button {
-    display: inline-flex;
-    gap: 0.35rem;
-    align-items: center;
+    --glyph: 16px;
+    gap: 5px;
+    min-width: 0;
+    padding: 0 8px 0 0;
+    font: 14px/24px var(--mono);
   }
 </style>

@@ -1,39 +1,31 @@
 /** What is written at tasks beyond their state. */
-import type { Mechanism, NetworkSight, RequestSight, UpdateSight } from "../../core";
+import type { Mechanism, NetworkSight, RequestSight } from "../../core";
+import { withoutDigest } from "../../simulation/versions";
 import { texts } from "../../messages/mechanism";
 
 export interface Mark {
-  /** Classes of `marks.css`. */
+  /** Classes of `TaskMark.svelte`. */
   kinds: string;
-  /** A few words beside the name. */
+  /** A few words at the end of the task's label. */
   tag?: string;
+  /** What a running task shows beside its name. */
+  word?: string;
   /** What stands in place of its state. */
   how?: string;
 }
 
-/** Longer versions stand only in the line above the picture. */
+/** Longer versions stand only in the list of services. */
 const VERSION_LENGTH_MAX = 6;
-
-/** An image without its digest. */
-const plain = (image: string) => image.replace(/@.*$/, "");
 
 /** The shortest part that tells the images of an update apart; empty where all tasks have the same. */
 export function versions(images: string[]): (image: string) => string {
-  const all = [...new Set(images.map(plain))];
+  const all = [...new Set(images.map(withoutDigest))];
   const name = (image: string) => image.replace(/:[^:/]*$/, "");
   if (all.length < 2) return () => "";
   // A tag that is only a number would read as a count.
   if (new Set(all.map(name)).size > 1 || all.some((image) => /:\d+$/.test(image)))
-    return (image) => plain(image).replace(/^.*\//, "");
-  return (image) => plain(image).slice(name(plain(image)).length + 1) || "latest";
-}
-
-/** The version of the old or of the new tasks of an update. */
-export function versionOf({ tasks }: UpdateSight, isOld: boolean): string {
-  const short = versions(tasks.map((one) => one.image));
-  // Ended tasks of earlier updates are old, too: the newest is the one that is being replaced.
-  const newest = tasks.filter((one) => one.is_old === isOld).toSorted((a, b) => b.task - a.task)[0];
-  return newest ? short(newest.image) : "";
+    return (image) => withoutDigest(image).replace(/^.*\//, "");
+  return (image) => withoutDigest(image).slice(name(withoutDigest(image)).length + 1) || "latest";
 }
 
 /** The marks of tasks, by their numbers. Where two want the tag, what the user has asked for wins. */
@@ -45,14 +37,18 @@ export function marks(mechanism: Mechanism, request: RequestSight | null, networ
   };
   for (const { tasks } of mechanism.updates) {
     const short = versions(tasks.map((one) => one.image));
+    // Where old and new tasks have the same image, their looks cannot tell them apart.
+    const newImages = new Set(tasks.flatMap((task) => (task.is_old ? [] : task.image)));
     const isShort = tasks.every((one) => short(one.image).length <= VERSION_LENGTH_MAX);
     for (const { task, is_old, is_in_batch, image } of tasks) {
       const kinds = `${is_old ? "is-old" : "is-new"}${is_in_batch ? " in-batch" : ""}`;
-      add(task, { kinds, tag: `${is_old ? texts.old : texts.new} ${isShort ? short(image) : ""}`.trim() });
+      const word = is_old && newImages.has(image) ? texts.old : "";
+      add(task, { kinds, word, tag: `${is_old ? texts.old : texts.new} ${isShort ? short(image) : ""}`.trim() });
     }
   }
   for (const task of mechanism.refusing) add(task, { kinds: "refuses", how: texts.refuses });
-  for (const { task, address } of network?.members ?? []) add(task, { kinds: "in-network", tag: address });
+  for (const { task, address } of network?.members ?? [])
+    add(task, { kinds: "in-network", tag: address, word: address });
   if (request?.receiver) add(request.receiver.task, { kinds: hasFailed(request) ? "has-failed" : "has-answered" });
   return found;
 }

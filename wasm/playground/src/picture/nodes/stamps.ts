@@ -4,8 +4,12 @@ import { words } from "../../messages";
 import { texts } from "../texts";
 
 export interface Stamp {
-  kind: "struck" | "compared" | "winner" | "candidate";
+  kind: "struck" | "compared" | "winner" | "candidate" | "countdown" | "remark";
   text: string;
+  /** What a card says if it has no room for the text. */
+  brief: string;
+  /** How much of a countdown is left, from 0 to 1. */
+  part?: number;
   /** The stamps of a stop appear in this order. */
   turn: number;
 }
@@ -54,6 +58,7 @@ export function verdicts(why: Why, service: string, receivers: string[]): Map<st
     stamps.set(name, {
       kind: "struck",
       text: `✗ ${texts.ruledOut}: ${mismatch(failed)}`,
+      brief: `✗ ${texts.ruledOut}`,
       turn: filters.indexOf(filter),
     });
   }
@@ -64,10 +69,22 @@ export function verdicts(why: Why, service: string, receivers: string[]): Map<st
     const text = comparison(node, why, service, isReceiver);
     stamps.set(
       node.name,
-      isReceiver ? { kind: "winner", text: `✓ ${texts.chosen}: ${text}`, turn } : { kind: "compared", text, turn },
+      isReceiver
+        ? { kind: "winner", text: `✓ ${texts.chosen}: ${text}`, brief: `✓ ${texts.chosen}`, turn }
+        : { kind: "compared", text, brief: texts.hadTasks(node.service_tasks), turn },
     );
   }
   return stamps;
+}
+
+/** Returns the verdict on a zone, if the service is spread over the zones. */
+export function zoneVerdict({ branches }: Why, zone: string): Stamp | undefined {
+  const branch = branches.find(({ value }) => value === zone);
+  if (!branch) return undefined;
+
+  const had = texts.hadTasks(branch.tasks);
+  if (branch.took === 0) return { kind: "compared", text: had, brief: "", turn: 0 };
+  return { kind: "winner", text: `✓ ${had}`, brief: "✓", turn: 0 };
 }
 
 /** Returns the votes of a node, if it is a candidate at this stop. */
@@ -75,9 +92,10 @@ export function tally({ tallies, scene }: NarratorStop, node: number): Stamp | u
   const own = tallies.find((one) => one.candidate === node);
   if (!own) return undefined;
   const count = own.voters.length;
-  const votes = `${"●".repeat(count).padEnd(own.manager_count, "○")} ${texts.tally(count, own.manager_count)}`;
-  if (scene === "victory") return { kind: "winner", text: `${texts.elected} ${votes}`, turn: 0 };
+  const dots = "●".repeat(count).padEnd(own.manager_count, "○");
+  const votes = `${dots} ${texts.tally(count, own.manager_count)}`;
+  if (scene === "victory") return { kind: "winner", text: `${texts.elected} ${votes}`, brief: texts.elected, turn: 0 };
   const text = `${votes}, ${count < own.needed ? texts.needs(own.needed) : texts.majority}`;
   // The count rises once the votes have arrived.
-  return { kind: "candidate", text, turn: scene === "votes" ? 2 : 0 };
+  return { kind: "candidate", text, brief: dots, turn: scene === "votes" ? 2 : 0 };
 }

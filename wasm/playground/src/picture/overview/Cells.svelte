@@ -2,57 +2,47 @@
   import type { Player } from "../../simulation/player.svelte";
   import { draw, find, layout } from "./cells";
   import { nodeState, t } from "../../messages";
-  import type { Shown } from "../../overview";
+  import Messages from "../wires/Messages.svelte";
   import Heading from "./Heading.svelte";
-  import type { Overview } from "./overview.svelte";
+
   import { texts } from "../../messages/overview";
   import { freeOn } from "./words";
-  import { isShown, stateName } from "../../simulation/tasks";
-  import type { Wiring } from "../../wires";
+  import { isShown, stateName, type Task } from "../../simulation/tasks";
+  import type { Wiring } from "../wires/arrows";
 
   interface Props {
     player: Player;
-    overview: Overview | undefined;
-    /** The drawing of the managers' messages. The columns of an experiment have none. */
-    more?: Shown | null;
-    /** For how many nodes it is laid out at least, to match the swarms beside it. */
-    room?: number;
-  }
-  let { player, overview, more, room = 0 }: Props = $props();
 
-  /** The pixels that stay free for the line about an update, so that no cell moves for it. */
-  const RESERVE = 80;
+    /** For how many nodes it is laid out at least, to match the swarms beside it. */
+    room: number;
+  }
+  let { player, room }: Props = $props();
+
   /** The cells make room for so many more marks at a time. */
   const MARK_STEP = 4;
-  /** The share of the window's height that the main picture usually has. */
-  const USUAL_SHARE = 0.38;
 
   let canvas: HTMLCanvasElement | undefined = $state();
   let width = $state(0);
   let height = $state(0);
   let pointer = $state.raw<[x: number, y: number] | null>(null);
 
-  let groups = $derived(overview?.groups);
+  let { overview } = $derived(player);
+  let groups = $derived(overview.groups);
   let nodes = $derived(groups?.flatMap((group) => group.nodes) ?? player.view?.nodes ?? []);
   let tasks = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
-  let old = $derived(new Set(player.loop?.services.flatMap((one) => one.old_tasks ?? [])));
-  let struck = $derived(new Set(nodes.filter((one) => more?.scene.stamp(one)?.kind === "struck").map(({ id }) => id)));
+
+  let struck = $derived(new Set(nodes.filter((one) => player.scene.stamp(one)?.kind === "struck").map(({ id }) => id)));
   let scene = $derived({
     nodes,
     tasks,
-    marked: overview?.marked ?? null,
-    old,
+    marked: overview.marked ?? null,
+    liveryOf: (task: Task) => player.liveryOf(task),
     struck,
     leader: player.loop?.leader ?? null,
   });
   let sizes = $derived(groups?.map((group) => group.nodes.length));
   /** What the cells were last laid out for. They keep that while it fits. */
-  let kept = $derived.by(() => (void player.yaml, { height: 0, markCount: 0 }));
-  let planHeight = $derived.by(() => {
-    const reserve = more === undefined ? 0 : Math.min(RESERVE, height / 5);
-    kept.height = Math.min(height, Math.max(kept.height, height - reserve));
-    return kept.height;
-  });
+  let kept = $derived.by(() => (void player.yaml, { markCount: 0 }));
   let markCount = $derived.by(() => {
     const counts: number[] = [];
     for (const { node } of tasks) if (node !== null) counts[node] = (counts[node] ?? 0) + 1;
@@ -60,19 +50,15 @@
     if (most > kept.markCount) kept.markCount = most + MARK_STEP;
     return kept.markCount;
   });
-  let usualHeight = $derived(more === undefined ? height : innerHeight * USUAL_SHARE);
-  let plan = $derived(
-    layout(Math.max(room, nodes.length), width, planHeight, { groups: sizes, markCount, usualHeight }),
-  );
+
+  let plan = $derived(layout(Math.max(room, nodes.length), width, height, { groups: sizes, markCount }));
   const wire: Wiring = (from, to) =>
     (from === to ? [] : [from, to]).flatMap((id) => {
       const corner = plan.corners[nodes.findIndex((one) => one.id === id)];
       return corner ? [{ x: corner[0] + plan.cellWidth * 0.8, y: corner[1] + plan.cellHeight * 0.8 }] : [];
     });
   let spot = $derived(pointer && find(plan, scene, ...pointer));
-  let legend = $derived(
-    [texts.marks, old.size > 0 && texts.oldMarks, struck.size > 0 && texts.struckMarks].filter(Boolean).join("   "),
-  );
+  let legend = $derived([texts.marks, struck.size > 0 && texts.struckMarks].filter(Boolean).join("   "));
   let caption = $derived.by(() => {
     if (!spot) return plan.pitch === 0 ? texts.heat : legend;
     const { node, task, count } = spot;
@@ -80,7 +66,7 @@
       const service = player.serviceNames.get(task.service ?? -1) ?? "?";
       return `${node.name}: ${service}.${task.slot || node.name} ${stateName(task)}`;
     }
-    const free = overview?.sight.knowsFree ? `, ${freeOn(node)}` : "";
+    const free = overview.sight.knowsFree ? `, ${freeOn(node)}` : "";
     return `${node.name}: ${nodeState(node)}, ${node.availability}, ${t.tasks(count)}${free}`;
   });
 
@@ -103,7 +89,7 @@
       wash: paint("--wash"),
       accent: paint("--accent"),
       good: paint("--good"),
-      outdated: paint("--outdated"),
+
       trouble: paint("--trouble"),
     });
   });
@@ -124,17 +110,18 @@
     style:width="{width}px"
     style:height="{plan.height}px"
     role="img"
-    aria-label="{t.nodes(player.view?.nodes.length ?? 0)}. {t.table}: t"
+    aria-label={t.nodes(player.view?.nodes.length ?? 0)}
     onmousemove={(event) => (pointer = [event.offsetX, event.offsetY])}
     onmouseleave={() => (pointer = null)}
     onclick={(event) => {
       const found = find(plan, scene, event.offsetX, event.offsetY);
-      if (found?.task) player.selected = found.task.id;
+      if (found?.task) player.selectTask(found.task.id);
+      else if (found) player.selectNode(found.node.id);
     }}
   ></canvas>
-  {#if more}<more.Messages scene={more.scene} {wire} />{/if}
+  <Messages {player} {wire} />
   {#each groups ?? [] as group, index (group.title)}
-    {#if overview}<h2 style:top="{plan.tops[index]}px"><Heading {overview} {group} /></h2>{/if}
+    <h2 style:top="{plan.tops[index]}px"><Heading {overview} {group} /></h2>
   {/each}
 </div>
 <p class:mono={spot}>{caption}</p>
@@ -155,16 +142,9 @@
     overflow: hidden;
     translate: 0 calc(-100% - 2px);
     line-height: 1.3;
-    font-size: 11.5px;
-    letter-spacing: 0;
-    text-transform: none;
+    font-size: 12px;
   }
-  /* A narrow page is as high as its content, and a canvas has no height of its own. */
-  @media (max-width: 1000px) {
-    :global(.cluster .stage):has(> .cells) {
-      min-height: 24rem;
-    }
-  }
+
   canvas {
     position: absolute;
   }

@@ -9,24 +9,21 @@
   import type { Overview } from "./overview.svelte";
   import { texts } from "../../messages/overview";
   import { isShown, stateName, type Task } from "../../simulation/tasks";
-  let { player, overview }: { player: Player; overview: Overview | undefined } = $props();
+  let { player, overview }: { player: Player; overview: Overview } = $props();
 
   const ROW_COUNT_MAX = 500;
-  const words = (counts: Counts) =>
-    failures(counts)
-      .map(([, text]) => text)
-      .join(", ");
+  const words = (counts: Counts) => failures(counts).join(", ");
 
   let now = $derived(player.fadeMs);
   let tasks = $derived(player.tasks.filter((task) => isShown(task, now)));
   let nodeCount = $derived(player.view?.nodes.length ?? 0);
-  let marked = $derived(overview?.marked);
+  let marked = $derived(overview.marked);
   /** Marked tasks come first, where the end of the table cannot cut them off. */
   let sorted = $derived(
     marked ? tasks.toSorted((a, b) => Number(marked.has(b.service)) - Number(marked.has(a.service))) : tasks,
   );
-  let hasFree = $derived(overview?.hasCapacity && overview.sight.knowsFree);
-  let groups = $derived(overview?.groups ?? [{ title: "", nodes: player.view?.nodes ?? [] }]);
+  let hasFree = $derived(overview.hasCapacity && overview.sight.knowsFree);
+  let groups = $derived(overview.groups ?? [{ title: "", nodes: player.view?.nodes ?? [] }]);
   /** The groups share the rows. */
   let share = $derived(nodeCount > ROW_COUNT_MAX ? Math.ceil(ROW_COUNT_MAX / groups.length) : ROW_COUNT_MAX);
   let columnCount = $derived(5 + (marked ? 1 : 0) + (hasFree ? 2 : 0));
@@ -39,7 +36,7 @@
   });
   let rates = $derived(player.requests.flatMap((one) => one.ways));
   const rate = (task: Task) => rates.filter((one) => one.task === task.id).reduce((sum, one) => sum + one.count, 0);
-  const markedOn = (node: NodeView) => overview?.markedCounts.get(node.id) ?? 0;
+  const markedOn = (node: NodeView) => overview.markedCounts.get(node.id) ?? 0;
   const cut = (node: number) => cutOff(player.view?.cuts ?? [], node);
   const nodeName = (task: Task) => (task.node === null ? t.nowhere : (nodes.get(task.node) ?? "?"));
   const name = (task: Task) => {
@@ -65,7 +62,7 @@
     </thead>
     {#each groups as group (group.title)}
       <tbody>
-        {#if overview?.groups}
+        {#if overview.groups}
           <tr><th class="group" scope="rowgroup" colspan={columnCount}><Heading {overview} {group} /></th></tr>
         {/if}
         {#each group.nodes.slice(0, share) as node (node.id)}
@@ -122,8 +119,8 @@
     </thead>
     <tbody>
       {#each sorted.slice(0, ROW_COUNT_MAX) as task (task.id)}
-        <tr class={overview?.emphasis(task.service)}>
-          <th scope="row"><button onclick={() => (player.selected = task.id)}>{name(task)}</button></th><td>
+        <tr class={overview.emphasis(task.service)}>
+          <th scope="row"><button onclick={() => player.selectTask(task.id)}>{name(task)}</button></th><td>
             {nodeName(task)}
           </td><td>{stateName(task)}</td><td>{TASK_STATES[task.desired] ?? ""}</td>{#if player.requests.length > 0}<td>
               {t.perSecond(rate(task))}
@@ -156,7 +153,7 @@
   }
   thead th {
     color: var(--muted);
-    font-size: 11.5px;
+    font-size: 12px;
   }
   tbody th {
     font-family: var(--mono);

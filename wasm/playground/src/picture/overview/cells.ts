@@ -3,7 +3,7 @@
  * map of how many tasks a node has.
  */
 import type { NodeView } from "../../core";
-import { colour } from "../palette";
+import type { Livery } from "../looks";
 import { look, type Look, type Task } from "../../simulation/tasks";
 
 export interface Spot {
@@ -22,7 +22,6 @@ export interface Paints {
   accent: string;
   trouble: string;
   good: string;
-  outdated: string;
 }
 
 export interface Plan {
@@ -48,8 +47,7 @@ export interface Scene {
   tasks: Task[];
   /** The services whose tasks stand out; null if all are alike. */
   marked: Set<number | null> | null;
-  /** The tasks that an update has yet to replace. */
-  old: Set<number>;
+  liveryOf: (task: Task) => Livery;
   /** The nodes that the scheduler has just ruled out. */
   struck: Set<number>;
   leader: number | null;
@@ -75,14 +73,11 @@ export interface LayoutOptions {
   groups?: number[] | undefined;
   /** The number of marks that a cell should have room for. */
   markCount?: number;
-  /** The height for which the columns are chosen, so that they can stay while the real one changes. */
-  usualHeight?: number;
 }
 
 export function layout(count: number, width: number, height: number, options: LayoutOptions = {}): Plan {
-  const { groups, markCount = 1, usualHeight = height } = options;
-  const roomAt = (all: number) => Math.max(1, groups ? Math.max(all / 2, all - groups.length * headingAt(width)) : all);
-  const room = roomAt(usualHeight);
+  const { groups, markCount = 1 } = options;
+  const room = Math.max(1, groups ? Math.max(height / 2, height - groups.length * headingAt(width)) : height);
   const sizes = groups ?? [count];
   const rowsAt = (columns: number) =>
     Math.max(
@@ -100,7 +95,7 @@ export function layout(count: number, width: number, height: number, options: La
   const rows = rowsAt(columns);
   const isHeat = count > HEAT_FROM;
   const cellWidth = width / columns;
-  const cellHeight = Math.max(roomAt(height) / rows, !groups ? 0 : isHeat ? HEAT_HEIGHT_MIN : GROUPED_HEIGHT_MIN);
+  const cellHeight = Math.max(room / rows, !groups ? 0 : isHeat ? HEAT_HEIGHT_MIN : GROUPED_HEIGHT_MIN);
   const corners: Plan["corners"] = [];
   const tops: number[] = [];
   let top = 0;
@@ -139,7 +134,7 @@ const marksPerRow = (plan: Pick<Plan, "cellWidth" | "pitch">) =>
   Math.max(1, Math.floor((plan.cellWidth - GAP - 4) / Math.max(1, plan.pitch)));
 
 export function draw(context: CanvasRenderingContext2D, plan: Plan, scene: Scene, paint: Paints) {
-  const { nodes, tasks, marked, old, struck, leader } = scene;
+  const { nodes, tasks, marked, liveryOf, struck, leader } = scene;
   const { cellWidth, cellHeight, pitch, corners } = plan;
   context.clearRect(0, 0, context.canvas.width / context.getTransform().a, plan.height + 1);
   const places = new Map(nodes.map((node, index) => [node.id, index]));
@@ -212,14 +207,10 @@ export function draw(context: CanvasRenderingContext2D, plan: Plan, scene: Scene
     const x = left + 3 + (place % perRow) * pitch;
     const y = top + (plan.hasNames ? NAME : 0) + 3 + Math.floor(place / perRow) * pitch;
     if (y + size > top + cellHeight - GAP) continue;
-    const isOld = old.has(task.id);
+    const { colour, figure } = liveryOf(task);
     context.globalAlpha = isDimmed(task) ? DIMMED : 1;
-    context.fillStyle = context.strokeStyle = isDimmed(task)
-      ? paint.muted
-      : isOld
-        ? paint.outdated
-        : colour(task.service);
-    drawMark(context, look(task), [x, y, size], isOld || pitch < ROUND_PITCH_MIN);
+    context.fillStyle = context.strokeStyle = isDimmed(task) ? paint.muted : colour;
+    drawMark(context, look(task), [x, y, size], figure !== "circle" || pitch < ROUND_PITCH_MIN);
   }
 }
 

@@ -10,6 +10,7 @@ export interface Group {
 /** Ways to group are named as in constraints, so a label called `role` is not the role. */
 export const ROLE = "node.role";
 const LABELS = "node.labels.";
+export const ZONE = `${LABELS}zone`;
 
 /** A label with more values names nodes rather than groups them. */
 const VALUE_COUNT_MAX = 24;

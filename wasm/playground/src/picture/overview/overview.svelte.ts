@@ -1,15 +1,14 @@
 /** How the user looks at one swarm: which services are marked, and how its nodes are grouped. */
 import type { NodeView, ServiceView } from "../../core";
 import type { Sight } from "../sight.svelte";
+import { PICTURED_NODES_MAX } from "../../simulation/census";
 import type { Player } from "../../simulation/player.svelte";
 import { isShown, type Task } from "../../simulation/tasks";
-import { grouped, keysOf, type Group } from "./groups";
+import { grouped, keysOf, labelOf, ROLE, ZONE, type Group } from "./groups";
 import { texts } from "../../messages/overview";
 
 /** More services than this are a list with a search field. */
 const SERVICE_COUNT_MAX = 6;
-/** More nodes than this have no room for their meters. */
-const NODE_COUNT_MAX = 10;
 
 /** Every word is part of the name, which begins with the stack, or of the image. A digest would match by chance. */
 function matches({ name, image }: ServiceView, query: string): boolean {
@@ -29,13 +28,13 @@ function perNode(tasks: Task[]): Map<number | null, number> {
 export class Overview {
   query = $state("");
   /** What the user wants the nodes grouped by. It is kept while no node has that label. */
-  wanted = $state("");
+  wanted = $state<string | null>(null);
   /** With its name, because after an undo another service can get its number. */
   #chosen = $state.raw<{ id: number; name: string } | null>(null);
 
   readonly nodes: NodeView[];
   readonly hasList: boolean;
-  readonly isLarge: boolean;
+
   readonly isSearching: boolean;
   /** The services that the search leaves. */
   readonly found: ServiceView[];
@@ -46,6 +45,8 @@ export class Overview {
   /** What the nodes are grouped by; empty if they are not. */
   readonly key: string;
   readonly groups: Group[] | null;
+  /** The label whose values are boxes in the picture; empty for none. */
+  readonly zoneLabel: string;
   /** How many tasks are drawn on each node, and how many of them are marked. */
   readonly counts: Map<number | null, number>;
   readonly markedCounts: Map<number | null, number>;
@@ -59,7 +60,7 @@ export class Overview {
     const services = $derived(player.view?.services ?? []);
     this.nodes = $derived(player.view?.nodes ?? []);
     this.hasList = $derived(services.length > SERVICE_COUNT_MAX);
-    this.isLarge = $derived(this.hasList || this.nodes.length > NODE_COUNT_MAX);
+
     this.isSearching = $derived(this.hasList && this.query.trim() !== "");
     this.found = $derived(this.isSearching ? services.filter((one) => matches(one, this.query)) : services);
     this.selected = $derived(
@@ -71,14 +72,19 @@ export class Overview {
     });
     // A lesson needs the room, and shows only what it is about.
     this.keys = $derived(player.isLesson ? [] : keysOf(this.nodes));
-    this.key = $derived(this.keys.includes(this.wanted) ? this.wanted : "");
+    const wanted = $derived(this.wanted ?? (this.nodes.length > PICTURED_NODES_MAX ? "" : ZONE));
+    this.key = $derived(this.keys.includes(wanted) ? wanted : "");
+    this.zoneLabel = $derived.by(() => {
+      // The picture always sets the managers apart.
+      if (wanted === "" || wanted === ROLE) return "";
+      return labelOf(this.key || ZONE);
+    });
     this.groups = $derived(this.key ? grouped(this.nodes, this.key) : null);
     const drawn = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
     this.counts = $derived(perNode(drawn));
     this.markedCounts = $derived(perNode(drawn.filter((task) => this.marked?.has(task.service))));
     this.hasCapacity = $derived(
-      sight.facts.quorum !== null &&
-        (sight.hasDetails || (!player.isLesson && (this.isLarge || sight.hasReservations))),
+      sight.facts.quorum !== null && (sight.hasDetails || (!player.isLesson && sight.hasReservations)),
     );
   }
 
@@ -98,7 +104,7 @@ export class Overview {
     this.search(this.selected ? this.query : "");
   }
 
-  /** The class of a task of this service; see `marks.css`. */
+  /** The class of a task of this service. */
   emphasis(service: number | null): "" | "marked" | "dimmed" {
     return this.marked ? (this.marked.has(service) ? "marked" : "dimmed") : "";
   }

@@ -1,67 +1,80 @@
 <script lang="ts">
-  import type { Player } from "../../simulation/player.svelte";
+  /** The people who send requests. They show only their name until requests fail, and then turn red. */
   import type { Requests } from "../../core";
-  import { clock } from "../../messages/format";
   import { failures, t } from "../../messages";
-  let { player, worth = 0 }: { player: Player; worth?: number } = $props();
+  import { clock } from "../../messages/format";
+  import type { Player } from "../../simulation/player.svelte";
+  import { texts } from "../texts";
+  import { fortuneOf } from "./traffic";
 
-  /** How many of the second are still waiting for an answer. */
-  const open = (one: Requests) =>
-    one.ways.filter((way) => way.fate === "open").reduce((sum, way) => sum + way.count, 0);
-  let now = $derived(player.frame?.now ?? 0);
+  let { player, requests }: { player: Player; requests: Requests } = $props();
+
+  let { client, to, counts } = $derived(requests);
+  let { failed, waiting, isOutage } = $derived(fortuneOf(requests));
+  let hasBegun = $derived((player.frame?.now ?? 0) >= requests.begins_ns);
+
+  let words = $derived.by(() => {
+    if (isOutage && player.requests.length === 1) return failed > 0 ? texts.allFail : texts.noAnswer;
+    if (failed > 0) return texts.someFail(client, failed, failed + counts.ok);
+    return waiting > 0 ? `${client}: ${t.unanswered(waiting)}` : client;
+  });
+
+  let account = $derived.by(() => {
+    if (!hasBegun) return t.beginsAt(clock(requests.begins_ns, 0));
+
+    const parts = [t.answered(counts.ok), ...failures(counts)];
+    if (waiting > 0) parts.push(t.unanswered(waiting));
+
+    return parts.join(", ");
+  });
 </script>
 
-{#each player.requests as one, index (index)}
-  {@const failed = failures(one.counts)}
-  <div class="client" data-client={index} aria-label={t.clientAbout(one.client, one.to)} role="group">
-    <strong>{one.client}</strong>
-    <span class="muted mono">→ {one.on === null ? ":" : ""}{one.to}</span>
-    <span class="counts">
-      {#if now < one.begins_ns}<span class="muted">{t.beginsAt(clock(one.begins_ns, 0))}</span>
-      {:else}
-        <span>{t.answered(one.counts.ok)}</span>
-        {#if open(one) > 0}<span class="muted">{t.unanswered(open(one))}</span>{/if}
-        {#each failed as [sign, words] (words)}<span class="failed">
-            <span aria-hidden="true">{sign}</span>
-            {words}
-          </span>{/each}
-      {/if}
-    </span>
-  </div>
-{/each}
-{#if worth > 1}<span class="muted worth">{t.worth(worth)}</span>{/if}
+<div
+  class="client"
+  class:failing={failed > 0}
+  class:outage={isOutage}
+  data-client={client}
+  role="group"
+  aria-label={t.clientAbout(client, to)}
+  title="{t.clientAbout(client, to)}: {account}"
+>
+  <svg width="28" height="16" viewBox="0 0 28 16" aria-hidden="true">
+    <circle cx="6.5" cy="4" r="3.5" /><circle cx="21.5" cy="4" r="3.5" />
+    <path d="M0 16a6.5 7 0 0 1 13 0zm15 0a6.5 7 0 0 1 13 0z" />
+  </svg>
+  <span class="clipped">{words}</span>
+  <span class="counts hidden">{account}</span>
+</div>
 
 <style>
   .client {
     display: flex;
-    flex-wrap: wrap;
-    overflow-wrap: anywhere;
-    gap: 0 0.5em;
-    align-items: baseline;
-    padding: 0.45em 0.8em;
-    border: 1px solid var(--line-strong);
-    border-radius: 1.3em;
-    background: var(--paper);
-    width: 13.5em;
+    align-items: center;
+    gap: 8px;
+    width: fit-content;
     max-width: 100%;
+    height: 34px;
+    margin-inline: auto;
+    padding: 0 14px;
+    border: 1px solid var(--line-strong);
+    border-radius: 17px;
+    background: var(--raised);
+    font-size: 15px;
   }
-  .mono {
-    font-size: max(var(--least), 0.92em);
+  svg {
+    flex: none;
+    fill: currentColor;
+    opacity: 0.75;
   }
-  .worth {
-    font-size: max(var(--least), 0.92em);
-    padding-left: 2.4em;
+  .failing,
+  .outage {
+    border-color: var(--down);
+    background: var(--down-wash);
+    color: var(--down);
+    font-weight: 700;
   }
-  .counts {
-    flex: 1 0 100%;
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0 0.6em;
-    font-size: max(var(--least), 0.92em);
-    font-variant-numeric: tabular-nums;
-  }
-  .failed {
-    color: var(--trouble);
-    font-weight: 600;
+  .outage {
+    background: var(--down);
+    color: var(--paper);
   }
 </style>

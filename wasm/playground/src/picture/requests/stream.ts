@@ -4,22 +4,18 @@
  */
 import type { Fate } from "../../core";
 
-export interface Point {
-  x: number;
-  y: number;
-}
-
-/** What requests come to; only the client knows which of them have timed out. */
-export type End = Fate | "timed_out";
+import type { Point } from "../layout/geometry";
+import type { Livery } from "../looks";
 
 export interface Stream {
   key: string;
-  end: End;
+  end: Fate;
   /** The task that answers, if any. */
   task?: number | null;
   /** Requests in a second. */
   rate: number;
   colour: string;
+  figure?: Livery["figure"];
   /** Where a request is after a part of its way. */
   at: (part: number) => Point;
 }
@@ -32,6 +28,10 @@ interface Dot {
 /** A dot needs so many seconds for its way. */
 const TRAVEL_S = 1.5;
 const DOT_COUNT_MAX = 40;
+const DOT_RADIUS = 4;
+/** Both colours are seen on light and on dark paper. */
+const FAILED = "#d2392c";
+const WAITING = "#888888";
 
 export class Dots {
   #streams: Stream[] = [];
@@ -89,43 +89,49 @@ export class Dots {
     return this.#dots.length;
   }
 
-  draw(context: CanvasRenderingContext2D, paper: string, trouble: string, muted: string) {
+  draw(context: CanvasRenderingContext2D) {
+    context.strokeStyle = FAILED;
+    context.lineWidth = 2.5;
+    context.lineCap = "round";
+
     for (const { stream, part } of this.#dots) {
-      const { x, y } = stream.at(part);
-      const isFailed = stream.end !== "ok" && stream.end !== "open";
-      // A failure shows itself where it happened: at the end of the way, or at the client.
-      const shape = isFailed && (stream.end === "timed_out" || part > 0.55) ? stream.end : "ok";
-      context.globalAlpha = Math.min(1, part * 8, (1 - part) * 6);
-      context.strokeStyle = trouble;
-      context.fillStyle = stream.end === "ok" ? stream.colour : isFailed ? trouble : muted;
-      context.lineWidth = 1.8;
-      sign(context, shape, x, y, paper);
+      if (stream.end === "ok") drawDot(context, stream.at(part), stream.colour, stream.figure);
+      else if (stream.end === "open") drawDot(context, stream.at(part), WAITING);
+      // A request that fails gets to where it fails in half of its time, and falls back as a cross.
+      else if (part < 0.5) drawDot(context, stream.at(2 * part), FAILED);
+      else drawCross(context, stream.at(2 - 2 * part));
     }
-    context.globalAlpha = 1;
   }
 }
 
-/** The sign of a fate: a dot, a cross, a diamond, a ring. */
-function sign(context: CanvasRenderingContext2D, end: End, x: number, y: number, paper: string) {
-  const size = 3.6;
+function drawDot(
+  context: CanvasRenderingContext2D,
+  { x, y }: Point,
+  colour: string,
+  figure: Livery["figure"] = "circle",
+) {
+  const size = 2 * DOT_RADIUS;
+  context.fillStyle = colour;
   context.beginPath();
-  if (end === "refused") {
-    context.moveTo(x - size, y - size);
-    context.lineTo(x + size, y + size);
-    context.moveTo(x + size, y - size);
-    context.lineTo(x - size, y + size);
-  } else if (end === "reset") {
-    context.moveTo(x, y - size - 1);
-    context.lineTo(x + size + 1, y);
-    context.lineTo(x, y + size + 1);
-    context.lineTo(x - size - 1, y);
-    context.closePath();
-  } else if (end === "timed_out") context.arc(x, y, size, 0, 7);
-  else {
-    context.arc(x, y, 2.7, 0, 7);
-    context.fill();
-    context.strokeStyle = paper;
-    context.lineWidth = 1;
+
+  if (figure === "diamond") {
+    const reach = DOT_RADIUS + 1;
+    context.moveTo(x, y - reach);
+    context.lineTo(x + reach, y);
+    context.lineTo(x, y + reach);
+    context.lineTo(x - reach, y);
+  } else {
+    const corners = { circle: DOT_RADIUS, square: 1, leaf: [DOT_RADIUS, 0] }[figure];
+    context.roundRect(x - DOT_RADIUS, y - DOT_RADIUS, size, size, corners);
+  }
+  context.fill();
+}
+
+function drawCross(context: CanvasRenderingContext2D, { x, y }: Point) {
+  context.beginPath();
+  for (const side of [-DOT_RADIUS, DOT_RADIUS]) {
+    context.moveTo(x - side, y - DOT_RADIUS);
+    context.lineTo(x + side, y + DOT_RADIUS);
   }
   context.stroke();
 }

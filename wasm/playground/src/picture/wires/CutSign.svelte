@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Two strokes across a link that is cut; an arrow where one of the ways is open. */
-  import type { Point } from "../requests/stream";
+  import type { Point } from "../layout/geometry";
   import type { Cut } from "./cuts";
 
   let { cut, at }: { cut: Exclude<Cut, "">; at: Point } = $props();

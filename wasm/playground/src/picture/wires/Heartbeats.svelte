@@ -1,65 +1,92 @@
 <script lang="ts">
   /**
-   * A heart on each wire over which heartbeats arrive, and a sign on the others. A heart takes one period from its node
-   * to the leader, so a still picture shows it too.
+   * The wires, with a heart on each over which heartbeats arrive and a broken one on the others. A heart takes one
+   * period from its node to the leader, so it stands still when the clock does.
    */
-  import { isStill } from "./flights";
-  import { way, type Point } from "../requests/stream";
-  import { cut } from "./cuts";
-  import CutSign from "./CutSign.svelte";
-  import type { Scene } from "../scene.svelte";
+  import type { Drawing } from "../drawing.svelte";
   import { texts } from "../texts";
+  import CutSign from "./CutSign.svelte";
+  import { isStill } from "./flights";
+  import { linksOf, type Link } from "./links";
 
-  /** Each wire leads from the node `hub` to the node `id`. */
-  let { scene, hub, wires }: { scene: Scene; hub: number; wires: { id: number; points: Point[] }[] } = $props();
+  let { drawing }: { drawing: Drawing } = $props();
 
-  const HEART = "M0 6C-10-1-6-9 0-3.5 6-9 10-1 0 6Z";
+  const HEART = "M0 8C-14-1-8-12 0-5 8-12 14-1 0 8Z";
+  const CRACK = "M1-6-2-1 2 1-1 7";
   /** The nodes do not beat in step. Multiples of this share lie far apart. */
   const PHASE = 0.382;
-  /** With more wires, their words would overlap. */
-  const WORDED_COUNT_MAX = 5;
 
-  let { loop, view, frame } = $derived(scene.player);
-  let ways = $derived(wires.map(({ id, points }) => ({ id, at: way(points), isCut: cut(view?.cuts ?? [], hub, id) })));
-  let beats = $derived((frame?.now ?? 0) / (loop?.heartbeat_period_ns || Infinity));
+  let { player } = $derived(drawing);
+  let links = $derived(linksOf(drawing));
+  let beats = $derived((player.frame?.now ?? 0) / (player.loop?.heartbeat_period_ns || Infinity));
+
+  /** An arrow takes the place of the heart on its wire, and votes take that of all hearts. */
+  const hasArrow = ({ nodes }: Link) =>
+    player.scene.messages.some(({ kind, to }) => kind !== "assignment" || nodes.includes(to));
+
+  function heartAt({ at, state }: Link, index: number) {
+    const travels = state === "beating" && !isStill();
+    return at(travels ? 0.78 - 0.56 * ((beats + index * PHASE) % 1) : 0.5);
+  }
 </script>
 
-{#each ways as { id, at, isCut } (id)}
-  {@const state = loop?.heartbeats.find(({ node }) => node === id)?.state}
-  {#if isCut}<CutSign cut={isCut} at={at(0.7)} />
-  {:else if state && !scene.messages.some(({ kind, to }) => kind !== "assignment" || to === id)}
-    {@const { x, y } = at(state === "beating" && !isStill() ? 0.95 - 0.9 * ((beats + id * PHASE) % 1) : 0.7)}
-    <g class="heartbeat {state}" data-from={id} transform="translate({x.toFixed(1)} {y.toFixed(1)})">
-      <path d={state === "silent" ? `${HEART}M-8 7 8-8` : HEART} />
-      {#if state === "silent" && loop?.leader !== null && ways.length <= WORDED_COUNT_MAX}
-        <text x="12">{texts.silent}</text>
-      {/if}
-    </g>
-  {/if}
-{/each}
+<svg class="links layer" aria-hidden="true">
+  {#each links as { path, state, cut }, index (index)}<path class="wire {cut ? 'silent' : state}" d={path} />{/each}
+
+  {#each links as link, index (index)}
+    {#if link.cut}
+      <CutSign cut={link.cut} at={link.at(0.5)} />
+    {:else if player.loop?.leader !== null && !hasArrow(link) && !(link.isBetweenManagers && link.state === "silent")}
+      {@const { x, y } = heartAt(link, index)}
+      <g class="heartbeat {link.state}" transform="translate({x.toFixed(1)} {y.toFixed(1)})">
+        <path d={HEART} />
+        {#if link.state === "silent"}
+          <path class="crack" d={CRACK} />
+          {#if link.hasRoomForWords}<text x="14">{texts.silent}</text>{/if}
+        {/if}
+      </g>
+    {/if}
+  {/each}
+</svg>
 
 <style>
-  g {
-    color: var(--good);
+  /* In a layer of their own, the moving hearts do not make the browser paint the cards again. */
+  .links {
+    will-change: transform;
   }
-  .silent {
-    color: var(--trouble);
+  .wire {
+    fill: none;
+    stroke: var(--line-strong);
+    stroke-width: 1.4;
   }
-  path {
+  .wire:is(.idle, .silent) {
+    stroke-dasharray: 4 4;
+  }
+  .wire.silent {
+    stroke: var(--trouble);
+  }
+  .heartbeat {
+    fill: var(--good);
+  }
+  .heartbeat.connecting {
     fill: var(--paper);
-    stroke: currentColor;
+    stroke: var(--good);
     stroke-width: 1.5;
-    scale: 1.15;
   }
-  .beating path {
-    fill: currentColor;
+  .heartbeat.silent {
+    fill: var(--trouble);
+  }
+  .crack {
+    fill: none;
+    stroke: var(--paper);
+    stroke-width: 1.6;
   }
   text {
-    fill: currentColor;
     stroke: var(--paper);
-    stroke-width: 5;
+    stroke-width: 4;
     paint-order: stroke;
     dominant-baseline: central;
-    font-size: max(var(--least), 0.8em);
+    font-size: 13px;
+    font-weight: 700;
   }
 </style>

@@ -1,7 +1,3 @@
-<script lang="ts" module>
-  export { drafts } from "../../work/drafts.svelte";
-</script>
-
 <script lang="ts">
   import { untrack } from "svelte";
   import type { Player } from "../../simulation/player.svelte";
@@ -165,9 +161,9 @@
     flex-direction: column;
   }
   .tools {
-    position: absolute;
-    right: 0.9rem;
-    top: -2rem;
+    flex-wrap: wrap;
+    justify-content: end;
+    padding: 0.2rem 0.9rem;
     display: flex;
     gap: 0.5rem;
     align-items: center;

@@ -81,9 +81,9 @@
 
 <style>
   .tools {
-    position: absolute;
-    right: 0.9rem;
-    top: -2rem;
+    flex-wrap: wrap;
+    justify-content: end;
+    padding: 0.2rem 0.9rem;
     display: flex;
     align-items: center;
     gap: 0.5rem;
@@ -93,7 +93,8 @@
     padding-block: 0.1rem;
   }
   .host {
-    height: 100%;
+    flex: 1;
+    min-height: 0;
     overflow: hidden;
   }
 </style>

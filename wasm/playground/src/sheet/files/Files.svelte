@@ -1,225 +1,92 @@
-<script lang="ts" module>
-  /** A panel below the timeline. A file has a slash before its name; events are a panel on narrow pages only. */
-  export type Tab = "console" | "scenario" | "events" | `/${string}`;
-</script>
-
 <script lang="ts">
-  /** The console, the scenario, and the files at the node of the console, as tabs. */
+  /** The scenario and the files at the node of the console, each in its editor. */
   import { tick } from "svelte";
-  import type { Drafts } from "../../work/drafts.svelte";
-  import type { Named } from "../../work/files";
-  import type { Brought } from "../../work/intake";
+  import { frame } from "../../frame/state.svelte";
   import { t } from "../../messages";
   import type { Player } from "../../simulation/player.svelte";
-  import { settled } from "../../simulation/sim";
-  import type { OwnStack } from "../../stack/own.svelte";
-  import Console from "../../console/Console.svelte";
-  import type Editor from "./Editor.svelte";
+  import { drafts } from "../../work/drafts.svelte";
+  import Editor from "./Editor.svelte";
 
   interface Props {
     player: Player;
-    tab: Tab;
-    isNarrow: boolean;
-    /** Whether the tabs are folded away while there is only the console to show. */
-    isFolded: boolean;
-    /** The stack files that are being reviewed. */
-    stack: OwnStack | null;
-    /** Opens stack files on a cluster of their own. */
-    onreview: (files: Named[]) => Promise<void>;
-    /** Enter was pressed on an empty line. */
-    onempty: () => void;
-    /** The scenario of a lesson holds its solution, and is not shown. */
-    isLesson: boolean;
+    prefill: (line: string, select?: string) => void;
+    focusConsole: () => void;
+    onfiles: (files: File[]) => Promise<void>;
     /** Another text is about to be played; `isNew` if it is no other state of what was there. */
     onplay: (isNew: boolean) => Promise<void>;
-    /** Opens a Markdown page. */
-    onread: (markdown: string) => Promise<boolean>;
-    /** It is about to be used, and must be seen. */
-    onneeded: () => void;
   }
-  let {
-    player,
-    tab = $bindable(),
-    isNarrow,
-    isFolded,
-    stack,
-    onreview,
-    onempty,
-    isLesson,
-    onplay,
-    onread,
-    onneeded,
-  }: Props = $props();
+  let { player, prefill, focusConsole, onfiles, onplay }: Props = $props();
 
   let { active } = $derived(player);
-  let panel = $derived((tab === "events" && !isNarrow) || (tab === "scenario" && isLesson) ? "console" : tab);
-  let terminal: Console | undefined = $state();
   let editor: Editor | undefined = $state();
-  /** The texts that are edited and not saved, by their tabs. */
-  let drafts = $state.raw<Drafts>({});
-  /** The first picture does not need it. */
-  const editorPart = settled.then(() => import("./Editor.svelte"));
-  void editorPart.then((part) => (drafts = part.drafts));
+
   /** A file that is being edited has a tab before it is first saved. */
-  let names = $derived(
-    new Set([
-      ...player.active.terminal.files.map((file) => file.name),
-      ...[...Object.keys(drafts), panel].filter((one) => one.startsWith("/")).map((one) => one.slice(1)),
-    ]),
-  );
+  let names = $derived.by(() => {
+    const saved = active.terminal.files.map((file) => file.name);
+    const drafted = Object.keys(drafts).flatMap((key) => (key.startsWith("/") ? key.slice(1) : []));
+    return [...new Set([...saved, ...drafted, ...(frame.file === null ? [] : [frame.file])])];
+  });
 
-  export function focus() {
-    onneeded();
-    tab = "console";
-    terminal?.focus();
+  /** The scenario of a lesson holds its solution, and is not shown. */
+  let shown = $derived(frame.file ?? (player.isLesson ? names[0] : null));
+
+  /** Shows a scenario that has not opened, with its mistakes. */
+  export async function editScenario(yaml: string) {
+    frame.edit(null);
+    await tick();
+    editor?.write(yaml);
   }
 
-  /** Fills in a line of the console to be edited. */
-  export function prefill(line: string, select?: string) {
-    onneeded();
-    tab = "console";
-    void tick().then(() => terminal?.prefill(line, select));
-  }
-
-  export async function take(brought: Brought, isFirstPage = false) {
-    player.clock.typing += 1;
-    try {
-      await (
-        await import("../../work/intake")
-      ).take(player, brought, {
-        leave: () => onplay(true),
-        read: onread,
-        review: onreview,
-        stack,
-        isFirstPage,
-        prefill,
-        paste(text) {
-          focus();
-          terminal?.paste(text);
-        },
-        async edit(yaml) {
-          onneeded();
-          tab = "scenario";
-          await editorPart;
-          await tick();
-          editor?.write(yaml);
-        },
-      });
-    } finally {
-      player.clock.typing -= 1;
-    }
-  }
-
-  /** A scenario that is chosen in the editor is shown there. */
-  function choose(files: File[]) {
-    tab = "scenario";
-    return take(files);
+  function close() {
+    frame.file = null;
+    frame.show("home");
+    focusConsole();
   }
 </script>
 
-<div
-  class="tabs"
-  class:extra={isFolded && panel === "console" && (names.size === 0 || stack !== null)}
-  role="tablist"
-  aria-label={t.panels}
->
-  {#each [["console", t.console], ["scenario", t.scenario], ["events", t.events]] as const as [name, label] (name)}
-    {#if !isLesson || name !== "scenario"}
-      <button role="tab" aria-selected={panel === name} class={name} onclick={() => (tab = name)}>{label}</button>
-    {/if}
-  {/each}
+<div class="tabs" role="tablist" aria-label={t.panels}>
+  {#if !player.isLesson}
+    <button role="tab" aria-selected={shown === null} onclick={() => frame.edit(null)}>{t.scenario}</button>
+  {/if}
   {#each names as name (name)}
-    <button role="tab" aria-selected={panel === `/${name}`} class="mono" onclick={() => (tab = `/${name}`)}>
+    <button role="tab" class="mono" aria-selected={shown === name} onclick={() => frame.edit(name)}>
       {name}{`/${name}` in drafts ? " •" : ""}
     </button>
   {/each}
 </div>
-{#if panel !== "scenario" && !isLesson}
-  <!-- Screen readers find the scenario without looking for its tab. -->
-  <textarea
-    class="hidden"
-    aria-label={t.editorLabel}
-    value={player.yaml}
-    readonly
-    tabindex="-1"
-    onfocus={() => (tab = "scenario")}></textarea>
-{/if}
-{#if player.experiment && panel === "console"}<player.experiment.parts.Target experiment={player.experiment} />{/if}
-{#key active}
-  <section class:current={panel === "console"} class:short={isLesson} aria-label={t.console}>
-    <Console player={active} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} onfile={take} {onempty} />
+
+{#each shown && frame.sheet === "file" ? [shown] : [] as name (name)}
+  <section aria-label={name}>
+    {#await import("./FileEditor.svelte") then { default: FileEditor }}
+      {#key active}<FileEditor player={active} {name} onclose={close} {prefill} />{/key}
+    {/await}
   </section>
-  {#if panel.startsWith("/")}
-    {@const name = panel.slice(1)}
-    <section class="current editor" aria-label={name}>
-      {#key name}
-        {#await import("./FileEditor.svelte") then { default: FileEditor }}
-          <FileEditor player={active} {name} onclose={focus} {prefill} />
-        {/await}
-      {/key}
-    </section>
-  {/if}
-{/key}
-<section class="editor" class:current={panel === "scenario"} aria-label={t.scenario}>
-  {#await editorPart then { default: Editor }}
-    <Editor {player} bind:this={editor} isOpen={panel === "scenario"} onfiles={choose} {onplay} />
-  {/await}
+{/each}
+
+<section aria-label={t.scenario} hidden={shown !== null}>
+  <Editor bind:this={editor} {player} isOpen={frame.sheet === "file" && shown === null} {onfiles} {onplay} />
 </section>
 
 <style>
-  section {
-    display: none;
-    flex: 1;
-    min-width: 0;
-    min-height: 0;
-    position: relative;
-  }
-  .current {
-    display: block;
-  }
-  /* The tools of a panel are on the right of the same line. */
   .tabs {
+    flex: none;
     display: flex;
-    height: 2.1rem;
-    max-width: 55%;
+    padding-inline: 0.7rem;
     overflow: auto hidden;
-    scrollbar-width: none;
-    padding: 0.2rem 0 0 0.7rem;
-  }
-  .tabs button {
-    border-radius: 5px 5px 0 0;
-    color: var(--muted);
-    font-size: max(var(--least), 12.5px);
     white-space: nowrap;
   }
-  .tabs [aria-selected="true"] {
-    color: var(--ink);
+  button {
+    border-radius: 0;
+    color: var(--muted);
+  }
+  [aria-selected="true"] {
     box-shadow: inset 0 -2px var(--accent);
+    color: var(--ink);
   }
-  .tabs .events {
-    display: none;
-  }
-  @media (max-width: 1000px) {
-    section {
-      height: 24rem;
-      flex: none;
-    }
-    /* What is said about a line stands below it. */
-    .short {
-      height: 16.5rem;
-    }
-    .tabs {
-      max-width: none;
-    }
-    .tabs .events {
-      display: block;
-      order: 1;
-    }
-  }
-  /* There is no room for an editor's buttons beside the tabs. */
-  @media (max-width: 1000px) {
-    .editor {
-      margin-top: 2.4rem;
-    }
+  section {
+    flex: 1;
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
   }
 </style>

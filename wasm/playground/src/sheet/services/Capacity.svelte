@@ -1,6 +1,6 @@
 <script lang="ts">
-  /** The lines above the picture: how nodes are grouped, what is free, and what is not shown. */
-  import { untrack } from "svelte";
+  /** Below the services: how nodes are grouped, what is free, and what is not shown. */
+
   import { bytes, cpus } from "../../messages/format";
   import { capacity } from "../../picture/overview/capacity";
   import { labelOf, ROLE } from "../../picture/overview/groups";
@@ -10,19 +10,13 @@
 
   let { overview }: { overview: Overview } = $props();
 
-  let { player, sight, nodes, keys } = $derived(overview);
+  let { sight, nodes, keys } = $derived(overview);
   let sum = $derived(capacity(nodes));
   let remarks = $derived([
     sum.closedCount > 0 && texts.notCounted(sum.closedCount),
     !sight.hasReservations && texts.unreserved,
     largest(sum),
   ]);
-
-  // A search that was meant for one scenario would hide the services of the next.
-  $effect(() => {
-    void player.yaml;
-    untrack(() => overview.search(""));
-  });
 
   /** Menus, dialogs and other fields have their own use for the key. */
   function onkeydown({ key, target }: KeyboardEvent) {
@@ -34,7 +28,7 @@
 <svelte:window {onkeydown} />
 
 {#if keys.length > 0 || overview.hasCapacity}
-  <div class="overview bar" class:short={!overview.hasCapacity}>
+  <div class="overview bar">
     {#if keys.length > 0}
       <label>
         <span class="muted">{texts.groupBy}</span>
@@ -66,9 +60,8 @@
 
 <style>
   .overview {
-    margin: 0;
-    padding: 0.15rem 0.9rem 0.1rem 1.25rem;
-    font-size: 12px;
+    margin: 0.5rem 0 0;
+    font-size: 0.93em;
     font-variant-numeric: tabular-nums;
   }
   .bar {
@@ -77,14 +70,7 @@
     align-items: baseline;
     gap: 0 1rem;
   }
-  /* By itself, the select has room in the line above. */
-  @media (min-width: 1000.1px) {
-    :global(html:not(.whole, .embedded) .folded:not(.reading, .reviewing)) .short {
-      position: absolute;
-      top: 0.6rem;
-      left: 14rem;
-    }
-  }
+
   label {
     white-space: nowrap;
   }

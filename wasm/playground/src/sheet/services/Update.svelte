@@ -1,10 +1,10 @@
 <script lang="ts">
-  /** How far an update has come, and what it waits for. */
+  /** How an update goes, and what it waits for. The slots in the picture show how far it has come. */
   import type { UpdateSight, UpdateWait } from "../../core";
-  import { colour } from "../../picture/palette";
+
   import type { Player } from "../../simulation/player.svelte";
   import { lacksAddress, taskName } from "../../simulation/tasks";
-  import { versionOf } from "../../picture/nodes/marks";
+
   import { left, texts } from "../../messages/mechanism";
 
   let { player, update }: { player: Player; update: UpdateSight } = $props();
@@ -12,7 +12,6 @@
   /** More tasks are only counted. */
   const NAME_COUNT_MAX = 3;
 
-  let name = $derived(player.serviceNames.get(update.service) ?? "?");
   let unallocated = $derived(
     new Set(player.tasks.filter(lacksAddress).map((one) => taskName(one, player.serviceNames))),
   );
@@ -27,61 +26,25 @@
   }
 </script>
 
-<p class="doing update">
-  <strong>{update.is_rollback ? texts.rollingBack(name) : texts.updating(name)}</strong>
-  {#if update.tasks.length > 0}
-    <span>
-      <i class="old"></i>
-      {texts.old}
-      {versionOf(update, true)} →
-      <i style:background={colour(update.service)}></i>
-      {texts.new}
-      {versionOf(update, false)}
-    </span>
-  {/if}
-  <span class="muted">
-    {texts.done(update.done, update.slots)} · {texts.atOnce(update.parallelism)}, {update.starts_first
+<div class="update">
+  <p class="muted">
+    {update.is_rollback ? texts.rollback : texts.update}: {texts.atOnce(update.parallelism)}, {update.starts_first
       ? texts.startsFirst
       : texts.stopsFirst}
-  </span>
-  {#if update.is_paused}<strong class="paused">{texts.paused}</strong>{/if}
-  <span class="waits">
-    {kinds.map((kind) => texts.waits[kind](subject(update.waits.filter((one) => kindOf(one) === kind)))).join(" · ")}
-  </span>
-</p>
+  </p>
+  {#if update.is_paused}<p class="paused">{texts.paused}</p>{/if}
+  {#each kinds as kind (kind)}
+    <p>{texts.waits[kind](subject(update.waits.filter((wait) => kindOf(wait) === kind)))}</p>
+  {/each}
+</div>
 
 <style>
-  i {
-    display: inline-block;
-    width: 0.8em;
-    height: 0.8em;
-    border-radius: 50%;
-  }
-  .old {
-    border-radius: 12%;
-    background: var(--outdated);
+  p {
+    margin: 0.2rem 0 0;
+    font-size: 0.93em;
   }
   .paused {
     color: var(--trouble);
-  }
-  /* A line of its own, so that the picture does not jump when the words change. */
-  .waits {
-    flex: 1 0 100%;
-    min-height: 1lh;
     font-weight: 600;
-    color: var(--accent);
-  }
-  /* Several updates need the room more. */
-  :global(.strips:has(.update + .update)) .waits {
-    flex: 1 1 auto;
-  }
-  /* So do the tasks on a low screen. */
-  @media (max-height: 700px) {
-    .waits {
-      flex: 1 1 auto;
-    }
-  }
-  .paused + .waits {
-    display: none;
   }
 </style>

@@ -51,7 +51,7 @@
 
 <style>
   .where {
-    font-size: 12px;
+    font-size: 0.93em;
   }
   .word {
     display: inline-block;

@@ -1,0 +1,97 @@
+<script lang="ts">
+  /** The title of what is open. A native select lies over it, and lists the examples and the user's works. */
+  import { OWN, PAGE, shownTitle } from "../examples/scenarios";
+  import { language, t } from "../messages";
+  import { painted } from "../simulation/sim";
+  import type { Opened } from "../work/opened.svelte";
+  import type { Work } from "../work/works";
+
+  let { opened, title, isQuestion }: { opened: Opened; title: string; isQuestion: boolean } = $props();
+
+  /** So many works stand before the scenarios of the project, and older ones after them. */
+  const RECENT_COUNT = 12;
+
+  let { name: chosen, mine } = $derived(opened);
+
+  /** A closed select shows one entry, but the browser lays out all. So the others come after the first picture. */
+  let topics = $state.raw<typeof import("../examples/topics").menu>([]);
+  void painted.then(() => import("../examples/topics")).then(({ menu }) => (topics = menu));
+
+  /** Returns the time of a work from today, and the day of an older one. */
+  function when(moment: number): string {
+    const date = new Date(moment);
+    return date.toDateString() === new Date().toDateString()
+      ? date.toLocaleTimeString(language, { hour: "2-digit", minute: "2-digit" })
+      : date.toLocaleDateString(language, { month: "short", day: "numeric" });
+  }
+</script>
+
+{#snippet works(listed: Work[])}
+  {#if listed.length > 0}
+    <optgroup label={t.ownScenario}>
+      {#each listed as work (work.id)}<option value={OWN + work.id}>
+          {shownTitle(work.title)}, {when(work.id)}
+        </option>{/each}
+    </optgroup>
+  {/if}
+{/snippet}
+
+<div>
+  <h2 class="clipped" class:question={isQuestion}>{title || t.untitled}</h2>
+  <select
+    aria-label={t.scenarios}
+    value={chosen}
+    onchange={({ currentTarget }) => currentTarget.value !== OWN && opened.open(currentTarget.value)}
+  >
+    {#if chosen === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
+    {@render works(mine.slice(0, RECENT_COUNT))}
+    {#if topics.length === 0 && !chosen.startsWith(OWN) && !chosen.startsWith(PAGE)}
+      <option value={chosen}>{title}</option>
+    {/if}
+    <optgroup label={t.tour.group}>
+      {#each Object.entries(t.pages) as [name, label] (name)}<option value={PAGE + name}>{label}</option>{/each}
+    </optgroup>
+    {#each topics as { topic, entries } (topic)}
+      <optgroup label={t.topics[topic]}>
+        {#each entries as entry (entry.name)}<option value={entry.name}>{entry.title}</option>{/each}
+      </optgroup>
+    {/each}
+    {@render works(mine.slice(RECENT_COUNT))}
+  </select>
+</div>
+
+<style>
+  div {
+    position: relative;
+    display: flex;
+    align-items: center;
+    gap: 0.4rem;
+    min-width: 0;
+    height: 30px;
+    margin-right: auto;
+    border-radius: 5px;
+  }
+  div::after {
+    content: "▾" / "";
+    color: var(--muted);
+  }
+  div:has(:focus-visible) {
+    outline: 2px solid var(--accent);
+  }
+  h2 {
+    color: inherit;
+    font-size: 1.07rem;
+    font-weight: 400;
+  }
+  .question {
+    font-size: clamp(14px, 1.25vw, 24px);
+    font-weight: 700;
+  }
+  select {
+    position: absolute;
+    inset: 0;
+    width: 100%;
+    opacity: 0;
+    cursor: pointer;
+  }
+</style>
