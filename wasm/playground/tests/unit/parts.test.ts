@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { TASK_ROW_LENGTH, TASK_STATES, type Line, type NodeView, type View } from "../../src/core";
 import { layout } from "../../src/picture/overview/cells";
-import { axis, bytes, clock, tick } from "../../src/messages/format";
+import { bytes, clock } from "../../src/messages/format";
 import { offers, path } from "../../src/sheet/files/schema";
 import { en } from "../../src/messages/en";
 import { descriptions } from "../../src/messages/descriptions.ko";
@@ -45,10 +45,7 @@ describe("moments", () => {
     expect(clock(12_400_000_000)).toBe("12.4 s");
     expect(clock(62_480_000_000)).toBe("1m2.4s");
     expect(clock(3_600_000_000_000, 0)).toBe("1h0m0s");
-    expect(axis(90e9)).toBe("90s");
-    expect(axis(150e9)).toBe("2m30s");
-    expect(axis(7200e9)).toBe("2h");
-    expect(tick(60e9, 8)).toBe(10e9);
+
     expect(bytes(8 * 1024 ** 3)).toBe("8 GiB");
   });
 });

@@ -11,7 +11,7 @@ import { texts as mechanism } from "../../src/messages/mechanism";
 import { ko } from "../../src/messages/ko";
 import { texts as overview } from "../../src/messages/overview";
 import { colour, distance } from "../../src/picture/palette";
-import { besideClient } from "../../src/picture/layout/routes";
+import { reboundOf } from "../../src/picture/requests/traffic";
 import "../e2e/core";
 
 const FOLDER = new URL("../../../../lessons/", import.meta.url);
@@ -27,10 +27,9 @@ test("thirty services differ as much as the first seven, and no two of 150 have 
   expect(new Set(first(150)).size).toBe(150);
 });
 
-test("timeouts are drawn at their client, and not on the card beside it", () => {
-  const clients = [{ left: 10, top: 10, width: 100, height: 40 }];
-  const points = besideClient({ clients, cards: new Map(), width: 500, height: 300, fontSize: 14 }, 0);
-  expect(points.map(({ x }) => x > 10 && x < 110)).toEqual([true, true]);
+test("failures are drawn at their client, and not on the card above it", () => {
+  const { arcs } = reboundOf({ x: 10, y: 200, width: 100, height: 40 }, 160);
+  expect(arcs.flat().filter(({ x, y }) => x <= 10 || x >= 110 || y <= 160)).toEqual([]);
 });
 
 test("a tag does not read as a count, and an update is worded in Korean", () => {
