@@ -3,6 +3,10 @@ import { defineConfig } from "@playwright/test";
 /** Debian's browser where Playwright's own cannot be fetched. */
 const executablePath = process.env["CHROMIUM"];
 
+/** Checkouts that test at the same time need a port each. */
+const port = process.env["PLAYGROUND_PORT"] ?? "4187";
+export const origin = `http://127.0.0.1:${port}`;
+
 export default defineConfig({
   testDir: "tests/e2e",
   timeout: 180_000,
@@ -11,14 +15,14 @@ export default defineConfig({
   workers: 1,
   reporter: "line",
   use: {
-    baseURL: "http://127.0.0.1:4187/",
+    baseURL: `${origin}/`,
     viewport: { width: 1280, height: 860 },
-    // As after "Show everything" and "Play through". The tests of the first minute and the narrator begin without them.
+    // As after the first minute, with "Play through". The tests of the first minute and the narrator begin without them.
     storageState: {
       cookies: [],
       origins: [
         {
-          origin: "http://127.0.0.1:4187",
+          origin,
           localStorage: [
             { name: "swarmlab.layout", value: "all" },
             { name: "swarmlab.pace", value: "through" },
@@ -35,8 +39,8 @@ export default defineConfig({
     },
   },
   webServer: {
-    command: "npx vite preview --host 127.0.0.1 --port 4187 --strictPort",
-    url: "http://127.0.0.1:4187/",
+    command: `npx vite preview --host 127.0.0.1 --port ${port} --strictPort`,
+    url: `${origin}/`,
     timeout: 60_000,
   },
 });

@@ -120,14 +120,19 @@ for (const [nodes, tasks] of [
 ]) {
   const { context, page, session } = await load();
   await page.getByRole("button", { name: "Free play" }).click();
-  await page.getByRole("button", { name: "Show everything" }).click();
-  await page.getByRole("switch").check();
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await page.getByRole("button", { name: "Menu" }).click();
+  await page.getByRole("menuitemcheckbox", { name: "Play through" }).click();
+  await page.getByRole("button", { name: "File", exact: true }).click();
   await page.getByRole("textbox", { name: "The scenario as YAML" }).waitFor();
   const buffer = Buffer.from(scenario(nodes, tasks));
   await page.locator("input[type=file]").setInputFiles({ name: "a.yaml", mimeType: "text/yaml", buffer });
   await page.getByRole("button", { name: /^Run/ }).click();
-  await page.getByText(`${nodes} nodes`).waitFor();
+  await page.getByRole("button", { name: "Services" }).click();
+  await page
+    .getByRole("article")
+    .nth(nodes - 1)
+    .or(page.getByRole("img", { name: `${nodes} nodes` }))
+    .waitFor();
   console.log(`${nodes} nodes, ${tasks} tasks`);
   await page.locator('.page[data-known="true"]').waitFor({ timeout: 600_000 });
   const { times, longest } = await page.evaluate(play, PLAY_MS);

@@ -11,7 +11,7 @@ async function take(name, fragment, prepare) {
   await page.locator(".page[data-known=true]").waitFor();
   await prepare(page);
   await page.mouse.move(0, 0);
-  // Cards take their size once nothing has changed for a while.
+  // Verdicts and arrows appear in turns.
   await page.waitForTimeout(2_500);
   await page.screenshot({ path: `../../docs/images/${name}.png` });
   await page.close();
@@ -40,7 +40,7 @@ await take("page", "#page=course-day", async (page) => {
   await page.getByRole("heading", { name: "A rolling update" }).evaluate((it) => it.scrollIntoView());
 });
 await take("experiment", "#what-if-two-managers-fail@60", (page) =>
-  page.getByText("Over 100 runs").waitFor({ timeout: 120_000 }),
+  page.locator("strong.answer").first().waitFor({ timeout: 120_000 }),
 );
 
 await browser.close();

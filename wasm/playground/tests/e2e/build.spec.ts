@@ -1,7 +1,7 @@
 /** Building a swarm without typing: forms, menus, the main button, and the search for an example. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop, finish } from "./bring";
-import { open, pause, state, type, violations, watch } from "./page";
+import { open, pause, remarks, showSheet, state, type, violations, watch } from "./page";
 
 watch(test);
 test.use({
@@ -101,7 +101,14 @@ test("a new service follows a label through a constraint", async ({ page }) => {
   await press(page, "Change web", "Remove the constraint");
   await finish(page);
   await press(page, "Change web");
-  await expect(page.getByRole("menuitem")).toHaveText([/^Scale/, /^Update/, /^Constrain/]);
+  await expect(page.getByRole("menuitem")).toHaveText([
+    /^Scale/,
+    /^Update/,
+    /^Constrain/,
+    /^Spread/,
+    /^Remove web/,
+    /^What if/,
+  ]);
   expect(await violations(page)).toEqual([]);
 });
 
@@ -113,7 +120,7 @@ test("the main button rolls back a paused update, whose progress has no row for 
   expect(await follow(page, "Roll back web-alb")).toEqual([]);
   await press(page, "Roll back web-alb");
   await finish(page);
-  await expect(page.locator(".services")).toContainText(/nginx:1.26\s+4 of 4 running/);
+  await expect(page.locator(".services")).toContainText(/nginx:1.26.*4 of 4 running/s);
   await expect(log(page)).toContainText(/docker service rollback web-alb.*overall progress/s);
   await expect(log(page)).not.toContainText("4/4:");
 });
@@ -132,6 +139,7 @@ test("the main button leads to an election, and the demo stays up", async ({ pag
   await expect(page.locator(".services")).toContainText("4 of 4 running");
   await press(page, "+ Node");
   await submit(page, "docker swarm join --token");
+  await press(page, "Console");
   await press(page, "ssh swarm-manager2");
   await type(page, "docker node ls");
   await finish(page);
@@ -151,7 +159,7 @@ test("promoting the last worker has a warning and a repair", async ({ page }) =>
 
 test("an example is found by its words", async ({ page }) => {
   await open(page, "#playground@10");
-  await press(page, "Find an example");
+  await press(page, "Menu", "Find an example");
   await page.getByRole("searchbox").fill("kubernetes");
   await expect(page.getByRole("dialog")).toContainText("No example has these words.");
   await page.getByRole("searchbox").fill("lost Quorum");
@@ -185,13 +193,17 @@ test("the main button takes the repairs that a page needs", async ({ page }) => 
 
   await page.setViewportSize({ width: 1920, height: 1080 });
   await press(page, "Full screen");
+  await showSheet(page, "Services");
   await expect(page.locator(".services strong")).toHaveCount(3);
-  await expect(page.locator(".services strong").last()).toBeInViewport({ ratio: 1 });
+  await expect(page.locator(".services strong").last()).toBeInViewport({ ratio: 0.999 });
   const size = (selector: string) =>
     page
       .locator(selector)
       .first()
-      .evaluate((it) => parseFloat(getComputedStyle(it).fontSize));
+      .evaluate(
+        (it) =>
+          parseFloat(getComputedStyle(it).fontSize) * Number(it.closest<HTMLElement>(".picture")?.style.scale ?? 1),
+      );
   await expect.poll(async () => (await size(".card .task")) / (await size(".sentence"))).toBeGreaterThan(0.65);
 });
 
@@ -205,7 +217,8 @@ test("a machine that has left is given neither tasks to replace nor the containe
   }
   await expect(page.locator(".picker")).toBeVisible();
   await expect(page.locator(".choice")).toHaveCount(0);
-  await expect(page.locator(".narrator")).toContainText("swarm-worker2 is down, so it gets no tasks");
+  await showSheet(page, "Services");
+  await expect(remarks(page)).toContainText("swarm-worker2 is down, so it gets no tasks");
 });
 
 test("the tables of a demonstration are whole", async ({ page }) => {

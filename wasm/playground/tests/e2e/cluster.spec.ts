@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { drop, paste } from "./bring";
-import { line, open, pause, type, violations, watch } from "./page";
+import { line, open, pause, showSheet, type, violations, watch } from "./page";
 
 watch(test);
 
@@ -55,7 +55,7 @@ test("services and nodes can be pasted one after the other, with their prompts",
 
 test("a file of Windows PowerShell is imported", async ({ page }) => {
   await open(page);
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   const buffer = Buffer.from(`\ufeff${objects('"Availability"').replaceAll("\n", "\r\n")}`, "utf16le");
   await page.locator("input[type=file]").setInputFiles({ name: "nodes.json", mimeType: "application/json", buffer });
   await expect(news(page, "Imported 6 nodes and 0 services")).toBeVisible();

@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { drop, dropFolder, finish, paste } from "./bring";
-import { line, open, pause, seek, state, type, watch } from "./page";
+import { askWhy, fileTab, line, open, pause, remarks, seek, selectService, state, type, watch } from "./page";
 
 watch(test);
 
@@ -15,6 +15,7 @@ for (const how of ["typed", "clicked", "dropped"]) {
   test(`what is ${how} waits for the pasted lines`, async ({ page }) => {
     await open(page, "#playground@10");
     await page.getByRole("combobox", { name: "Speed" }).selectOption("0.25×");
+    await selectService(page, "web-alb");
     await line(page).focus();
     await paste(page, THREE);
     await pause(page);
@@ -32,8 +33,8 @@ test("a pasted here-document writes its file, wherever the focus is", async ({ p
   await open(page);
   await paste(page, "cat > s.yml <<EOF\nservices:\n  web:\n    image: nginx\nEOF\ndocker stack deploy -c s.yml s\n");
   await expect(terminal(page)).toContainText("Creating service s_web");
-  await expect(page.getByRole("tab", { name: "s.yml" })).toBeVisible();
-  await expect(page.getByRole("tab", { name: "compose.yml" })).toBeHidden();
+  await expect(fileTab(page, "s.yml")).toBeAttached();
+  await expect(fileTab(page, "compose.yml")).toHaveCount(0);
 });
 
 test("Enter goes on in the next line of a here-document or a loop", async ({ page }) => {
@@ -43,7 +44,7 @@ test("Enter goes on in the next line of a here-document or a loop", async ({ pag
   await expect(line(page)).toHaveValue("cat > s.yml <<EOF\n");
   await paste(page, "services:\n  web: {image: nginx}\n");
   await line(page).pressSequentially("EOF\n");
-  await expect(page.getByRole("tab", { name: "s.yml" })).toBeVisible();
+  await expect(fileTab(page, "s.yml")).toBeAttached();
   await line(page).pressSequentially("for n in 1 2; do\necho n$n\ndone\n");
   await expect(terminal(page)).toContainText(/n1\s+n2/);
 });
@@ -146,7 +147,8 @@ test("failed requests are worded as those of a second", async ({ page }) => {
   await type(page, "docker service scale --detach web-alb=0");
   await pause(page);
   await seek(page, 30);
-  await expect(page.getByRole("region", { name: "Narrator" })).toContainText("in the last second: 12 found no node");
+  await askWhy(page);
+  await expect(remarks(page)).toContainText("in the last second: 12 found no node");
 });
 
 test("a file that is refused is named, and the others are taken", async ({ page }) => {
@@ -154,7 +156,7 @@ test("a file that is refused is named, and the others are taken", async ({ page 
   await drop(page, { "big.yml": "#".repeat(1_100_000), "a.png": "PNG\0", "설정.env": "A=1", "비밀.env": "B=2" });
   await expect(page.getByRole("alert")).toContainText("big.yml was not read: it has 1.1 MB");
   await expect(page.getByRole("alert")).toContainText("a.png was not read");
-  await expect(page.getByRole("tab", { name: /^(설정|비밀)\.env$/ })).toHaveCount(2);
+  await expect(fileTab(page, /^(설정|비밀)\.env$/)).toHaveCount(2);
   await drop(page, { "wrong.yaml": "version: 1\nclutser: {}\n" });
   await expect(page.getByRole("alert")).toContainText("wrong.yaml was not opened");
   await expect(page.getByText("did you mean")).toBeVisible();
@@ -178,7 +180,7 @@ test("a folder is dropped, entered and edited", async ({ page }, info) => {
   // The scenario's own line still waits then, and returns between the next two.
   await open(page, "#playground@3");
   await dropFolder(page, folder);
-  await expect(page.getByRole("tab", { name: "course/one/stack.yml" })).toBeVisible();
+  await expect(fileTab(page, "course/one/stack.yml")).toBeAttached();
   await type(page, "cd course/one");
   await type(page, "tick 10s");
   await type(page, "vi stack.yml");

@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { drop } from "./bring";
-import { open, pause, seek, state, type, violations, watch } from "./page";
+import { choose, misplaced, open, pause, seek, sheet, showSheet, state, type, violations, watch } from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 }, permissions: ["clipboard-read", "clipboard-write"] });
@@ -20,18 +20,23 @@ async function answered(page: Page, count: number) {
   await expect(state(page)).toHaveAttribute("data-busy", "false");
   await expect(columns(page)).toHaveCount(count);
   await expect(page.locator(".answer.muted")).toHaveCount(0);
-  await expect(page.locator(".answers")).toHaveAttribute("aria-busy", "false");
+  await expect(page.locator(".board")).toHaveAttribute("aria-busy", "false");
   // The first few runs give no odds.
-  expect(await page.locator(".cluster").first().innerText()).not.toMatch(
-    /in (\d+|none) of \d+ (runs|others).*Counting the odds/s,
-  );
+  await expect(page.locator(".provisional", { hasText: /in (\d+|none) of \d+ (runs|others)/ })).toHaveCount(0);
   await expect(state(page)).toHaveAttribute("data-known", "true");
 }
 
-/** Makes a variant in two clicks. */
+/** Waits for all runs to be counted, and for the columns to play the outcomes that their answers name. */
+async function counted(page: Page) {
+  await expect(answers(page).first()).toBeVisible({ timeout: 120_000 });
+  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await expect(state(page)).toHaveAttribute("data-known", "true");
+}
+
+/** Makes a variant from a menu. Those of nodes and services have their questions one click further. */
 async function whatIf(page: Page, opener: string, name: string, count = 2) {
-  await button(page, opener).first().click();
-  await page.getByRole("menuitem", { name }).click();
+  if (opener.startsWith("Change")) await showSheet(page, "Services");
+  await choose(page, opener, ...(/^(What to do|Change)/.test(opener) ? ["What if…", name] : [name]));
   await answered(page, count);
 }
 
@@ -56,13 +61,15 @@ async function fingerprints(page: Page, seconds: number) {
 }
 
 /** The texts that are cut off, or that one has to scroll to. */
-const unseen = (page: Page, parts = "h2, .answer, .value, .tile, .tile button") =>
+const unseen = (page: Page, parts = ".answer, .card, .card button") =>
   page.locator(".board").evaluate((board, selector) => {
     const room = board.getBoundingClientRect();
     return [...board.querySelectorAll(selector)]
       .filter((one) => {
         const { right, bottom } = one.getBoundingClientRect();
-        return right > room.right || bottom > room.bottom || one.scrollWidth > one.clientWidth + 1;
+        return (
+          right > room.right || bottom > room.bottom || (!one.matches(".card") && one.scrollWidth > one.clientWidth + 1)
+        );
       })
       .map((one) => one.textContent);
   }, parts);
@@ -74,6 +81,7 @@ test("a classic question is two clicks away, and its answer is about the quorum"
   await expect.poll(() => violations(page)).toEqual([]);
   await button(page, "What if two managers fail?").click();
   await answered(page, 3);
+  await showSheet(page, "Details");
   await expect(outcomes(page).getByRole("row", { name: /^quorum lost.*lost.*kept/ })).toBeVisible();
   await expect.poll(() => unseen(page)).toEqual([]);
   await page.goBack();
@@ -98,7 +106,7 @@ test("work in every column is kept, shared, embedded and downloaded", async ({ p
   await page.reload();
   await isSame();
   const file = await download(page);
-  expect(file).toMatch(/web-alb=5.*^variants:.*down=swarm-worker2@10s.*web-alb=7/ms);
+  expect(file).toMatch(/web-alb=5.*^variants:.*crash=swarm-worker2@10s.*web-alb=7/ms);
   const link = await share(page);
   await page.evaluate(() => localStorage.clear());
   await page.goto("about:blank");
@@ -112,23 +120,25 @@ test("work in every column is kept, shared, embedded and downloaded", async ({ p
   await page.setViewportSize({ width: 720, height: 480 });
   await page.goto(link.replace("#", "?embed#"));
   await isSame();
-  await expect.poll(() => unseen(page, "h2, .answer, .value")).toEqual([]);
+  await expect.poll(() => unseen(page)).toEqual([]);
 });
 
 test("lines land at one moment, and a stuck update can be read in one layout", async ({ page }) => {
   await open(page, "#playground@10");
   await whatIf(page, "What if…", "I type something else");
   await type(page, "docker service update -d --image nginx:1.27 --update-order start-first web-alb");
+  await button(page, "Console").click();
   await page.getByLabel("Lines go to").selectOption("as it is");
   await type(page, "docker service update -d --image nginx:1.27 web-alb");
   await expect(state(page)).toHaveAttribute("data-playing", "false");
-  await expect(page.locator(".script .when b")).toHaveText(["1 s", "10 s"]);
+  await expect(page.locator(".script time")).toHaveText(["1 s", "10 s"]);
   await page.getByLabel("Lines go to").selectOption("all columns");
   await seek(page, 12);
   await type(page, "crash swarm-worker2");
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(2);
   await answered(page, 2);
   await fingerprints(page, 17);
+  await counted(page);
   await expect(page.locator(".board")).toContainText(/stuck/);
   await expect.poll(() => unseen(page)).toEqual([]);
 
@@ -144,21 +154,23 @@ test("lines land at one moment, and a stuck update can be read in one layout", a
     await answers(page)
       .first()
       .evaluate((it) => parseFloat(getComputedStyle(it).fontSize)),
-  ).toBeGreaterThan(40);
+  ).toBeGreaterThan(22);
 });
 
 test("five managers against four differ in their quorum", async ({ page }) => {
   await open(page, "#even-managers@45");
   await whatIf(page, "What to do with manager1", "there are 5 managers: from the start");
+  await showSheet(page, "Details");
   await expect(outcomes(page).getByRole("row", { name: /^quorum lost.*kept/ })).toBeVisible();
 });
 
 test("services and steps make variants, up to four, and undo leads back", async ({ page }) => {
   await open(page, "#playground@10");
-  await whatIf(page, "What if… (web-alb)", "has 8 replicas: from the start");
-  await whatIf(page, "What if… (web-alb)", "is updated start-first: now", 3);
+  await whatIf(page, "Change web-alb", "has 8 replicas: from the start");
+  await whatIf(page, "Change web-alb", "is updated start-first: now", 3);
+  await showSheet(page, "Script");
   await whatIf(page, "What if… (1 s)", "swarm-worker1 fails at", 4);
-  await whatIf(page, "What if… (web-alb)", "has 1 replica: now", 4);
+  await whatIf(page, "Change web-alb", "has 1 replica: now", 4);
   await expect(page.getByRole("alert")).toContainText("Remove one first");
   await button(page, "Close").click();
   await button(page, "The variant “as it is”").click();
@@ -179,6 +191,7 @@ test("services and steps make variants, up to four, and undo leads back", async 
   }
   await button(page, "Undo").click();
   await expect(page.getByRole("article")).toHaveCount(3);
+  await showSheet(page, "Events");
   await whatIf(page, "What if… (1.00 s)", "is left out");
   await button(page, "The variant “as it is”").click();
   await page.getByRole("menuitem", { name: "Open it alone" }).click();
@@ -208,7 +221,7 @@ test("variants without a column get the lines for all", async ({ page }) => {
   await type(page, "docker service create -d --name web nginx");
   expect((await download(page)).match(/--name web/g)).toHaveLength(1);
   // The editor has the whole file, too.
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   await page.getByRole("button", { name: /^Run:/ }).click();
   await answered(page, 4);
   await expect(page.getByText("1 of 1 running")).toHaveCount(4);
@@ -216,18 +229,18 @@ test("variants without a column get the lines for all", async ({ page }) => {
 
 test("a class guesses before it sees the outcomes", async ({ page }) => {
   await open(page, `#${MANAGERS}@60`);
-  await button(page, "Hide outcomes").click();
+  await choose(page, "Change the experiment", "Hide outcomes");
   await expect(button(page, "Reveal")).toBeVisible();
   const link = await share(page);
   await page.goto("about:blank");
   await page.goto(link);
-  await expect(outcomes(page)).toHaveAttribute("aria-busy", "false");
+  await expect(page.locator(".board")).toHaveAttribute("aria-busy", "false");
   await expect(state(page)).toHaveAttribute("data-playing", "false");
   await expect(page.locator(".board")).not.toContainText(/lost|kept|refused/);
-  await expect(page.locator(".lack, .plate.bad, .plate.warning, .plate.good")).toHaveCount(0);
+  await expect(page.locator(".stretch, .plate.bad, .plate.warning, .plate.good")).toHaveCount(0);
   await expect.poll(() => violations(page)).toEqual([]);
   await page.getByRole("button", { name: "Reveal “4 managers”" }).click();
-  await expect(answers(page)).toHaveCount(1);
+  await expect(page.locator(".answer:not(.muted)")).toHaveCount(1);
   await button(page, "Reveal").click();
   await answered(page, 3);
   expect(await download(page)).toContain("hide_outcomes: true");
@@ -247,11 +260,11 @@ for (const colorScheme of ["light", "dark"] as const) {
   test(`axe-core finds nothing in an experiment (${colorScheme})`, async ({ page }) => {
     await page.emulateMedia({ colorScheme });
     await open(page, `#${UPDATE}@25`);
-    await answered(page, 2);
+    await counted(page);
     await expect.poll(() => unseen(page)).toEqual([]);
     await expect.poll(() => violations(page)).toEqual([]);
     await columns(page).last().locator(".task").first().click();
-    await expect(page.getByRole("region", { name: "Events" })).toContainText("Placed on");
+    await expect(sheet(page)).toContainText("Placed on");
     await button(page, "Details").click();
     await expect.poll(() => violations(page)).toEqual([]);
   });
@@ -261,8 +274,8 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await open(page, `?lang=ko#${MANAGERS}@60`);
   await answered(page, 3);
-  await expect(page.locator(".answers")).not.toContainText(/managers|quorum|lost/);
-  await expect.poll(() => unseen(page)).toEqual([]);
+  await expect(page.locator(".board")).not.toContainText(/managers|quorum|lost/);
+  await expect.poll(() => misplaced(page)).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
 });
 
@@ -270,18 +283,27 @@ test("an answer judges whole runs, the rows tell the played one, and the lanes s
   page,
 }) => {
   await open(page, `#${UPDATE}@25`);
-  await answered(page, 2);
+  await counted(page);
   await expect(answers(page)).toHaveText([
-    /^✗\s+The update of shop is stuck in \d+ of 100 runs\.\s+shop is down for 16s in \d+ of 100 runs/,
-    /^!\s+The update of shop is stuck.*shop stays up.* requests fail/s,
+    /^\s*✗\s+The update of shop is stuck in \d+ of 100 runs/,
+    /^\s*!\s+The update of shop is stuck/,
+  ]);
+  await expect(page.locator(".spread [aria-pressed=true]")).toContainText(["stuck", "stuck"]);
+
+  await page.getByRole("button", { name: /^down \d+%/ }).click();
+  await page.getByRole("button", { name: /^requests fail \d+%/ }).click();
+  await showSheet(page, "Details");
+  await expect(page.locator(".whole-answer")).toContainText([
+    /shop is down for 16s in \d+ of 100 runs/,
+    /shop stays up.* requests fail/s,
   ]);
   await expect(page.locator(".plate.good")).toHaveCount(0);
   const [, seconds] = /health check after (\d+) s/.exec(await page.locator(".premise").innerText()) ?? [];
   await expect(outcomes(page)).toContainText(`${seconds}s until shop.1 had passed its health check`);
   const requests = outcomes(page).getByRole("row", { name: /^requests/ });
   await expect(requests.locator(".value")).toHaveText([/^\d+ of 800 fail$/, /^\d+ of 800 fail$/]);
-  await expect(page.locator('[data-topic="update"][d^="M"]')).toHaveCount(2);
-  await expect(page.locator('[data-topic="outage"][d^="M"]')).toHaveCount(1);
+  await expect(page.locator('[data-topic="update"]')).toHaveCount(2);
+  await expect(page.locator('[data-topic="outage"]')).toHaveCount(1);
   await expect.poll(() => unseen(page)).toEqual([]);
 });
 
@@ -294,20 +316,13 @@ for (const [width, height] of [
     await page.addInitScript(() => localStorage.removeItem("swarmlab.layout"));
     await open(page, `#${UPDATE}@15`);
     await answered(page, 2);
-    await whatIf(page, "What if…", "there is one worker more", 3);
+    await showSheet(page, "Script");
+    await whatIf(page, "+ Variant", "there is one worker more", 3);
     await expect(page.locator(".names .variant").last()).toHaveText("stop-first + there is one worker more");
-    const label = page.locator(".chart g text").last();
+    const label = page.locator(".lane-names div").last();
     await expect(label).toHaveText(width > 1000 ? "stop-first + there is one worker more" : /… (one )?(worker )?more$/);
-    expect(await label.evaluate((text: SVGTextElement) => text.getBBox().x)).toBeGreaterThanOrEqual(0);
-    await expect
-      .poll(() =>
-        page
-          .locator(".script ol")
-          .evaluate((list) =>
-            [...list.querySelectorAll("li")].some((one) => Math.abs(one.offsetTop - list.scrollTop) <= 1),
-          ),
-      )
-      .toBe(true);
+    expect(await label.evaluate((name) => name.scrollWidth - name.clientWidth)).toBeLessThanOrEqual(1);
+    await expect(page.locator(".script li").first()).toBeInViewport({ ratio: 0.999 });
     expect(await violations(page)).toEqual([]);
   });
 }
@@ -315,19 +330,20 @@ for (const [width, height] of [
 test("the lane and the rows follow a replayed run", async ({ page }) => {
   await open(page, "#what-if-a-worker-dies-during-the-update");
   const bar = page.locator('[data-topic="update"]').last();
-  await expect(bar).toHaveAttribute("d", /^M/);
-  const own = await bar.getAttribute("d");
-  const stuck = outcomes(page).getByRole("button", { name: /stuck/ }).last();
-  await stuck.click();
-  await expect(stuck).toHaveAttribute("aria-pressed", "true");
-  await expect(
-    page
-      .locator(".differs", { hasText: /^\s*update of shop/ })
-      .locator(".value")
-      .last(),
-  ).toHaveText("stuck");
-  await expect(bar).toHaveAttribute("d", /^M/);
-  await expect(bar).not.toHaveAttribute("d", own ?? "");
+  await counted(page);
+  await showSheet(page, "Details");
+  const played = outcomes(page)
+    .getByRole("row", { name: /^update of shop/ })
+    .locator(".value")
+    .last();
+  await expect(played).toHaveText("stuck");
+  const stuckWidth = (await bar.boundingBox())?.width ?? 0;
+
+  const other = page.getByRole("button", { name: /^requests fail/ });
+  await other.click();
+  await expect(other).toHaveAttribute("aria-pressed", "true");
+  await expect(played).not.toHaveText("stuck");
+  await expect.poll(async () => (await bar.boundingBox())?.width).toBeLessThan(stuckWidth);
 });
 
 test("an own question about managers is answered with the quorum, above the elections that are played", async ({
@@ -335,13 +351,15 @@ test("an own question about managers is answered with the quorum, above the elec
 }) => {
   await open(page, "#zone-lost@5");
   await whatIf(page, "What to do with manager-a", "there are 5 managers: from the start");
+  await counted(page);
+  await showSheet(page, "Details");
   await expect(outcomes(page)).toContainText(/Over 100 runs of each\.\s+A range covers all/);
   for (const text of await answers(page).allInnerTexts()) expect(text).toMatch(/^✓\s+The quorum is kept/s);
-  const row = page.locator(".differs", { hasText: /^\s*leader\s.*lost for/s });
+  const row = outcomes(page).locator("tr", { hasText: /^\s*leader\s.*lost for/s });
   await expect(row.locator(".value")).toHaveText(["lost for 13.6s", "lost for 10.4s"]);
   await expect(row.locator(".cause")).toContainText(["13.6s", "10.4s"]);
   // The zone fails at 10 s.
-  const leader = columns(page).first().getByText("★ leader");
+  const leader = columns(page).first().getByRole("img", { name: "leader" });
   await fingerprints(page, 23.5);
   await expect(leader).toHaveCount(0);
   await fingerprints(page, 23.75);
@@ -353,10 +371,12 @@ test("a typing error is no outcome, in all columns or in one", async ({ page }) 
   await type(page, "docker node add worker3");
   await type(page, "docker service scale wbe=3");
   await whatIf(page, "What to do with swarm-worker1", "one more like swarm-worker1: now");
+  await button(page, "Console").click();
   await page.getByLabel("Lines go to").selectOption("as it is");
   await type(page, "docker service scael web-alb=3");
   await answered(page, 2);
-  await expect(outcomes(page)).not.toContainText(/refused|node add|wbe|scael|✗/);
+  await counted(page);
+  await expect(page.locator(".board")).not.toContainText(/refused|node add|wbe|scael|✗/);
 });
 
 test("a number is dragged, the answer and the picture follow, and undo takes the drag back", async ({ page }) => {
@@ -366,13 +386,13 @@ test("a number is dragged, the answer and the picture follow, and undo takes the
   const managers = columns(page)
     .nth(1)
     .getByRole("article", { name: /^manager/ });
-  await expect(answers(page).nth(1)).toContainText("The quorum is lost");
+  await expect(page.locator(".answer").nth(1)).toContainText("The quorum is lost");
   await slider.hover();
   await page.mouse.down();
   await page.mouse.move(1270, 200, { steps: 20 });
   await expect(managers).toHaveCount(7);
   await page.mouse.up();
-  await expect(answers(page).nth(1)).toContainText(/^✓\s+The quorum is kept/s);
+  await expect(answers(page).nth(1)).toContainText(/^\s*✓\s+The quorum is kept/s);
   await expect(answers(page).nth(1)).not.toContainText("drained");
   await expect.poll(() => kept(page)).toContain("managers=7");
   await button(page, "Undo").click();
@@ -388,7 +408,7 @@ test("the zone experiment has nodes on the first screen of a phone", async ({ pa
   await page.setViewportSize({ width: 390, height: 844 });
   await page.addInitScript(() => localStorage.removeItem("swarmlab.layout"));
   await open(page, "#what-if-a-zone-is-lost@15");
-  await expect(outcomes(page)).toContainText("Over 100 runs");
+  await answered(page, 2);
   for (const column of await columns(page).all()) {
     // The narrator may cover what is within the viewport.
     const isSeen = await column

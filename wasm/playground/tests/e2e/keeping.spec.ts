@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { pack } from "../../src/work/share";
-import { open, state, type, watch } from "./page";
+import { open, showSheet, state, type, watch } from "./page";
 
 watch(test);
 // A reload goes through it.
@@ -50,11 +50,13 @@ test("an unsaved edit of a file outlasts other panels and a reload", async ({ pa
   await type(page, "vi notes.txt");
   const editor = page.getByRole("textbox", { name: "notes.txt" });
   await editor.fill("half a thought");
-  await page.getByRole("tab", { name: "Console" }).click();
+  await showSheet(page, "Services");
   expect(await asks(page)).toBe(true);
+  await showSheet(page, "File");
   await page.getByRole("tab", { name: "notes.txt •" }).click();
   await expect(editor).toHaveText("half a thought");
   await page.reload();
+  await showSheet(page, "File");
   await page.getByRole("tab", { name: "notes.txt •" }).click();
   await page.getByRole("button", { name: "Save the file" }).click();
   await expect(page.getByRole("tab", { name: "notes.txt", exact: true })).toBeVisible();
@@ -67,13 +69,13 @@ test("an unsaved edit of a file outlasts other panels and a reload", async ({ pa
 test("an edit of the scenario outlasts a reload and another scenario", async ({ page }) => {
   await open(page);
   const editor = page.getByRole("textbox", { name: "The scenario as YAML" });
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   await editor.press("Control+a");
   await editor.press("Delete");
   await page.keyboard.insertText("version: 1\ncluster: {managers: 5}\n");
   await expect(editor).toContainText("managers: 5");
   await page.reload();
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   await expect(editor).toContainText("managers: 5");
   await scenarios(page).selectOption("machines");
   await expect(editor).toContainText("Three machines");
@@ -86,7 +88,7 @@ test("an edit of the scenario outlasts a reload and another scenario", async ({ 
 test("running the scenario again keeps the work with the typed lines", async ({ page }) => {
   await open(page);
   await scale(page, 7);
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   await page.getByRole("button", { name: /^Run/ }).click();
   await expect(page.getByRole("option", { name: /^One manager, two workers, / })).toHaveCount(2);
   expect(await stored(page)).toContain("web-alb=7");

@@ -53,7 +53,7 @@ test("a goal that has become impossible needs undo", async ({ page }) => {
   await type(page, "docker service update --image shop:2 shop");
   await expect(verdict(page)).toContainText("This can no longer be solved");
   await expect(verdict(page)).toContainText(/The clients lose \d+ requests/);
-  await verdict(page).getByRole("button", { name: "Undo" }).click();
+  await page.locator(".narrator").getByRole("button", { name: "Undo" }).click();
   await expect(verdict(page)).toContainText("Not solved yet");
   await type(page, 'docker service update --health-cmd "curl -f localhost" --health-interval 3s --image shop:2 shop');
   await expect(verdict(page)).toContainText("Solved");
@@ -64,7 +64,7 @@ test("a question is answered by the run", async ({ page }) => {
   await expect(page.locator(".work")).toHaveAttribute("inert", "");
   await expect(page.locator(".time")).toHaveAttribute("inert", "");
   await expect(page.locator(".time input, .wanted")).toHaveCount(0);
-  await expect(page.locator(".strips")).toHaveCSS("visibility", "hidden");
+  await expect(page.locator(":is(.tally, .services, .sheet nav):visible")).toHaveCount(0);
   await page.getByRole("button", { name: "Two", exact: true }).click();
   await expect(page.locator(".time input")).toHaveCount(1);
   await page.getByRole("button", { name: "Show the result now" }).click();

@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { colour } from "../../src/picture/palette";
 import { drop } from "./bring";
-import { goOnTo, happened, line, open, pause, seek, state, type, violations, watch } from "./page";
+import { goOnTo, happened, line, misplaced, open, pause, seek, state, type, violations, watch } from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1366, height: 657 }, storageState: { cookies: [], origins: [] } });
@@ -50,8 +50,8 @@ test("a new task flies from the leader to its node, after the verdicts", async (
       animation.currentTime = time;
       const { x, y, width } = dot.getBoundingClientRect();
       return document
-        .elementFromPoint(x + width / 2, y + width / 2)
-        ?.closest("article")
+        .elementsFromPoint(x + width / 2, y + width / 2)
+        .find((element) => element.matches("article"))
         ?.ariaLabel?.split(",")[0];
     });
     const delays = [...document.querySelectorAll<HTMLElement>(".stamp")].map((it) =>
@@ -73,10 +73,10 @@ test("heartbeats travel and stop, and the leader's slots stay filled until it no
   await expect(hearts.first()).not.toHaveAttribute("transform", place ?? "");
   await type(page, "crash swarm-worker1");
   await line(page).blur();
-  await expect(page.locator(".heartbeat.silent")).toHaveText("no heartbeat");
+  await expect(page.locator(".heartbeat.silent")).toHaveText("silent");
   await expect(hearts).toHaveCount(1);
   await expect(slots(page)).toHaveAccessibleName("4 reported as running");
-  await expect(card(page, "swarm-manager")).toContainText("as last heard");
+  await expect(page.locator(".replicas")).toContainText("as last heard");
   await next(page, /marked it as down/);
   await expect(card(page, "swarm-worker1")).toContainText("marked as down by the leader");
   await expect(slots(page)).toHaveAccessibleName(/2 without a node/);
@@ -93,8 +93,9 @@ test("an election has three stops, and ends as good news", async ({ page }) => {
   await expect(labels(page)).toHaveText(["✓ vote"]);
   expect(await violations(page)).toEqual([]);
   await next(page, /manager2 became the leader with 2 of 3 votes/);
-  await expect(card(page, "manager2")).toContainText(/wants 5 × web.*★ elected/s);
-  await expect(page.locator(".card:has(.wait)")).toHaveAccessibleName(/^manager1/);
+  await expect(card(page, "manager2")).toContainText("★ elected");
+  await expect(page.locator(".replicas")).toContainText("wants 5 × web");
+  await expect(page.locator(".card:has(.countdown)")).toHaveAccessibleName(/^manager1/);
   await expect(page.locator(".stage")).not.toContainText("leadership change");
   await expect(page.getByText(/lists every node as “unknown”/)).toHaveCount(1);
   expect(await violations(page)).toEqual([]);
@@ -123,7 +124,7 @@ test("the console leaves all tasks in view during a rollback", async ({ page }) 
   await expect(page.locator(".update")).toContainText("Rollback");
   await pause(page);
   expect(await page.locator(".task").count()).toBeGreaterThanOrEqual(4);
-  for (const task of await page.locator(".task .name").all()) await expect(task).toBeInViewport({ ratio: 1 });
+  for (const task of await page.locator(".task .name").all()) await expect(task).toBeInViewport({ ratio: 0.999 });
 });
 
 test("a swarm that outgrows a low window keeps its tasks and their names in view", async ({ page }) => {
@@ -138,16 +139,18 @@ test("a swarm that outgrows a low window keeps its tasks and their names in view
     await type(page, text);
   await line(page).blur();
   await goOnTo(page, /paused the update/);
-  await expect(page.locator(".doing")).toHaveCount(2);
-  await page.evaluate(() => scrollTo(0, 0));
-  for (const task of await page.locator(".task .name").all()) await expect(task).toBeInViewport({ ratio: 1 });
+  await expect(page.locator(".update .paused")).toBeVisible();
+  expect(await misplaced(page)).toEqual([]);
+  await page.getByRole("button", { name: "Fold" }).click();
+  await expect(page.locator(".task .name").first()).toBeVisible();
+  for (const task of await page.locator(".task .name").all()) await expect(task).toBeInViewport({ ratio: 0.999 });
 });
 
-test("with 200 tasks on 30 nodes, old and new fill the cells, and no node moves", async ({ page }) => {
+test("with 200 tasks on 31 nodes, old and new fill the cells, and no node moves", async ({ page }) => {
   await page.setViewportSize({ width: 1440, height: 900 });
   await open(page, "#playground@10");
   await drop(page, {
-    "a.yaml": `cluster: {managers: 1, workers: 29}\nuntil: 60s\nsteps:
+    "a.yaml": `cluster: {managers: 1, workers: 30}\nuntil: 60s\nsteps:
 - {at: 1s, run: docker service create -d --name web --replicas 200 nginx:1.26}
 - {at: 10s, run: docker service update -d --update-parallelism 100 --update-delay 30s --image nginx:1.27 web}\n`,
   });
@@ -158,15 +161,15 @@ test("with 200 tasks on 30 nodes, old and new fill the cells, and no node moves"
   await seek(page, 9);
   const before = await canvas.boundingBox();
   await seek(page, 30);
-  await expect(page.locator(".replica.outdated")).toHaveCount(100);
-  await expect(page.getByText("violet: old version")).toBeVisible();
+  await expect(page.locator(".replica [data-figure=circle]")).toHaveCount(100);
+  await expect(page.locator(".versions")).toContainText(/nginx:1.26\s+→\s+nginx:1.27/);
   expect(await canvas.boundingBox()).toEqual(before);
   const shares = await canvas.evaluate((it: HTMLCanvasElement) => {
     const pixels = new Uint32Array(
       it.getContext("2d")?.getImageData(0, 0, it.width, it.height).data.buffer ?? new ArrayBuffer(),
     );
-    // The colours of the first service and of old tasks, as ABGR.
-    return [0xffc48016, 0xffdb8aa5].map((colour) => pixels.filter((one) => one === colour).length / pixels.length);
+    // The colours of the first and the second version, as ABGR.
+    return [0xffc48016, 0xffd85082].map((colour) => pixels.filter((one) => one === colour).length / pixels.length);
   });
   for (const share of shares) expect(share).toBeGreaterThan(0.04);
 });

@@ -1,10 +1,22 @@
 /** What the picture shows of updates, Raft, requests and the scheduler, and the room that it has for that. */
 import { expect, test, type Locator, type Page } from "@playwright/test";
-import { line, open, pause, seek, state, type, violations, watch } from "./page";
+import {
+  askWhy,
+  line,
+  misplaced,
+  open,
+  pause,
+  seek,
+  selectService,
+  sheet,
+  state,
+  type,
+  violations,
+  watch,
+} from "./page";
 
 watch(test);
 
-const doing = (page: Page) => page.getByRole("group", { name: "What the swarm is doing" });
 const way = (page: Page) => page.getByRole("group", { name: "The way of the request" });
 const card = (page: Page, name: string) => page.getByRole("article", { name: new RegExp(`^${name},`) });
 const task = (within: Page | Locator, name: string | RegExp) => within.getByRole("button", { name, exact: true });
@@ -29,7 +41,7 @@ async function act(page: Page, at: number, text: string, later: number) {
 test("the first sight shows no mechanism", async ({ page }) => {
   await stand(page, "playground", 10);
   await expect(page.getByRole("button", { name: "Details" })).toBeVisible();
-  await expect(doing(page)).toHaveText("");
+  await expect(page.locator(".update, .tally, .request, .stamp, .badge")).toHaveCount(0);
   await expect(card(page, "swarm-worker1")).not.toContainText("192.168");
   await page.getByRole("button", { name: "Details" }).click();
   await expect(card(page, "swarm-worker1")).toContainText(/192\.168\.56\.11.*CPU 0 \/ 4.*memory 0 B \/ 8 GiB/s);
@@ -37,61 +49,67 @@ test("the first sight shows no mechanism", async ({ page }) => {
 
 test("an update shows old and new tasks, its batch, and what it waits for", async ({ page }) => {
   await stand(page, "rolling-update", 22);
-  await expect(doing(page)).toContainText(/old\s+6\.0-alpine →\s+new\s+6\.2\.5-alpine/);
-  await expect(doing(page)).toContainText("1 of 3 new · 1 at a time, stop first");
-  await expect(doing(page)).toContainText("Next batch in 5 s");
+  await expect(sheet(page)).toContainText(/redis:6\.0-alpine\s+→\s+redis:6\.2\.5-alpine/);
+  await expect(sheet(page)).toContainText("1 at a time, stop first");
+  await expect(page.locator(".replicas")).toContainText("1 updated");
+  await expect(sheet(page)).toContainText("Next batch in 5 s");
   await expect(task(page, "my-database.1 running new")).toBeVisible();
   await expect(task(page, /running old$/)).toHaveCount(2);
   await seek(page, 28);
-  await expect(doing(page)).toContainText("Waits for the old my-database.2 to stop");
+  await expect(sheet(page)).toContainText("Waits for the old my-database.2 to stop");
   const batch = page.locator(".in-batch");
   await expect(batch).toHaveCount(2);
   await expect(batch.first()).toHaveAccessibleName(/my-database\.2.*old/);
   await expect(batch.last()).toHaveAccessibleName(/my-database\.2.*new/);
   await seek(page, 53);
-  await expect(doing(page)).toContainText("Monitors the new tasks");
+  await expect(sheet(page)).toContainText("Monitors the new tasks");
   await seek(page, 10);
-  await expect(doing(page)).toHaveText("");
+  await expect(page.locator(".update")).toHaveCount(0);
 });
 
 test("an update waits for a health check, or is paused", async ({ page }) => {
   await stand(page, "playground", 10);
   const update = "docker service update -d --image nginx:1.27 --health-cmd true --health-interval 20s web-alb";
   await act(page, 10, update, 20);
-  await expect(doing(page)).toContainText(/Waits for the health check of web-alb\.\d/);
+  await expect(sheet(page)).toContainText(/Waits for the health check of web-alb\.\d/);
   await expect(task(page, /starting new 1\.27$/)).toHaveCount(1);
   await expect(task(page, /running old 1\.26$/)).toHaveCount(3);
   await act(page, 9, "docker service update -d --image nginx:typo web-alb", 30);
-  await expect(doing(page)).toContainText("Paused");
+  await expect(sheet(page)).toContainText("Paused");
 });
 
 test("managers show their leader, their timers and their votes", async ({ page }) => {
   await stand(page, "leader-lost", 5);
-  await expect(doing(page)).toContainText("3 managers in touch, 2 of 3 needed · manager1 leads in term 2");
-  await expect(card(page, "manager1")).toContainText("leader · term 2");
+  await askWhy(page);
+  await expect(sheet(page)).toContainText("3 managers in touch, 2 of 3 needed · manager1 leads in term 2");
+  await expect(card(page, "manager1").locator(".star")).toHaveAttribute("title", /leader · term 2/);
   await seek(page, 15);
-  await expect(doing(page)).toContainText("No leader");
+  await expect(sheet(page)).toContainText("No leader");
   await expect(card(page, "manager2")).toContainText("campaigns in 9 s");
   await seek(page, 20);
   await expect(card(page, "manager2")).toContainText("campaigns in 4 s");
   await seek(page, 24);
-  await expect(doing(page)).toContainText("2 managers in touch, 2 of 3 needed · manager2 leads in term 3");
+  await expect(sheet(page)).toContainText("2 managers in touch, 2 of 3 needed · manager2 leads in term 3");
   await page.getByRole("button", { name: "Details" }).click();
   await expect(card(page, "manager3")).toContainText("voted for manager2");
 });
 
 test("a lost quorum is said, also when the only manager is lost", async ({ page }) => {
   await stand(page, "quorum-lost", 75);
-  await expect(doing(page)).toContainText(/Quorum lost.*1 manager in touch, 2 of 3 needed/s);
+  await expect(page.locator(".tally")).toHaveText("✗ no quorum: 1 of 3, needs 2");
+  await askWhy(page);
+  await expect(sheet(page)).toContainText(/Quorum lost.*1 manager in touch, 2 of 3 needed/s);
   await expect(card(page, "manager3")).toContainText(/candidate.*1 vote, 2 needed/s);
   await page.goto("about:blank");
   await stand(page, "playground", 10);
   await act(page, 10, "crash swarm-manager", 12);
-  await expect(doing(page)).toContainText(/Quorum lost.*1 of 1 needed/s);
+  await askWhy(page);
+  await expect(sheet(page)).toContainText(/Quorum lost.*1 of 1 needed/s);
 });
 
 test("a request is drawn hop by hop", async ({ page }) => {
   await stand(page, "playground", 10);
+  await selectService(page, "web-alb");
   await page.getByRole("button", { name: "Send a request to web-alb" }).click();
   await expect(page.getByRole("log")).toContainText("Welcome to nginx!");
   await pause(page);
@@ -102,7 +120,7 @@ test("a request is drawn hop by hop", async ({ page }) => {
   await expect(way(page)).toContainText(new RegExp(`${name} on swarm-worker\\d\\s+answers 200`));
   await expect(page.locator(".has-answered")).toContainText(name);
   await expect(page.locator(".hops text")).toHaveText(["1", "3"]);
-  await expect(card(page, "swarm-manager")).toContainText("192.168.56.10");
+  await expect(way(page)).toContainText("192.168.56.10");
   await seek(page, 25);
   await expect(way(page)).toHaveCount(0);
   await seek(page, 12);
@@ -128,15 +146,15 @@ test("each card says what the scheduler made of it for the selected task", async
   await act(page, 10, `${create} redis`, 20);
   await expect(card(page, "swarm-worker1")).toContainText("memory 5 GiB / 8 GiB");
   await task(page, "big.3").click();
-  await expect(card(page, "swarm-manager")).toContainText(/✗ constraints:\s+node\.role==worker/);
-  await expect(card(page, "swarm-worker1")).toContainText(/✗ resources:\s+needs 5 GiB of memory, 3 GiB free/);
+  await expect(card(page, "swarm-manager")).toContainText("✗ ruled out: needs node.role==worker");
+  await expect(card(page, "swarm-worker1")).toContainText(/✗ ruled out:\s+needs 5 GiB of memory, 3 GiB free/);
   await task(page, "web-alb.2 running").click();
-  await expect(card(page, "swarm-worker2")).toContainText("✓ Chosen");
-  await expect(card(page, "swarm-worker1")).toContainText(
+  await expect(card(page, "swarm-worker2")).toContainText("✓ chosen");
+  await expect(sheet(page)).toContainText(
     /Passed, but swarm-worker2 won:\s+it has fewer tasks of the service \(0\) than swarm-worker1 \(1\)/,
   );
   await page.getByRole("button", { name: "Close the task" }).click();
-  await expect(page.locator(".decision")).toHaveCount(0);
+  await expect(page.locator(".decision, .stamp")).toHaveCount(0);
 });
 
 test("volumes, networks and standalone containers are seen", async ({ page }) => {
@@ -155,13 +173,12 @@ for (const width of [1280, 390]) {
     await stand(page, "zone-lost-five-managers", 5);
     const hidden = () =>
       page.evaluate(() => {
-        const base = document.querySelector(".links")?.getBoundingClientRect() ?? new DOMRect();
         const cards = [...document.querySelectorAll(".card")].map((one) => one.getBoundingClientRect());
         const links = [...document.querySelectorAll<SVGPathElement>(".links > path")];
         const isHidden = (link: SVGPathElement) =>
           Array.from({ length: 200 }, (_, at) => link.getPointAtLength((link.getTotalLength() * at) / 200)).some(
             (point) => {
-              const [x, y] = [base.left + point.x, base.top + point.y];
+              const { x, y } = point.matrixTransform(link.getScreenCTM() ?? undefined);
               return cards.some((it) => it.left + 2 < x && x < it.right - 2 && it.top + 2 < y && y < it.bottom - 2);
             },
           );
@@ -176,30 +193,28 @@ test("many tasks on three nodes keep their names", async ({ page }) => {
   await stand(page, "playground", 10);
   for (const count of [11, 16, 30]) {
     await act(page, 10, `docker service scale -d web-alb=${count}`, 20);
+    await page.getByRole("button", { name: "Fold" }).click();
     await expect(page.locator(".task > .name:visible")).toHaveCount(count);
-    await expect.poll(() => page.locator(".stage").evaluate((it) => it.scrollHeight <= it.clientHeight + 1)).toBe(true);
+    await expect.poll(() => misplaced(page)).toEqual([]);
     await expect(page.locator(".task > .name:visible")).toHaveCount(count);
   }
 });
 
-test("panes are resized by pointer and by keys, and stay so", async ({ page }) => {
+test("the sheet is resized by pointer and by keys, and stays so", async ({ page }) => {
   await stand(page, "playground", 10);
   const size = async () => (await page.locator(".stage").boundingBox()) ?? { width: 0, height: 0 };
   const before = await size();
-  await page.getByRole("separator", { name: "Width of the events" }).hover();
+  await page.getByRole("separator", { name: "Width of the sheet" }).hover();
   await page.mouse.down();
   await page.mouse.move(800, 400);
   await page.mouse.up();
   await expect.poll(async () => Math.round((await size()).width)).toBe(800);
-  const edge = page.getByRole("separator", { name: "Height of the console" });
-  const { height } = await size();
-  await edge.press("ArrowDown");
-  await expect.poll(async () => (await size()).height).toBeGreaterThan(height + 10);
-  await page.getByRole("separator", { name: "Width of the events" }).press("ArrowLeft");
+
+  await page.getByRole("separator", { name: "Width of the sheet" }).press("ArrowLeft");
   await expect(state(page)).toHaveAttribute("data-at", String(10e9));
   await page.reload();
   await expect.poll(async () => Math.round((await size()).width)).toBe(762);
-  await page.getByRole("separator", { name: "Width of the events" }).dblclick();
+  await page.getByRole("separator", { name: "Width of the sheet" }).dblclick();
   await expect.poll(async () => (await size()).width).toBe(before.width);
 });
 
@@ -210,7 +225,8 @@ test("the picture takes the whole screen, with the clock", async ({ page }) => {
   await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
   const share = () =>
     page.locator(".stage").evaluate((it) => (it.clientWidth * it.clientHeight) / (innerWidth * innerHeight));
-  await expect.poll(share).toBeGreaterThan(0.7);
+  // The sentence keeps its quarter of the width.
+  await expect.poll(share).toBeGreaterThan(0.65);
   await page.keyboard.press("Escape");
   await expect(line(page)).toBeVisible();
   // A line that has to be edited brings the console back.
@@ -229,7 +245,8 @@ test("on a phone a lesson shows goals, picture and input together", async ({ pag
   await type(page, "docker service scale -d web-alb=4");
   await expect(page.locator(".verdict")).toContainText("Not solved yet");
   const cards = await page.getByRole("article").all();
-  for (const part of [page.getByRole("list", { name: "Goals" }), ...cards, line(page)]) {
+  await expect(page.locator(".sentence")).toContainText("Your goal:");
+  for (const part of [page.locator(".sentence"), ...cards, line(page)]) {
     await expect(part).toBeInViewport({ ratio: 0.99 });
   }
 });
@@ -251,14 +268,15 @@ for (const [colorScheme, width, height] of [
     ] as const) {
       await page.goto("about:blank");
       await stand(page, scenario, at);
-      await expect(doing(page)).toContainText(text);
+      await askWhy(page);
+      await expect(sheet(page)).toContainText(text);
       await expect.poll(() => violations(page), { message: scenario }).toEqual([]);
     }
     await page.goto("about:blank");
     await stand(page, "playground", 10);
     await act(page, 10, "curl swarm-manager:8081", 11);
     await task(page, "web-alb.2 running").click();
-    await expect(page.locator(".decision")).toHaveCount(3);
+    await expect(page.locator(".stamp")).toHaveCount(3);
     await expect.poll(() => violations(page)).toEqual([]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
   });

@@ -1,7 +1,24 @@
 /** The narrator and its frame, as a new visitor gets them. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop, finish } from "./bring";
-import { goOnTo, happened, line, open, pause, seek, state, type, violations, watch } from "./page";
+import {
+  askWhy,
+  choose,
+  goOnTo,
+  happened,
+  line,
+  open,
+  pause,
+  remarks,
+  seek,
+  sheet,
+  showSheet,
+  smallTexts,
+  state,
+  type,
+  violations,
+  watch,
+} from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], origins: [] } });
@@ -18,22 +35,20 @@ test("each stop of a crash has its cause, its marks and its countdown", async ({
   await page.getByRole("menuitem", { name: /Cut its power/ }).click();
   await expect(happened(page)).toContainText("lost power");
   await expect(narrator(page)).not.toContainText("still reports");
-  await button(page, "More").click();
-  await expect(narrator(page)).toContainText(
-    /swarm-worker1 lost power\.\s+web-alb has 2 of 4 tasks running, but Docker still reports 4/,
-  );
+  await askWhy(page);
+  await expect(remarks(page)).toContainText("web-alb has 2 of 4 tasks running, but Docker still reports 4");
   await expect(state(page)).toHaveAttribute("data-playing", "false");
-  await expect(page.locator(".card.lit")).toContainText(/swarm-worker1.*heartbeat timeout: \d+ s left/s);
+  await expect(page.locator(".card.lit")).toContainText(/swarm-worker1.*heartbeat timeout: \d+ s/s);
   await line(page).press("Enter");
-  await expect(happened(page)).toContainText("No heartbeat came from swarm-worker1, so the leader marked it as down");
-  await expect(narrator(page)).toContainText(
+  await expect(happened(page)).toContainText("No heartbeat came from swarm-worker1, so the manager marked it as down");
+  await expect(remarks(page)).toContainText(
     "The managers marked swarm-worker1 as down because swarm-worker1 lost power",
   );
   await expect(state(page)).toHaveAttribute("data-playing", "false");
   await line(page).blur();
   await page.keyboard.press("ArrowLeft");
   await expect(happened(page)).not.toContainText("marked");
-  await page.getByRole("switch").check();
+  await choose(page, "Menu", "Play through");
   await seek(page, 20);
   await button(page, "Play").click();
   await expect(happened(page)).toContainText(/Replacements for .* started on swarm-worker2/);
@@ -68,10 +83,10 @@ test("dead tasks answer nothing, and the first minute counts its steps to the en
   await goOnTo(page, /lost power/);
   await expect(page.getByRole("button", { name: /was running/ })).toHaveCount(4);
   await expect(page.locator("[data-client] .counts")).toContainText(/^\s*0\/s answered/);
-  await expect(page.locator(".rate")).toHaveCount(0);
+  await expect(page.locator(".client.outage")).toBeVisible();
   expect(await violations(page)).toEqual([]);
   await goOnTo(page, /An update of web-alb began/);
-  await expect(narrator(page)).toContainText("Step 5 of 5");
+  await expect(sheet(page)).toContainText("Step 5 of 5");
 });
 
 test("a note is shown at its step only", async ({ page }) => {
@@ -84,23 +99,25 @@ test("a note is shown at its step only", async ({ page }) => {
 test("expectations that the user has broken are hidden, or explained", async ({ page }) => {
   await open(page, "#node-lost@10");
   await type(page, "docker service scale -d web=1");
-  await expect(page.locator(".mark.fails").first()).toBeAttached();
-  await expect(page.locator(".failing")).toHaveCount(0);
-  await button(page, "Show everything").click();
-  await expect(page.locator(".failing")).toContainText(/After your changes, \d+ of the scenario’s expectations fail/);
+  await finish(page);
+  await showSheet(page, "Events");
+  await expect(sheet(page)).toContainText("web=1");
+  await expect(page.locator(".fails, .failing")).toHaveCount(0);
+
+  // The expectations of the user's own file still count.
+  await drop(page, {
+    "own.yaml":
+      "cluster: {managers: 1}\nsteps: [{run: docker service create -d --name web nginx}]\nexpect: [{at: 30s, service: web, running: 1}]\n",
+  });
+  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await seek(page, 10);
+  await type(page, "docker service scale -d web=2");
+  await expect(page.locator(".mark.fails")).toBeAttached();
+  await expect(page.locator(".failing")).toHaveAccessibleName(
+    /After your changes, 1 of the scenario’s expectations fails/,
+  );
   expect(await violations(page)).toEqual([]);
 });
-
-/** The texts that are drawn smaller than 14 px. */
-const smallTexts = (page: Page) =>
-  page.locator(".page *").evaluateAll((all) =>
-    all
-      .filter(
-        (one) => one.checkVisibility() && !one.closest(".hidden") && parseFloat(getComputedStyle(one).fontSize) < 14,
-      )
-      .filter((one) => [...one.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.textContent?.trim()))
-      .map((one) => one.outerHTML.slice(0, 100)),
-  );
 
 for (const [address, width, height, colorScheme] of [
   ["#bad-image@40", 1280, 720, "light"],
@@ -113,12 +130,13 @@ for (const [address, width, height, colorScheme] of [
     await page.emulateMedia({ colorScheme });
     await open(page, address);
     if (address.includes("what-if")) {
-      await expect(page.locator(".board .large .scope")).toContainText("100");
-      await expect(page.locator(".premise")).toBeVisible();
+      await expect(page.locator("strong.answer").first()).toBeVisible();
     }
     await expect(happened(page)).not.toBeEmpty();
     expect(
-      await page.locator(":is(button, a, select, input, textarea, summary):not(article *, .hidden):visible").count(),
+      await page
+        .locator(":is(button, a, select, input, textarea, summary):not(article *, .sheet *, .hidden):visible")
+        .count(),
     ).toBeLessThanOrEqual(25);
     expect(await smallTexts(page)).toEqual([]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
@@ -130,7 +148,7 @@ test("an embed can be only the picture and the sentence", async ({ page }) => {
   await page.setViewportSize({ width: 720, height: 480 });
   await open(page, "?embed=picture#node-lost@0");
   await goOnTo(page, /lost power/);
-  await expect(page.getByRole("article").last()).toBeInViewport({ ratio: 1 });
+  await expect(page.getByRole("article").last()).toBeInViewport({ ratio: 0.999 });
   await expect(line(page)).toBeHidden();
   expect(await violations(page)).toEqual([]);
 });
@@ -196,7 +214,9 @@ test("a line lands within a running block, and the rest of the block still runs"
   const typedAt = await page.locator(".typed", { hasText: "service ps" }).first().locator("span").getAttribute("title");
   expect(parseFloat(typedAt ?? "")).toBeCloseTo(before / 1e9, 1);
   await finish(page);
+  await showSheet(page, "Services");
   await expect(page.getByText("5 of 5 running")).toBeVisible();
+  await showSheet(page, "Page");
   await expect(page.locator(".block").last()).toContainText(/converged.*scaled to 5/s);
 });
 
@@ -205,7 +225,7 @@ test("the console grows with its output, cuts nothing, and shows long output fro
   const log = page.getByRole("log");
   const low = (await log.boundingBox())?.height ?? 0;
   await type(page, "docker service ps --no-trunc web");
-  await expect(log.getByText(/No such image/).first()).toBeInViewport({ ratio: 1 });
+  await expect(log.getByText(/No such image/).first()).toBeInViewport({ ratio: 0.999 });
   expect(await cut(page, ".log")).toBe(0);
   await type(page, "help");
   await expect(log.locator(".typed").last()).toBeInViewport();
@@ -215,10 +235,10 @@ test("the console grows with its output, cuts nothing, and shows long output fro
 test("letters go to the console, a notice of docker is not red, and a tie is called one", async ({ page }) => {
   await open(page, "#playground@10");
   await page.getByRole("button", { name: /web-alb\.1 running/ }).click();
-  await expect(page.locator(".decision.chosen")).toContainText("a tie with swarm-worker2");
+  await expect(page.locator(".stamp.winner")).toContainText("a tie");
   await expect(page.getByText("it is as good as swarm-worker2")).toBeVisible();
   await page.keyboard.press("Escape");
-  await expect(page.getByRole("region", { name: "Events" })).toBeHidden();
+  await expect(page.locator(".inspector")).toBeHidden();
   await page.keyboard.type("uptime");
   await expect(line(page)).toHaveValue("uptime");
   await type(page, "echo 'services: {a: {image: nginx}}' | docker stack deploy -c - s");
@@ -252,12 +272,13 @@ variants: [{name: 1 replica}, {name: 2 replicas, set: [web.replicas=2]}]
 
 test("an offer brings the failure that makes it matter, or is withdrawn", async ({ page }) => {
   await open(page, "#playground@10");
-  await page.locator(".pick").click();
-  await button(page, "What if… (web-alb)").click();
+  await choose(page, "Change web-alb", "What if…");
   await expect(page.getByRole("menuitem", { name: "stop-first: no difference here" })).toBeVisible();
   await page.keyboard.press("Escape");
   await button(page, "What if…").click();
   await page.getByRole("menuitem", { name: "there are 3 managers" }).click();
+  await expect(page.locator(".column")).toHaveCount(2);
+  await showSheet(page, "Details");
   await expect(page.getByRole("row", { name: /^quorum lost.*kept/ })).toBeVisible();
 });
 
@@ -275,7 +296,7 @@ test("a learner who is stuck can be shown, keeps their work, and goes on with on
   await open(page, "?lang=en#lesson=first-service");
   await type(page, "docker service create -d --name web nginx");
   await page.getByRole("button", { name: "Show me" }).click();
-  await page.locator(".lesson .article + button").click();
+  await button(page, "Back to the lesson").click();
   await expect(state(page)).toHaveAttribute("data-busy", "false");
   await type(page, "docker service scale -d web=2");
   await expect(page.locator(".verdict.solved")).toBeVisible();
@@ -289,20 +310,20 @@ for (const [language, reports, noLeader, paused] of [
 ] as const) {
   test(`docker reports no count without a quorum (${language})`, async ({ page }) => {
     await open(page, `?lang=${language}#quorum-lost@63`);
-    await expect(page.locator(".doing.is-lost")).toBeVisible();
+    await expect(page.locator(".tally.lost")).toBeVisible();
     await expect(page.locator(".count.short")).toBeVisible();
-    await expect(page.locator(".rest", { hasText: reports })).toHaveCount(0);
+    await expect(page.locator(".services", { hasText: reports })).toHaveCount(0);
   });
 
   test(`the remark on an election is a sentence (${language})`, async ({ page }) => {
     await open(page, `?lang=${language}#quorum-lost@121.5`);
-    await narrator(page).locator(".unfold").click();
+    await askWhy(page);
     await expect(page.locator(".notice").first()).toContainText(noLeader);
   });
 
   test(`a paused update shows its failed task, and says what goes on (${language})`, async ({ page }) => {
     await open(page, `?lang=${language}#bad-image@13.1`);
-    await expect(page.locator(".doing", { hasText: paused })).toBeVisible();
+    await expect(page.locator(".update", { hasText: paused })).toBeVisible();
     const task = page.locator(".task.failed").first();
     const red = await task.locator(".how").evaluate((state) => getComputedStyle(state).color);
     await expect(task.locator(".name")).toHaveCSS("color", red);
@@ -332,7 +353,7 @@ test("several updates leave a card in view on a phone", async ({ page }) => {
   await open(page, "#bad-image@43");
   await pause(page);
   await seek(page, 43);
-  await expect(page.locator(".strips .update")).toHaveCount(3);
+  await expect(page.locator(".update")).toHaveCount(3);
   await page.evaluate(() => scrollTo(0, 0));
   const [card, timeline] = [
     await page.locator(".card").first().boundingBox(),

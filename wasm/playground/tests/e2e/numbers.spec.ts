@@ -4,7 +4,8 @@ import { readFileSync } from "node:fs";
 import { all, isShown, isWanted } from "../../src/simulation/tasks";
 import { dice } from "../dice";
 import { viewAt } from "./core";
-import { open, pause, seek, state, type, watch } from "./page";
+import { finish } from "./bring";
+import { askWhy, open, pause, seek, state, type, watch } from "./page";
 
 watch(test);
 
@@ -43,6 +44,7 @@ async function compare(page: Page) {
     nodes: core.view.nodes.map((one) => `${one.name} ${count(one.id)}`).sort(),
   };
   await expect.poll(() => shown(page), { message: yaml }).toEqual(expected);
+  if (!(await page.locator(".situation").isVisible())) await askWhy(page);
   const said = await page.locator(".situation").innerText();
   expect(said).not.toBe("");
   for (const [, name, running, wanted] of said.matchAll(/(\S+) has (\d+) of (\d+)/g))
@@ -53,7 +55,7 @@ test("a service that is removed and created again is counted again", async ({ pa
   await open(page);
   await type(page, "docker service rm web-alb");
   await type(page, "docker service create --detach --name web-alb --replicas 5 nginx");
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   await expect(page.getByText("5 of 5 running")).toBeVisible();
   await compare(page);
 });
@@ -91,7 +93,9 @@ for (const seed of SEEDS) {
     await open(page);
     for (let step = 0; step < 14; step += 1) {
       if (roll(4) === 0) {
-        const buttons = page.locator(".narrator .primary, .acts button:not([disabled], .what-if, .change)");
+        const unselected = page.locator(".services:not(:has(.selected)) .pick");
+        if ((await unselected.count()) > 0) await unselected.first().click();
+        const buttons = page.locator(".narrator .primary, .acts button:not([disabled])");
         const button = buttons.nth(roll(Math.max(1, await buttons.count())));
         if ((await buttons.count()) > 0) await button.click();
         await expect(state(page)).toHaveAttribute("data-busy", "false");

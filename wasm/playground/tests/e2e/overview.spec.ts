@@ -1,7 +1,7 @@
 /** Finding services, grouping nodes and reading free capacity in a cluster of an operator's size. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop } from "./bring";
-import { open, pause, seek, state, violations, watch } from "./page";
+import { choose, open, pause, seek, sheet, showSheet, state, violations, watch } from "./page";
 
 watch(test);
 
@@ -82,10 +82,11 @@ test("services are found and selected, on the cards and in the table", async ({ 
   await expect(page.getByRole("button", { name: "Add a replica to shop_web" })).toBeVisible();
   await expect(page.locator(".task.dimmed")).toHaveCount(72);
   await groupBy(page).selectOption("zone");
-  await expect(page.getByRole("group", { name: "zone=a" }).locator(".marked")).toHaveCount(2);
+  await expect(page.getByRole("group", { name: "zone a" })).toBeVisible();
+  await expect(page.getByRole("article", { name: /^a\d/ }).locator(".marked")).toHaveCount(2);
   await expect.poll(() => violations(page)).toEqual([]);
 
-  await page.getByRole("button", { name: "Table" }).click();
+  await choose(page, "Menu", "Table");
   await expect(page.locator("tr.marked th")).toHaveText(["a1", "b2", "shop_web.1", "shop_web.2", "shop_web.3"]);
   await seek(page, 31);
   await expect(services(page)).toContainText("Runs on a1 ×2. Last seen on b2.");
@@ -103,10 +104,17 @@ test("free capacity counts the nodes that take tasks, and is not known without a
   // 12 workers with 4 CPU and 8 GiB, and the spare one, minus 75 reservations.
   await expect(capacity(page)).toContainText("35.25 of 54 CPU, 93.3 GiB of 112 GiB");
   await expect(capacity(page)).toContainText("most on one node: 6 CPU, 16 GiB (spare)");
-  await expect(page.getByRole("article", { name: /^spare,/ })).toContainText("6 CPU, 16 GiB free");
-  await expect(page.getByRole("article", { name: /^manager1,/ })).toContainText("takes no tasks");
+  for (const [node, words] of [
+    ["spare", "6 CPU, 16 GiB free"],
+    ["manager1", "takes no tasks"],
+  ] as const) {
+    await page.getByRole("button", { name: `Explain ${node}` }).click();
+    await expect(sheet(page)).toContainText(words);
+  }
+  await showSheet(page, "Services");
+  await choose(page, "Menu", "Table");
   await groupBy(page).selectOption("zone");
-  const headings = page.locator(".stage").getByRole("heading");
+  const headings = page.locator(".stage th.group");
   await expect(headings).toHaveText([/zone=a 4 nodes/, /zone=b/, /zone=c/, /without zone 4 nodes, 0 tasks\s+· 6 CPU/]);
   await groupBy(page).selectOption("node role");
   await expect(headings).toHaveText([/role=manager.*takes no tasks/s, /role=worker 13 nodes, 75 tasks\s+· 35.25 CPU/]);
@@ -120,10 +128,11 @@ test("free capacity counts the nodes that take tasks, and is not known without a
 test("the canvas marks and groups, and says what it leaves out", async ({ page }) => {
   await page.emulateMedia({ colorScheme: "dark" });
   await page.setViewportSize({ width: 390, height: 844 });
-  await bring(page, cluster(8));
+  await bring(page, cluster(9));
+  await showSheet(page, "Services");
   await expect(page.getByText("Left out at this size: networks")).toBeVisible();
   await groupBy(page).selectOption("zone");
-  await expect(page.getByRole("heading", { name: /^zone=a 8 nodes/ })).toBeVisible();
+  await expect(page.getByRole("heading", { name: /^zone=a 9 nodes/ })).toBeVisible();
   /** Whether anything has the colour of the second service. */
   const hasOrange = () =>
     page.locator(".cells canvas").evaluate((canvas: HTMLCanvasElement) => {

@@ -44,12 +44,87 @@ export async function pause(page: Page) {
 export const line = (page: Page) => page.getByLabel("A line for the console");
 
 export async function type(page: Page, text: string) {
-  if (!(await line(page).isVisible())) await page.getByRole("tab", { name: "Console" }).click();
+  await openDrawer(page);
   await line(page).fill(text);
   await line(page).press("Enter");
   await expect(line(page)).toHaveValue("");
   await expect(state(page)).toHaveAttribute("data-busy", "false");
 }
+
+export const sheet = (page: Page) => page.locator(".sheet");
+export const remarks = (page: Page) => page.locator(".remarks:visible");
+
+/** A phone shows the sheet and the console only after More. */
+async function openDrawer(page: Page) {
+  const more = page.locator(".narrator .drawer[aria-expanded=false]");
+  if (await more.isVisible()) await more.click();
+}
+
+/** Presses a link at the foot of the sheet. */
+export async function showSheet(page: Page, name: string) {
+  await openDrawer(page);
+  await page.getByRole("navigation").getByRole("button", { name, exact: true }).click();
+}
+
+/** Unfolds the reasons and all notices. */
+export async function askWhy(page: Page) {
+  await openDrawer(page);
+  await remarks(page).locator(".unfold").click();
+}
+
+/** Opens a menu, and follows some of its items. */
+export async function choose(page: Page, opener: string, ...items: (string | RegExp)[]) {
+  await page.getByRole("button", { name: opener, exact: true }).first().click();
+  for (const name of items)
+    await page.getByRole("menuitem", { name }).or(page.getByRole("menuitemcheckbox", { name })).click();
+  await expect(state(page)).toHaveAttribute("data-busy", "false");
+}
+
+export const selectService = (page: Page, name: string) =>
+  page.locator(".services").getByRole("button", { name, exact: true }).click();
+
+/** The tab of a file, also while the sheet shows something else. */
+export const fileTab = (page: Page, name: string | RegExp) => page.getByRole("tab", { name, includeHidden: true });
+
+/** The parts of the pictures that leave their box, and the cards that cover each other. */
+export const misplaced = (page: Page) =>
+  page.locator(".stage").evaluateAll((stages) =>
+    stages.flatMap((stage) => {
+      const room = stage.getBoundingClientRect();
+      const isOutside = (box: DOMRect) =>
+        Math.max(room.left - box.left, room.top - box.top, box.right - room.right, box.bottom - room.bottom) > 1;
+      const covers = (a: DOMRect, b: DOMRect) => a.right > b.x && b.right > a.x && a.bottom > b.y && b.bottom > a.y;
+
+      const cards = [...stage.querySelectorAll(".card")];
+      const parts = [
+        ...stage.querySelectorAll(".card, .task, .stamp, .badge, .tally, .client, .slots, .messages > span"),
+      ];
+      if (cards.length === 0) return "no cards";
+      return [
+        ...parts.filter((part) => isOutside(part.getBoundingClientRect())),
+        ...cards.filter((a) =>
+          cards.some((b) => a !== b && covers(a.getBoundingClientRect(), b.getBoundingClientRect())),
+        ),
+      ].map((part) => part.textContent);
+    }),
+  );
+
+/** The texts that are below 12 px on the screen. */
+export const smallTexts = (page: Page) =>
+  page.locator(".page *").evaluateAll((elements) => {
+    const hasText = (element: Element) =>
+      [...element.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.textContent?.trim());
+    const sizeOf = (element: Element) =>
+      parseFloat(getComputedStyle(element).fontSize) *
+      Number(element.closest<HTMLElement>(".picture")?.style.scale ?? 1);
+
+    return elements
+      .filter(
+        (element) =>
+          hasText(element) && element.checkVisibility() && !element.closest(".hidden") && sizeOf(element) < 11.99,
+      )
+      .map((element) => element.outerHTML.slice(0, 100));
+  });
 
 export async function seek(page: Page, seconds: number) {
   await page
@@ -61,9 +136,11 @@ export async function seek(page: Page, seconds: number) {
 
 /** Everything that axe-core finds. */
 export async function violations(page: Page): Promise<string[]> {
-  await page.evaluate(axe.source);
+  if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axe.source);
   return page.evaluate(async () => {
-    const found = await (globalThis as unknown as { axe: typeof axe }).axe.run(document);
+    const found = await (globalThis as unknown as { axe: typeof axe }).axe.run(document, {
+      resultTypes: ["violations"],
+    });
     return found.violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
   });
 }
@@ -72,8 +149,20 @@ export const happened = (page: Page) => page.locator(".happened");
 
 /** Presses the one key until the narrator says something. A second press skips a wait. */
 export async function goOnTo(page: Page, text: RegExp) {
-  await expect(async () => {
-    if (!text.test(await happened(page).innerText())) await page.keyboard.press("ArrowRight");
-    await expect(happened(page)).toContainText(text, { timeout: 500 });
-  }).toPass({ intervals: [0], timeout: 60_000 });
+  // The sentence is read and the key pressed in one turn of the page, so that no stop is passed unseen.
+  await page.waitForFunction(
+    ({ source, flags }) => {
+      if (new RegExp(source, flags).test(document.querySelector<HTMLElement>(".happened")?.innerText ?? ""))
+        return true;
+
+      const { busy, known, playing, at } = document.querySelector<HTMLElement>(".page")?.dataset ?? {};
+      const wanted = Number(document.querySelector<HTMLInputElement>(".time input")?.value);
+      const hasFrame = playing === "true" || Math.abs(wanted - Number(at)) <= 1e6;
+      if (busy === "false" && known === "true" && hasFrame)
+        document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
+      return false;
+    },
+    { source: text.source, flags: text.flags },
+    { timeout: 60_000 },
+  );
 }

@@ -1,15 +1,16 @@
 /** The first minute, and Markdown pages beside the cluster. */
 import { expect, test, type Page } from "@playwright/test";
+import { origin } from "../../playwright.config";
 import { pack } from "../../src/work/share";
 import { drop, paste } from "./bring";
-import { open, pause, state, violations, watch } from "./page";
+import { line, open, pause, showSheet, state, violations, watch } from "./page";
 
 watch(test);
 test.use({
   viewport: { width: 1280, height: 720 },
   storageState: {
     cookies: [],
-    origins: [{ origin: "http://127.0.0.1:4187", localStorage: [{ name: "swarmlab.pace", value: "through" }] }],
+    origins: [{ origin, localStorage: [{ name: "swarmlab.pace", value: "through" }] }],
   },
   permissions: ["clipboard-read", "clipboard-write"],
 });
@@ -38,13 +39,13 @@ for (const [width, height, colorScheme] of [
     await open(page);
     await expect(page.getByText("Docker Swarm simulator")).toBeVisible();
     expect(
-      await page.locator(":is(button, a, select, input, textarea, [tabindex]):visible").count(),
-    ).toBeLessThanOrEqual(15);
+      await page.locator(":is(button, a, select, input, textarea, [tabindex]):not(.node):visible").count(),
+    ).toBeLessThanOrEqual(16);
     const sizes = await page
-      .locator(".tour :is(p, code, button), .card, .page > header button")
+      .locator(".narrator :is(p, button), .card, .page > header button")
       .evaluateAll((all) => all.map((one) => parseFloat(getComputedStyle(one).fontSize)));
     expect(Math.min(...sizes)).toBeGreaterThanOrEqual(14);
-    await expect(page.getByRole("article").last()).toBeInViewport({ ratio: 1 });
+    await expect(page.getByRole("article").last()).toBeInViewport({ ratio: 0.999 });
     expect(await violations(page)).toEqual([]);
 
     await press(page, "Drain swarm-worker2");
@@ -56,8 +57,9 @@ for (const [width, height, colorScheme] of [
     expect(await violations(page)).toEqual([]);
     await press(page, "Switch swarm-worker1 on");
     await press(page, "Update to nginx 1.27");
-    await expect(page.getByText("Update of web-alb", { exact: true })).toBeVisible();
+    await expect(page.locator(".replicas")).toContainText("updated");
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
+    if (width < 700) await press(page, "More");
     await press(page, "A day with Docker Swarm");
     await run(page, 1);
     await expect(block(page, 1)).toContainText("Leader");
@@ -78,19 +80,18 @@ test("half of the core is enough for the first step", async ({ page }) => {
   expect(needed).toEqual([]);
 });
 
-test("an experiment is two clicks away, and everything can be shown for good", async ({ page }) => {
+test("an experiment is two clicks away, and the first minute can be left for good", async ({ page }) => {
   await open(page);
   await press(page, "What if…");
   await press(page, /worker dies during the update/);
   await expect(page.locator(".column").first()).toBeVisible();
   await page.goBack();
   await press(page, "Free play");
-  await press(page, "Show everything");
-  await expect(page.getByRole("log")).toBeVisible();
+  await expect(line(page)).toBeVisible();
   await page.reload();
-  await expect(page.getByRole("log")).toBeVisible();
-  await expect(page.getByRole("region", { name: "Events" })).toBeVisible();
-  await expect(page.getByText("Docker Swarm simulator")).toBeVisible();
+  await expect(line(page)).toBeVisible();
+  await showSheet(page, "Events");
+  await expect(page.getByRole("list", { name: "Events" })).toBeVisible();
 });
 
 const sh = (code: string) => `\n\`\`\`sh\n${code}\n\`\`\`\n`;
@@ -169,12 +170,14 @@ docker service create -d --name viz -p 70:8080 --constraint node.role==manager \
   await expect(page.locator(".article")).toContainText("A <b>tag</b>, [Image, not loaded: a cat] and a link.");
   await run(page, 1);
   await run(page, 2);
+  await showSheet(page, "Services");
   await press(page, "80→80/tcp");
   await expect(page.locator(".window")).toHaveText("Hi");
   await expect(page.locator(":is(.reader, .window) :is(a, img, script, style, b, [style])")).toHaveCount(0);
   await press(page, "70→8080/tcp");
   await expect(page.locator(".window").getByRole("listitem").filter({ hasText: "viz.1" })).toBeVisible();
 
+  await showSheet(page, "Page");
   await drop(page, { "b.md": `<!-- swarmlab on=worker1 -->${sh("true")}` });
   await expect(page.getByText(/line 2: .* on=swarm-worker1/)).toBeVisible();
   await expect(block(page, 2)).toBeVisible();

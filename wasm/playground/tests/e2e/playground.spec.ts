@@ -1,13 +1,29 @@
 /** The page as a person uses it, in a real browser. */
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
-import { line, open, pause, seek, state, type, violations, watch } from "./page";
+import { finish } from "./bring";
+import {
+  askWhy,
+  choose,
+  line,
+  open,
+  pause,
+  remarks,
+  seek,
+  selectService,
+  sheet,
+  showSheet,
+  state,
+  type,
+  violations,
+  watch,
+} from "./page";
 
 watch(test);
 
 /** Opens a text as a file in the editor. It plays at once, unless it has errors. */
 async function write(page: Page, text: string) {
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
   const buffer = Buffer.from(text);
   await page.locator("input[type=file]").setInputFiles({ name: "a.yaml", mimeType: "text/yaml", buffer });
@@ -22,10 +38,8 @@ const terminal = (page: Page) => page.getByRole("log");
 const fingerprint = async (page: Page) => (await state(page).getAttribute("data-fingerprint")) ?? "";
 
 /** Clicks at a node what is offered for it. */
-async function act(page: Page, node: string, name: RegExp) {
-  await page.getByRole("button", { name: `What to do with ${node}` }).click();
-  await page.getByRole("menuitem", { name }).click();
-}
+const act = (page: Page, node: string, ...items: (string | RegExp)[]) =>
+  choose(page, `What to do with ${node}`, ...items);
 
 test("the first paint is a running cluster", async ({ page }) => {
   await open(page);
@@ -41,7 +55,7 @@ test("a drained node gives away what it has, and undo gives it back", async ({ p
   const worker2 = page.getByRole("article", { name: /swarm-worker2.*drain/ });
   await expect(worker2).toBeVisible();
   await expect(terminal(page)).toContainText("docker node update --availability drain swarm-worker2");
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   await expect(worker1.getByRole("button", { name: /web-alb\.\d running/ })).toHaveCount(4);
   await page.getByRole("button", { name: "Undo" }).click();
   await expect(worker2).toHaveCount(0);
@@ -52,11 +66,11 @@ test("people are served while a node is drained", async ({ page }) => {
   const people = page.getByRole("group", { name: "Requests from people to 8081" });
   await expect(people).toContainText("12/s answered");
   await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   const worker1 = page.getByRole("article", { name: /swarm-worker1/ });
   await expect(worker1.getByRole("button", { name: /web-alb\.\d running/ })).toHaveCount(4);
   await pause(page);
-  await page.getByRole("button", { name: "Table", exact: true }).click();
+  await choose(page, "Menu", "Table");
   const row = page.getByRole("row", { name: /people 8081 12\/s 0 \d+ answered$/ });
   await expect(row).toBeVisible();
 });
@@ -69,11 +83,12 @@ test("people notice a node without power", async ({ page }) => {
   await seek(page, 16);
   await expect(people).toContainText("timed out");
   await expect(page.getByText("docker still reports 4", { exact: true })).toBeVisible();
-  await expect(page.locator(".chart .failed").last()).toHaveAttribute("d", /M/);
+  await expect(page.locator(".stretch[data-topic=failed]").first()).toBeVisible();
 });
 
 test("a request by click", async ({ page }) => {
   await open(page);
+  await selectService(page, "web-alb");
   await page.getByRole("button", { name: "Send a request to web-alb" }).click();
   await expect(terminal(page)).toContainText("curl 192.168.56.10:8081");
   await expect(terminal(page).getByText("Welcome to nginx!")).toHaveCount(1);
@@ -129,7 +144,7 @@ test("a node without power", async ({ page }) => {
   await open(page);
   await act(page, "swarm-worker1", /Cut its power/);
   await expect(page.getByRole("article", { name: /swarm-worker1.*no power/ })).toBeVisible();
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   const worker2 = page.getByRole("article", { name: /swarm-worker2/ });
   await expect(worker2.getByRole("button", { name: /web-alb\.\d running/ })).toHaveCount(4);
 });
@@ -140,7 +155,7 @@ test("a link that is cut, and mended", async ({ page }) => {
   await expect(page.getByRole("article", { name: /swarm-worker1.*cut off/ })).toBeVisible();
   await expect(page.locator(".links .cut")).toHaveCount(1);
   await expect(terminal(page)).toContainText("partition swarm-worker1");
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   await expect(page.getByRole("article", { name: /swarm-worker1.*down, cut off/ })).toBeVisible();
   await act(page, "swarm-worker1", /Repair the network/);
   await expect(page.locator(".links .cut")).toHaveCount(0);
@@ -148,7 +163,7 @@ test("a link that is cut, and mended", async ({ page }) => {
 
 test("an engine that is frozen", async ({ page }) => {
   await open(page);
-  await act(page, "swarm-worker2", /Freeze its engine/);
+  await act(page, "swarm-worker2", "More", /Freeze its engine/);
   const worker2 = page.getByRole("article", { name: /swarm-worker2.*frozen/ });
   await expect(worker2).toBeVisible();
   await act(page, "swarm-worker2", /Resume its engine/);
@@ -158,7 +173,7 @@ test("an engine that is frozen", async ({ page }) => {
 test("several managers by click", async ({ page }) => {
   await open(page);
   await act(page, "swarm-worker1", /docker node promote swarm-worker1/);
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   await expect(page.getByRole("article", { name: /swarm-worker1, manager/ })).toBeVisible();
   await expect(page.getByRole("article", { name: /swarm-manager, leader/ })).toBeVisible();
   await act(page, "swarm-worker1", /docker node demote swarm-worker1/);
@@ -167,10 +182,12 @@ test("several managers by click", async ({ page }) => {
 
 test("another scenario ends an experiment, and what was done in it is kept", async ({ page }) => {
   await open(page);
-  await act(page, "swarm-worker2", /fails: now/);
+  await act(page, "swarm-worker2", "What if…", /fails: now/);
   await expect(page.getByRole("article")).toHaveCount(6);
   await type(page, "docker service scale --detach web-alb=7");
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("database-moves");
+  await expect(page).toHaveTitle(/database/);
+  await finish(page);
   await expect(page.getByRole("article")).toHaveCount(3);
   await expect(page.getByRole("button", { name: "Break it" })).toBeVisible();
   await expect.poll(() => kept(page)).toContain("web-alb=7");
@@ -193,8 +210,10 @@ test("everything goes wrong once, and what breaks can be watched", async ({ page
   await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(1);
   await expect(page.getByRole("heading", { name: /What if .* loses power/ })).toBeVisible();
+  await showSheet(page, "Details");
   const comparison = page.getByRole("table", { name: "Outcomes" });
   await expect(comparison.getByRole("rowheader", { name: /requests/ })).toBeVisible();
+  await showSheet(page, "Script");
   // What was found is still there, and what is watched next stands beside the same swarm.
   await page.getByRole("button", { name: "What else breaks it" }).click();
   await found
@@ -215,7 +234,7 @@ test("in Korean, which is remembered", async ({ page }) => {
   await expect(page.getByRole("button", { name: "일시 정지", exact: true })).toBeVisible();
   await expect(page.locator("html")).toHaveAttribute("lang", "ko");
   await open(page);
-  await expect(page.getByText("노드 3개, 태스크 4개")).toBeVisible();
+  await expect(page.getByText("목표: web-alb 4개")).toBeVisible();
   await page.getByRole("button", { name: "English" }).click();
   await expect(page.getByRole("button", { name: "한국어" })).toBeVisible();
 });
@@ -223,7 +242,7 @@ test("in Korean, which is remembered", async ({ page }) => {
 test("explanations and failures are worded in Korean", async ({ page }) => {
   await open(page, "?lang=ko");
   await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
-  const side = page.getByRole("region", { name: "이벤트" });
+  const side = sheet(page);
   await expect(side).toContainText("swarm-worker1에 배치됨");
   await expect(side).toContainText("통과한 노드");
   await page.getByRole("button", { name: "장애 테스트" }).click();
@@ -254,7 +273,7 @@ test("why a task fits nowhere", async ({ page }) => {
   await open(page);
   await type(page, "docker service create --detach --name big --reserve-memory 100GB redis");
   await page.getByRole("button", { name: "big.1", exact: true }).click();
-  const side = page.getByRole("region", { name: "Events" });
+  const side = sheet(page);
   await expect(side).toContainText("no suitable node (insufficient resources on 3 nodes)");
   await expect(side).toContainText("needs 100 GiB of memory, 8 GiB free");
   await expect(side).toContainText("lower the memory reservation to 8 GiB");
@@ -263,10 +282,10 @@ test("why a task fits nowhere", async ({ page }) => {
 test("a swarm without its manager says what that means, and what helps", async ({ page }) => {
   await open(page);
   await act(page, "swarm-manager", /power/);
-  const notices = page.getByRole("region", { name: "Narrator" });
+  const notices = remarks(page);
   await expect(notices).toContainText("swarm-manager, the only manager, is unreachable. Running tasks keep running");
   await notices.getByRole("button", { name: "recover swarm-manager" }).click();
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   await expect(notices).not.toContainText("unreachable");
 });
 
@@ -281,12 +300,14 @@ steps:
   - {at: 1s, run: docker service create --detach --name web --replicas 4 nginx}
 `,
   );
+  await showSheet(page, "Services");
+  await askWhy(page);
   // What was there before has four tasks, too.
   await expect(page.getByRole("article", { name: /^manager1/ })).toBeVisible();
   await expect(page.getByText("4 of 4 running")).toBeVisible();
   await type(page, "docker service update --image nginx:typo web");
   await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
-  const notices = page.getByRole("region", { name: "Narrator" });
+  const notices = remarks(page);
   await expect(notices).toContainText("web.1 failed: No such image: nginx:typo");
   await expect(notices).toContainText("its update is paused");
   await notices.getByRole("button", { name: "docker service rollback web" }).click();
@@ -323,7 +344,7 @@ test("a task that waits is placed by the change that is proposed", async ({ page
   await type(page, "docker service create --name db --constraint node.labels.disk==ssd redis");
   // The line waits for what will not happen; time does not run away with it.
   await expect(state(page)).toHaveAttribute("data-known", "true");
-  await expect(page.locator(".chart text").last()).not.toHaveText(/[mh]/);
+  await expect(page.locator(".lanes .end")).toHaveText(/^(\d+ |1m\d+)s$/);
   await page.getByRole("button", { name: "db.1", exact: true }).click();
   await page.getByRole("button", { name: "label swarm-worker1 disk=ssd" }).click();
   await expect(terminal(page)).toContainText("docker node update --label-add disk=ssd swarm-worker1");
@@ -335,7 +356,7 @@ test("why a task is where it is", async ({ page }) => {
   await open(page);
   await pause(page);
   await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
-  const side = page.getByRole("region", { name: "Events" });
+  const side = sheet(page);
   await expect(side).toContainText("Placed on swarm-worker1");
   await expect(side).toContainText("node.role==worker");
 });
@@ -430,7 +451,7 @@ test("a mistake in a scenario is shown at its line", async ({ page }) => {
   await write(page, "version: 1\ncluster: {managers: 1, workers: 40}\n");
   await expect(page.getByRole("button", { name: /^Run/ })).toBeEnabled();
   await page.getByRole("button", { name: /^Run/ }).click();
-  await expect(page.getByText("41 nodes,")).toBeVisible();
+  await expect(page.getByRole("img", { name: "41 nodes" })).toBeVisible();
   await expect(page.locator("canvas")).toBeVisible();
 });
 
@@ -446,7 +467,7 @@ steps:
 `,
   );
   await page.getByRole("button", { name: /^Run/ }).click();
-  await expect(page.getByText("21 nodes,")).toBeVisible();
+  await expect(page.getByRole("img", { name: "21 nodes" }).or(page.getByRole("article").nth(20))).toBeVisible();
   await type(page, "status");
   await expect(terminal(page)).toContainText("service x");
 });
@@ -464,7 +485,7 @@ test.describe(() => {
     await page.reload();
     await expect(state(page)).toHaveAttribute("data-ready", "true");
     await expect(page.getByRole("article")).toHaveCount(3);
-    await page.getByRole("tab", { name: "Scenario" }).click();
+    await showSheet(page, "File");
     await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
   });
 });
@@ -474,10 +495,11 @@ test("everything by keyboard", async ({ page }) => {
   await page.locator("body").press("Space");
   await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
   await page.locator("body").press("Home");
-  await expect(page.locator(".clock")).toHaveText("0.000 s");
+  await expect(page.locator(".clock")).toHaveText("0.0 s");
   await page.locator("body").press(".");
-  await expect(page.locator(".clock")).toHaveText("1.000 s");
-  await page.getByRole("button", { name: "Table", exact: true }).press("Enter");
+  await expect(page.locator(".clock")).toHaveText("1.0 s");
+  await page.getByRole("button", { name: "Menu" }).press("Enter");
+  await page.getByRole("menuitemcheckbox", { name: "Table" }).press("Enter");
   await expect(page.getByRole("columnheader", { name: "Availability" })).toBeVisible();
   await page.keyboard.type("docker service ls");
   await expect(line(page)).toHaveValue("docker service ls");
@@ -511,12 +533,12 @@ test("a phone in portrait", async ({ page }) => {
   await open(page);
   const width = await page.evaluate(() => document.documentElement.scrollWidth);
   expect(width).toBeLessThanOrEqual(390);
-  // Two lines of buttons are enough in every language.
+  // One line is enough in every language.
   for (const language of ["en", "ko"]) {
     await open(page, `?lang=${language}`);
-    expect((await page.getByRole("banner").boundingBox())?.height).toBeLessThan(90);
+    expect((await page.getByRole("banner").boundingBox())?.height).toBe(40);
   }
   await open(page, "?lang=en");
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
 });

@@ -21,7 +21,7 @@ test("mistakes are counted, and a fix shows its lines before and after it is app
   await open(page);
   await paste(page, SHOP);
   await checked(page);
-  await expect(page.locator(".review .summary")).toHaveText(/^\s*1 mistake and \d warnings\./);
+  await expect(page.locator(".sentence")).toHaveText(/^\s*1 mistake and \d warnings\./);
   await expect(page.locator(".findings")).toHaveCount(0);
   const first = page.locator(".lint > li").first();
   await expect(first).toContainText(/line 44\s+db .*empty volume/);
@@ -31,10 +31,10 @@ test("mistakes are counted, and a fix shows its lines before and after it is app
   await button(page, "Apply the fix").click();
   await expect(page.locator(".cm-line.changed", { hasText: "constraints" })).toBeInViewport();
   await expect(page.locator(".applied ins").last()).toContainText("node.labels.");
-  await expect(page.locator(".review .summary")).toContainText("No mistakes");
+  await expect(page.locator(".sentence")).toContainText("No mistakes");
   expect(await violations(page)).toEqual([]);
   await page.keyboard.press("Control+z");
-  await expect(page.locator(".review .summary")).toContainText("1 mistake");
+  await expect(page.locator(".sentence")).toContainText("1 mistake");
   await expect(page.locator(".applied, .cm-line.changed")).toHaveCount(0);
 });
 
@@ -42,7 +42,7 @@ test("Break it has one row for each service, ordered by harm", async ({ page }) 
   await open(page);
   await paste(page, SHOP);
   await breakIt(page);
-  await expect(page.locator(".review .summary")).toContainText(/\d+ findings/);
+  await expect(page.locator(".sentence")).toContainText(/\d+ findings/);
   const rows = await page.locator(".findings > li > .told > .what").allInnerTexts();
   const services = rows.map((text) => /app_([a-z]+)/.exec(text)?.[1]);
   expect(services[0]).toBe("db");
@@ -69,7 +69,7 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
   await expect(page.locator(".review .watched")).toContainText(/Finding:.*finds an empty volume app_data/s);
   expect(await violations(page)).toEqual([]);
   await finish(page);
-  await expect(page.locator(".thing.behind")).toBeVisible();
+  await expect(page.locator(".fact.warning")).toBeVisible();
 
   await breakIt(page);
   await worst.getByText("Tested fix:").click();
@@ -91,7 +91,7 @@ test("a mistake is marked at its line, and the findings follow the edit", async 
   await editor(page).press("Control+End");
   await page.keyboard.press("Shift+Home");
   await page.keyboard.press("Backspace");
-  await expect(page.locator(".review .summary")).toContainText("No mistakes");
+  await expect(page.locator(".sentence")).toContainText("No mistakes");
 });
 
 test("a finding without a fix says what was tried, and does not advise it", async ({ page }) => {

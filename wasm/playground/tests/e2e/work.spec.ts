@@ -1,7 +1,7 @@
 /** Bringing work to the page and finding it again: files, pasted text, links, the browser's history. */
 import { expect, test, type Page } from "@playwright/test";
-import { paste } from "./bring";
-import { line, open, pause, seek, state, type, watch } from "./page";
+import { finish, paste } from "./bring";
+import { choose, fileTab, line, misplaced, open, pause, seek, showSheet, state, type, watch } from "./page";
 
 watch(test);
 
@@ -19,9 +19,9 @@ test("a stack file that is pasted into a prepared swarm becomes a file of it, re
   await type(page, "docker network create -d overlay mine");
   await paste(page, STACK);
   await expect(line(page)).toHaveValue("docker stack deploy -c compose.yml app");
-  await expect(page.getByRole("tab", { name: "compose.yml" })).toBeVisible();
+  await expect(fileTab(page, "compose.yml")).toBeAttached();
   await line(page).press("Enter");
-  await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
+  await finish(page);
   await expect(page.getByText("3 of 3 running")).toBeVisible();
   // The file is edited where it is, and deployed again.
   await type(page, "vi compose.yml");
@@ -49,7 +49,7 @@ test("several files are dropped at once", async ({ page }) => {
     document.body.dispatchEvent(new DragEvent("drop", { dataTransfer: data, bubbles: true, cancelable: true }));
   }, STACK);
   await expect(line(page)).toHaveValue("docker stack deploy -c base.yml -c more.yml app");
-  await expect(page.getByRole("tab", { name: "web.env" })).toBeVisible();
+  await expect(fileTab(page, "web.env")).toBeAttached();
 });
 
 test("commands are pasted from a course page", async ({ page }) => {
@@ -71,7 +71,7 @@ $ docker service scale api=`,
 
 test("removing a service offers to take it back", async ({ page }) => {
   await open(page);
-  await page.getByRole("button", { name: "Remove web-alb" }).click();
+  await choose(page, "Change web-alb", "Remove web-alb");
   const offer = page.getByRole("listitem").filter({ hasText: "web-alb was removed." });
   await offer.getByRole("button", { name: "Undo" }).click();
   await expect(offer).toHaveCount(0);
@@ -129,7 +129,7 @@ test("reloading and the way back show what was open", async ({ page, context }) 
 
 test("light or dark is remembered", async ({ page }) => {
   await open(page);
-  await page.getByRole("button", { name: "Light or dark" }).click();
+  await choose(page, "Menu", "Light or dark");
   await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
   await page.reload();
   await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
@@ -137,7 +137,7 @@ test("light or dark is remembered", async ({ page }) => {
 
 test("Tab leaves the editor", async ({ page }) => {
   await open(page);
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await showSheet(page, "File");
   const editor = page.getByRole("textbox", { name: "The scenario as YAML" });
   await editor.focus();
   await page.keyboard.press("Tab");
@@ -153,23 +153,12 @@ for (const [width, height] of [
     await page.setViewportSize({ width, height });
     for (const scenario of ["playground", "spread-over-zones", "zone-lost-five-managers", "course"]) {
       await open(page, `#${scenario}@15`);
-      await page.reload();
+      await expect(page.getByRole("combobox", { name: "Scenario" })).toHaveValue(scenario);
       await expect(state(page)).toHaveAttribute("data-known", "true");
-      // This button comes with the lines above the cards, which then shrink by one size in each frame.
-      await expect(page.getByRole("button", { name: "Details" })).toBeVisible();
-      const sizes = () =>
-        page.evaluate(() => {
-          const area = (one: Element) => one.clientWidth * one.clientHeight;
-          const all = [...document.querySelectorAll("main > *, .work, .right")];
-          const cluster = document.querySelector("main > .cluster");
-          const stage = document.querySelector(".stage");
-          return {
-            isLargest: cluster !== null && all.every((one) => one === cluster || area(one) < area(cluster)),
-            isCutOff:
-              stage !== null && (stage.scrollHeight > stage.clientHeight || stage.scrollWidth > stage.clientWidth),
-          };
-        });
-      await expect.poll(sizes, { message: scenario }).toEqual({ isLargest: true, isCutOff: false });
+
+      const stage = await page.locator(".stage").boundingBox();
+      expect(stage && stage.width * stage.height).toBeGreaterThan((width * height) / 2);
+      expect(await misplaced(page), scenario).toEqual([]);
     }
   });
 }
@@ -178,6 +167,7 @@ test("a node without overlay traffic says so, and is repaired by click", async (
   await open(page, "#playground@10");
   const card = page.getByRole("article", { name: /^swarm-worker1/ });
   await card.locator(".more").click();
+  await page.getByRole("menuitem", { name: "More" }).click();
   await page.getByRole("menuitem", { name: "Drop its overlay traffic" }).click();
   await expect(card).toContainText("no overlay");
   await card.locator(".more").click();
@@ -204,5 +194,5 @@ test("a task stays on its card at the moment it stops", async ({ page }) => {
     await seek(page, tenths / 10);
     await expect(tasks).toHaveCount(2);
   }
-  await expect(tasks).toContainText(["shutdown", "shutdown"]);
+  await expect(tasks.getByRole("button", { name: /shutdown/ })).toHaveCount(2);
 });
