@@ -11,7 +11,7 @@ export interface Stretch {
   topic: (typeof TOPICS)[number];
   from: number;
   until: number;
-  /** The most tasks that a service lacks meanwhile. */
+  /** How many tasks a service lacks. Where that changes, it is the number that lasts longest. */
   lack?: number;
 }
 
@@ -48,13 +48,20 @@ function quorumLosses(stops: NarratorStop[]): Stretch[] {
 /** Joins the stretches of one topic that touch each other. */
 function joined(stretches: Stretch[]): Stretch[] {
   const whole: Stretch[] = [];
+  let longestPart = 0;
 
   for (const stretch of stretches.toSorted((a, b) => a.from - b.from)) {
     const last = whole.at(-1);
+    const length = stretch.until - stretch.from;
+
     if (last && stretch.from <= last.until) {
       last.until = Math.max(last.until, stretch.until);
-      last.lack = Math.max(last.lack ?? 0, stretch.lack ?? 0);
-    } else whole.push({ ...stretch });
+      if (length > longestPart) last.lack = stretch.lack ?? 0;
+      longestPart = Math.max(longestPart, length);
+    } else {
+      whole.push({ ...stretch });
+      longestPart = length;
+    }
   }
   return whole;
 }

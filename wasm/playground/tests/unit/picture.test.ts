@@ -12,6 +12,8 @@ import { ko } from "../../src/messages/ko";
 import { texts as overview } from "../../src/messages/overview";
 import { colour, distance } from "../../src/picture/palette";
 import { reboundOf } from "../../src/picture/requests/traffic";
+import type { Ahead } from "../../src/simulation/protocol";
+import { stretchesOf, wordsOf } from "../../src/timeline/stretches";
 import "../e2e/core";
 
 const FOLDER = new URL("../../../../lessons/", import.meta.url);
@@ -30,6 +32,12 @@ test("thirty services differ as much as the first seven, and no two of 150 have 
 test("failures are drawn at their client, and not on the card above it", () => {
   const { arcs } = reboundOf({ x: 10, y: 200, width: 100, height: 40 }, 160);
   expect(arcs.flat().filter(({ x, y }) => x <= 10 || x >= 110 || y <= 160)).toEqual([]);
+});
+
+test("a service that never gets all its tasks is short of those that stay missing", () => {
+  const series = [0, 4].map((available, second) => ({ at_ns: second * 1e9, available, desired: 5 }));
+  const ahead = { series: [{ series }], pulse: [], stops: [] } as unknown as Ahead;
+  expect(stretchesOf(ahead, []).map(wordsOf)).toEqual(["a task short"]);
 });
 
 test("a tag does not read as a count, and an update is worded in Korean", () => {
