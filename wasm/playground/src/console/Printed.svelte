@@ -48,7 +48,7 @@
     overflow-wrap: normal;
   }
   .cells > span + span {
-    padding-left: 2ch;
+    padding-left: 1.5ch;
   }
   .cells > .long {
     min-width: 14ch;
