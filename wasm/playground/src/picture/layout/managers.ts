@@ -8,8 +8,8 @@ import type { Arrangement } from "./workers";
 const PADDING = 8;
 /** The lower half of the tally, which stands on the upper edge of the box. */
 const TALLY_ROOM = 18;
-/** The tally must not be wider than the box. */
-const BOX_WIDTH_MIN = 220;
+/** The tally needs this width, together with the margins of the picture. */
+const BOX_WIDTH_MIN = 200;
 
 /** Managers without tasks can make do with small cards, so that the tasks of the workers keep their names. */
 const SMALL: Detail = { tasks: "marked", hasNodeNames: true, hasNotes: true, pitch: 20 };
