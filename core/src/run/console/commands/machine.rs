@@ -86,7 +86,7 @@ impl Console {
 
         let target = self.locate(target_word, directory)?;
         let before = self.state.host(&target.node).files().clone();
-        // `/home/USER` counts as a directory even if it has not been created.
+        // A user's home counts as a directory even if it has not been created.
         let is_into_directory =
             before.is_directory(&target.path) || crate::shell::directory(&target.path) == "/home";
         if !is_into_directory && (sources.len() > 1 || target_word.ends_with('/')) {
