@@ -104,8 +104,6 @@ pub(crate) struct ConsoleState {
     pub(super) shells: FlatMap<String, Shell>,
     /// Whether Ctrl-C has stopped something since this was last cleared.
     pub(super) was_interrupted: bool,
-    /// Whether `run until converged` has ended without convergence since this was last cleared.
-    pub(super) has_missed_goal: bool,
     pub(super) live: Option<LiveLine>,
     pub(super) ending: LineEnding,
 }
@@ -131,7 +129,6 @@ impl ConsoleState {
             brought: Arc::default(),
             shells: FlatMap::new(),
             was_interrupted: false,
-            has_missed_goal: false,
             live: None,
             ending: LineEnding::default(),
         })

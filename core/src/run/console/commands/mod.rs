@@ -64,16 +64,8 @@ impl Console {
         };
 
         match program.run {
-            ProgramBody::Types(run) => run(self, &call),
-            ProgramBody::Prints(run) => {
-                let mut outcome = CallOutcome::printed(run(self, &call)?);
-                // `run until converged` prints its report, but fails if it ends without
-                // convergence.
-                if std::mem::take(&mut self.state.has_missed_goal) {
-                    outcome.output.exit_code = 1;
-                }
-                Ok(outcome)
-            }
+            ProgramBody::Executes(run) => run(self, &call),
+            ProgramBody::Prints(run) => run(self, &call).map(CallOutcome::printed),
         }
     }
 }

@@ -35,8 +35,8 @@ pub(in crate::run::console) enum ConsoleProgramKind {
 pub(super) enum ProgramBody {
     /// Returns what it prints.
     Prints(fn(&mut Console, &ConsoleCall<'_>) -> ConsoleResult),
-    /// Types commands at machines, and returns their result.
-    Types(fn(&mut Console, &ConsoleCall<'_>) -> Result<CallOutcome, String>),
+    /// Has an exit code of its own, for example that of a command which it types at a machine.
+    Executes(fn(&mut Console, &ConsoleCall<'_>) -> Result<CallOutcome, String>),
 }
 
 /// A call of a program of the console, with its options read.
@@ -72,10 +72,10 @@ const fn row(
 #[rustfmt::skip]
 const PROGRAMS: &[ConsoleProgram] = {
     use ConsoleProgramKind::{Caller, Machine, Simulator};
-    use ProgramBody::{Prints, Types};
+    use ProgramBody::{Executes, Prints};
     &[
         row("docker", "...", "run a docker command at the current node",
-            "*", Machine, Types(Console::docker)),
+            "*", Machine, Executes(Console::docker)),
         row("on", "NODE", "switch to another node; `@NODE docker ...` for one line",
             "", Simulator, Prints(|console, it| console.switch_to(it.text))),
         row("tick", "[5s]", "advance time, or process the next event",
@@ -84,7 +84,7 @@ const PROGRAMS: &[ConsoleProgram] = {
         row("run", "until converged|quiet|30s",
             "run until all services have converged, nothing is left to do, or a time",
             "#", Simulator,
-            Prints(|console, it| console.let_time_pass(|state| state.run(it.text)))),
+            Executes(Console::run_to_goal)),
         row("pause", "", "stop the clock, which runs on a terminal",
             "", Simulator, Prints(Console::set_clock)),
         row("resume", "", "let it run again",
@@ -110,12 +110,12 @@ const PROGRAMS: &[ConsoleProgram] = {
         row("raft", "", "list the managers: role, term, log, vote, connections",
             "", Simulator, Prints(|console, _| Ok(console.raft()))),
         row(DRAIN, "NODES", "run `docker node update --availability drain` for each",
-            "", Simulator, Types(Console::set_availability)),
+            "", Simulator, Executes(Console::set_availability)),
         row(ACTIVATE, "NODES", "make drained nodes available again",
-            "", Simulator, Types(Console::set_availability)),
+            "", Simulator, Executes(Console::set_availability)),
         row("ssh", "NODE [COMMAND]", "log in to a node until `exit`, or run a command there",
             SshCall::OPTIONS.0, Machine,
-            Types(|console, it| Ok(console.ssh(&it.raw.words[1..], it.raw)))),
+            Executes(|console, it| Ok(console.ssh(&it.raw.words[1..], it.raw)))),
         row("scp", "[-r] FILE NODE:PATH", "copy files between nodes",
             "-r ~-i= ~-p ~-q", Machine, Prints(Console::scp)),
         row("systemctl", "restart docker",
@@ -131,9 +131,9 @@ const PROGRAMS: &[ConsoleProgram] = {
             "-r|--raw-output -c|--compact-output", Machine, Prints(|_, it| jq::run(it))),
         row("docker-compose", "COMMAND",
             "config, build, push, up -d, ps or down; also `docker compose`",
-            "*", Machine, Types(Console::docker)),
+            "*", Machine, Executes(Console::docker)),
         row("docker-machine", "ssh NODE", "the same as `ssh`; also create, env and ip",
-            "+", Machine, Types(Console::docker_machine)),
+            "+", Machine, Executes(Console::docker_machine)),
         row("save", "FILE", "save the session as a scenario; `save! FILE` overwrites",
             "--force", Caller, Prints(Console::ask_for_file)),
         row("save!", "FILE", "",
@@ -151,10 +151,10 @@ const PROGRAMS: &[ConsoleProgram] = {
         row("quit", "", "leave",
             "#", Caller, Prints(Console::exit)),
         row(AT_NODE, "", "",
-            "*", Simulator, Types(Console::call_at_node)),
+            "*", Simulator, Executes(Console::call_at_node)),
         // Docker asks for the key. No command looks like one, so the next line need not be awaited.
         row(UNLOCK_KEY, "", "",
-            "", Machine, Types(Console::unlock)),
+            "", Machine, Executes(Console::unlock)),
     ]
 };
 

@@ -7,6 +7,7 @@ use super::help::unknown;
 use super::table::ConsoleCall;
 use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::console::live::LiveLine;
+use crate::run::console::output::CallOutcome;
 use crate::run::console::state::{ConsoleState, RUN_NS_MAX, StopReason};
 use crate::run::console::{Console, ConsoleResult, parse_time, short_time};
 use crate::run::report::problems;
@@ -31,6 +32,24 @@ impl Console {
             let text = act(state).inspect_err(|_| state.reported_count = reported_count)?;
             Ok(earlier.to_owned() + &text)
         })
+    }
+
+    /// `run until GOAL`. It prints its report in any case, but exits with 1 if the services should
+    /// have converged and have not.
+    pub(super) fn run_to_goal(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
+        let goal = call.text.strip_prefix("until").unwrap_or(call.text).trim();
+        let report = self.let_time_pass(|state| match goal {
+            "converged" => Ok(state.run_until_converged()),
+            "quiet" => Ok(state.run_until_quiet()),
+            "" => Err("usage: run until converged|quiet|30s".to_owned()),
+            time => state.run_until_time(time),
+        })?;
+
+        let mut outcome = CallOutcome::printed(report);
+        if goal == "converged" && !self.state.has_converged() {
+            outcome.output.exit_code = 1;
+        }
+        Ok(outcome)
     }
 
     /// `goto`
@@ -90,29 +109,19 @@ impl ConsoleState {
         Ok(self.report_until(moment))
     }
 
-    /// `run until GOAL`
-    pub(super) fn run(&mut self, operands: &str) -> ConsoleResult {
-        let goal = operands.strip_prefix("until").unwrap_or(operands).trim();
-        match goal {
-            "converged" => Ok(self.run_until_converged()),
-            "quiet" => Ok(self.run_until_quiet()),
-            "" => Err("usage: run until converged|quiet|30s".to_owned()),
-            time => {
-                let at = parse_time(time)?;
-                if at < self.now() {
-                    return Err(format!("{} has passed; `goto` goes back", short_time(at)));
-                }
-                Ok(self.report_until(at))
-            }
+    /// Runs until a later time, and returns the events on the way.
+    fn run_until_time(&mut self, time: &str) -> ConsoleResult {
+        let at = parse_time(time)?;
+        if at < self.now() {
+            return Err(format!("{} has passed; `goto` goes back", short_time(at)));
         }
+        Ok(self.report_until(at))
     }
 
-    /// Runs `run until converged`, and notes whether it has missed that goal. Returns a text with
-    /// the events on the way and the result.
+    /// Returns the events on the way to convergence, and says why if it was not reached.
     fn run_until_converged(&mut self) -> String {
         let reason = self.run_to_convergence();
         let is_converged = self.has_converged();
-        self.has_missed_goal = !is_converged;
 
         let mut text = self.take_new_events();
         if is_converged {
@@ -121,6 +130,7 @@ impl ConsoleState {
         text += match reason {
             StopReason::Arrived => "not converged, and no more events are due\n",
             StopReason::Interrupted => "^C\n",
+            // Waiting longer is no advice for a run that has used up its budget.
             StopReason::TooLong if self.simulation.is_over_budget() => "",
             StopReason::TooLong => {
                 "not converged yet; repeat `run until converged` to wait longer\n"
