@@ -300,7 +300,7 @@ impl Matches {
         self.given.iter().any(|(given, _)| *given == name)
     }
 
-    /// Whether any flag was given.
+    /// Whether no flag was given.
     pub fn is_empty(&self) -> bool {
         self.given.is_empty()
     }

@@ -232,9 +232,9 @@ impl Traffic {
             .latency_ns
             .unwrap_or(0);
         let is_wiped = answer.is_balanced && entry_point.was_wiped(answer.used_ns, now_ns);
-        let has_exited = self.backends[backend as usize].reception.cuts_at.0 < now_ns;
+        let was_dropped = self.backends[backend as usize].reception.cuts_at.0 < now_ns;
 
-        if is_wiped || has_exited {
+        if is_wiped || was_dropped {
             self.expire_later(attempt);
         } else if self.is_path_intact(entry_point_index, backend, network) {
             self.succeed(&attempt, backend, now_ns.saturating_add(latency_ns));

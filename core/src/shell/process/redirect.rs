@@ -66,7 +66,7 @@ impl Process {
         content.ok_or_else(|| format!("{name}: No such file or directory"))
     }
 
-    /// Opens the target of `>` or `>>`. `name` is the absolute `path` as it was typed.
+    /// Opens the target of `>` or `>>`. `path` is absolute, and `name` is what was typed.
     fn open_for_writing(
         &mut self,
         name: &str,

@@ -98,7 +98,7 @@ impl HiddenValues {
     }
 
     /// Masks the hidden values in docker's output and in the changed fields.
-    pub(super) fn mask_quotes(&self, plan: &mut DeploymentPlan) {
+    pub(super) fn mask_output_and_changes(&self, plan: &mut DeploymentPlan) {
         for text in plan.refusal.iter_mut().chain(&mut plan.warnings) {
             *text = credentials::masked(&self.mask.text(text), TextKind::Prose);
         }

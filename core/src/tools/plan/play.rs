@@ -144,8 +144,8 @@ struct StackPlanner<'p> {
 }
 
 impl StackPlanner<'_> {
-    /// Returns the plan, and the cluster after the deployment. The deployment is repeated
-    /// `repeat_count` times with other ties and timings.
+    /// Returns the plan, and the cluster after the deployment. If chance can matter, the deployment
+    /// is repeated `repeat_count` times with other ties and timings.
     fn plan(
         &self,
         hidden: Option<&HiddenValues>,
@@ -173,9 +173,11 @@ impl StackPlanner<'_> {
         let problems = run.service_problems(stack);
         let uptime = run.uptime();
         let mut plan = self.describe(&run, output, settled_at, changes, &problems, &uptime);
-        requests::send(&mut plan, self.before, after, settled_at, deploy);
+
+        // That run had no added clients, so another one finds out what happens to requests.
+        requests::redeploy_with_clients(&mut plan, self.before, after, settled_at, deploy);
         if let Some(hidden) = hidden {
-            hidden.mask_quotes(&mut plan);
+            hidden.mask_output_and_changes(&mut plan);
         }
 
         // Turn it into a verdict.

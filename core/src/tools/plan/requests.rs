@@ -68,7 +68,7 @@ impl RequestSchedule {
 /// Repeats the deployment while clients send requests to the published ports and routes that
 /// involve the stack. Adds the results to the plan, and the routes that the deployment breaks for
 /// good. `deploy` types the command, and `after` is the result of the deployment without clients.
-pub(super) fn send(
+pub(super) fn redeploy_with_clients(
     plan: &mut DeploymentPlan,
     before: &Simulation,
     after: &Simulation,

@@ -24,6 +24,7 @@ const WAIT_COUNT_MAX: usize = 5;
 #[derive(Clone, Copy)]
 struct EvidenceLimits {
     is_full_report: bool,
+    shows_description: bool,
     strips: usize,
     causes: usize,
     /// The rows of the table. The first row of each of up to twice as many services is shown in any
@@ -33,17 +34,20 @@ struct EvidenceLimits {
 
 const WHOLE: EvidenceLimits = EvidenceLimits {
     is_full_report: true,
+    shows_description: true,
     strips: 100,
     causes: 100,
     rows: 100,
 };
 const SHORT: EvidenceLimits = EvidenceLimits {
     is_full_report: false,
+    shows_description: true,
     strips: 5,
     causes: 3,
     rows: 3,
 };
 const BRIEF: EvidenceLimits = EvidenceLimits {
+    shows_description: false,
     strips: 0,
     causes: 0,
     ..SHORT
@@ -102,9 +106,10 @@ impl ExperimentResult {
         });
 
         let parts = &mut document.parts;
+        // An experiment without a story would begin with an empty paragraph.
         parts.retain(|it| *it != DocumentPart::Paragraph(String::new()));
         parts.push(DocumentPart::Paragraph(self.method(limits, hidden_count)));
-        if limits.causes > 0
+        if limits.shows_description
             && let Some(description) = &self.description
         {
             for paragraph in description.split("\n\n") {

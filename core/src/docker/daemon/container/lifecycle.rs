@@ -390,6 +390,7 @@ pub(in crate::docker) fn restart(
     standalone.phase = Phase::Replacing;
     standalone.restart_count = 0;
     if view.standalone.is_none() {
+        // The container is a task's. Its agent finds it running again, and reports exit code 0.
         swarm.with_agent(at, |_, agent| agent.note_restart(standalone.task.id));
     }
 
