@@ -77,7 +77,13 @@ steps: [{{run: docker network create -d overlay --attachable tools}}]"
 #[test]
 fn negative_health_retries_are_refused() {
     let played = crate::Played::of("cluster: {managers: 1}");
-    let printed = played.prints("docker create --health-retries -3 nginx 2>&1 || true");
+    let line = "docker create --health-retries -3 nginx";
+    let printed = played
+        .session
+        .fork()
+        .docker(line)
+        .expect_err(line)
+        .to_string();
     assert!(
         printed.contains("--health-retries cannot be negative"),
         "{printed}"
