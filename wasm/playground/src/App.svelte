@@ -18,9 +18,9 @@
   import type { Player } from "./simulation/player.svelte";
   import { painted } from "./simulation/sim";
   import Timeline from "./timeline/Timeline.svelte";
-  import Drop from "./work/Drop.svelte";
-  import type { Brought } from "./work/intake";
-  import type { Opened } from "./work/opened.svelte";
+  import Drop from "./works/Drop.svelte";
+  import type { Brought } from "./works/intake";
+  import type { Opened } from "./works/opened.svelte";
 
   let { player, opened }: { player: Player; opened: Opened } = $props();
 
@@ -94,7 +94,7 @@
 
     player.clock.typing += 1;
     try {
-      const [intake] = await Promise.all([import("./work/intake"), consolePart, sheetPart]);
+      const [intake] = await Promise.all([import("./works/intake"), consolePart, sheetPart]);
       await tick();
       await intake.take(player, brought, {
         isFirstPage,

@@ -3,7 +3,7 @@ import "./style.css";
 import App from "./App.svelte";
 import { isEmbedded } from "./frame/preferences.svelte";
 import { language } from "./messages";
-import { Opened } from "./work/opened.svelte";
+import { Opened } from "./works/opened.svelte";
 import { Player } from "./simulation/player.svelte";
 import { settled } from "./simulation/sim";
 import { begun } from "./simulation/start";

@@ -3,7 +3,7 @@
   import { untrack } from "svelte";
   import type { DocumentView } from "../core";
   import { t } from "../messages";
-  import { saveText } from "../work/save";
+  import { saveText } from "../works/save";
   import Report from "./Report.svelte";
   import { texts } from "./texts";
 

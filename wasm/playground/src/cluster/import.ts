@@ -1,6 +1,6 @@
 /** Imports the output of `docker inspect`, which may come in several pastes. */
 import { show } from "../frame/alerts.svelte";
-import type { Named } from "../work/files";
+import type { Named } from "../works/files";
 import type { Player } from "../simulation/player.svelte";
 import { texts } from "./texts";
 

@@ -1,7 +1,7 @@
 /** The plan of stack files that are at the node of the console. */
 import { mount, unmount } from "svelte";
 import { show, withdraw } from "../frame/alerts.svelte";
-import { deployLine, type Named } from "../work/files";
+import { deployLine, type Named } from "../works/files";
 import { filePath } from "../console/paths";
 import type { Player } from "../simulation/player.svelte";
 import Plan from "./Plan.svelte";

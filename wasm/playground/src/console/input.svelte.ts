@@ -1,9 +1,9 @@
 /** The line of the console: what Enter, Tab, the arrows and a paste do to it. */
 import { withdraw } from "../frame/alerts.svelte";
-import { isFile } from "../work/files";
+import { isFile } from "../works/files";
 import type { Player } from "../simulation/player.svelte";
 import { CLEAR_SCREEN } from "./transcript";
-import { texts } from "../work/texts";
+import { texts } from "../works/texts";
 import { isOpen, isCommands, placeholder } from "./lines";
 import { run } from "./run";
 

@@ -1,10 +1,10 @@
 /** Runs the lines of the console. A few belong to the page: editors, `save`, and the words of a lesson. */
-import { drafts } from "../work/drafts.svelte";
+import { drafts } from "../works/drafts.svelte";
 import { fileName } from "./paths";
 import type { Player } from "../simulation/player.svelte";
 import type { Answer } from "../simulation/protocol";
-import { saveText } from "../work/save";
-import { texts } from "../work/texts";
+import { saveText } from "../works/save";
+import { texts } from "../works/texts";
 import { DEMO, dismissClient, isDemoInTheWay } from "./demo";
 
 export interface Page {

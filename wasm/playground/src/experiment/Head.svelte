@@ -2,7 +2,7 @@
   /** The name of a column, which chooses it for the console, and the menu of its variant. */
   import MenuButton from "../widgets/MenuButton.svelte";
   import MenuItem from "../widgets/MenuItem.svelte";
-  import { open } from "../work/intake";
+  import { open } from "../works/intake";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Rename from "./Rename.svelte";

@@ -1,5 +1,5 @@
 /** The swarm of one variant. It follows the clock of the page, and leaves it to the experiment where lines go. */
-import type { Named } from "../work/files";
+import type { Named } from "../works/files";
 
 import { Player } from "../simulation/player.svelte";
 

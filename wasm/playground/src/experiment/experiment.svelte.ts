@@ -2,7 +2,7 @@
 import type { Component } from "svelte";
 import { alert, withdraw } from "../frame/alerts.svelte";
 import type { ExperimentEdit, ExperimentView, StoryView, VariantNumber } from "../core";
-import type { Named } from "../work/files";
+import type { Named } from "../works/files";
 import { Player } from "../simulation/player.svelte";
 import type { Entered } from "../simulation/terminal.svelte";
 import type { Ahead } from "../simulation/protocol";

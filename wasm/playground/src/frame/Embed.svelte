@@ -1,12 +1,12 @@
 <script lang="ts">
   /** What stands in place of the header inside another page. */
 
-  import { addressOf, link } from "../work/link";
+  import { addressOf, link } from "../works/link";
   import { t } from "../messages";
-  import type { Opened } from "../work/opened.svelte";
+  import type { Opened } from "../works/opened.svelte";
   import type { Player } from "../simulation/player.svelte";
   import { OWN, shownTitle } from "../examples/scenarios";
-  import { texts } from "../work/texts";
+  import { texts } from "../works/texts";
 
   let { player, opened }: { player: Player; opened: Opened } = $props();
 

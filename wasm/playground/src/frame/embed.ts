@@ -1,7 +1,7 @@
 /** The page inside an `<iframe>`: it leaves the focus and the scroll position of its host alone. */
 import { mount } from "svelte";
 import { isFigure } from "./preferences.svelte";
-import type { Opened } from "../work/opened.svelte";
+import type { Opened } from "../works/opened.svelte";
 import type { Player } from "../simulation/player.svelte";
 import Embed from "./Embed.svelte";
 

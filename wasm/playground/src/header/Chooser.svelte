@@ -3,8 +3,8 @@
   import { OWN, PAGE, shownTitle } from "../examples/scenarios";
   import { language, t } from "../messages";
   import { painted } from "../simulation/sim";
-  import type { Opened } from "../work/opened.svelte";
-  import type { Work } from "../work/works";
+  import type { Opened } from "../works/opened.svelte";
+  import type { Work } from "../works/works";
 
   let { opened, title, isQuestion }: { opened: Opened; title: string; isQuestion: boolean } = $props();
 

@@ -9,7 +9,7 @@
   import type { Player } from "../simulation/player.svelte";
   import MenuButton from "../widgets/MenuButton.svelte";
   import MenuItem from "../widgets/MenuItem.svelte";
-  import type { Opened } from "../work/opened.svelte";
+  import type { Opened } from "../works/opened.svelte";
   import Chooser from "./Chooser.svelte";
   import FullScreen from "./FullScreen.svelte";
   import SaveMenu from "./SaveMenu.svelte";

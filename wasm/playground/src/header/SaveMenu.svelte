@@ -6,7 +6,7 @@
 
   let { player, onclose }: { player: Player; onclose: () => void } = $props();
 
-  type Saves = typeof import("../work/save");
+  type Saves = typeof import("../works/save");
   const saves: [string, (files: Saves) => unknown][] = [
     [
       t.saveScenario,
@@ -19,5 +19,5 @@
 </script>
 
 {#each saves as [label, save] (label)}
-  <MenuItem {label} onclick={() => import("../work/save").then(save)} {onclose} />
+  <MenuItem {label} onclick={() => import("../works/save").then(save)} {onclose} />
 {/each}

@@ -1,11 +1,11 @@
 <script lang="ts">
   /** Copies a link to what is open, after a warning if it holds values. Offers the same as an `<iframe>`. */
   import { onMount } from "svelte";
-  import { addressOf, iframe, link, type Link } from "../work/link";
+  import { addressOf, iframe, link, type Link } from "../works/link";
   import { t } from "../messages";
-  import type { Opened } from "../work/opened.svelte";
+  import type { Opened } from "../works/opened.svelte";
   import type { Player } from "../simulation/player.svelte";
-  import { texts } from "../work/texts";
+  import { texts } from "../works/texts";
 
   let { player, opened, onclose }: { player: Player; opened: Opened; onclose: () => void } = $props();
 

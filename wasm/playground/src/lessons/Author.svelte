@@ -5,9 +5,9 @@
   import type { Course } from "./course.svelte";
   import { t, words } from "../messages";
   import type { Player } from "../simulation/player.svelte";
-  import { guard } from "../work/storage";
-  import { valuesIn } from "../work/link";
-  import { texts as common } from "../work/texts";
+  import { guard } from "../works/storage";
+  import { valuesIn } from "../works/link";
+  import { texts as common } from "../works/texts";
 
   let { course, player }: { course: Course; player: Player } = $props();
 
@@ -55,11 +55,11 @@
   }
 
   async function save() {
-    const [{ saveText }, yaml] = await Promise.all([import("../work/save"), write()]);
+    const [{ saveText }, yaml] = await Promise.all([import("../works/save"), write()]);
     saveText("lesson.yaml", yaml);
   }
 
-  const fragment = async () => (await import("../work/share")).pack({ yaml: await write(), at: begins ?? 0 });
+  const fragment = async () => (await import("../works/share")).pack({ yaml: await write(), at: begins ?? 0 });
 
   async function copy() {
     const address = new URL(location.href);

@@ -114,7 +114,7 @@
   });
 
   async function handIn() {
-    const [{ saveText }, text] = await Promise.all([import("../work/save"), player.sim.ask("session", course.moment)]);
+    const [{ saveText }, text] = await Promise.all([import("../works/save"), player.sim.ask("session", course.moment)]);
     saveText(`${lesson?.name || "lesson"}.yaml`, text);
   }
 </script>

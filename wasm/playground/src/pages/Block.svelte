@@ -1,8 +1,8 @@
 <script lang="ts">
   /** Commands or a file: where it runs, the values of its placeholders, and what it has printed. */
   import type { PageBlock } from "../core";
-  import type { Named } from "../work/files";
-  import { texts as common } from "../work/texts";
+  import type { Named } from "../works/files";
+  import { texts as common } from "../works/texts";
   import Output from "./Output.svelte";
   import Picker from "./Picker.svelte";
   import type { Reader } from "./reader.svelte";

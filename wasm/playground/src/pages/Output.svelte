@@ -5,7 +5,7 @@
   import Printed from "../console/Printed.svelte";
   import { entries, hasFailed as endsBadly } from "../console/transcript";
   import type { PageBlock, PageRepair } from "../core";
-  import type { Named } from "../work/files";
+  import type { Named } from "../works/files";
   import { words } from "../messages";
   import Prose from "../widgets/Prose.svelte";
   import type { Answer } from "../simulation/protocol";

@@ -32,7 +32,7 @@ function runsIn({ blocks }: MarkdownPage, { source, runs }: Reading) {
 
 /** Opens the cluster of a page, as far as it was read. Null if it cannot be opened; the user is told why. */
 export async function openPage(player: Player, reading: Reading, at?: number): Promise<Reader | null> {
-  const texts = async () => (await import("../work/texts")).texts;
+  const texts = async () => (await import("../works/texts")).texts;
   try {
     let page = await find(player, reading);
     if (!page) return null;

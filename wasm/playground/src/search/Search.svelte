@@ -8,7 +8,7 @@
   import { onDestroy, untrack } from "svelte";
   import { withdraw } from "../frame/alerts.svelte";
   import type { CheckRemedy, FindingView, StoryView } from "../core";
-  import { open } from "../work/intake";
+  import { open } from "../works/intake";
   import { t, words } from "../messages";
   import type { Player } from "../simulation/player.svelte";
   import Prose from "../widgets/Prose.svelte";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The sheet that a mode is about: its lesson, its script, its page or its findings. */
   import type { Player } from "../simulation/player.svelte";
-  import type { Opened } from "../work/opened.svelte";
+  import type { Opened } from "../works/opened.svelte";
 
   interface Props {
     player: Player;

@@ -4,7 +4,7 @@
   import { frame, type Mode } from "../frame/state.svelte";
   import { t } from "../messages";
   import type { Player } from "../simulation/player.svelte";
-  import type { Opened } from "../work/opened.svelte";
+  import type { Opened } from "../works/opened.svelte";
   import Files from "./files/Files.svelte";
   import Home from "./Home.svelte";
   import Links from "./Links.svelte";

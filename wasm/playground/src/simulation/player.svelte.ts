@@ -4,7 +4,7 @@ import { Clock } from "./clock.svelte";
 import type { Experiment } from "../experiment/experiment.svelte";
 import type { LessonView, Line, NarratorStop } from "../core";
 import type { Ahead, Diagnostic, Frame } from "./protocol";
-import type { Named } from "../work/files";
+import type { Named } from "../works/files";
 import { t } from "../messages";
 import { haltsAmong } from "../narrator/halts";
 import { Overview } from "../picture/overview/overview.svelte";

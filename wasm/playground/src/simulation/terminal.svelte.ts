@@ -1,7 +1,7 @@
 /** The terminal of one swarm: the lines that are typed, their answers, and the files of its machine. */
 import type { Clock } from "./clock.svelte";
 import type { Line } from "../core";
-import type { Named } from "../work/files";
+import type { Named } from "../works/files";
 import { t } from "../messages";
 import type { Player } from "./player.svelte";
 import type { Answer, Questions } from "./protocol";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The lines that a fix changes in the stack files. */
-  import type { Named } from "../work/files";
+  import type { Named } from "../works/files";
   import { diff } from "./diff";
 
   /** `fixed` has the new texts of some of the `files`, by name. */

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** What helps against a finding in stack files: a tested fix with its diff, or else advice. */
   import type { FindingView } from "../core";
-  import type { Named } from "../work/files";
+  import type { Named } from "../works/files";
   import { words } from "../messages";
   import Prose from "../widgets/Prose.svelte";
   import { texts } from "../search/texts";

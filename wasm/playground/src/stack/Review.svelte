@@ -3,12 +3,12 @@
   import { onMount, tick, untrack } from "svelte";
   import type { FindingView } from "../core";
   import { create, type Handle } from "../sheet/files/editor";
-  import type { Named } from "../work/files";
+  import type { Named } from "../works/files";
   import { t } from "../messages";
   import { sentence } from "../narrator/sentences";
   import Prose from "../widgets/Prose.svelte";
   import type { Player } from "../simulation/player.svelte";
-  import { saveText } from "../work/save";
+  import { saveText } from "../works/save";
   import Findings from "../search/Findings.svelte";
   import Gaps from "../search/Gaps.svelte";
   import { texts } from "../search/texts";

@@ -1,6 +1,6 @@
 /** One check of stack files, in a worker of its own. It lints them at once, and tries failures when it is asked to. */
 import type { LintView, StackMistake } from "../core";
-import { deployLine, type Named } from "../work/files";
+import { deployLine, type Named } from "../works/files";
 import { t } from "../messages";
 import type { RankedReport } from "../simulation/protocol";
 import { Sim } from "../simulation/sim";

@@ -1,5 +1,5 @@
 /** The user's stack files while they are reviewed. The first is a stack file. */
-import type { Named } from "../work/files";
+import type { Named } from "../works/files";
 
 export class OwnStack {
   files = $state.raw<Named[]>([]);

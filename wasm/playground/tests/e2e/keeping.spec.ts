@@ -1,7 +1,7 @@
 /** Nothing is lost: not by another panel, another tab, a reload or a full store. */
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
-import { pack } from "../../src/work/share";
+import { pack } from "../../src/works/share";
 import { open, showSheet, state, type, watch } from "./page";
 
 watch(test);

@@ -1,7 +1,7 @@
 /** The first minute, and Markdown pages beside the cluster. */
 import { expect, test, type Page } from "@playwright/test";
 import { origin } from "../../playwright.config";
-import { pack } from "../../src/work/share";
+import { pack } from "../../src/works/share";
 import { drop, paste } from "./bring";
 import { line, open, pause, showSheet, state, violations, watch } from "./page";
 

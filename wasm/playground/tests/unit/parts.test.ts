@@ -18,15 +18,15 @@ import { ko as selection } from "../../src/messages/selection";
 import { notes } from "../../src/messages/notes.ko";
 import { variants } from "../../src/messages/variants.ko";
 import { josa, ko as words } from "../../src/messages/words.ko";
-import { deployLine, isScenario, isStack } from "../../src/work/files";
+import { deployLine, isScenario, isStack } from "../../src/works/files";
 import { merge, read as readProgress } from "../../src/lessons/progress";
-import { pack, unpack } from "../../src/work/share";
+import { pack, unpack } from "../../src/works/share";
 import { menu } from "../../src/examples/topics";
 import { Dots, way, type Stream } from "../../src/picture/requests/stream";
 import { renew } from "../../src/simulation/news";
 import { isShown, look, read, type Task } from "../../src/simulation/tasks";
 import { cleared, entries } from "../../src/console/transcript";
-import { ko as texts } from "../../src/work/texts";
+import { ko as texts } from "../../src/works/texts";
 
 const place = (state: string) => TASK_STATES.indexOf(state as (typeof TASK_STATES)[number]);
 const task = (state: string, desired = "running"): Task => ({

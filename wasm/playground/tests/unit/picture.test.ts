@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { lesson } from "../../../pkg/swarmlab_wasm_bg.js";
 import type { LessonView } from "../../src/core";
-import { isMarkdown } from "../../src/work/files";
+import { isMarkdown } from "../../src/works/files";
 import { caption } from "../../src/lessons/demonstration";
 import { texts as lessons } from "../../src/lessons/texts";
 import { versions } from "../../src/picture/nodes/marks";

@@ -4,8 +4,8 @@ import { isCommands, placeholder } from "../../src/console/lines";
 import { cells } from "../../src/console/table";
 import { PREMISES } from "../../src/experiment/premises";
 import { menu } from "../../src/examples/topics";
-import { freeName, isInspected, isScenario, isStack } from "../../src/work/files";
-import { valuesIn } from "../../src/work/link";
+import { freeName, isInspected, isScenario, isStack } from "../../src/works/files";
+import { valuesIn } from "../../src/works/link";
 import { withoutFlags } from "../../src/search/advice";
 import { ko, texts } from "../../src/search/texts";
 

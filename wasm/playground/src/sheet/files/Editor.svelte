@@ -3,10 +3,10 @@
   import type { Player } from "../../simulation/player.svelte";
   import type { Diagnostic } from "../../simulation/protocol";
   import type { Handle } from "./editor";
-  import { drafts, keepDraft } from "../../work/drafts.svelte";
+  import { drafts, keepDraft } from "../../works/drafts.svelte";
   import { t } from "../../messages";
-  import { digest } from "../../work/storage";
-  import { texts } from "../../work/texts";
+  import { digest } from "../../works/storage";
+  import { texts } from "../../works/texts";
   interface Props {
     player: Player;
     /** The editor is large: it comes when it is looked at. */

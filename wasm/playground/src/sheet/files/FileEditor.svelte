@@ -5,11 +5,11 @@
   import { alert, withdraw } from "../../frame/alerts.svelte";
   import { runningStack, showPlan } from "../../cluster/plan";
   import { texts as planTexts } from "../../cluster/texts";
-  import { drafts, keepDraft } from "../../work/drafts.svelte";
-  import { deployLine, isStack } from "../../work/files";
+  import { drafts, keepDraft } from "../../works/drafts.svelte";
+  import { deployLine, isStack } from "../../works/files";
   import { t } from "../../messages";
   import { filePath } from "../../console/paths";
-  import { texts } from "../../work/texts";
+  import { texts } from "../../works/texts";
   interface Props {
     player: Player;
     /** A file of the node that is typed at. It need not be there yet. */

@@ -4,7 +4,7 @@
   import { frame } from "../../frame/state.svelte";
   import { t } from "../../messages";
   import type { Player } from "../../simulation/player.svelte";
-  import { drafts } from "../../work/drafts.svelte";
+  import { drafts } from "../../works/drafts.svelte";
   import Editor from "./Editor.svelte";
 
   interface Props {
