@@ -8,8 +8,8 @@ import type { Entered } from "../simulation/terminal.svelte";
 import type { Ahead } from "../simulation/protocol";
 import { NO_SURVEY } from "../simulation/survey";
 import { settled } from "../simulation/sim";
-import { isExample, withoutExpectations } from "../examples/expectations";
-import { shownTitle } from "../examples/scenarios";
+import { exampleWith, hasAddedExpectations, withoutExpectations } from "../examples/expectations";
+import { load, shownTitle } from "../examples/scenarios";
 import { frame } from "../frame/state.svelte";
 import { premise } from "./premises";
 import { classroom } from "./classroom.svelte";
@@ -224,7 +224,14 @@ export class Experiment {
   async #edited(yaml: string, edits: ExperimentEdit[]): Promise<string> {
     const changesRuns = edits.some((edit) => "add" in edit || "share" in edit || "sessions" in edit);
     const edited = await this.lead.sim.ask("edit", yaml, edits);
-    return changesRuns && isExample(this.lead.title) ? withoutExpectations(edited) : edited;
+
+    const name = exampleWith(this.lead.title);
+    const example = changesRuns && name ? await load(name) : null;
+    if (example === null) return edited;
+
+    // A user's file can keep the title of an example. An empty edit lets the core write the example in the same style.
+    const rewritten = await this.lead.sim.ask("edit", example, [{ share: [] }]);
+    return hasAddedExpectations(edited, rewritten) ? edited : withoutExpectations(edited);
   }
 
   end() {

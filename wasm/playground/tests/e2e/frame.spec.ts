@@ -263,6 +263,25 @@ test("an event is added to every variant, and ends the expectations of the examp
   expect(await kept()).not.toContain("expect:");
 });
 
+test("a user's file with the title of an example keeps its expectations", async ({ page }) => {
+  const yaml = [
+    "title: What if a worker dies during the update?",
+    "cluster: {managers: 1, workers: 2}",
+    "steps: [{run: docker service create -d --name web nginx}]",
+    "expect: [{at: 30s, service: web, running: 1, why: I wrote this.}]",
+    "variants: [{name: two}, {name: three, set: [workers=3]}]",
+  ].join("\n");
+  await open(page, "#playground@10");
+  await drop(page, { "own.yaml": yaml });
+  await button(page, "+ Event").click();
+  await page.getByRole("combobox", { name: "Node" }).selectOption("worker1");
+  await submit(page);
+
+  const kept = () => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "");
+  await expect.poll(kept).toContain("drain worker1");
+  expect(await kept()).toContain("I wrote this.");
+});
+
 test("the text of a page follows a run that is watched again", async ({ page }) => {
   const step = (count: number) =>
     `${"Words.\n\n".repeat(12)}\`\`\`sh\ndocker service scale web-alb=${count}\n\`\`\`\n\n`;
