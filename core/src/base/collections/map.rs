@@ -253,6 +253,15 @@ impl<K: Ord, V> FlatMap<K, V> {
 }
 
 impl<'m, K: Ord, V> Entry<'m, K, V> {
+    /// Changes the value, if there is one.
+    #[must_use]
+    pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
+        if let Ok(place) = self.place {
+            change(&mut self.map.list[place].1);
+        }
+        self
+    }
+
     /// The value; inserts the result of `value` if there is none.
     pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'m mut V {
         let (Ok(place) | Err(place)) = self.place;
