@@ -1,7 +1,7 @@
 //! `swarmlab schema`
 //!
-//! It prints files that `cargo xtask generate` has written, so that an install does not compile the
-//! code that derives them.
+//! The command prints files that `cargo xtask generate` has written, so that an install does not
+//! compile the code that derives them.
 
 use std::io::{self, Write as _};
 

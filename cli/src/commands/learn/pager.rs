@@ -1,8 +1,8 @@
 //! Fits the texts of a lesson to the terminal: wraps them at words, and shows a screenful at a
 //! time.
 //!
-//! It reads no keys. The rest of a text waits for the next line at the prompt, so a command is
-//! never swallowed.
+//! The pager reads no keys. The rest of a text waits for the next line at the prompt, so a command
+//! is never swallowed.
 
 use std::collections::VecDeque;
 use std::io::{self, IsTerminal as _};

@@ -1,7 +1,7 @@
 //! A serde deserializer for the document tree.
 //!
-//! Its generic methods are compiled for every type that is read. So they leave the work to
-//! functions that are neither generic nor inlined.
+//! The deserializer's generic methods are compiled for every type that is read. So they leave the
+//! work to functions that are neither generic nor inlined.
 
 use std::cell::RefCell;
 use std::fmt;

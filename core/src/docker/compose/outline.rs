@@ -49,8 +49,8 @@ pub(crate) struct WrittenKey {
     pub(crate) value_start: usize,
     pub(crate) is_list: bool,
     pub(crate) is_map: bool,
-    /// Its items as texts, or its entries as `KEY=VALUE`. A mount in the long syntax is
-    /// `SOURCE:TARGET`.
+    /// The items of a list as texts, or the entries of a map as `KEY=VALUE`. A mount in the long
+    /// syntax is `SOURCE:TARGET`.
     pub(crate) items: Vec<String>,
     /// The line of each of `items`.
     pub(crate) item_lines: Vec<u32>,

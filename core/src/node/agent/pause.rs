@@ -16,7 +16,8 @@ pub(super) struct Pause {
 }
 
 impl Pause {
-    /// Whether it suppresses a line of output. A line at the very moment of the freeze is printed.
+    /// Whether the pause suppresses a line of output. A line at the very moment of the freeze is
+    /// printed.
     pub(super) fn silences(&self, at: SimTime) -> bool {
         self.from < at && self.until.is_none_or(|until| at < until)
     }

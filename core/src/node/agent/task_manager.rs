@@ -60,7 +60,7 @@ enum TaskOperation {
 }
 
 impl TaskOperation {
-    /// Whether it waits for the container to exit or to change its health.
+    /// Whether the operation waits for the container to exit or to change its health.
     const fn watches_container(self) -> bool {
         matches!(self, Self::AwaitHealth | Self::Wait)
     }

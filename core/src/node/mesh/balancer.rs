@@ -18,7 +18,7 @@ use crate::state::request_stats::Cause;
 /// What a node balances connections to.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Balancer {
-    /// Its backends, oldest first.
+    /// The balancer's backends, oldest first.
     pub(crate) backends: Vec<BalancedBackend>,
     /// Whether the engine knows backends that it has failed to add.
     has_lost_some: bool,

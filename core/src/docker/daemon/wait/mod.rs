@@ -281,8 +281,8 @@ impl Wait {
         }
     }
 
-    /// Whether it waits for a condition. Others end at a known time, or run until they are
-    /// interrupted.
+    /// Whether the command waits for a condition. Other waits end at a known time, or run until
+    /// they are interrupted.
     pub fn hopes(&self) -> bool {
         matches!(
             self.0,
