@@ -8,7 +8,9 @@ use super::columns::{self, ExperimentColumn};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::MINUTE;
-use crate::run::scenario::{Action, ParsedScenario, ScenarioEdit, ScenarioVariant, Step};
+use crate::run::scenario::{
+    Action, Expectation, ParsedScenario, ScenarioEdit, ScenarioVariant, Step,
+};
 use crate::run::simulation::Budget;
 
 /// A run with a fixed end goes on for this long after a new step.
@@ -72,6 +74,9 @@ pub enum ExperimentEdit {
     Hide(bool),
     /// Applies changes to the scenario that all variants share.
     Share(Vec<String>),
+    /// Removes the expectations of the example with this text, since they are about its unchanged
+    /// story. A file that also has other expectations keeps them all.
+    DropExpectationsOf(String),
 }
 
 impl ExperimentView {
@@ -137,6 +142,11 @@ impl ExperimentEdit {
                 }
                 prolong(&mut scenario)?;
             }
+            Self::DropExpectationsOf(example) => {
+                let (example, _) =
+                    ParsedScenario::parse(&example).map_err(|it| first_error(&it))?;
+                drop_expectations_of(&example, &mut scenario);
+            }
         }
 
         // Refuse a change that makes a variant invalid.
@@ -196,6 +206,29 @@ pub(super) fn move_expectations_to_variants(scenario: &mut ParsedScenario) {
     for variant in &mut scenario.variants {
         variant.expectations.splice(..0, shared.iter().cloned());
     }
+}
+
+/// Carries out [`ExperimentEdit::DropExpectationsOf`].
+fn drop_expectations_of(example: &ParsedScenario, scenario: &mut ParsedScenario) {
+    let is_from_example = |expectation: &Expectation| {
+        all_expectations(example)
+            .any(|it| it.when == expectation.when && it.claim == expectation.claim)
+    };
+    // Someone who has written an expectation has chosen to keep the others.
+    if !all_expectations(scenario).all(is_from_example) {
+        return;
+    }
+
+    scenario.expectations.clear();
+    for variant in &mut scenario.variants {
+        variant.expectations.clear();
+    }
+}
+
+/// Returns the shared expectations, and those of each variant.
+fn all_expectations(scenario: &ParsedScenario) -> impl Iterator<Item = &Expectation> {
+    let of_variants = scenario.variants.iter().flat_map(|it| &it.expectations);
+    scenario.expectations.iter().chain(of_variants)
 }
 
 /// Fixes the times of the variants' events that are relative to the last step or the last update,

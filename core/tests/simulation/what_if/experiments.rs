@@ -110,6 +110,32 @@ fn a_command_is_typed_at_a_manager_that_is_up() {
 }
 
 #[test]
+fn a_saved_example_can_lose_its_expectations() {
+    for (name, text) in crate::runs::scenarios::files() {
+        let saved = parsed(&parsed(&text).to_yaml());
+        let edited = ExperimentEdit::DropExpectationsOf(text)
+            .apply(saved)
+            .unwrap();
+
+        let yaml = edited.to_yaml();
+        assert!(yaml.lines().all(|line| line.trim() != "expect:"), "{name}");
+    }
+}
+
+#[test]
+fn a_file_with_an_expectation_of_its_own_keeps_those_of_the_example() {
+    let example = format!("{WEB}expect:\n- {{at: 9s, service: web, running: 1}}\n");
+    let extended = parsed(&format!(
+        "{example}- {{at: 20s, service: web, running: 1}}\n"
+    ));
+
+    let edited = ExperimentEdit::DropExpectationsOf(example)
+        .apply(extended)
+        .unwrap();
+    assert_eq!(edited.expectations.len(), 2);
+}
+
+#[test]
 fn typed_lines_are_shared_if_all_columns_have_them() {
     let add = ExperimentEdit::Add {
         name: "down".to_owned(),
