@@ -26,6 +26,14 @@ impl WrittenWord {
         })
     }
 
+    /// Returns `text`, with which this word ends, as a word of its own.
+    fn suffix(&self, text: &str) -> Self {
+        Self {
+            text: text.to_owned(),
+            range: self.range.end - text.len()..self.range.end,
+        }
+    }
+
     /// Returns whether the word is an operator or a redirection, at which a command's arguments
     /// end.
     fn ends_arguments(&self) -> bool {
@@ -112,15 +120,23 @@ pub(super) fn addresses(text: &str) -> impl Iterator<Item = Ipv4Addr> {
         })
 }
 
-/// Splits a command into words, up to a comment or a here-document. With `opens_quotes`, also
-/// splits quoted text, as the remote shell of `ssh` does.
-fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
+/// How quoted text is split into words.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum QuotedText {
+    OneWord,
+    /// The text is split at its blanks, as the remote shell of `ssh` does.
+    SeveralWords,
+}
+
+/// Splits a command into words, up to a comment or a here-document.
+fn split(text: &str, quoted: QuotedText) -> Vec<WrittenWord> {
+    // Scan a copy with the same offsets, in which `<worker node>` is one word of underscores.
     let plain = blanked(text);
     let mut end = plain.find("<<").unwrap_or(plain.len());
 
     let mut words = Vec::new();
     let mut push = |range: Range<usize>| words.extend(WrittenWord::unquoted(text, range));
-    let mut start = 0;
+    let mut word_start = 0;
     // The character that ends the current quotation or command substitution.
     let mut closing = None;
     let mut previous = ' ';
@@ -128,18 +144,18 @@ fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
         match letter {
             _ if closing == Some(letter) => closing = None,
             _ if closing.is_some() => {}
-            '"' | '\'' if !opens_quotes => closing = Some(letter),
+            '"' | '\'' if quoted == QuotedText::OneWord => closing = Some(letter),
             '(' if previous == '$' => closing = Some(')'),
-            '#' if start == at => {
+            '#' if word_start == at => {
                 end = at;
                 break;
             }
             ' ' | '\t' | '\n' | ';' | '|' => {
-                push(start..at);
-                start = at + 1;
+                push(word_start..at);
+                word_start = at + 1;
                 // An operator is a word of its own.
                 if !letter.is_whitespace() {
-                    push(at..start);
+                    push(at..word_start);
                 }
             }
             _ => {}
@@ -147,7 +163,7 @@ fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
         previous = letter;
     }
 
-    push(start..end);
+    push(word_start..end);
     words
 }
 
@@ -179,9 +195,72 @@ fn flags_in_word<'f, 'w>(word: &'w str, flags: &[&'f Flag]) -> Vec<(&'f Flag, &'
     named
 }
 
+/// The arguments of a docker command. The fields mean the same as in [`WrittenCall`].
+struct WrittenArguments {
+    path: Vec<&'static str>,
+    flags: Vec<(&'static str, WrittenWord)>,
+    operands: Vec<WrittenWord>,
+}
+
+/// Returns the arguments of the first docker command among `words`; all empty if there is none.
+/// Unknown flags are dropped.
+fn docker_arguments(words: &[WrittenWord]) -> WrittenArguments {
+    let mut words = words
+        .iter()
+        .skip_while(|word| word.text != "docker")
+        .skip(1)
+        .take_while(|word| !word.ends_arguments())
+        .peekable();
+
+    // Descend docker's tree of commands to the subcommand.
+    let mut path = Vec::new();
+    let mut command = &*ROOT;
+    let mut full_name = ROOT.name.to_owned();
+    while let Some(word) = words.peek()
+        && let Some(child) = command.child(&full_name, &word.text)
+    {
+        command = child;
+        full_name = format!("{full_name} {}", child.name);
+        path.push(child.name);
+        words.next();
+    }
+
+    let accepted_flags: Vec<&Flag> = command.flags().collect();
+    let mut flags = Vec::new();
+    let mut operands: Vec<WrittenWord> = Vec::new();
+    while let Some(word) = words.next() {
+        // Some commands, such as `docker run`, take flags only before their first operand.
+        let flags_have_ended = !command.interspersed && !operands.is_empty();
+        if flags_have_ended || !word.text.starts_with('-') {
+            operands.push(word.clone());
+            continue;
+        }
+
+        for (flag, attached_value) in flags_in_word(&word.text, &accepted_flags) {
+            if !attached_value.is_empty() {
+                flags.push((flag.name, word.suffix(attached_value)));
+            } else if flag.stands_alone() {
+                flags.push((flag.name, word.clone()));
+            } else if let Some(value) = words.next() {
+                flags.push((flag.name, value.clone()));
+            }
+        }
+    }
+    WrittenArguments {
+        path,
+        flags,
+        operands,
+    }
+}
+
 impl WrittenCall {
     pub(super) fn parse(text: &str) -> Self {
         let is_remote = text.split_whitespace().take(3).any(|it| it == "ssh");
+        let quoted = if is_remote {
+            QuotedText::SeveralWords
+        } else {
+            QuotedText::OneWord
+        };
 
         // Parse `ID=$(docker ...)` as the docker command inside it, because that decides on which
         // machine it can run. Two blanks replace `$(`, so that the words keep their offsets.
@@ -190,19 +269,28 @@ impl WrittenCall {
             .and_then(|it| it.split_once("=$(docker "))
             .filter(|(name, _)| !name.contains(' '));
         let opened = assigned.map(|(name, arguments)| format!("{name}=  docker {arguments}"));
-        let words = split(opened.as_deref().unwrap_or(text), is_remote).into_iter();
+        let words: Vec<WrittenWord> = split(opened.as_deref().unwrap_or(text), quoted)
+            .into_iter()
+            .skip_while(|it| it.text == "sudo")
+            .collect();
 
-        let mut call = Self {
-            words: words.skip_while(|it| it.text == "sudo").collect(),
-            ..Self::default()
-        };
-        call.remote = call.find_remote().map(str::to_owned);
-        call.read_docker();
-        call
+        let remote = Self::find_remote(&words).map(str::to_owned);
+        let WrittenArguments {
+            path,
+            flags,
+            operands,
+        } = docker_arguments(&words);
+        Self {
+            words,
+            remote,
+            path,
+            flags,
+            operands,
+        }
     }
 
-    fn find_remote(&self) -> Option<&str> {
-        let words: Vec<&str> = self.words.iter().map(|it| it.text.as_str()).collect();
+    fn find_remote(words: &[WrittenWord]) -> Option<&str> {
+        let words: Vec<&str> = words.iter().map(|it| it.text.as_str()).collect();
         match words[..] {
             ["docker-machine", "ssh" | "ip" | "env", name, ..]
             | ["docker-machine", "create", .., name] => Some(name),
@@ -216,51 +304,6 @@ impl WrittenCall {
                 .strip_prefix("$(docker-machine env ")?
                 .strip_suffix(')'),
             _ => words.first()?.strip_prefix('@'),
-        }
-    }
-
-    /// Sets `path`, `flags` and `operands` from the first docker command among the words.
-    fn read_docker(&mut self) {
-        let mut words = self
-            .words
-            .iter()
-            .skip_while(|word| word.text != "docker")
-            .skip(1)
-            .take_while(|word| !word.ends_arguments())
-            .peekable();
-
-        // Descend to the subcommand.
-        let mut spec = &*ROOT;
-        let mut name = ROOT.name.to_owned();
-        while let Some(child) = words.peek().and_then(|word| spec.child(&name, &word.text)) {
-            spec = child;
-            name = format!("{name} {}", child.name);
-            self.path.push(child.name);
-            words.next();
-        }
-
-        let flags: Vec<&Flag> = spec.flags().collect();
-        while let Some(word) = words.next() {
-            let flags_have_ended = !spec.interspersed && !self.operands.is_empty();
-            if flags_have_ended || !word.text.starts_with('-') {
-                self.operands.push(word.clone());
-                continue;
-            }
-
-            for (flag, value) in flags_in_word(&word.text, &flags) {
-                // `value` is empty unless it is attached, as in `--name=web` or `-p80:80`.
-                let value = match value {
-                    "" if flag.stands_alone() => Some(word.clone()),
-                    "" => words.next().cloned(),
-                    _ => Some(WrittenWord {
-                        text: value.to_owned(),
-                        range: word.range.end - value.len()..word.range.end,
-                    }),
-                };
-                if let Some(value) = value {
-                    self.flags.push((flag.name, value));
-                }
-            }
         }
     }
 

@@ -239,7 +239,7 @@ impl<'c> ChoiceFinder<'c> {
             choices.truncate(1);
         }
         if kind == PlaceholderKind::Node {
-            offer_node_ids(&piece.text, &mut choices);
+            use_ids_if_written_as_id(&piece.text, &mut choices);
         }
         choices
     }
@@ -278,14 +278,7 @@ impl<'c> ChoiceFinder<'c> {
     ) -> Option<PlaceholderChoice> {
         use PlaceholderKind::{Manager, Node, Worker};
 
-        let stem = placeholder_stem(&piece.text);
-        let has_stem =
-            |placeholder: &str| !stem.is_empty() && placeholder_stem(placeholder) == stem;
-        let value = earlier
-            .iter()
-            .find(|other| other.placeholder == piece.text)
-            .or_else(|| earlier.iter().find(|other| has_stem(other.placeholder)))?
-            .value;
+        let value = earlier_value(&piece.text, earlier)?;
 
         // A node stays the same when its role changes.
         let nodes = match piece.placeholder {
@@ -300,12 +293,15 @@ impl<'c> ChoiceFinder<'c> {
             return Some(choice.clone());
         }
 
-        // `<name>` alone may be the name of anything, so a new object does not take its value.
-        let is_free_text = !stem.is_empty() && choices.iter().any(|it| it.is_invented);
-        is_free_text.then(|| PlaceholderChoice::new(value, ""))
+        // A placeholder for which only examples exist takes any text. But `<name>` alone may be the
+        // name of anything, so a new object does not take its value.
+        let takes_any_text = choices.iter().any(|it| it.is_invented);
+        let is_specific = !placeholder_stem(&piece.text).is_empty();
+        (takes_any_text && is_specific).then(|| PlaceholderChoice::new(value, ""))
     }
 
     /// Returns all values of a kind for a command on `machine`. Most come from a docker command.
+    /// Adds the work of the lookup to `expense`.
     fn list(&mut self, kind: PlaceholderKind, machine: &str) -> Vec<PlaceholderChoice> {
         use PlaceholderKind as Kind;
 
@@ -354,14 +350,9 @@ impl<'c> ChoiceFinder<'c> {
         self.query(kind, host, command)
     }
 
-    /// Runs `command` on `host` in the copy of the console. Each row of its output has a value,
-    /// which may be followed by a detail and an image.
-    fn query(
-        &mut self,
-        kind: PlaceholderKind,
-        host: &str,
-        command: &str,
-    ) -> Vec<PlaceholderChoice> {
+    /// Runs `command` on `host` in the copy of the console, and returns its output if it succeeds.
+    /// Adds the work to `expense`, at the first call also that of making the copy.
+    fn run_in_copy(&mut self, host: &str, command: &str) -> Option<String> {
         let copy = self.copy.get_or_insert_with(|| {
             let record_count = self.console.simulation().record_count();
             self.expense.add(Expense::work(record_count as u64));
@@ -373,11 +364,19 @@ impl<'c> ChoiceFinder<'c> {
         let meter = &copy.simulation().swarm().kernel.meter;
         self.expense
             .add(Expense::work(meter.work_bytes_since(spent_before)));
-        if answer.exit_code != 0 {
-            return Vec::new();
-        }
+        (answer.exit_code == 0).then_some(answer.text)
+    }
 
-        let choices = answer.text.lines().filter_map(|row| {
+    /// Returns the choices that `command` lists on `host`, or none if it fails. Each row of its
+    /// output has a value, which may be followed by a detail and an image.
+    fn query(
+        &mut self,
+        kind: PlaceholderKind,
+        host: &str,
+        command: &str,
+    ) -> Vec<PlaceholderChoice> {
+        let output = self.run_in_copy(host, command).unwrap_or_default();
+        let choices = output.lines().filter_map(|row| {
             let mut words = row.split(' ');
             let choice = PlaceholderChoice::new(words.next()?, words.next().unwrap_or_default());
             Some(PlaceholderChoice {
@@ -418,6 +417,21 @@ impl<'c> ChoiceFinder<'c> {
     }
 }
 
+/// Returns the value that a placeholder has had, or else that of one with the same stem.
+fn earlier_value<'v>(placeholder: &str, earlier: &[EarlierValue<'v>]) -> Option<&'v str> {
+    let stem = placeholder_stem(placeholder);
+    let has_same_stem = |other: &str| !stem.is_empty() && placeholder_stem(other) == stem;
+    earlier
+        .iter()
+        .find(|other| other.placeholder == placeholder)
+        .or_else(|| {
+            earlier
+                .iter()
+                .find(|other| has_same_stem(other.placeholder))
+        })
+        .map(|other| other.value)
+}
+
 /// Returns the values of a placeholder that needs no look at the cluster, and `None` for any other.
 fn values_without_lookup(
     piece: &CommandPiece,
@@ -439,7 +453,7 @@ fn values_without_lookup(
 
 /// Makes the ID of each node its value if the `written` text is as long as that, because a
 /// `node.id` constraint takes no hostname. The ID comes from `about`, which gets the hostname.
-fn offer_node_ids(written: &str, nodes: &mut [PlaceholderChoice]) {
+fn use_ids_if_written_as_id(written: &str, nodes: &mut [PlaceholderChoice]) {
     for node in nodes {
         if written.len() == node.about.len() {
             std::mem::swap(&mut node.value, &mut node.about);

@@ -274,11 +274,14 @@ impl<'p> ClusterReader<'p> {
 
         let mut hostnames: Vec<String> = Vec::new();
         for block in self.blocks {
-            if let Some(name) = &block.marks.block.node
+            // A mark `on=` may also say `leader`, so only a default machine's name counts.
+            let marks = &block.marks.block;
+            if let Some(name) = &marks.node
                 && is_default_machine(name)
             {
                 hostnames.push(name.clone());
             }
+
             for entry in block.succeeding_commands() {
                 if let Some(name) = host(entry)
                     && self.is_typed_in_cluster(entry, has_node_list)
@@ -289,7 +292,8 @@ impl<'p> ClusterReader<'p> {
                     hostnames.extend(self.machines_concerned(entry, &block.prose, &node_ids));
                 }
             }
-            if reads_constraints && !block.marks.block.fails {
+
+            if reads_constraints && !marks.fails {
                 hostnames.extend(constrained_hostnames(block.text()).map(str::to_owned));
             }
         }
@@ -308,15 +312,15 @@ impl<'p> ClusterReader<'p> {
     }
 
     /// Returns whether the host of a command is a machine of the cluster, and not the author's
-    /// laptop. `is_listed` says whether the page prints a node list.
-    fn is_typed_in_cluster(&self, entry: &TranscriptEntry, is_listed: bool) -> bool {
+    /// laptop.
+    fn is_typed_in_cluster(&self, entry: &TranscriptEntry, has_node_list: bool) -> bool {
         if self.enters_swarm(entry) || entry.call.remote.is_some() || entry.login.is_some() {
             return true;
         }
 
         let is_founded_remotely = self.founding.is_some_and(|it| it.call.remote.is_some());
         let is_docker_command = !entry.call.path.is_empty();
-        is_docker_command && !is_listed && !is_founded_remotely
+        is_docker_command && !has_node_list && !is_founded_remotely
     }
 
     /// Returns the machines that a command is about: those in the text before it if it enters a new
@@ -362,13 +366,7 @@ impl<'p> ClusterReader<'p> {
             .filter(|entry| entry.call.needs_manager())
             .filter_map(|entry| self.find(entry.host()?))
             .collect();
-        let first = self
-            .founding
-            .and_then(|entry| self.find(host(entry)?))
-            .or_else(|| self.listed_leader())
-            .or_else(|| managing.first().copied())
-            .or_else(|| self.machines.iter().position(|it| it.is_manager))
-            .or_else(|| self.founder_in_prose());
+        let first = self.find_leader(&managing);
 
         // The managers of a new swarm get their role from its commands.
         if self.founding.is_none() {
@@ -386,6 +384,17 @@ impl<'p> ClusterReader<'p> {
         };
         machine.is_manager = true;
         self.machines.insert(FIRST_MACHINE, machine);
+    }
+
+    /// Returns the machine that creates or leads the swarm, by the strongest sign in the page.
+    /// `managing` has the machines on which the page runs a manager's commands.
+    fn find_leader(&self, managing: &[usize]) -> Option<usize> {
+        self.founding
+            .and_then(|entry| self.find(host(entry)?))
+            .or_else(|| self.listed_leader())
+            .or_else(|| managing.first().copied())
+            .or_else(|| self.machines.iter().position(|it| it.is_manager))
+            .or_else(|| self.founder_in_prose())
     }
 
     /// Lets the machines with these indices start as managers, unless the page promotes them.
@@ -480,6 +489,7 @@ impl<'p> ClusterReader<'p> {
                 .and_then(|value| addresses(&value.text).next());
 
             if call.creates_swarm() || call.is_swarm("join-token") {
+                // Both print a join command, which has the address of the manager.
                 let address = advertised.or_else(|| addresses(&entry.output).next());
                 self.assign_address(FIRST_MACHINE, address);
             } else if call.is_swarm("join") {
@@ -489,18 +499,21 @@ impl<'p> ClusterReader<'p> {
                     .and_then(|operand| addresses(&operand.text).next());
                 self.assign_address(FIRST_MACHINE, manager_address);
 
-                // If the page names no machine, take the last one that is not yet known to join.
-                let joiner = host(entry)
-                    .and_then(|name| self.find(name))
-                    .or_else(|| self.machines.iter().rposition(|it| !it.is_outside));
-                if let Some(index) = joiner
-                    && index != FIRST_MACHINE
-                {
+                if let Some(index) = self.joiner(entry) {
                     self.machines[index].is_outside |= !has_left;
                     self.assign_address(index, advertised);
                 }
             }
         }
+    }
+
+    /// Returns the machine that runs a `docker swarm join`, unless that is the first one. If the
+    /// page names no machine, takes the last one that is not yet known to join.
+    fn joiner(&self, join: &TranscriptEntry) -> Option<usize> {
+        host(join)
+            .and_then(|name| self.find(name))
+            .or_else(|| self.machines.iter().rposition(|it| !it.is_outside))
+            .filter(|&index| index != FIRST_MACHINE)
     }
 
     /// Gives a machine an address, unless it has one or the address is taken.

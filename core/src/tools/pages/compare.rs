@@ -89,6 +89,7 @@ fn compare_with_printed(
         return Vec::new();
     };
     let Some(kind) = OutputKind::of(call) else {
+        // The output of this command has no facts to compare.
         return Vec::new();
     };
     let comparison = OutputComparison {
@@ -98,11 +99,14 @@ fn compare_with_printed(
         run: OutputFacts::read(kind, call, output),
     };
 
-    // Even if no fact differs, the run may lack the answer that the page shows.
+    // Even if no fact differs, the run may lack the answer that the page shows. An error is no
+    // answer, and neither are blank lines and comments.
+    let page_shows_answer = context.error.is_none() && has_bare_lines(expected);
     let mut mismatch = comparison.mismatch();
-    if mismatch.is_none() && context.error.is_none() && has_bare_lines(expected) {
+    if mismatch.is_none() && page_shows_answer {
         mismatch = missing_answer(kind, call, expected, output);
     }
+
     let warning = mismatch.map(|it| it.into_warning(command));
     warning
         .into_iter()

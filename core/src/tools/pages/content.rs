@@ -63,12 +63,23 @@ pub enum PageTag {
 }
 
 impl PageNode {
-    fn new(tag: PageTag, text: &str, number: usize) -> Self {
+    fn new(tag: PageTag) -> Self {
+        Self::with_text(tag, "")
+    }
+
+    fn with_text(tag: PageTag, text: &str) -> Self {
         Self {
             tag,
             text: text.to_owned(),
-            number,
+            number: 0,
             children: Vec::new(),
+        }
+    }
+
+    fn with_number(tag: PageTag, number: usize) -> Self {
+        Self {
+            number,
+            ..Self::new(tag)
         }
     }
 
@@ -221,7 +232,8 @@ impl PageReader {
                 ));
             }
             Event::Start(tag) => {
-                let node = self.open_element(&tag);
+                self.note_start(&tag);
+                let node = self.element_for(&tag);
                 self.open.push(node);
             }
             Event::End(tag) => return self.end(tag),
@@ -231,45 +243,51 @@ impl PageReader {
             // Keep inline HTML as text, because it may be a placeholder, as in "replace <NODE>".
             Event::InlineHtml(html) => self.add_text(PageTag::Text, &html),
             Event::SoftBreak => self.add_text(PageTag::Text, " "),
-            Event::HardBreak => self.add(PageNode::new(PageTag::Br, "", 0)),
-            Event::Rule => self.add(PageNode::new(PageTag::Hr, "", 0)),
+            Event::HardBreak => self.add(PageNode::new(PageTag::Br)),
+            Event::Rule => self.add(PageNode::new(PageTag::Hr)),
+            // The other events belong to extensions of Markdown that are not enabled.
             _ => {}
         }
         Ok(())
     }
 
-    /// Returns the element that a tag opens, still without children. Also notes where a paragraph,
-    /// a section or the head of a table begins, and counts the images, which are left out.
-    fn open_element(&mut self, tag: &Tag<'_>) -> PageNode {
+    /// Notes where a paragraph, a section or the head of a table begins, and counts the images,
+    /// which are left out.
+    fn note_start(&mut self, tag: &Tag<'_>) {
         if matches!(tag, Tag::Paragraph | Tag::Item | Tag::Heading { .. }) {
             self.passage.push_str(&std::mem::take(&mut self.prose));
             self.passage.push('\n');
         }
 
+        match tag {
+            Tag::Heading { .. } => self.section_start = self.passage.len(),
+            Tag::Image { .. } => self.page.left_out_count += 1,
+            Tag::TableHead => self.is_in_table_head = true,
+            Tag::TableRow => self.is_in_table_head = false,
+            _ => {}
+        }
+    }
+
+    /// Returns the element that a tag opens, still without children.
+    fn element_for(&self, tag: &Tag<'_>) -> PageNode {
         let page_tag = match tag {
             Tag::Heading { level, .. } => {
-                self.section_start = self.passage.len();
-                return PageNode::new(PageTag::Heading, "", *level as usize);
+                return PageNode::with_number(PageTag::Heading, *level as usize);
             }
             Tag::List(Some(first)) => {
-                return PageNode::new(PageTag::Ol, "", usize::try_from(*first).unwrap_or(1));
+                return PageNode::with_number(PageTag::Ol, usize::try_from(*first).unwrap_or(1));
             }
             Tag::CodeBlock(CodeBlockKind::Fenced(language)) => {
-                return PageNode::new(PageTag::Pre, language, 0);
+                return PageNode::with_text(PageTag::Pre, language);
             }
+            // A page is untrusted, so a link that does not lead to the web becomes a plain span.
             Tag::Link { dest_url, .. }
                 if dest_url.starts_with("https://") || dest_url.starts_with("http://") =>
             {
-                return PageNode::new(PageTag::A, dest_url, 0);
+                return PageNode::with_text(PageTag::A, dest_url);
             }
-            Tag::Image { .. } => {
-                self.page.left_out_count += 1;
-                PageTag::Image
-            }
-            Tag::TableHead | Tag::TableRow => {
-                self.is_in_table_head = matches!(tag, Tag::TableHead);
-                PageTag::Tr
-            }
+            Tag::Image { .. } => PageTag::Image,
+            Tag::TableHead | Tag::TableRow => PageTag::Tr,
             Tag::TableCell if self.is_in_table_head => PageTag::Th,
             Tag::TableCell => PageTag::Td,
             Tag::Table(_) => PageTag::Table,
@@ -283,7 +301,7 @@ impl PageReader {
             Tag::Strikethrough => PageTag::Del,
             _ => PageTag::Span,
         };
-        PageNode::new(page_tag, "", 0)
+        PageNode::new(page_tag)
     }
 
     fn end(&mut self, tag: TagEnd) -> Result<(), String> {
@@ -316,7 +334,7 @@ impl PageReader {
         if self.open.last().is_none_or(|it| it.tag != PageTag::Pre) {
             self.prose.push_str(text);
         }
-        self.add(PageNode::new(tag, text, 0));
+        self.add(PageNode::with_text(tag, text));
     }
 
     /// Reads the `<!-- swarmlab ... -->` marks in a piece of HTML, and drops the rest.
@@ -394,7 +412,7 @@ impl PageReader {
         marks.block.is_file_guessed = marks.block.file.is_none();
         let language = info.split([' ', ',', ':', '{']).next().unwrap_or_default();
 
-        self.add(PageNode::new(PageTag::Block, "", self.blocks.len()));
+        self.add(PageNode::with_number(PageTag::Block, self.blocks.len()));
         self.blocks.push(DraftBlock {
             marks,
             language: language.trim_start_matches('.').to_ascii_lowercase(),
@@ -409,9 +427,12 @@ impl PageReader {
     }
 }
 
-/// Numbers the blocks that have commands or a file, starting at `next`, and turns the others into
-/// plain text.
-pub(super) fn number_blocks(nodes: &mut [PageNode], drafts: &[DraftBlock], next: &mut usize) {
+/// Numbers the blocks that have commands or a file, and turns the others into plain text.
+pub(super) fn number_blocks(nodes: &mut [PageNode], drafts: &[DraftBlock]) {
+    number_blocks_from(nodes, drafts, &mut 0);
+}
+
+fn number_blocks_from(nodes: &mut [PageNode], drafts: &[DraftBlock], next: &mut usize) {
     for node in nodes {
         let draft = match node.tag {
             PageTag::Block => drafts.get(node.number),
@@ -422,8 +443,8 @@ pub(super) fn number_blocks(nodes: &mut [PageNode], drafts: &[DraftBlock], next:
                 node.number = *next;
                 *next += 1;
             }
-            Some(draft) => *node = PageNode::new(PageTag::Pre, draft.text().trim_end(), 0),
-            None => number_blocks(&mut node.children, drafts, next),
+            Some(draft) => *node = PageNode::with_text(PageTag::Pre, draft.text().trim_end()),
+            None => number_blocks_from(&mut node.children, drafts, next),
         }
     }
 }

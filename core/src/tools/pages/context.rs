@@ -155,18 +155,12 @@ pub(super) fn read_blocks<'p>(
     tokens: PrintedTokens<'p>,
 ) -> Result<Vec<PageBlock>, PageError> {
     let entries: Vec<_> = drafts.iter().flat_map(|it| &it.entries).collect();
-    let hosts: BTreeSet<&str> = entries
-        .iter()
-        .filter(|entry| !entry.has_container_prompt())
-        .filter_map(|entry| entry.host())
-        .collect_tree();
-
     let mut reader = ContextReader {
         machines,
         expected_to_join,
         tokens,
         files: PrintedFiles::new(drafts),
-        has_several_hosts: hosts.len() > 1,
+        has_several_hosts: host_count(&entries) > 1,
         later: &entries,
         // Machine 0 creates or leads the swarm, so it never has to join.
         outside: (1..machines.len())
@@ -185,6 +179,25 @@ pub(super) fn read_blocks<'p>(
         }
     }
     Ok(blocks)
+}
+
+/// Returns how many different machines the prompts and logins of these commands name.
+fn host_count(entries: &[&TranscriptEntry]) -> usize {
+    let hosts: BTreeSet<&str> = entries
+        .iter()
+        .filter(|entry| !entry.has_container_prompt())
+        .filter_map(|entry| entry.host())
+        .collect_tree();
+    hosts.len()
+}
+
+/// Returns the error that the page prints under a command. The text of a printed file is none,
+/// whatever words it has.
+fn printed_error(entry: &TranscriptEntry) -> Option<&str> {
+    if PrintedFiles::printed_under(entry).is_some() {
+        return None;
+    }
+    printed::first_error(&entry.output)
 }
 
 /// Returns the output that the page prints for a command, if it has facts. The output below a block
@@ -230,20 +243,14 @@ fn place_matters(place: &PagePlace, entry: &TranscriptEntry) -> bool {
 impl<'p> ContextReader<'p> {
     /// Returns a block with its commands and their contexts, and learns from it for later blocks.
     fn read_block(&mut self, draft: &'p DraftBlock) -> Result<PageBlock, PageError> {
+        // The block begins with its text and what its marks set, and has no commands yet.
         let mut block = draft.marks.block.clone();
         let marked_texts = MarkedTexts::new(draft.marks.block.values.keys(), draft.text());
         let mut placement = self.initial_placement(draft);
 
         for (index, entry) in draft.entries.iter().enumerate() {
             self.later = &self.later[1..];
-            let mut machines = self.place_command(draft, index, &mut placement);
-            let mut context = self.command_context(draft, index);
-            context.is_logged_in = placement.is_logged_in;
-            if block.node.is_none() {
-                self.note_stated_place(entry, &placement, &machines, &mut context);
-            }
-
-            self.follow_command(draft, entry, &placement, &mut machines, &mut context);
+            let (context, machines) = self.follow_command(draft, index, &mut placement);
 
             // Find the placeholders, and add the command. One that is meant to fail stays literal.
             let has_wrong_token = context
@@ -277,24 +284,41 @@ impl<'p> ContextReader<'p> {
         Ok(with_guesses(block))
     }
 
-    /// Tracks the files, members and names that a command leaves behind. Also adds the files that
-    /// it reads to `context`, and chooses the `machines` of a join.
+    /// Returns the context and the machines of the command at `index`. Also tracks the `placement`,
+    /// the files, the members and the names that the command leaves behind.
     fn follow_command(
         &mut self,
-        draft: &DraftBlock,
-        entry: &'p TranscriptEntry,
-        placement: &BlockPlacement,
-        machines: &mut CommandMachines,
-        context: &mut CommandContext,
-    ) {
-        let succeeds = !draft.marks.block.fails && context.error.is_none();
+        draft: &'p DraftBlock,
+        index: usize,
+        placement: &mut BlockPlacement,
+    ) -> (CommandContext, CommandMachines) {
+        let entry = &draft.entries[index];
+        let marks = &draft.marks.block;
+
+        let in_prompt_or_comment = places::machine_of_command(entry, self.machines);
+        self.update_placement(entry, in_prompt_or_comment, placement);
+        let mut machines = self.command_machines(draft, index, in_prompt_or_comment, placement);
+
+        let mut context = CommandContext {
+            is_logged_in: placement.is_logged_in,
+            ..self.command_context(draft, index)
+        };
+        if marks.node.is_none() {
+            self.note_stated_place(entry, placement, &machines, &mut context);
+        }
+
+        // A command that is meant to fail needs no files, and lets no machine join.
+        let succeeds = !marks.fails && context.error.is_none();
         if succeeds && context.shell != Some(PageShell::Container) {
-            self.files.follow(entry, context);
+            // This adds the printed files that the command reads to `context`.
+            self.files.follow(entry, &mut context);
         }
         if succeeds && entry.call.is_swarm("join") {
-            self.follow_join(entry, &draft.prose, placement, machines);
+            self.follow_join(entry, &draft.prose, placement, &mut machines);
         }
+
         self.note_names(entry);
+        (context, machines)
     }
 
     /// Notes that all machines but the `founder`, by default the first, have yet to join.
@@ -328,16 +352,13 @@ impl<'p> ContextReader<'p> {
         }
     }
 
-    /// Updates `placement` from the prompt and the comment of the command at `index`, and returns
-    /// the machines of that command.
-    fn place_command(
+    /// Updates `placement` from the prompt and the comment of a command.
+    fn update_placement(
         &self,
-        draft: &DraftBlock,
-        index: usize,
+        entry: &TranscriptEntry,
+        in_prompt_or_comment: Option<usize>,
         placement: &mut BlockPlacement,
-    ) -> CommandMachines {
-        let entry = &draft.entries[index];
-        let in_prompt_or_comment = places::machine_of_command(entry, self.machines);
+    ) {
         // A comment that names any machine overrides what the prose has stated.
         if !entry.comment.is_empty() {
             let stated = places::stated_machines(&entry.comment, self.machines);
@@ -346,6 +367,18 @@ impl<'p> ContextReader<'p> {
             }
         }
         self.follow_place(entry, in_prompt_or_comment, &mut placement.place);
+    }
+
+    /// Returns the machines of the command at `index`. `in_prompt_or_comment` is the one that its
+    /// prompt or its comment names.
+    fn command_machines(
+        &self,
+        draft: &DraftBlock,
+        index: usize,
+        in_prompt_or_comment: Option<usize>,
+        placement: &BlockPlacement,
+    ) -> CommandMachines {
+        let entry = &draft.entries[index];
 
         // The node that the page removes next comes first, then the prompt or the comment. The text
         // before the block places only its first command.
@@ -451,23 +484,29 @@ impl<'p> ContextReader<'p> {
     fn add_command(
         &self,
         block: &mut PageBlock,
-        mut finder: PlaceholderFinder<'_>,
+        finder: PlaceholderFinder<'_>,
         context: &CommandContext,
         machines: &CommandMachines,
     ) {
         let entry = finder.entry;
-        let has_only_manager_token = finder.joins_as_manager;
+        let no_line_marks = MarkedTexts::default();
 
         for (turn, &node) in machines.typed_on.iter().enumerate() {
             let is_manager = machines
                 .explicit
                 .or(node)
                 .is_some_and(|machine| self.machines[machine].is_manager);
-            // The command's token decides the role. If it does not tell, the machine's role does.
-            finder.joins_as_manager = self
+            // The command's token decides the role. If it does not tell, the machine's role does,
+            // or what `finder` has concluded from the page's other tokens.
+            let joins_as_manager = self
                 .tokens
                 .joins_as_manager(entry)
-                .unwrap_or(is_manager || has_only_manager_token);
+                .unwrap_or(is_manager || finder.joins_as_manager);
+            let pieces = PlaceholderFinder {
+                joins_as_manager,
+                ..finder
+            }
+            .pieces(&no_line_marks);
 
             // A wait that the comment states passes once, unless the command is that wait.
             let is_repeat = turn > 0;
@@ -476,7 +515,7 @@ impl<'p> ContextReader<'p> {
                 delay_ns = delay_ns.max(waits::stated_ns(&entry.comment));
             }
 
-            block.commands.push(finder.pieces(&MarkedTexts::default()));
+            block.commands.push(pieces);
             block.contexts.push(CommandContext {
                 node: node.map(|machine| self.machines[machine].name.clone()),
                 is_repeat,
@@ -550,6 +589,8 @@ impl<'p> ContextReader<'p> {
 
         let awaits_join =
             call.is_swarm("join") || self.later.iter().any(|it| it.call.is_swarm("join"));
+
+        // Machines are not missed while the page has a join to come, or has removed one on purpose.
         let needs_nodes = match call.path[..] {
             ["service", "create" | "scale"] | ["stack", "deploy"] => true,
             ["node", _] => !self.has_left,
@@ -562,19 +603,12 @@ impl<'p> ContextReader<'p> {
             Vec::new()
         };
 
-        let prints_file = PrintedFiles::printed_under(entry).is_some();
-        let error = if prints_file {
-            None
-        } else {
-            printed::first_error(&entry.output)
-        };
-
         let is_moved_by_mark = index == 0 && draft.marks.block.node.is_some();
         CommandContext {
             line: entry.line(),
             counts_on,
             shell: self.shell(entry, is_moved_by_mark),
-            error: error.map(str::to_owned),
+            error: printed_error(entry).map(str::to_owned),
             printed: printed_output(draft, index),
             needs_nodes: needs_nodes && !awaits_join,
             stray_address: self.stray_address(call),

@@ -44,21 +44,11 @@ impl MarkdownPage {
     /// block.
     fn insert_marks(&self, body: &str, parsed: &PageDraft, runs: &[BlockRun]) -> String {
         let newline = if body.contains("\r\n") { "\r\n" } else { "\n" };
-        let line_start = |at: usize| body[..at].rfind('\n').map_or(0, |it| it + 1);
-
-        // Front matter has many forms, and counts only at the top of a file. So the marks for the
-        // whole page go before the first block.
-        let first = parsed
-            .blocks
-            .iter()
-            .find(|draft| draft.is_active() || mark_for_text(draft).is_some());
-        let mut copied_up_to = match first {
-            Some(draft) => line_start(draft.outer_start),
-            None => content::front_matter_length(body),
-        };
+        let mut copied_up_to = position_of_page_marks(body, parsed);
         let mut copy = body[..copied_up_to].to_owned();
         copy += &self.marks_for_page(parsed).replace('\n', newline);
 
+        // Only the active blocks, which have commands or a file, were played.
         let mut played = self.blocks.iter().zip(runs);
         for draft in &parsed.blocks {
             let marks = if draft.is_active()
@@ -66,13 +56,14 @@ impl MarkdownPage {
             {
                 marks_for_block(draft, block, run)
             } else {
-                Vec::from_iter(mark_for_text(draft))
+                Vec::from_iter(mark_for_shown_block(draft))
             };
             if marks.is_empty() {
                 continue;
             }
 
-            let start = line_start(draft.start).max(copied_up_to);
+            // Rewrite the block's first line up to its fence, with the marks above it.
+            let start = line_start(body, draft.start).max(copied_up_to);
             copy += &body[copied_up_to..start];
             copy += &marks_before_block(&marks, &body[start..draft.start], draft, newline);
             copied_up_to = draft.start;
@@ -89,6 +80,23 @@ impl MarkdownPage {
             marks = format!("{marks}<!-- swarmlab cluster\n{}-->\n", self.scenario);
         }
         marks + "\n"
+    }
+}
+
+fn line_start(text: &str, at: usize) -> usize {
+    text[..at].rfind('\n').map_or(0, |it| it + 1)
+}
+
+/// Returns the byte of `body` at which the marks for the whole page go. Front matter has many
+/// forms, and counts only at the top of a file, so they go before the first block that they affect.
+fn position_of_page_marks(body: &str, parsed: &PageDraft) -> usize {
+    let first = parsed
+        .blocks
+        .iter()
+        .find(|draft| draft.is_active() || mark_for_shown_block(draft).is_some());
+    match first {
+        Some(draft) => line_start(body, draft.outer_start),
+        None => content::front_matter_length(body),
     }
 }
 
@@ -139,7 +147,7 @@ fn is_plain(draft: &DraftBlock) -> bool {
 }
 
 /// Returns the mark for a block that is only shown, if it needs one.
-fn mark_for_text(draft: &DraftBlock) -> Option<String> {
+fn mark_for_shown_block(draft: &DraftBlock) -> Option<String> {
     if draft.marks.is_skipped || is_plain(draft) {
         return None;
     }

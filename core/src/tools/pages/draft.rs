@@ -43,8 +43,12 @@ impl DraftBlock {
         &self.marks.block.text
     }
 
+    fn has_marks(&self) -> bool {
+        self.marks.line.is_some()
+    }
+
     pub(super) fn fence(&self) -> FenceKind {
-        if self.marks.line.is_some() {
+        if self.has_marks() {
             FenceKind::Marked
         } else {
             FenceKind::from_language(&self.language)
@@ -342,9 +346,10 @@ fn belongs_to_command(block: &DraftBlock, line_index: usize) -> bool {
 }
 
 /// Removes and returns the commands with placeholders that the text presents as syntax, and not as
-/// a step.
+/// a step. `next` is the next block with commands, which may begin with an example of that syntax.
 fn leave_out_syntax(block: &mut DraftBlock, next: Option<&DraftBlock>) -> Vec<ShownLine> {
-    if block.marks.line.is_some() || block.marks.block.is_exact {
+    // With marks, the author has decided what runs.
+    if block.has_marks() || block.marks.block.is_exact {
         return Vec::new();
     }
 

@@ -48,19 +48,22 @@ pub(super) fn add(
     };
 
     // If any mark chooses a machine, the place that the text states is not checked.
-    let mut approaches = marks.lines.iter().flat_map(LineMarks::approaches);
-    if block.node.is_some() || approaches.any(|it| it.node.is_some()) {
+    let has_line_with_machine = marks
+        .lines
+        .iter()
+        .flat_map(LineMarks::approaches)
+        .any(|approach| approach.node.is_some());
+    if block.node.is_some() || has_line_with_machine {
         inferred.place = None;
     }
 
-    let unmarked = LineMarks::default();
-    let mut repetitions: Vec<&LineMarks> = marks
+    let repetitions: Vec<&LineMarks> = marks
         .lines
         .iter()
         .filter(|line_marks| line_marks.line == finder.entry.line())
         .collect();
     if repetitions.is_empty() {
-        repetitions.push(&unmarked);
+        return add_once(block, &LineMarks::default(), &finder, &inferred, files);
     }
 
     for line_marks in repetitions {
@@ -78,6 +81,7 @@ fn add_once(
     files: &PrintedFiles,
 ) -> Result<(), PageError> {
     let entry = finder.entry;
+    // An approach has the `wait=` and the `on=` that a mark gives for one line.
     let context = |approach: &LineApproach, usual_ns: u64| CommandContext {
         line: entry.line(),
         delay_ns: approach.wait_ns.unwrap_or(usual_ns),
@@ -107,6 +111,7 @@ fn add_once(
         carried,
         fails: line_marks.fails,
         values: line_marks.values.clone(),
+        // A container's prompt only checks the run. The other shells would change what is typed.
         shell: inferred.shell.filter(|it| *it == PageShell::Container),
         error: inferred.error.clone(),
         printed: inferred.printed.clone(),

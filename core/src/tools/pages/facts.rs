@@ -206,6 +206,7 @@ impl OutputFacts {
         facts
     }
 
+    /// Adds a fact about `subject`. `value` is empty if only its presence and its images count.
     fn add(&mut self, aspect: FactAspect, subject: &str, value: &str, images: &[&str]) {
         if self.entries.len() >= FACT_COUNT_MAX {
             self.is_partial = true;
@@ -298,6 +299,7 @@ impl OutputFacts {
     }
 
     /// Reads a row of a list other than that of tasks. Returns whether the words are such a row.
+    /// The row becomes a fact, except that the container of a task is collected in `tasks`.
     fn read_row<'o>(
         &mut self,
         kind: OutputKind,
@@ -313,11 +315,11 @@ impl OutputFacts {
             (OutputKind::Stacks, [name, count, ..]) if count.parse::<u32>().is_ok() => {
                 self.add(Listed, name, &format!("with {count} services"), &[]);
             }
-            (OutputKind::Networks, [_, name, "overlay", ..]) => {
+            (OutputKind::Networks, [_id, name, "overlay", ..]) => {
                 self.add(Listed, name, "overlay", &[]);
             }
             // Only overlay networks are facts.
-            (OutputKind::Networks, [_, _, _, _]) => {}
+            (OutputKind::Networks, [_id, _name, _driver, _scope]) => {}
             (
                 OutputKind::Deployment,
                 ["Creating" | "Updating" | "Removing", "service", name, ..],
@@ -393,12 +395,7 @@ impl OutputFacts {
         }
 
         let is_up = words.contains(&"Up");
-        let task_service = match name.split('.').collect::<Vec<_>>()[..] {
-            [service, _slot, _task_id] => Some(service),
-            _ => None,
-        };
-
-        match task_service {
+        match service_of_container(name) {
             Some(service) if is_up => {
                 tasks.entry(service).or_default().images.insert(image);
             }
@@ -523,6 +520,14 @@ impl OutputFacts {
         if !states.is_empty() && !self.is_partial {
             self.add(FactAspect::Field, "", &states.join(" "), &[]);
         }
+    }
+}
+
+/// Returns the service of a container whose name is that of a task.
+fn service_of_container(name: &str) -> Option<&str> {
+    match name.split('.').collect::<Vec<_>>()[..] {
+        [service, _slot, _task_id] => Some(service),
+        _ => None,
     }
 }
 

@@ -201,9 +201,10 @@ impl LineMarks {
         for (key, value) in &self.values {
             // A key is `<TEXT>`. Use `replace=TEXT with=VALUE` where `<TEXT>=VALUE` cannot be
             // parsed.
-            let needs_long_form = key[1..].contains(['=', '\n', '<']) || value.contains('\n');
+            let text = &key[1..key.len() - 1];
+            let needs_long_form = text.contains(['=', '\n', '<']) || value.contains('\n');
             if needs_long_form {
-                words.push(word("replace", &escaped(&key[1..key.len() - 1])));
+                words.push(word("replace", &escaped(text)));
                 words.push(word("with", &escaped(value)));
             } else {
                 words.push(value_word(key, value));
@@ -273,6 +274,26 @@ pub(super) fn body(comment: &str) -> Option<&str> {
 /// Rejects a mistyped `<!-- swarmlab ... -->` comment, such as `<!-- swarmlab: skip -->`, instead
 /// of ignoring it.
 pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
+    /// The name itself may be mistyped with a separator in it, as in `swarm-lab: skip`.
+    const SEPARATOR_COUNT_MAX: usize = 3;
+
+    let comment = comment.trim_start_matches(['-', ' ', '\n']);
+    let separators = comment.match_indices([' ', ':', '-', '_', ',']);
+    let is_mark = separators.take(SEPARATOR_COUNT_MAX).any(|(at, _)| {
+        let resembles_swarmlab = nearest(&comment[..at], ["swarmlab"]).is_some();
+        resembles_swarmlab && begins_with_setting(comment[at + 1..].trim_start())
+    });
+
+    if is_mark {
+        return Err(
+            "this comment looks like a mistyped mark; begin it with `<!-- swarmlab` and a space"
+                .to_owned(),
+        );
+    }
+    Ok(())
+}
+
+fn begins_with_setting(text: &str) -> bool {
     const KEYS: [&str; 11] = [
         "on=",
         "fails",
@@ -287,25 +308,7 @@ pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
         "'<",
     ];
 
-    // Look for something like `swarmlab` before one of the first separators, and a setting after
-    // it.
-    let comment = comment.trim_start_matches(['-', ' ', '\n']);
-    let is_mark = comment
-        .match_indices([' ', ':', '-', '_', ','])
-        .take(3)
-        .any(|(at, _)| {
-            let settings = comment[at + 1..].trim_start();
-            nearest(&comment[..at], ["swarmlab"]).is_some()
-                && (cluster(settings).is_some() || KEYS.iter().any(|it| settings.starts_with(it)))
-        });
-
-    if is_mark {
-        return Err(
-            "this comment looks like a mistyped mark; begin it with `<!-- swarmlab` and a space"
-                .to_owned(),
-        );
-    }
-    Ok(())
+    cluster(text).is_some() || KEYS.iter().any(|key| text.starts_with(key))
 }
 
 /// Returns the scenario's YAML if `body` is the text of a `<!-- swarmlab cluster ... -->` comment.
@@ -316,10 +319,11 @@ pub(super) fn cluster(body: &str) -> Option<&str> {
 
 impl BlockMarks {
     /// Reads the settings of a `<!-- swarmlab ... -->` comment other than `cluster`.
+    /// The settings for the whole page go into `page`, and do not count as marks of the block.
     pub(super) fn read(
         &mut self,
         body: &str,
-        line: u32,
+        line_in_page: u32,
         page: &mut MarkdownPage,
     ) -> Result<(), String> {
         // Put `swarmlab` first, because the shell's parser would take a leading `on=NODE` for a
@@ -332,10 +336,10 @@ impl BlockMarks {
         for (index, word) in words.iter().enumerate().skip(1) {
             match word.split_once('=').unwrap_or((word, "")) {
                 // All further words are about that line.
-                ("line", number) => {
+                ("line", line_in_block) => {
                     self.lines
-                        .push(LineMarks::read(number, &words[index + 1..])?);
-                    self.line = Some(line);
+                        .push(LineMarks::read(line_in_block, &words[index + 1..])?);
+                    self.line = Some(line_in_page);
                     break;
                 }
                 ("exact", "") => page.is_exact = true,
@@ -343,7 +347,7 @@ impl BlockMarks {
                 ("begins", time) => page.begins_ns = duration(time)?,
                 (key, value) => {
                     self.set(key, value)?;
-                    self.line = Some(line);
+                    self.line = Some(line_in_page);
                 }
             }
         }

@@ -403,6 +403,7 @@ impl MarkdownPage {
             return Err(mistake(1, why));
         }
 
+        // A stored page has been accepted once, so mistyped marks must not reject it now.
         let is_stored = origin != PageOrigin::New;
         let mut draft = content::read(text.trim_start_matches('\u{feff}'), is_stored)?;
         if draft.page.example.is_some()
@@ -413,14 +414,17 @@ impl MarkdownPage {
         }
 
         if origin == PageOrigin::StoredWithoutScenario {
+            // Give each block the index that it had in version 0.3.
             earlier::number(&mut draft.blocks);
         }
-        draft.page.shown.extend(draft::read(&mut draft.blocks)?);
+        let lines_not_run = draft::read(&mut draft.blocks)?;
+        draft.page.shown.extend(lines_not_run);
 
         let mut machines = choose_cluster(&mut draft, text, origin)?;
         finish_blocks(&mut draft, text, &mut machines)?;
 
         for block in &draft.page.blocks {
+            // The machines of an example are not known here.
             if draft.page.example.is_none() {
                 check_node(block, &machines)?;
             }
@@ -479,18 +483,22 @@ fn finish_blocks(
         cluster_line,
     } = draft;
 
+    // `docker-machine create` is only shown for a machine that exists from the start. That can
+    // leave a block without commands, so the blocks are numbered afterwards.
     for block in blocks.iter_mut() {
         page.shown.extend(block.leave_out_creation(machines));
     }
     if !page.is_exact {
-        waits::keep_stated(blocks);
+        waits::apply_stated_pauses(blocks);
     }
-    content::number_blocks(&mut page.content, blocks, &mut 0);
+    content::number_blocks(&mut page.content, blocks);
 
     // Only a limited number of machines are looked for in the text.
     let machine_count = machines.len().min(cluster::MACHINE_COUNT_MAX);
     let machines = &mut machines[..machine_count];
     cluster::read_public_addresses(machines, text);
+
+    // An inferred machine that the text names has to join. One with a generated name need not.
     let expected_to_join: Vec<String> = machines
         .iter()
         .filter(|machine| {
@@ -499,7 +507,8 @@ fn finish_blocks(
         .map(|machine| machine.name.clone())
         .collect();
 
-    let tokens = PrintedTokens::new(blocks, cluster_line.is_some());
+    let declares_cluster = cluster_line.is_some();
+    let tokens = PrintedTokens::new(blocks, declares_cluster);
     page.blocks = context::read_blocks(blocks, machines, &expected_to_join, tokens)?;
     page.text_block_count = u32::try_from(blocks.len() - page.blocks.len()).unwrap_or(u32::MAX);
     Ok(())

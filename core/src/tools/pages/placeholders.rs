@@ -403,36 +403,51 @@ impl PlaceholderFinder<'_> {
     fn kind(&self, range: &Range<usize>, machine: Option<&PageMachine>) -> PlaceholderKind {
         use PlaceholderKind as Kind;
 
+        let named_kind = Kind::named(&self.entry.text[range.clone()]);
+        let call = &self.entry.call;
+        let is_docker_command = !call.path.is_empty();
+
+        match self.flag_at(range.start) {
+            Some("replicas") => Kind::Number,
+            Some("image") => Kind::Image,
+            Some("publish" | "publish-add") => Kind::Port,
+            // These values name a new object, a file or a label, so no existing object fits.
+            Some("name" | "compose-file" | "label" | "label-add") => Kind::Other,
+            Some(_) => named_kind.unwrap_or(Kind::Other),
+            // The address also reaches a machine that is outside of the swarm.
+            None if !is_docker_command && call.logs_in() && machine.is_some() => Kind::Address,
+            None => self.kind_of_operand(range.start, named_kind),
+        }
+    }
+
+    /// Returns the kind of the placeholder at the byte `start`, which is in no flag's value.
+    /// `named_kind` is the kind that its words suggest.
+    fn kind_of_operand(
+        &self,
+        start: usize,
+        named_kind: Option<PlaceholderKind>,
+    ) -> PlaceholderKind {
+        use PlaceholderKind as Kind;
+
         let TranscriptEntry { text, call, .. } = self.entry;
-        let before = &text[..range.start];
-        let named_kind = Kind::named(&text[range.clone()]);
         let is_first_operand = call
             .operands
             .first()
-            .is_some_and(|operand| operand.range.start == range.start);
+            .is_some_and(|operand| operand.range.start == start);
 
-        match (self.flag_at(range.start), &call.path[..]) {
-            // The address also reaches a machine that is outside of the swarm.
-            (None, []) if call.logs_in() && machine.is_some() => Kind::Address,
-            (Some("replicas"), _) => Kind::Number,
-            (Some("image"), _) => Kind::Image,
-            (None, ["node", "promote"]) => Kind::Worker,
-            (None, ["node", "demote"]) => Kind::Manager,
-            (None, ["service", "scale"]) if before.ends_with('=') => Kind::Number,
-            (Some("publish" | "publish-add"), _) => Kind::Port,
-            (None, ["service", "create"] | [.., "run"]) if is_first_operand => Kind::Image,
-            // Offer no existing object here, because these values name a new object, a file or a
-            // label.
-            (Some("name" | "compose-file" | "label" | "label-add"), _)
-            | (None, [_, "create" | "deploy"]) => Kind::Other,
-            (None, _) if is_first_operand && Kind::of_operands(call) != Kind::Other => {
+        match call.path[..] {
+            ["node", "promote"] => Kind::Worker,
+            ["node", "demote"] => Kind::Manager,
+            ["service", "scale"] if text[..start].ends_with('=') => Kind::Number,
+            ["service", "create"] | [.., "run"] if is_first_operand => Kind::Image,
+            // These operands name a new object, so no existing one fits.
+            [_, "create" | "deploy"] => Kind::Other,
+            _ if is_first_operand && Kind::of_operands(call) != Kind::Other => {
                 self.kind_of_first_operand(named_kind)
             }
             // The later operands of `exec` are a command for the container, and name no object.
-            (None, _) if call.path.last() != Some(&"exec") => {
-                named_kind.unwrap_or_else(|| Kind::of_operands(call))
-            }
-            _ => named_kind.unwrap_or(Kind::Other),
+            [.., "exec"] => named_kind.unwrap_or(Kind::Other),
+            _ => named_kind.unwrap_or_else(|| Kind::of_operands(call)),
         }
     }
 
@@ -503,8 +518,8 @@ impl PlaceholderFinder<'_> {
 
     /// Finds a token, an address or an ID of the author's cluster in the value of a flag.
     fn author_value_in_flag(&self, name: &str, value: &WrittenWord) -> Option<PlaceholderSpan> {
-        let (word, range) = head(value);
-        // Every machine has these. `[` is what `head` leaves of `[::]`.
+        let (word, range) = before_separator(value);
+        // Every machine has these. `[` is what precedes the first colon of `[::]`.
         let is_universal = ["eth0", "lo", "localhost", "127.0.0.1", "0.0.0.0", "["].contains(&word);
 
         let meaning = match name {
@@ -541,7 +556,9 @@ impl PlaceholderFinder<'_> {
         operand: &WrittenWord,
     ) -> Option<PlaceholderSpan> {
         let call = &self.entry.call;
-        let (word, range) = head(operand);
+        let (word, range) = before_separator(operand);
+
+        // The address to join is replaced even in a variable, which may be set on another machine.
         let is_join_address = call.path == ["swarm", "join"] && index == 0;
         if is_join_address && (self.is_variable(word) || !self.is_computed(word)) {
             return Some(self.meaning(&range).at(range));
@@ -607,7 +624,7 @@ pub(super) fn variable(word: &str) -> Option<&str> {
 
 /// Returns a word up to its first `:` or `=`, and that byte range. This drops a port, a path or a
 /// number of replicas.
-fn head(word: &WrittenWord) -> (&str, Range<usize>) {
+fn before_separator(word: &WrittenWord) -> (&str, Range<usize>) {
     let text = word.text.split([':', '=']).next().unwrap_or_default();
     (text, word.range.start..word.range.start + text.len())
 }

@@ -62,6 +62,20 @@ impl MarkdownPage {
     }
 }
 
+/// Why a command fails its block.
+enum PageCommandError {
+    /// The command has run, and has failed unexpectedly. The next ones still run.
+    WrongOutcome(BlockFailure),
+    /// The block cannot go on.
+    EndsBlock(BlockFailure),
+}
+
+impl From<BlockFailure> for PageCommandError {
+    fn from(failure: BlockFailure) -> Self {
+        Self::EndsBlock(failure)
+    }
+}
+
 /// The problems of the simulation that earlier blocks have reported. A block gets only new ones.
 #[derive(Default)]
 struct ReportedProblems {
@@ -285,8 +299,10 @@ impl<'p> PagePlayer<'p> {
             let result = self.run_command(&mut block, index);
             let was_typed = self.typed_line.is_some();
             self.record_reached_command(original);
-            if let Some(failure) = result? {
-                self.note_failure(Err(failure));
+            match result {
+                Ok(()) => {}
+                Err(PageCommandError::WrongOutcome(failure)) => self.note_failure(Err(failure)),
+                Err(PageCommandError::EndsBlock(failure)) => return Err(failure),
             }
 
             // In a block marked `fails`, following a log counts as the failure, because version 0.3
@@ -319,16 +335,13 @@ impl<'p> PagePlayer<'p> {
         });
     }
 
-    /// Runs the command at `index`. Returns its failure, if the page neither expects nor excuses
-    /// it. An error means that the block cannot go on.
-    fn run_command(
-        &mut self,
-        block: &mut PageBlock,
-        index: usize,
-    ) -> Result<Option<BlockFailure>, BlockFailure> {
+    /// Runs the command at `index`, with the waits, moves, files and repairs that it needs.
+    /// A failure that the page expects, or that is excused, is no error.
+    fn run_command(&mut self, block: &mut PageBlock, index: usize) -> Result<(), PageCommandError> {
         let context = block.contexts[index].clone();
         self.wait(context.delay_ns)?;
         if context.needs_nodes && may_repair(block, &context) {
+            // The command assumes that all machines have joined, which the page may have left out.
             self.offer(PageRepair::joins(self.console))?;
         }
 
@@ -341,7 +354,7 @@ impl<'p> PagePlayer<'p> {
         let mut step = match self.wait_and_fill(block, index) {
             Err(BlockFailure::Unfilled(_)) if is_excusable => {
                 self.excuse_unfilled(&call, written);
-                return Ok(None);
+                return Ok(());
             }
             step => step?,
         };
@@ -350,7 +363,7 @@ impl<'p> PagePlayer<'p> {
         if context.is_added {
             // The line comes from a mark, so the page prints nothing to compare it with.
             self.type_added(step.line)?;
-            return Ok(None);
+            return Ok(());
         }
 
         self.provide_prerequisites(&mut step, block, &context)?;
@@ -360,9 +373,10 @@ impl<'p> PagePlayer<'p> {
 
         if is_excusable && self.console.has_failed() {
             self.excuse_failed(&call, step.line, block);
-            return Ok(None);
+            return Ok(());
         }
-        Ok(self.check_outcome(step.line, block, &context).err())
+        self.check_outcome(step.line, block, &context)
+            .map_err(PageCommandError::WrongOutcome)
     }
 
     /// Writes the files that a step reads, and offers repairs for what it still lacks. A repair may
@@ -477,11 +491,9 @@ impl<'p> PagePlayer<'p> {
             self.run.waited_seconds += step.wait_seconds;
             self.marks.values = values_for_mark(block, index, &step);
 
+            // `open` is the first placeholder for which the reader has to choose.
             let Some(open) = step.open.take() else {
-                self.run.filled.extend(step.filled.iter().cloned());
-                block.values.extend(std::mem::take(&mut step.kept));
-                self.earlier_values
-                    .extend(std::mem::take(&mut step.remembered));
+                self.record_values(&mut step, block);
                 return Ok(step);
             };
 
@@ -489,6 +501,7 @@ impl<'p> PagePlayer<'p> {
             let may_choose =
                 !block.is_exact && !WrittenCall::parse(&block.written(index)).logs_in();
             if may_choose && let Some(first) = step.choices.into_iter().next() {
+                // Record the value under any policy, because it is suggested if it is not taken.
                 self.run
                     .chosen
                     .push((open.text.clone(), first.value.clone()));
@@ -505,6 +518,15 @@ impl<'p> PagePlayer<'p> {
                 .insert(value_key(&open.text), String::new());
             return Err(BlockFailure::Unfilled(open.text));
         }
+    }
+
+    /// Records the values of a step's placeholders: all in the result, and those that last for the
+    /// rest of the block or of the page where later commands look for them.
+    fn record_values(&mut self, step: &mut PageStep, block: &mut PageBlock) {
+        self.run.filled.extend(step.filled.iter().cloned());
+        block.values.extend(std::mem::take(&mut step.kept));
+        self.earlier_values
+            .extend(std::mem::take(&mut step.remembered));
     }
 
     /// Returns how to type the command at `index` now, and pays for finding that out.

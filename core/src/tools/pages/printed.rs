@@ -74,6 +74,7 @@ pub(super) fn rows(output: &str) -> impl Iterator<Item = (PlaceholderKind, Vec<&
                 list_kind = None;
                 None
             }
+            // A single word, such as `...`, is no row, but the list goes on.
             [_] => None,
             _ => Some((list_kind?, words)),
         }
@@ -186,7 +187,7 @@ pub(super) fn may_be_generated(name: &str, is_defined: &dyn Fn(&str) -> bool) ->
 /// generated.
 #[derive(Default)]
 pub(super) struct PrintedObjects {
-    by_id: BTreeMap<String, (PlaceholderKind, PlaceholderTarget)>,
+    by_id_or_name: BTreeMap<String, (PlaceholderKind, PlaceholderTarget)>,
     /// The last service that was created without a name.
     pub(super) unnamed: Option<PlaceholderTarget>,
 }
@@ -214,6 +215,7 @@ impl PrintedObjects {
         words: &[&str],
         is_defined: &dyn Fn(&str) -> bool,
     ) {
+        // The name is the last column of `docker ps`, and the second one of every other list.
         let (name, image) = match kind {
             PlaceholderKind::Container => (words[words.len() - 1], words.get(1)),
             PlaceholderKind::Service => {
@@ -229,14 +231,15 @@ impl PrintedObjects {
         let target = match image {
             Some(&image) if may_be_generated(name, is_defined) => {
                 let target = PlaceholderTarget::Image(image.to_owned());
-                self.by_id.insert(name.to_owned(), (kind, target.clone()));
+                self.by_id_or_name
+                    .insert(name.to_owned(), (kind, target.clone()));
                 target
             }
             _ => PlaceholderTarget::Named(name.to_owned()),
         };
 
         let id = words[0].trim_end_matches(['.', '…']);
-        self.by_id.insert(id.to_owned(), (kind, target));
+        self.by_id_or_name.insert(id.to_owned(), (kind, target));
     }
 
     /// Records the object that a command creates, under the ID that it prints.
@@ -258,14 +261,14 @@ impl PrintedObjects {
             self.unnamed = Some(target.clone());
         }
         if let Some(id) = output.split([' ', '\n', '(', ')']).find(|it| is_id(it)) {
-            self.by_id.insert(id.to_owned(), (kind, target));
+            self.by_id_or_name.insert(id.to_owned(), (kind, target));
         }
     }
 
     /// Returns the object with the generated name `word`, or whose ID begins with `word` or is its
     /// first 12 characters.
     pub(super) fn find(&self, word: &str) -> Option<&(PlaceholderKind, PlaceholderTarget)> {
-        if let Some((id, object)) = self.by_id.range(word.to_owned()..).next() {
+        if let Some((id, object)) = self.by_id_or_name.range(word.to_owned()..).next() {
             let is_generated_name = id.contains('_');
             if id == word || (id.starts_with(word) && !is_generated_name) {
                 return Some(object);
@@ -275,6 +278,6 @@ impl PrintedObjects {
         if !is_id(word) {
             return None;
         }
-        self.by_id.get(word.get(..SHORT_ID_LENGTH)?)
+        self.by_id_or_name.get(word.get(..SHORT_ID_LENGTH)?)
     }
 }

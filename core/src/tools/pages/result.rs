@@ -117,9 +117,10 @@ impl BlockRun {
         placeholders
     }
 
-    /// Masks hidden values in the commands, their output and the other texts of the result. A
-    /// marked copy has to be made before that.
+    /// Masks hidden values in the commands, their output and the other texts of the result. Call
+    /// [`MarkdownPage::marked_copy`](super::MarkdownPage::marked_copy) before this.
     pub fn hide_values(&mut self, mask: &ValueMask) {
+        // `reached` has the unmasked lines. It serves only to write the marked copy of the page.
         self.reached.clear();
 
         for command in &mut self.commands {
@@ -142,14 +143,18 @@ impl BlockRun {
             .chain(&mut self.excused)
             .for_each(|text| mask.edit(text));
 
-        if let Some(
-            BlockFailure::Fails(line)
-            | BlockFailure::NotSimulated(line)
-            | BlockFailure::Impossible(line)
-            | BlockFailure::Unfilled(line),
-        ) = &mut self.failure
-        {
-            mask.edit(line);
+        match &mut self.failure {
+            Some(
+                BlockFailure::Fails(text)
+                | BlockFailure::NotSimulated(text)
+                | BlockFailure::Impossible(text)
+                | BlockFailure::Unfilled(text),
+            ) => mask.edit(text),
+            // These failures quote nothing from the page.
+            Some(
+                BlockFailure::Succeeds | BlockFailure::OverBudget(_) | BlockFailure::NotReached,
+            )
+            | None => {}
         }
     }
 }

@@ -77,6 +77,14 @@ enum StepTrial {
     Fails,
 }
 
+/// What is typed for a piece of a command.
+enum PieceValue {
+    AsWritten,
+    Replaced(String),
+    /// The reader has to choose a value. These are the possible ones.
+    Open(Vec<PlaceholderChoice>),
+}
+
 impl PageBlock {
     /// Prepares the command at `index`, or finds the machine for a file. If the reader has chosen a
     /// machine or values for placeholders, put them into `node` and `values` first. The `delay_ns`
@@ -140,6 +148,7 @@ impl PageBlock {
                 StepTrial::OtherOutput => first_working = first_working.or(Some(step)),
                 StepTrial::Fails => {}
             }
+            // A longer wait changes nothing in a cluster that had settled before the command.
             if is_settled {
                 break;
             }
@@ -252,6 +261,8 @@ impl PageBlock {
             step.node = Some(machine.to_owned());
         }
 
+        // Filling in a container can move the step once more. The warnings, the shell and the
+        // files depend on the final machine, so they come afterwards.
         let mut finder = ChoiceFinder::new(console);
         step.fill_line(self, index, &mut finder, may_move);
         expense.add(finder.expense);
@@ -446,32 +457,25 @@ impl PageStep {
         };
 
         for (position, piece) in pieces.iter().enumerate() {
-            // A given value comes first, then for a part of a name its earlier value, and then what
-            // the cluster has. `None` keeps the text of the piece as it is written.
-            let value = if piece.placeholder.is_none() {
-                None
-            } else if let Some(given) = block.value(index, &piece.text) {
-                if !block.is_exact && piece.placeholder == Some(PlaceholderKind::Container) {
-                    self.move_to_given_container(piece, given, finder, may_move);
+            match self.value_of_piece(block, index, position, finder, may_move) {
+                PieceValue::AsWritten => self.line += &piece.text,
+                PieceValue::Replaced(value) => {
+                    self.line += &value;
+                    // A placeholder with a target is looked up anew each time.
+                    if piece.target.is_none() {
+                        self.remembered.insert(piece.text.clone(), value);
+                    }
                 }
-                Some(given.clone())
-            } else if !block.is_exact
-                && is_inside_word(pieces, position)
-                && let Some(earlier) = self.fill_as_before(block, piece)
-            {
-                Some(earlier)
-            } else {
-                self.fill(block, piece, finder, may_move)
-            };
-
-            if piece.target.is_none()
-                && let Some(value) = &value
-            {
-                self.remembered.insert(piece.text.clone(), value.clone());
+                PieceValue::Open(choices) => {
+                    self.line += &piece.text;
+                    self.open = Some(piece.clone());
+                    self.choices = choices;
+                    break;
+                }
             }
 
-            self.line += value.as_ref().unwrap_or(&piece.text);
-            if self.line.len() > COMMAND_BYTES_MAX || self.open.is_some() {
+            // Such a line is refused anyway, so it need not grow further.
+            if self.line.len() > COMMAND_BYTES_MAX {
                 break;
             }
         }
@@ -484,6 +488,43 @@ impl PageStep {
             .collect();
     }
 
+    /// Returns what to type for the piece at `position` of the command at `index`: a given value,
+    /// or else for a part of a name its earlier value, or else what the cluster has. Records an
+    /// inferred value in `filled`, and moves the step to the machine of a container.
+    fn value_of_piece(
+        &mut self,
+        block: &PageBlock,
+        index: usize,
+        position: usize,
+        finder: &mut ChoiceFinder<'_>,
+        may_move: bool,
+    ) -> PieceValue {
+        let pieces = &block.commands[index];
+        let piece = &pieces[position];
+        let Some(kind) = piece.placeholder else {
+            return PieceValue::AsWritten;
+        };
+
+        if let Some(given) = block.value(index, &piece.text) {
+            if !block.is_exact && kind == PlaceholderKind::Container {
+                self.move_to_given_container(piece, given, finder, may_move);
+            }
+            return PieceValue::Replaced(given.clone());
+        }
+
+        // An exact block runs only as its marks say, so no value is inferred for it.
+        if block.is_exact {
+            return PieceValue::Open(finder.candidate_values(piece, self.machine(), may_move));
+        }
+
+        if is_inside_word(pieces, position)
+            && let Some(earlier) = self.fill_as_before(block, piece)
+        {
+            return PieceValue::Replaced(earlier);
+        }
+        self.fill_from_cluster(block, piece, finder, may_move)
+    }
+
     /// Returns the value that a placeholder has had last, if it has had one.
     fn fill_as_before(&mut self, block: &PageBlock, piece: &CommandPiece) -> Option<String> {
         let in_command = self.remembered.get(&piece.text);
@@ -492,52 +533,41 @@ impl PageStep {
         Some(value.clone())
     }
 
-    /// Looks up the value of a placeholder in the cluster. Returns `None` if the text stays as
-    /// written, or if the reader has to choose, in which case `open` and `choices` are set.
-    /// Records a value in `filled`, and moves the step to the machine of a container.
-    fn fill(
+    /// Looks up the value of a placeholder in the cluster. Records it in `filled`, and moves the
+    /// step to the machine of a container.
+    fn fill_from_cluster(
         &mut self,
         block: &PageBlock,
         piece: &CommandPiece,
         finder: &mut ChoiceFinder<'_>,
         may_move: bool,
-    ) -> Option<String> {
+    ) -> PieceValue {
         // An ID or a name from the author's cluster stays if it is valid here too.
         let is_bracketed = piece.text.starts_with(['<', '[', '{']);
-        if !is_bracketed && !block.is_exact && finder.exists(piece, self.machine()) {
-            return None;
+        if !is_bracketed && finder.exists(piece, self.machine()) {
+            return PieceValue::AsWritten;
         }
 
         let mut choices = finder.candidate_values(piece, self.machine(), may_move);
-        if block.is_exact {
-            self.ask_reader(piece, choices);
-            return None;
-        }
+        // Earlier values count only if the page does not show which object is meant.
         if piece.target.is_none() {
             self.narrow_by_earlier_values(block, piece, finder, &mut choices);
         }
 
         match &choices[..] {
+            // An invented value is just an example, which the reader has to confirm.
             [only] if !only.is_invented => {
                 self.move_to_container(only);
                 if only.value != piece.text {
                     self.filled.push((piece.text.clone(), only.value.clone()));
                 }
-                Some(only.value.clone())
+                PieceValue::Replaced(only.value.clone())
             }
             // If no value fits, leave the text as written, so that docker reports the missing
             // object. `<NAME>` cannot stay, because the shell would read it as redirections.
-            [] if !piece.text.starts_with('<') => None,
-            _ => {
-                self.ask_reader(piece, choices);
-                None
-            }
+            [] if !piece.text.starts_with('<') => PieceValue::AsWritten,
+            _ => PieceValue::Open(choices),
         }
-    }
-
-    fn ask_reader(&mut self, piece: &CommandPiece, choices: Vec<PlaceholderChoice>) {
-        self.open = Some(piece.clone());
-        self.choices = choices;
     }
 
     /// Narrows `choices` by the values that placeholders have had so far. Warns if the cluster has
@@ -559,17 +589,15 @@ impl PageStep {
         let had_one_choice = choices.len() == 1;
         finder.narrow(piece, &earlier, choices);
 
-        let [only] = &choices[..] else {
-            return;
+        let is_new_placeholder = !block.earlier_values.contains_key(&piece.text);
+        let forced_value = match &choices[..] {
+            [only] if had_one_choice && !only.is_invented => &only.value,
+            _ => return,
         };
-        if !had_one_choice || only.is_invented || block.earlier_values.contains_key(&piece.text) {
-            return;
-        }
-
         let sharing = earlier.iter().find(|other| {
-            other.value == only.value && are_distinct(other.placeholder, &piece.text)
+            other.value == forced_value.as_str() && are_distinct(other.placeholder, &piece.text)
         });
-        if let Some(other) = sharing {
+        if is_new_placeholder && let Some(other) = sharing {
             let warning = page::shared_value(other.placeholder, &piece.text, other.value);
             self.warnings.push(warning);
         }

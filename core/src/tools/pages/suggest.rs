@@ -8,6 +8,7 @@ use crate::run::console::Console;
 /// The maximum number of times that a page is played to find the block before which machines have
 /// to join.
 const TRIAL_COUNT_MAX: usize = 6;
+const FIRST_BLOCK: usize = 0;
 /// A block index that no page reaches, so that no machine joins from it on.
 const NO_BLOCK: usize = usize::MAX;
 
@@ -64,6 +65,7 @@ impl MarkdownPage {
         load_files: LineFileLoader<'_>,
         runs: &mut [BlockRun],
     ) {
+        // What the first run has offered is untested, so it is dropped in any case.
         let may_help = is_worth_repairing(runs);
         for run in runs.iter_mut() {
             run.chosen.clear();
@@ -79,7 +81,8 @@ impl MarkdownPage {
             PagePlayer::new(&mut start.clone(), load_files, policy).play(self)
         };
         let without_joins = play(NO_BLOCK);
-        let with_joins = without_joins.iter().any(has_joins).then(|| play(0));
+        let has_missing_joins = without_joins.iter().any(has_joins);
+        let with_joins = has_missing_joins.then(|| play(FIRST_BLOCK));
         let mut search = JoinSearch {
             play: &mut play,
             without_joins: &without_joins,
@@ -105,6 +108,7 @@ impl MarkdownPage {
             runs[index].chosen.clone_from(&best.chosen);
 
             if needs_joins && let Some((join_index, joins)) = search.new_joins_for(index) {
+                // The joins come before the other repairs of their block.
                 runs[join_index].repairs.splice(..0, joins);
                 runs[join_index].needed_by = Some(self.blocks[index].line);
             }

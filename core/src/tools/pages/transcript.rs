@@ -272,6 +272,7 @@ pub(super) fn is_usage(call: &WrittenCall) -> bool {
         "SERVICE=REPLICAS",
     ];
 
+    // The operands of `docker-compose` and `docker-machine` are not parsed, so all words count.
     if call.word(0).starts_with("docker-") {
         return call.words.iter().any(|word| is_syntax(&word.text));
     }
@@ -425,7 +426,9 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
     }
 
     match fence {
+        // Nothing is guessed on an exact page, so there is nothing to explain to its author.
         FenceKind::Exact => transcript.shown.clear(),
+        // The mark says that the block is meant to run, so all its commands stay.
         FenceKind::Marked => {}
         FenceKind::Shell => transcript.leave_out_usage_and_installation(),
         FenceKind::Plain => {
@@ -511,6 +514,7 @@ impl ExpectedLine {
 
 impl BlockTranscript {
     /// Adds the commands of a part. Every other line becomes output of the command before it.
+    /// Stops one command past the limit, which is enough for the page to be rejected.
     fn read_part(&mut self, part: &TranscriptPart<'_>, fence: FenceKind) {
         let has_prompt = !part.prompt.is_empty();
         // The shell would read `<NAME>` as redirections. This copy has the same byte positions.
@@ -533,6 +537,7 @@ impl BlockTranscript {
                 let below = &part.text[position + raw_line.len()..];
                 let is_drawing = !has_prompt && self.has_drawing && is_in_drawing(line, below);
                 let is_command = if has_prompt {
+                    // Only the line with the prompt is typed.
                     position == 0
                 } else {
                     !is_drawing && self.begins_command(raw_line, fence, expected)
@@ -545,6 +550,7 @@ impl BlockTranscript {
                     continue;
                 }
 
+                // Of several lines of output in a row, only the first needs an explanation.
                 if !has_prompt && expected == ExpectedLine::Command {
                     self.note_not_run(line, fence, is_drawing);
                 }

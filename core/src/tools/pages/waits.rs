@@ -18,7 +18,7 @@ pub(super) const fn usual_delay_ns(index: usize) -> u64 {
 
 /// Lengthens the pause of each block after which the text says to wait, unless a mark sets that
 /// pause.
-pub(super) fn keep_stated(drafts: &mut [DraftBlock]) {
+pub(super) fn apply_stated_pauses(drafts: &mut [DraftBlock]) {
     // Go backwards, because the text that states a wait belongs to the block after the pause.
     let mut wait_ns = 0;
     for draft in drafts.iter_mut().rev() {
