@@ -14,18 +14,26 @@
 
   let address = $derived(player.visit?.address ?? "");
   let line = $derived(requestLine(player.visit?.address ?? ""));
+  /** The last answer, and the moment at which it arrives. */
   let answer = $state.raw({ text: "", to: Infinity });
   let isWaiting = $derived((player.frame?.now ?? 0) < answer.to);
   let isVisualizer = $state(false);
-  /** The boxes of the visualizer have no room for the IDs of tasks. */
-  let shown = $derived(
-    elements(isVisualizer ? answer.text.replace(/<li>(\S+)\.\w{25} /g, "<li><b>$1</b><br>") : answer.text),
-  );
+  let shown = $derived(elements(isVisualizer ? withoutTaskIds(answer.text) : answer.text));
   let box: HTMLElement | undefined = $state();
 
   /** An answer can come after the pane is closed, when its derived values can no longer be read. */
   let isOpen = true;
   onDestroy(() => (isOpen = false));
+
+  /** The boxes of the visualizer have no room for the IDs of tasks. */
+  function withoutTaskIds(html: string): string {
+    return html.replace(/<li>(\S+)\.\w{25} /g, "<li><b>$1</b><br>");
+  }
+
+  function onsubmit(event: SubmitEvent) {
+    event.preventDefault();
+    player.visit = { address: address.trim() };
+  }
 
   async function load() {
     box?.scrollIntoView({ block: "nearest" });
@@ -37,21 +45,22 @@
     if (player.visit) untrack(() => void load());
   });
 
-  // The real one refreshes itself. A copy of the swarm is asked, so that this leaves no trace.
+  // The real visualizer refreshes itself. A copy of the swarm is asked, so that a refresh leaves no trace.
   $effect(() => {
     void player.rows;
     if (!isVisualizer || !line || player.clock.typing > 0) return;
-    const asked = line;
-    const timer = setTimeout(
-      async () => (answer = { text: await player.sim.ask("peek", asked, player.now), to: 0 }),
-      FOLLOW_MS,
-    );
+
+    const request = line;
+    const timer = setTimeout(async () => {
+      const text = await player.sim.ask("peek", request, player.now);
+      answer = { text, to: 0 };
+    }, FOLLOW_MS);
     return () => clearTimeout(timer);
   });
 </script>
 
 <section class="browser" aria-label={texts.browser} bind:this={box}>
-  <form onsubmit={(event) => (event.preventDefault(), (player.visit = { address: address.trim() }))}>
+  <form {onsubmit}>
     <input bind:value={address} aria-label={texts.address} autocapitalize="off" spellcheck="false" />
     <button>{texts.reload}</button>
     <button

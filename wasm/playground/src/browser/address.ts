@@ -4,11 +4,12 @@ import type { View } from "../core";
 
 /** What a URL in a page means in the cluster; null if it leads elsewhere. Any node stands in for a placeholder. */
 export function clusterAddress(url: string, view: View | null): string | null {
-  const [, host, rest = ""] = /^http:\/\/(<[^>]+>|[\w.-]+)((?::\d+)?(?:\/\S*)?)$/.exec(url) ?? [];
+  const [, host, portAndPath = ""] = /^http:\/\/(<[^>]+>|[\w.-]+)((?::\d+)?(?:\/\S*)?)$/.exec(url) ?? [];
   if (!host) return null;
-  const isAny = host.startsWith("<") || host === "localhost" || host === "127.0.0.1";
-  const node = isAny ? leading(view) : view?.nodes.find(({ name, address }) => host === name || host === address);
-  return node ? node.address + rest : null;
+
+  const isAnyNode = host.startsWith("<") || host === "localhost" || host === "127.0.0.1";
+  const node = isAnyNode ? leading(view) : view?.nodes.find(({ name, address }) => host === name || host === address);
+  return node ? node.address + portAndPath : null;
 }
 
 /** The line that fetches an address; null if it is none. */

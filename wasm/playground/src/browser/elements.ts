@@ -1,7 +1,7 @@
 /** The answer of a simulated server as the harmless elements of a page: no attribute of it reaches the screen. */
 import type { PageNode, PageTag } from "../core";
 
-const SAME = [
+const KEPT_TAGS = [
   "blockquote",
   "br",
   "del",
@@ -18,7 +18,7 @@ const SAME = [
   "ul",
 ] as const;
 const TAGS = new Map<string, PageTag>([
-  ...SAME.map((tag) => [tag, tag] as const),
+  ...KEPT_TAGS.map((tag) => [tag, tag] as const),
   ["b", "strong"],
   ["i", "em"],
   ["div", "p"],
@@ -31,7 +31,8 @@ function convert(node: Node, depth: number): PageNode[] {
   if (name === "#text" || name === "pre" || depth === DEPTH_MAX) {
     return [{ tag: name === "pre" ? name : "text", text: node.textContent ?? "", number: 0, children: [] }];
   }
-  const children = [...node.childNodes].flatMap((one) => convert(one, depth + 1));
+
+  const children = [...node.childNodes].flatMap((child) => convert(child, depth + 1));
   const level = /^h(\d)$/.exec(name)?.[1];
   const tag = level ? "heading" : TAGS.get(name);
   return tag ? [{ tag, text: "", number: Number(level ?? 1), children }] : children;
@@ -39,11 +40,12 @@ function convert(node: Node, depth: number): PageNode[] {
 
 export function elements(body: string): { title: string; nodes: PageNode[] } {
   if (!/^\s*</.test(body)) return { title: "", nodes: [{ tag: "pre", text: body, number: 0, children: [] }] };
+
   // A parsed document runs and loads nothing, but its styles would be reported as breaches of the page's policy.
-  const bare = body.replace(
+  const withoutAttributes = body.replace(
     /<(\/?)(\w+)\b[^<>]*>/g,
-    (_, end: string, name: string) => `<${end}${name.replace(/^style$/i, "template")}>`,
+    (_, slash: string, name: string) => `<${slash}${name.replace(/^style$/i, "template")}>`,
   );
-  const parsed = new DOMParser().parseFromString(bare, "text/html");
+  const parsed = new DOMParser().parseFromString(withoutAttributes, "text/html");
   return { title: parsed.querySelector("title")?.textContent ?? "", nodes: convert(parsed.body, 0) };
 }

@@ -17,9 +17,15 @@
 
   let entered = $state<Record<string, string>>({});
   let { title, fields, line, about } = $derived(form(entered));
-  let error = $derived(Object.values(fields).find((one) => one.error)?.error);
+  let error = $derived(Object.values(fields).find((field) => field.error)?.error);
+
   let dialog: HTMLDialogElement | undefined = $state();
   $effect(() => dialog?.showModal());
+
+  function editInConsole() {
+    dialog?.close();
+    edit?.(line);
+  }
 </script>
 
 <dialog bind:this={dialog} {onclose} aria-label={title}>
@@ -29,14 +35,14 @@
       <label for="field-{key}">{label}</label>
       {#if options}
         <select id="field-{key}" {value} onchange={(event) => (entered[key] = event.currentTarget.value)}>
-          {#each Object.entries(options) as [one, text] (one)}<option value={one}>{text}</option>{/each}
+          {#each Object.entries(options) as [choice, text] (choice)}<option value={choice}>{text}</option>{/each}
         </select>
       {:else}
         <input
           id="field-{key}"
           type={range ? "number" : "text"}
-          min={range?.[0]}
-          max={range?.[1]}
+          min={range?.min}
+          max={range?.max}
           {value}
           required={!isOptional}
           aria-invalid={!!error}
@@ -49,16 +55,16 @@
     {/each}
     {#if error}<p role="alert">{error}</p>{/if}
     <div class="command" role="group" aria-label={texts.command}>
-      {#each line.split("\n") as one, place (place)}
+      {#each line.split("\n") as command, place (place)}
         <p>
-          {#each one.split(/(?<= )/) as word, index (index)}<span>{word}</span>{/each}
+          {#each command.split(/(?<= )/) as word, index (index)}<span>{word}</span>{/each}
         </p>
       {/each}
     </div>
     {#if about}<p class="muted"><Prose text={about} /></p>{/if}
     <div class="buttons">
       <button class="primary" disabled={!!error}>{texts.run}</button>
-      {#if edit}<button type="button" onclick={() => (dialog?.close(), edit(line))}>{texts.edit}</button>{/if}
+      {#if edit}<button type="button" onclick={editInConsole}>{texts.edit}</button>{/if}
       <button type="button" onclick={() => dialog?.close()}>{texts.cancel}</button>
     </div>
   </form>

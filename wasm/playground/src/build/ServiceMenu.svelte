@@ -22,13 +22,14 @@
   let { player, view, service, edit, onremove, onclose }: Props = $props();
 
   let isAsking = $state(false);
-  let actions = $derived([
-    ...(service.update && !service.update.startsWith("rollback") ? [rollBack(service)] : []),
-    ...service.constraints.map((constraint) => ({
+  let actions = $derived.by(() => {
+    const canRollBack = service.update && !service.update.startsWith("rollback");
+    const removals = service.constraints.map((constraint) => ({
       label: texts.removeConstraint(constraint),
       line: `docker service update --constraint-rm ${quoted(constraint)} ${service.name}`,
-    })),
-  ]);
+    }));
+    return canRollBack ? [rollBack(service), ...removals] : removals;
+  });
 </script>
 
 {#snippet formItem(label: string, line: string, form: Form)}

@@ -5,6 +5,7 @@ import { t } from "../messages";
 import type { Player } from "../simulation/player.svelte";
 import { isOver, type Task } from "../simulation/tasks";
 
+/** A command that fails within this time was refused at once. */
 const REFUSAL_NS = 1e9;
 
 export interface Action {
@@ -25,7 +26,7 @@ export function leading(view: View | null): NodeView | undefined {
   return managers.find((node) => node.manager === "leader") ?? managers.find((node) => node.is_up) ?? managers[0];
 }
 
-/** Whether that manager takes commands. The quorum is not known before the whole core is there. */
+/** Whether the leading manager takes commands. The quorum is not known before the whole core is loaded. */
 export function takesChanges(view: View | null, quorum: QuorumSight | null | undefined): boolean {
   const manager = leading(view);
   return !!manager?.is_up && !manager.is_frozen && (!quorum || quorum.state === "held");
@@ -37,12 +38,14 @@ export const joinable = (view: View) => view.machines.filter((name) => !view.sto
 /** A machine whose node was removed by force still takes itself for a member. */
 export const joinLine = (machine: string) => `@${machine} docker swarm leave --force >/dev/null 2>&1; join ${machine}`;
 
-/** For a node that has left. Its entry goes first, or its name would mean two nodes from then on. */
+/** Brings back a node that has left. Its entry is removed first, or its name would mean two nodes from then on. */
 export function rejoin(node: NodeView, view: View): Action {
-  const [manager, id] = [`@${leading(view)?.name}`, operand(node)];
+  const manager = `@${leading(view)?.name}`;
+  const id = operand(node);
   const demote = node.manager ? `${manager} docker node demote ${id} && sleep 1 && ` : "";
   const line = `${demote}${manager} docker node rm --force ${id}`;
-  const isBack = view.nodes.some((one) => one.name === node.name && !one.has_left);
+
+  const isBack = view.nodes.some((other) => other.name === node.name && !other.has_left);
   return isBack
     ? { label: t.forget(node.name), line }
     : { label: t.rejoin(node.name), line: `${line} && join ${node.name}` };
@@ -60,9 +63,9 @@ const stops = (cut: CutView, from: number, to: number) =>
 
 /** How a node is cut off: in both directions, or only what it sends; null if it is not. */
 export function cutOff(cuts: CutView[], node: number): "whole" | "mute" | null {
-  const own = cuts.filter((cut) => cut.from.includes(node));
-  if (own.length === 0) return null;
-  return own.some((cut) => cut.is_both_ways) ? "whole" : "mute";
+  const outgoingCuts = cuts.filter((cut) => cut.from.includes(node));
+  if (outgoingCuts.length === 0) return null;
+  return outgoingCuts.some((cut) => cut.is_both_ways) ? "whole" : "mute";
 }
 
 export const scale = (service: ServiceView, replicas: number) => `docker service scale ${service.name}=${replicas}`;
@@ -71,10 +74,12 @@ export const remove = (service: ServiceView) => `docker service rm ${service.nam
 
 /** Where the first published TCP port of a service is reached; empty if it has none. */
 export function entrance(service: ServiceView, view: View | null, tasks: Task[]): string {
-  const [, port, isLocal] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(service.ports.join("\n")) ?? [];
+  const [, port, isHostMode] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(service.ports.join("\n")) ?? [];
+  if (!port) return "";
+
   const hasTask = (node: number) =>
-    tasks.some((one) => one.node === node && one.service === service.id && !isOver(one));
-  const node = port && view?.nodes.find((one) => one.is_up && (!isLocal || hasTask(one.id)));
+    tasks.some((task) => task.node === node && task.service === service.id && !isOver(task));
+  const node = view?.nodes.find(({ id, is_up }) => is_up && (!isHostMode || hasTask(id)));
   return node ? `${node.address}:${port}` : "";
 }
 
@@ -84,10 +89,10 @@ export const at = (line: string, manager: string | null, here: string) =>
 
 /** Types the commands of an action, up to the first that fails. */
 export function perform(player: Player, lines: string) {
-  const [line = "", ...rest] = lines.split("\n");
+  const [line = "", ...laterLines] = lines.split("\n");
   void player.type(at(line, player.manager, player.machine)).then((answer) => {
-    // A click leaves the picture its room, unless docker refuses it at once.
+    // The console stays folded to leave room for the picture, unless docker refuses the command.
     if (answer?.hasFailed && answer.to - answer.from < REFUSAL_NS) frame.openConsole();
-    if (rest.length > 0 && answer?.exitCode === 0) perform(player, rest.join("\n"));
+    if (laterLines.length > 0 && answer?.exitCode === 0) perform(player, laterLines.join("\n"));
   });
 }

@@ -12,6 +12,7 @@ export const machineNames = (view: View) => [...view.nodes.map(({ name }) => nam
 export function nextName(view: View, role: string): string {
   const names = machineNames(view);
   const stem = names.findLast((name) => name.includes(role))?.replace(new RegExp(`${role}.*`), role) ?? role;
+
   let number = view.nodes.filter(({ name }) => name.startsWith(stem)).length + 1;
   while (names.includes(stem + number)) number += 1;
   return stem + number;

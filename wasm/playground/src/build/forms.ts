@@ -12,7 +12,7 @@ export interface Field {
   /** The only values that are possible, each with its text. */
   options?: Record<string, string>;
   /** The least and the greatest value of a number. */
-  range?: [number, number];
+  range?: { min: number; max: number };
   isOptional?: boolean;
   /** Why the value cannot be used. */
   error?: string;
@@ -25,15 +25,15 @@ export type Form = (entered: Partial<Record<string, string>>) => {
   about?: string;
 };
 
-const REPLICAS: [number, number] = [0, 1000];
-const PORTS: [number, number] = [1, 65535];
+const REPLICAS = { min: 0, max: 1000 };
+const PORTS = { min: 1, max: 65535 };
 
 function nameField(value: string, taken: string[]): Field {
   const error = /^[a-z\d]([\w-]{0,61}[a-z\d])?$/i.test(value) ? "" : texts.nameRule;
   return { label: texts.name, value, error: taken.includes(value) ? texts.isTaken(value) : error };
 }
 
-const listed = (values: string[]) => Object.fromEntries(values.map((one) => [one, one]));
+const asOptions = (values: string[]) => Object.fromEntries(values.map((value) => [value, value]));
 
 /** Returns the labels of the nodes, each with its values. */
 export function labelsOf({ nodes }: View): Map<string, Set<string>> {
@@ -68,16 +68,18 @@ export function nodeForm(view: View, preset: { role?: string; zone?: string; zon
 /** A zone is only a label, so it begins with a node: a worker that has no zone yet, or a new one. */
 export function zoneForm(view: View): Form {
   const taken = labelsOf(view).get("zone");
-  const free = [..."abcdefghijklmnopqrstuvwxyz"].find((letter) => !taken?.has(letter)) ?? "";
+  const freeName = [..."abcdefghijklmnopqrstuvwxyz"].find((letter) => !taken?.has(letter)) ?? "";
   const unzoned = view.nodes.filter((node) => node.role === "worker" && !node.has_left && !("zone" in node.labels));
-  const options = { ...listed(unzoned.map(({ name }) => name)), "": texts.newWorker };
+  const options = { ...asOptions(unzoned.map(({ name }) => name)), "": texts.newWorker };
 
-  return ({ zone = free, member = unzoned[0]?.name ?? "" }) => {
+  return ({ zone = freeName, member = unzoned[0]?.name ?? "" }) => {
     const node = unzoned.find(({ name }) => name === member);
+    const { line } = node ? labelForm(node)({ value: zone }) : nodeForm(view)({ zone });
+
     return {
       title: texts.addZone,
       fields: { zone: { label: texts.name, value: zone }, member: { label: texts.firstNode, value: member, options } },
-      line: (node ? labelForm(node)({ value: zone }) : nodeForm(view)({ zone })).line,
+      line,
       about: texts.aboutZone,
     };
   };
@@ -95,8 +97,8 @@ export function eventForm(view: View, when: string): Form {
     return {
       title: texts.eventAt(when),
       fields: {
-        name: { label: texts.node, value: name, options: listed(nodes.map((candidate) => candidate.name)) },
-        what: { label: texts.event, value: action?.label ?? "", options: listed(actions.map(({ label }) => label)) },
+        name: { label: texts.node, value: name, options: asOptions(nodes.map((candidate) => candidate.name)) },
+        what: { label: texts.event, value: action?.label ?? "", options: asOptions(actions.map(({ label }) => label)) },
       },
       line: action?.line ?? "",
       about: texts.aboutEvent,
@@ -131,12 +133,12 @@ const spreadOptions = (view: View) =>
 
 export function serviceForm(view: View): Form {
   const taken = view.services.map(({ name }) => name);
-  let free = "web";
-  for (let number = 2; taken.includes(free); number += 1) free = `web${number}`;
+  let freeName = "web";
+  for (let number = 2; taken.includes(freeName); number += 1) freeName = `web${number}`;
 
   const spreads = { "": texts.overNodes, ...spreadOptions(view), single: texts.onePerNode };
 
-  return ({ name = free, image = "nginx", replicas = "3", where = "", spread = "", port = "", target = "80" }) => {
+  return ({ name = freeName, image = "nginx", replicas = "3", where = "", spread = "", port = "", target = "80" }) => {
     const flags = [`--name ${name}`, `--replicas ${replicas}`];
     if (where) flags.push(`--constraint ${quoted(where)}`);
     if (spread) flags.push(spread === "single" ? "--replicas-max-per-node 1" : `--placement-pref ${quoted(spread)}`);
@@ -177,12 +179,12 @@ export const scaleForm =
   });
 
 export function updateForm(service: ServiceView): Form {
-  const present = service.image.replace(/@.*$/, "");
-  return ({ image = present }) => ({
+  const currentImage = service.image.replace(/@.*$/, "");
+  return ({ image = currentImage }) => ({
     title: texts.updateOf(service.name),
     fields: { image: { label: texts.image, value: image } },
     line:
-      image.trim() === present
+      image.trim() === currentImage
         ? forceUpdate(service)
         : `docker service update --image ${quoted(image.trim())} ${service.name}`,
     about: texts.aboutUpdate,
@@ -190,21 +192,24 @@ export function updateForm(service: ServiceView): Form {
 }
 
 export function constraintForm(service: ServiceView, { nodes }: View): Form {
-  const known: Record<string, string[]> = {};
-  for (const [key, value] of nodes.flatMap(({ labels }) => Object.entries(labels)))
-    (known[`node.labels.${key}`] ??= []).push(value);
-  known["node.hostname"] = nodes.map(({ name }) => name).reverse();
-  known["node.role"] = ["worker", "manager"];
-  const keys = Object.keys(known);
+  const valuesByKey: Record<string, string[]> = {};
+  for (const [key, value] of nodes.flatMap(({ labels }) => Object.entries(labels))) {
+    (valuesByKey[`node.labels.${key}`] ??= []).push(value);
+  }
+  valuesByKey["node.hostname"] = nodes.map(({ name }) => name).reverse();
+  valuesByKey["node.role"] = ["worker", "manager"];
+  const keys = Object.keys(valuesByKey);
+
   return ({ key = keys[0] ?? "", comparison = "==", value: chosen }) => {
-    const values = known[key] ?? [];
-    const value = values.find((one) => one === chosen) ?? values[0] ?? "";
+    const values = valuesByKey[key] ?? [];
+    const value = values.find((candidate) => candidate === chosen) ?? values[0] ?? "";
+
     return {
       title: texts.constrainOf(service.name),
       fields: {
-        key: { label: texts.constraint, value: key, options: listed(keys) },
+        key: { label: texts.constraint, value: key, options: asOptions(keys) },
         comparison: { label: texts.comparison, value: comparison, options: texts.comparisons },
-        value: { label: texts.value, value, options: listed(values) },
+        value: { label: texts.value, value, options: asOptions(values) },
       },
       line: `docker service update --constraint-add ${quoted(key + comparison + value)} ${service.name}`,
       about: texts.aboutConstraint,

@@ -20,22 +20,30 @@ function repair(view: View, canChange: boolean): Proposal | null {
   const { nodes, services } = view;
   const paused = services.find(({ update }) => update === "paused");
   if (paused && canChange) return { ...rollBack(paused), isUrgent: true };
+
   const lost = nodes.find((node) => !node.is_up && !node.has_left && !node.is_booting);
   if (lost) return { label: texts.activate(lost.name), line: `recover ${lost.name}` };
+
   const frozen = nodes.find((node) => node.is_up && node.is_frozen);
   if (frozen) return { label: texts.activate(frozen.name), line: `thaw ${frozen.name}` };
+
   if (view.cuts.length > 0) return { label: texts.heal, line: "heal" };
   if (!canChange) return null;
+
   const left = nodes.find((node) => node.has_left);
   if (left) return rejoin(left, view);
+
   // Managers are often drained for good.
-  const isAway = (node: NodeView) => node.availability !== "active";
-  const away = nodes.find((node) => node.role === "worker" && isAway(node)) ?? (nodes.every(isAway) && nodes[0]);
-  if (away) return { label: texts.activate(away.name), line: availability(away, "active") };
-  const lacksNode = services.some((one) => one.alive < one.wanted && one.constraints.join().includes("node.role"));
-  return lacksNode && nodes.every(({ role }) => role === "manager")
-    ? { label: texts.addWorker, line: addNode(view, "worker") }
-    : null;
+  const isInactive = (node: NodeView) => node.availability !== "active";
+  const inactiveWorker = nodes.find((node) => node.role === "worker" && isInactive(node));
+  const inactive = inactiveWorker ?? (nodes.every(isInactive) ? nodes[0] : undefined);
+  if (inactive) return { label: texts.activate(inactive.name), line: availability(inactive, "active") };
+
+  const lacksNode = services.some(
+    ({ alive, wanted, constraints }) => alive < wanted && constraints.join().includes("node.role"),
+  );
+  const hasOnlyManagers = nodes.every(({ role }) => role === "manager");
+  return lacksNode && hasOnlyManagers ? { label: texts.addWorker, line: addNode(view, "worker") } : null;
 }
 
 /** Leads through a drain, a rolling update and an election. */
@@ -43,27 +51,36 @@ function untried(view: View, lines: Line[]): Action | null {
   const { nodes, services } = view;
   const lastTyped = (command: RegExp) =>
     lines.findLastIndex(({ kind, text }) => kind === "command" && command.test(text));
+  const service = services.find(({ replicas }) => replicas !== null);
+
   const workers = nodes.filter((node) => node.role === "worker" && node.state === "ready");
-  const [worker, leader] = [workers.at(-1), leading(view)];
-  const service = services.find((one) => one.replicas !== null);
+  const worker = workers.at(-1);
   if (worker && workers.length > 1) {
     // A worker that has just come gets no tasks by itself.
     const hasIdleWorker = lastTyped(/token:worker|--availability.active/) > lastTyped(/service (create|scale|update)/);
     if (service && hasIdleWorker) return { label: texts.spread(service.name), line: forceUpdate(service) };
-    if (lastTyped(/--availability.drain/) < 0)
-      return { label: texts.drain(worker.name), line: availability(worker, "drain") };
+
+    const hasDrained = lastTyped(/--availability.drain/) >= 0;
+    if (!hasDrained) return { label: texts.drain(worker.name), line: availability(worker, "drain") };
   }
-  if (nodes.filter(({ role }) => role === "manager").length < MANAGER_COUNT) {
+
+  const leader = leading(view);
+  const managers = nodes.filter(({ role }) => role === "manager");
+  if (managers.length < MANAGER_COUNT) {
     if (nodes.length < NODE_COUNT_MAX) return { label: texts.addManager, line: addNode(view, "manager") };
-  } else if (leader && !lines.some(({ kind }) => kind === "fault"))
+  } else if (leader && !lines.some(({ kind }) => kind === "fault")) {
     return { label: texts.crashLeader, line: `crash ${leader.name}` };
-  return service ? { label: t.moreReplicas(service.name), line: scale(service, (service.replicas ?? 0) + 1) } : null;
+  }
+
+  if (!service) return null;
+  return { label: t.moreReplicas(service.name), line: scale(service, (service.replicas ?? 0) + 1) };
 }
 
 /** `isEmpty` if the run never has a service. `lines` are its events up to the moment of the view. */
 export function proposal(view: View, canChange: boolean, isEmpty: boolean, lines: Line[] = []): Proposal | null {
   const needed = repair(view, canChange);
   if (needed || !canChange) return needed;
+
   if (view.services.length > 0) return untried(view, lines);
   return isEmpty ? { label: texts.create, line: FIRST_SERVICE } : null;
 }

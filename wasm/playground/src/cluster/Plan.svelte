@@ -9,16 +9,17 @@
 
   interface Props {
     /** The name of the stack that is proposed. */
-    first: string;
+    proposedStack: string;
     ask: (stack: string, prune: boolean) => Promise<DocumentView>;
     ondeploy: (stack: string, prune: boolean) => void;
     onclose: () => void;
   }
-  let { first, ask, ondeploy, onclose }: Props = $props();
+  let { proposedStack, ask, ondeploy, onclose }: Props = $props();
 
-  let stack = $state(untrack(() => first));
+  let stack = $state(untrack(() => proposedStack));
   let prune = $state(false);
   let plan = $derived(ask(stack, prune));
+
   let dialog: HTMLDialogElement | undefined = $state();
   $effect(() => dialog?.showModal());
 
@@ -41,8 +42,8 @@
     <p class="muted" role="status">{texts.planning}</p>
   {:then view}
     <Report {view} />
-  {:catch why}
-    <p class="trouble" role="alert">{String(why)}</p>
+  {:catch error}
+    <p class="trouble" role="alert">{String(error)}</p>
   {/await}
   <footer>
     <button class="primary" onclick={deploy}>{texts.deploy}</button>

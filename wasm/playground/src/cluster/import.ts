@@ -7,33 +7,43 @@ import { texts } from "./texts";
 /** Opens a scenario. False if it has mistakes. */
 type Open = (yaml: string) => Promise<boolean>;
 
-/** The texts of the last try, and the scenario that they gave; none if they lack something. */
+/** The files of the last attempt, and the scenario that they gave, which is null if they lack something. */
 let last: { files: Named[]; yaml: string | null } = { files: [], yaml: null };
+
+async function attemptImport(player: Player, files: Named[], redact: boolean) {
+  const sources = files.map(({ name, text }): [string, string] => [name, text]);
+  const view = await player.sim.ask("importCluster", sources, redact);
+  return { files, view };
+}
 
 /**
  * Services need their nodes, and tasks their services. So new texts are added to those of the open import, or to those
  * that could not be imported alone, unless they are a cluster of their own.
  */
 export async function importCluster(player: Player, files: Named[], open: Open, redact = false) {
-  const attempt = async (some: Named[]) => {
-    const sources = some.map(({ name, text }): [string, string] => [name, text]);
-    return { some, view: await player.sim.ask("importCluster", sources, redact) };
-  };
-  let best = await attempt(files);
-  const isWaiting = last.yaml === null;
-  if (last.files.length > 0 && (isWaiting || (best.view.yaml === null && last.yaml === player.yaml))) {
-    const both = await attempt([...last.files, ...files]);
-    if (both.view.yaml !== null) best = both;
+  let attempt = await attemptImport(player, files, redact);
+
+  const wasIncomplete = last.yaml === null;
+  const extendsOpenImport = attempt.view.yaml === null && last.yaml === player.yaml;
+  if (last.files.length > 0 && (wasIncomplete || extendsOpenImport)) {
+    const combined = await attemptImport(player, [...last.files, ...files], redact);
+    if (combined.view.yaml !== null) attempt = combined;
   }
-  const { some, view } = best;
+
+  const { files: importedFiles, view } = attempt;
   if (view.yaml === null) {
-    if (last.yaml !== player.yaml) last = { files: [...(isWaiting ? last.files : []), ...files], yaml: null };
+    if (last.yaml !== player.yaml) {
+      const waitingFiles = wasIncomplete ? last.files : [];
+      last = { files: [...waitingFiles, ...files], yaml: null };
+    }
     return show({ about: "import", text: texts.notImported, details: view.errors, choices: [], isNews: false });
   }
-  last = { files: some, yaml: view.yaml };
+
+  last = { files: importedFiles, yaml: view.yaml };
   if (!(await open(view.yaml))) {
     return show({ about: "import", text: texts.hasMistakes, details: view.warnings, choices: [], isNews: false });
   }
+
   const lines = [
     texts.imported(view.nodes, view.services),
     view.services > 0 && typeof view.tasks !== "number" ? texts.noTasks : "",
@@ -44,7 +54,7 @@ export async function importCluster(player: Player, files: Named[], open: Open, 
     about: "import",
     text: lines.filter(Boolean).join("\n"),
     details: view.warnings,
-    choices: redact ? [] : [{ label: texts.redact, act: () => void importCluster(player, some, open, true) }],
+    choices: redact ? [] : [{ label: texts.redact, act: () => void importCluster(player, importedFiles, open, true) }],
     isNews: true,
   });
 }

@@ -12,21 +12,23 @@ type Prefill = (line: string, select: string) => void;
 
 /** When the files have been written and the last line has returned. */
 const moment = (player: Player) => Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0);
-const names = (files: Named[]) => files.map((one) => one.name);
+const names = (files: Named[]) => files.map((file) => file.name);
 
 /** The stack that the files are a new version of, if one runs. */
 export const runningStack = (player: Player, files: Named[]) =>
   player.sim.ask("likelyStack", names(files), moment(player));
 
-/** The files are named as in the list of files. */
+/** Opens the dialog with the plan. `files` have the names that the list of files shows. */
 export async function showPlan(player: Player, files: Named[], prefill: Prefill) {
   withdraw("plan");
+
   const at = moment(player);
-  const paths = await Promise.all(files.map(async (one) => ({ ...one, name: await filePath(player, one.name) })));
+  const paths = await Promise.all(files.map(async (file) => ({ ...file, name: await filePath(player, file.name) })));
+
   const dialog = mount(Plan, {
     target: document.body,
     props: {
-      first: deployLine(files, await runningStack(player, files))?.select ?? "",
+      proposedStack: deployLine(files, await runningStack(player, files))?.select ?? "",
       ask: (stack: string, prune: boolean) => player.sim.ask("plan", names(files), stack, prune, at),
       onclose: () => void unmount(dialog),
       ondeploy(stack: string, prune: boolean) {
@@ -37,9 +39,10 @@ export async function showPlan(player: Player, files: Named[], prefill: Prefill)
   });
 }
 
-/** A lesson says nothing about an answer before it is given. */
+/** Offers the plan in an alert, except in a lesson, where it would give away the answer. */
 export function offerPlan(player: Player, files: Named[], prefill: Prefill) {
   if (player.isLesson) return;
+
   const choices = [{ label: texts.showPlan, act: () => void showPlan(player, files, prefill) }];
   show({ about: "plan", text: texts.offer(names(files).join(", ")), details: [], choices, isNews: true });
 }

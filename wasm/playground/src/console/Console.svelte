@@ -1,4 +1,5 @@
 <script lang="ts">
+  /** The log of commands with their output, and the field for the next line. */
   import { tick } from "svelte";
   import type { Player } from "../simulation/player.svelte";
   import { clock } from "../messages/format";
@@ -12,6 +13,7 @@
   import { painted } from "../simulation/sim";
   import { cleared, entries, hasFailed, host, transcript, type Entry } from "./transcript";
   import Prose from "../widgets/Prose.svelte";
+
   interface Props {
     player: Player;
     /** The experiment of which the player is a column. */
@@ -25,6 +27,8 @@
 
   /** Only the last so many entries are written out. */
   const COUNT_MAX = 150;
+  /** The field grows with its text up to this height. */
+  const FIELD_ROW_COUNT_MAX = 6;
 
   let line = $state("");
   let field: HTMLTextAreaElement | undefined = $state();
@@ -32,30 +36,32 @@
   let input = $state.raw<Input>();
   let words = $derived(input?.words ?? []);
 
-  /** The first picture does not need what keys and pastes do. */
-  const inputPart = painted.then(async () => {
+  /** The handling of keys and pastes is loaded after the first picture, which does not need it. */
+  const loadingInput = painted.then(async () => {
     const { Input } = await import("./input.svelte");
-    return (input = new Input(player, {
+    input = new Input(player, {
       text: () => line,
       fill,
       field: () => field,
       onedit: (name) => frame.edit(name),
       onfile,
-    }));
+    });
+    return input;
   });
 
-  /** What is done before that has come is done then, in the same order. */
-  function use(act: (input: Input) => void) {
+  /** Acts on the input. Until that is loaded, actions wait in their order. */
+  function withInput(act: (input: Input) => void) {
     if (input) return act(input);
+
     player.clock.typing += 1;
-    void inputPart.then(act).finally(() => (player.clock.typing -= 1));
+    void loadingInput.then(act).finally(() => (player.clock.typing -= 1));
   }
 
-  let all = $derived(transcript(entries(player.lines), player.terminal.said));
+  let allEntries = $derived(transcript(entries(player.lines), player.terminal.said));
   let now = $derived(player.frame?.now ?? 0);
-  let past = $derived(all.findLastIndex((one) => one.at <= now + 0.5) + 1);
-  let shown = $derived(cleared(all.slice(Math.max(0, past - COUNT_MAX), past), now + 0.5));
-  let screens = $derived(new Map((player.frame?.screens ?? []).map((one) => [one.terminal, one.text])));
+  let pastCount = $derived(allEntries.findLastIndex((entry) => entry.at <= now + 0.5) + 1);
+  let shown = $derived(cleared(allEntries.slice(Math.max(0, pastCount - COUNT_MAX), pastCount), now + 0.5));
+  let screens = $derived(new Map((player.frame?.screens ?? []).map((screen) => [screen.terminal, screen.text])));
   let prompt = $derived(host(player.frame?.prompt ?? ""));
   /** The node of the console; empty inside a container. */
   let node = $derived(prompt.endsWith("$") ? prompt.slice(0, -1) : "");
@@ -63,17 +69,18 @@
   /** A manager that is up, while the node of the console is down. */
   let otherManager = $derived.by(() => {
     const nodes = player.view?.nodes ?? [];
-    const isDown = nodes.some((one) => one.name === node && !one.is_up && !one.has_left && !one.is_booting);
-    return isDown ? nodes.find((one) => one.role === "manager" && one.is_up)?.name : undefined;
+    const isDown = nodes.some(
+      (candidate) => candidate.name === node && !candidate.is_up && !candidate.has_left && !candidate.is_booting,
+    );
+    return isDown ? nodes.find((candidate) => candidate.role === "manager" && candidate.is_up)?.name : undefined;
   });
 
-  /** How much there is to read: the end of it is what counts. */
-  let length = $derived(
-    [...shown.flatMap((one) => one.said.filter((part) => part.at <= now)), ...(player.frame?.screens ?? [])].reduce(
-      (sum, { text }) => sum + text.length,
-      past,
-    ),
-  );
+  /** A measure of how much there is to read. The log scrolls whenever it changes. */
+  let length = $derived.by(() => {
+    const printed = shown.flatMap((entry) => entry.said.filter((part) => part.at <= now));
+    const live = player.frame?.screens ?? [];
+    return [...printed, ...live].reduce((sum, { text }) => sum + text.length, pastCount);
+  });
   $effect(() => {
     void [length, frame.isConsoleOpen];
     void tick().then(reveal);
@@ -89,10 +96,10 @@
     if (!log || !frame.isConsoleOpen) return;
 
     const last = log.lastElementChild as HTMLElement | null;
-    const isOwn = player.terminal.said.length > 0;
+    const hasTyped = player.terminal.said.length > 0;
     // Of output that keeps coming, the newest part matters.
-    const isWhole = last && !last.querySelector(".live") && last.querySelectorAll("pre:not(.code)").length <= 1;
-    log.scrollTo({ top: last && (isWhole || !isOwn) ? last.offsetTop : log.scrollHeight });
+    const isPrintedAtOnce = last && !last.querySelector(".live") && last.querySelectorAll("pre:not(.code)").length <= 1;
+    log.scrollTo({ top: last && (isPrintedAtOnce || !hasTyped) ? last.offsetTop : log.scrollHeight });
   }
 
   export function focus() {
@@ -118,37 +125,51 @@
 
   export function paste(text: string) {
     openForOutput();
-    use((it) => it.paste(text));
+    withInput((input) => input.paste(text));
   }
 
-  /** Ctrl-C where a line has been typed that has not returned. */
-  function leave(entry: Entry | undefined) {
+  /** Sends Ctrl-C to the terminal of a line that has not returned. */
+  function interrupt(entry: Entry | undefined) {
     if (entry) void player.type(`interrupt ${entry.prompt.replace(/\$$/, "")}`, player.now);
   }
 
   function onpaste(event: ClipboardEvent) {
     const text = event.clipboardData?.getData("text/plain");
-    // The page takes files.
+    // Pasted files are handled by the page.
     if (!text || event.clipboardData?.files.length) return;
+
     event.preventDefault();
     paste(text);
+  }
+
+  function enterLine() {
+    const typed = line;
+    line = "";
+
+    if (!typed && player.clock.typing === 0) onempty();
+    if (typed) openForOutput();
+    withInput((input) => input.enter(typed));
   }
 
   function onkeydown(event: KeyboardEvent) {
     // Letters of Korean, Japanese or Chinese are being put together.
     if (event.isComposing) return;
+
     const { key, code, shiftKey, ctrlKey } = event;
-    // A line that ends with a backslash goes on.
-    if (key === "Enter" && words.length === 0 && !shiftKey && !line.endsWith("\\")) {
-      const typed = line;
-      line = "";
-      if (!typed && player.clock.typing === 0) onempty();
-      if (typed) openForOutput();
-      use((it) => it.enter(typed));
-    } else if (key === "Tab" && words.length === 0 && !shiftKey && line.trim()) use((it) => void it.complete());
-    else if (code === "KeyC" && ctrlKey && field?.selectionStart === field?.selectionEnd) {
-      leave(shown.findLast((entry) => entry.prompt === prompt && screens.has(entry.terminal ?? -1)));
-    } else if (!input?.press(event)) return;
+    const isForLine = words.length === 0 && !shiftKey;
+    const isContinued = line.endsWith("\\");
+    const hasSelection = field?.selectionStart !== field?.selectionEnd;
+
+    if (key === "Enter" && isForLine && !isContinued) {
+      enterLine();
+    } else if (key === "Tab" && isForLine && line.trim()) {
+      withInput((input) => void input.complete());
+    } else if (code === "KeyC" && ctrlKey && !hasSelection) {
+      interrupt(shown.findLast((entry) => entry.prompt === prompt && screens.has(entry.terminal ?? -1)));
+    } else {
+      const isHandled = input?.press(event);
+      if (!isHandled) return;
+    }
     event.preventDefault();
   }
 </script>
@@ -173,13 +194,14 @@
       <div class="entry">
         <div class="typed"><span class="muted" title={clock(entry.at, 3)}>{entry.prompt}</span> {entry.line}</div>
         {#each entry.said as part, index (index)}
-          {#if part.at <= now}<pre class={part.kind === "error" && !hasFailed(entry) ? "output" : part.kind}><Printed
-                text={withoutTaskRows(part.text)}
-              /></pre>{/if}
+          {#if part.at <= now}
+            {@const isNotice = part.kind === "error" && !hasFailed(entry)}
+            <pre class={isNotice ? "output" : part.kind}><Printed text={withoutTaskRows(part.text)} /></pre>
+          {/if}
         {/each}
         {#if screen !== undefined}
           <pre class="live">{withoutTaskRows(screen).trimEnd()}</pre>
-          <button class="leave" onclick={() => leave(entry)} title={t.leaveLine}>Ctrl-C</button>
+          <button class="leave" onclick={() => interrupt(entry)} title={t.leaveLine}>Ctrl-C</button>
         {/if}
       </div>
     {/each}
@@ -208,7 +230,7 @@
     <textarea
       bind:this={field}
       bind:value={line}
-      rows={Math.min(6, line.split("\n").length)}
+      rows={Math.min(FIELD_ROW_COUNT_MAX, line.split("\n").length)}
       {onkeydown}
       {onpaste}
       oninput={() => input?.edited()}

@@ -4,6 +4,8 @@
 
   let { text }: { text: string } = $props();
 
+  const LONG_WORD = /[^\s-]{26}/;
+
   let rows = $derived(cells(text));
 
   /** Where even wrapped columns are too wide, each row becomes a paragraph of headings and values. */
@@ -18,7 +20,13 @@
       });
     });
     watcher.observe(box);
-    return { destroy: () => (watcher.disconnect(), cancelAnimationFrame(frame)) };
+
+    return {
+      destroy() {
+        watcher.disconnect();
+        cancelAnimationFrame(frame);
+      },
+    };
   }
 </script>
 
@@ -26,7 +34,7 @@
     {#each rows as row, line (line)}<span class="cells">
         {#each row as cell, index (index)}<span
             data-heading={line > 0 && cell.trim() ? rows[0]?.[index]?.trim() : undefined}
-            class:long={/[^\s-]{26}/.test(cell)}
+            class:long={LONG_WORD.test(cell)}
           >
             {index + 1 < row.length ? cell : `${cell}\n`}
           </span>{/each}

@@ -7,13 +7,16 @@ export const DEMO = "web-alb";
 /** The client of the demo and what is expected of it, in the file as it is written or saved. */
 const CLIENT = /^(traffic|expect):\n([ -].*\n)*/gm;
 
-/** Whether a line creates that service while the demo is still there. */
-export const isDemoInTheWay = ({ view, yaml, isLesson, requests }: Player, line: string) =>
-  new RegExp(`^(sudo )?docker service create\\s[^]*--name[ =]${DEMO}(\\s|$)`).test(line.trim()) &&
-  first.yaml.includes(`\ntitle: ${view?.title}\n`) &&
-  !isLesson &&
-  requests.map(({ client }) => client).join() === "people" &&
-  yaml.search(CLIENT) >= 0;
+const CREATES_DEMO = new RegExp(`^(sudo )?docker service create\\s[^]*--name[ =]${DEMO}(\\s|$)`);
+
+/** Whether a line creates the service of the demo while the demo is still there. */
+export function isDemoInTheWay({ view, yaml, isLesson, requests }: Player, line: string): boolean {
+  if (isLesson || !CREATES_DEMO.test(line.trim())) return false;
+
+  const isFirstScenario = first.yaml.includes(`\ntitle: ${view?.title}\n`);
+  const hasOnlyDemoClient = requests.map(({ client }) => client).join() === "people";
+  return isFirstScenario && hasOnlyDemoClient && yaml.search(CLIENT) >= 0;
+}
 
 /** Plays the same lines without the client, which would take turns at the load balancer with the reader's requests. */
 export const dismissClient = (player: Player) =>
@@ -21,8 +24,10 @@ export const dismissClient = (player: Player) =>
     const { isPlaying } = player;
     const { log, said, typed } = player.terminal;
     const at = Math.max(player.now, player.clock.queuedUntil);
+
     player.isPlaying = false;
     if (await player.load(player.yaml.replace(CLIENT, ""), at)) await player.terminal.repeat(log);
+
     Object.assign(player.terminal, { said, typed });
     player.isPlaying = isPlaying;
   });

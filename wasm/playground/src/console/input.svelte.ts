@@ -17,6 +17,14 @@ export interface Field {
   onfile(text: string): void;
 }
 
+function commonPrefix(words: string[]): string {
+  let prefix = words[0] ?? "";
+  for (const word of words) {
+    while (!word.startsWith(prefix)) prefix = prefix.slice(0, -1);
+  }
+  return prefix;
+}
+
 export class Input {
   /** The completions that are offered, and the one that is marked. */
   words = $state.raw<string[]>([]);
@@ -26,17 +34,20 @@ export class Input {
 
   #player: Player;
   #field: Field;
+  /** The part of the line that a completion replaces. */
   #range = { start: 0, end: 0 };
-  /** Where the arrows are in what was typed; -1 for the line that is being written. */
-  #place = -1;
+  /** Which earlier line the arrows have recalled; -1 for the line that is being written. */
+  #historyIndex = -1;
+  /** The line that was being written before an earlier one was recalled. */
   #draft = "";
   /** What a paste has left to be finished; empty once that is entered or deleted. */
-  #left = "";
-  /** How many entered lines wait to be looked at, and the unfinished command that the next of them continues. */
+  #leftover = "";
+  /** How many entered lines wait to be looked at. */
   #enterCount = 0;
-  #open = "";
+  /** The unfinished command that the next waiting line continues. */
+  #unfinished = "";
   /** Lines run one after the other; the next one can be typed at once. */
-  #before: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(player: Player, field: Field) {
     this.#player = player;
@@ -45,9 +56,9 @@ export class Input {
 
   #inTurn(work: () => Promise<unknown>) {
     this.#player.clock.typing += 1;
-    this.#before = this.#before
+    this.#queue = this.#queue
       .then(work)
-      .catch((why: unknown) => (this.note = String(why)))
+      .catch((error: unknown) => (this.note = String(error)))
       .finally(() => (this.#player.clock.typing -= 1));
   }
 
@@ -61,25 +72,31 @@ export class Input {
 
   edited() {
     this.close();
-    this.#place = -1;
-    if (this.#field.text() === "") this.#left = this.note = "";
+    this.#historyIndex = -1;
+    if (this.#field.text() === "") {
+      this.note = "";
+      this.#leftover = "";
+    }
   }
 
   /** Runs what was in the field, or gives it back if the command goes on in the next line. */
   enter(typed: string) {
-    const wasPasted = this.#left !== "";
+    const wasPasted = this.#leftover !== "";
     this.edited();
-    // It is about the line that a dropped stack file has left here.
+    // The offer of a plan is about the line that a dropped stack file has left in the field.
     withdraw("plan");
     if (!typed.trim() && this.#enterCount === 0) return;
+
     this.#enterCount += 1;
     this.#inTurn(async () => {
-      const text = this.#open + typed;
-      this.note = this.#open = "";
+      const text = this.#unfinished + typed;
+      this.#unfinished = "";
+      this.note = "";
+
       const goesOn = await isOpen(this.#player, text).finally(() => (this.#enterCount -= 1));
-      if (goesOn && this.#enterCount > 0) this.#open = `${text}\n`;
+      if (goesOn && this.#enterCount > 0) this.#unfinished = `${text}\n`;
       else if (goesOn) this.#field.fill(`${text}\n${this.#field.text()}`);
-      else if (wasPasted) await this.#split(`${text}\n`);
+      else if (wasPasted) await this.#runText(`${text}\n`);
       else await this.#run([text], false);
     });
   }
@@ -88,90 +105,113 @@ export class Input {
   paste(pasted: string) {
     const text = pasted.replaceAll("\r\n", "\n");
     this.close();
-    this.#inTurn(async () => {
-      const line = this.#field.text();
-      const { selectionStart: start = line.length, selectionEnd: end = start } = this.#field.field() ?? {};
-      const [head, tail] = [line.slice(0, start), line.slice(end)];
-      const isDocument = head.includes("<<") && (await isOpen(this.#player, head));
-      const isNew = !isDocument && line !== "" && line === this.#left && isCommands(text);
-      if (!isDocument && isFile(text)) return this.#field.onfile(text);
-      if (isNew && placeholder(line)) {
-        // It cannot run as it is, and must not keep the next commands from running.
-        this.#player.terminal.remember(line);
-        this.note = texts.skipped(line.split("\n")[0] ?? "");
-        await this.#split(text, true);
-      } else if (isNew) await this.#split(`${line}\n${text}`, true);
-      else if (head + tail === "" || (!isDocument && tail === "" && /\S\s+\S.*\n/.test(text))) {
-        this.note = "";
-        await this.#split(head + text, true);
-      } else {
-        // A word that is copied from a table often brings the end of its line.
-        const word = isDocument || isCommands(text) ? text : text.trim();
-        this.#field.fill(head + word + tail, head.length + word.length);
-      }
-    });
+    this.#inTurn(() => this.#takePaste(text));
+  }
+
+  async #takePaste(text: string) {
+    const line = this.#field.text();
+    const { selectionStart: start = line.length, selectionEnd: end = start } = this.#field.field() ?? {};
+    const head = line.slice(0, start);
+    const tail = line.slice(end);
+
+    const isInHereDocument = head.includes("<<") && (await isOpen(this.#player, head));
+    if (!isInHereDocument && isFile(text)) return this.#field.onfile(text);
+
+    const followsLeftover = !isInHereDocument && line !== "" && line === this.#leftover && isCommands(text);
+    const replacesLine = head + tail === "";
+    const finishesLine = () => !isInHereDocument && tail === "" && /\S\s+\S.*\n/.test(text);
+
+    if (followsLeftover && placeholder(line)) {
+      // A line with a placeholder cannot run, and must not keep the next commands from running.
+      this.#player.terminal.remember(line);
+      this.note = texts.skipped(line.split("\n")[0] ?? "");
+      await this.#runText(text, { replacesField: true });
+    } else if (followsLeftover) {
+      await this.#runText(`${line}\n${text}`, { replacesField: true });
+    } else if (replacesLine || finishesLine()) {
+      this.note = "";
+      await this.#runText(head + text, { replacesField: true });
+    } else {
+      // A word that is copied from a table often brings the end of its line.
+      const word = isInHereDocument || isCommands(text) ? text : text.trim();
+      this.#field.fill(head + word + tail, head.length + word.length);
+    }
   }
 
   /**
    * Runs the whole commands of a text, without the prompts that stood before them. The last one is left to be
    * finished if its line has no end; so is everything from the first placeholder on.
    */
-  async #split(text: string, replaces = false) {
-    if (replaces) this.#field.fill("");
+  async #runText(text: string, { replacesField = false } = {}) {
+    if (replacesField) this.#field.fill("");
+
     const { commands, rest } = await this.#player.sim.ask("paste", text);
-    const isWhole = /\n\s*$/.test(text);
-    let left = rest || (isWhole ? "" : (commands.pop() ?? ""));
-    const found = placeholder(left);
-    if (rest && !found && isWhole) {
-      if (await isOpen(this.#player, rest)) left += "\n";
-      else if (!replaces) {
-        // Entered with a mistake in it: the shell says which.
+    const endsWithNewline = /\n\s*$/.test(text);
+    let leftover = rest || (endsWithNewline ? "" : (commands.pop() ?? ""));
+    const gap = placeholder(leftover);
+    if (rest && !gap && endsWithNewline) {
+      if (await isOpen(this.#player, rest)) leftover += "\n";
+      else if (!replacesField) {
+        // The command was entered with a mistake in it, which the shell will report.
         commands.push(rest);
-        left = "";
+        leftover = "";
       }
     }
-    this.#left = left;
+    this.#leftover = leftover;
+
     // What was typed meanwhile is a line of its own.
-    const since = this.#field.text();
-    const whole = found && since ? `${left}\n${since}` : left + since;
-    if (found) {
-      this.#field.fill(whole, found.at, found.at + found.text.length);
-      this.note = `${this.note} ${texts.placeholder(found.text)}`.trim();
-    } else if (left) this.#field.fill(whole);
+    const typedMeanwhile = this.#field.text();
+    const fieldText = gap && typedMeanwhile ? `${leftover}\n${typedMeanwhile}` : leftover + typedMeanwhile;
+    if (gap) {
+      this.#field.fill(fieldText, gap.at, gap.at + gap.text.length);
+      this.note = `${this.note} ${texts.placeholder(gap.text)}`.trim();
+    } else if (leftover) this.#field.fill(fieldText);
+
     await this.#run(commands, true);
   }
 
   async complete() {
-    const asked = this.#field.text();
-    const found = await this.#player.sim.ask("complete", asked, this.#field.field()?.selectionStart ?? asked.length);
-    if (asked !== this.#field.text()) return;
-    this.#range = { start: found.start, end: found.end };
-    if (found.words.length === 1) return this.take(found.words[0] ?? "");
-    const common = found.words.reduce((a, b) => {
-      let length = 0;
-      while (length < a.length && a[length] === b[length]) length += 1;
-      return a.slice(0, length);
-    }, found.words[0] ?? "");
-    if (common.length > found.end - found.start) this.take(common, true);
-    this.words = found.words;
+    const line = this.#field.text();
+    const completion = await this.#player.sim.ask("complete", line, this.#field.field()?.selectionStart ?? line.length);
+    if (line !== this.#field.text()) return;
+
+    this.#range = { start: completion.start, end: completion.end };
+    if (completion.words.length === 1) return this.take(completion.words[0] ?? "");
+
+    const common = commonPrefix(completion.words);
+    if (common.length > completion.end - completion.start) this.take(common, true);
+    this.words = completion.words;
     this.chosen = 0;
   }
 
   /** Puts a completion into the line, or the part that all of them share. */
   take(word: string, isPart = false) {
-    const [line, { start, end }] = [this.#field.text(), this.#range];
-    const head = line.slice(0, start) + word + (isPart || word.endsWith("=") ? "" : " ");
+    const line = this.#field.text();
+    const { start, end } = this.#range;
+    const separator = isPart || word.endsWith("=") ? "" : " ";
+    const head = line.slice(0, start) + word + separator;
     this.#field.fill(head + line.slice(end), head.length);
+
     this.#range = { start, end: start + word.length };
     if (!isPart) this.close();
   }
 
-  /** False if the key is left to the browser. */
+  /** Handles a key. Returns false if the key is left to the browser. */
   press({ key, code, shiftKey, ctrlKey }: KeyboardEvent): boolean {
+    if (code === "KeyL" && ctrlKey) {
+      this.#player.terminal.say("", CLEAR_SCREEN);
+      return true;
+    }
+
+    if (this.words.length > 0) return this.#pressInCompletions(key, shiftKey);
+    if (key === "ArrowUp") return this.#recall(-1);
+    if (key === "ArrowDown") return this.#recall(1);
+    return false;
+  }
+
+  #pressInCompletions(key: string, shiftKey: boolean): boolean {
     const count = this.words.length;
-    if (code === "KeyL" && ctrlKey) this.#player.terminal.say("", CLEAR_SCREEN);
-    else if (count === 0) return (key === "ArrowUp" || key === "ArrowDown") && this.#recall(key === "ArrowUp" ? -1 : 1);
-    else if (key === "Escape") this.close();
+    if (key === "Escape") this.close();
     else if (key === "ArrowDown" || (key === "Tab" && !shiftKey)) this.chosen = (this.chosen + 1) % count;
     else if (key === "ArrowUp") this.chosen = (this.chosen + count - 1) % count;
     else if (key === "Enter") this.take(this.words[this.chosen] ?? "");
@@ -179,14 +219,20 @@ export class Input {
     return true;
   }
 
-  /** An earlier or a later line. In a text of several lines that is being edited, the arrows move the cursor. */
+  /** Recalls an earlier or a later line. In a draft of several lines, the arrows move the cursor instead. */
   #recall(direction: 1 | -1): boolean {
-    const [line, all] = [this.#field.text(), this.#player.terminal.typed];
-    if (this.#place < 0 && line.includes("\n")) return false;
-    if (this.#place < 0) this.#draft = line;
-    const to = Math.min(all.length, Math.max(0, (this.#place < 0 ? all.length : this.#place) + direction));
-    this.#place = to === all.length ? -1 : to;
-    this.#field.fill(all[to] ?? this.#draft);
+    const line = this.#field.text();
+    const history = this.#player.terminal.typed;
+    const isAtDraft = this.#historyIndex < 0;
+    if (isAtDraft) {
+      if (line.includes("\n")) return false;
+      this.#draft = line;
+    }
+
+    const from = isAtDraft ? history.length : this.#historyIndex;
+    const to = Math.min(history.length, Math.max(0, from + direction));
+    this.#historyIndex = to === history.length ? -1 : to;
+    this.#field.fill(history[to] ?? this.#draft);
     return true;
   }
 }

@@ -5,8 +5,8 @@ import type { Player } from "../simulation/player.svelte";
 export function placeholder(text: string): { at: number; text: string } | null {
   // From a here-document on, brackets are content.
   const commands = text.split("<<")[0] ?? "";
-  for (const found of commands.matchAll(/^\s*#.*|'[^']*'|"[^"]*"|<[^\s<>][^\n<>&|;(/]*(?<!\s)>/gm)) {
-    if (found[0].startsWith("<")) return { at: found.index, text: found[0] };
+  for (const match of commands.matchAll(/^\s*#.*|'[^']*'|"[^"]*"|<[^\s<>][^\n<>&|;(/]*(?<!\s)>/gm)) {
+    if (match[0].startsWith("<")) return { at: match.index, text: match[0] };
   }
   return null;
 }
@@ -16,7 +16,9 @@ export const isCommands = (text: string) => /\S\s*\n\s*\S|^\s*([$#] |[a-z][\w-]*
 
 /** Whether a command goes on in the next line: inside quotes, a loop or a here-document, or after `|` or `&&`. */
 export async function isOpen(player: Player, text: string): Promise<boolean> {
-  if (!/<<|['"`({]|[|&]\s*$|\b(for|while|until|if|case)\s/.test(text)) return false;
+  const mayBeOpen = /<<|['"`({]|[|&]\s*$|\b(for|while|until|if|case)\s/.test(text);
+  if (!mayBeOpen) return false;
+
   // After a prompt, the core takes the next line for output, unless the command needs it.
   const next = "swarmlab-next-line";
   const { commands, rest } = await player.sim.ask("paste", `$ ${text}\n${next}`);

@@ -6,16 +6,21 @@ const HOME = "/root";
 /** The directory of the console; null inside a container. */
 async function directory(player: Player): Promise<string | null> {
   const at = Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0);
-  const [isInside, text] = [/#\s*$/.test(player.frame?.prompt ?? ""), await player.sim.ask("peek", "pwd", at)];
-  return isInside ? null : text.startsWith("/") ? text.trim() : HOME;
+  const isInContainer = /#\s*$/.test(player.frame?.prompt ?? "");
+  const output = await player.sim.ask("peek", "pwd", at);
+
+  if (isInContainer) return null;
+  return output.startsWith("/") ? output.trim() : HOME;
 }
 
 /** The name in the list of a file that a line names; null inside a container, whose files are not listed. */
 export async function fileName(player: Player, path: string): Promise<string | null> {
   const here = await directory(player);
   if (here === null) return null;
+
+  const absolute = /^~?\//.test(path) ? path.replace(/^~/, HOME) : `${here}/${path}`;
   const parts: string[] = [];
-  for (const part of (/^~?\//.test(path) ? path.replace(/^~/, HOME) : `${here}/${path}`).split("/")) {
+  for (const part of absolute.split("/")) {
     if (part === "..") parts.pop();
     else if (part !== "" && part !== ".") parts.push(part);
   }
@@ -25,6 +30,6 @@ export async function fileName(player: Player, path: string): Promise<string | n
 /** How a line names a file of the list. */
 export async function filePath(player: Player, name: string): Promise<string> {
   const here = `${(await directory(player)) ?? HOME}/`;
-  const whole = name.startsWith("/") ? name : `${HOME}/${name}`;
-  return whole.startsWith(here) ? whole.slice(here.length) : whole;
+  const absolute = name.startsWith("/") ? name : `${HOME}/${name}`;
+  return absolute.startsWith(here) ? absolute.slice(here.length) : absolute;
 }

@@ -12,11 +12,14 @@ export interface Page {
   note(text: string): void;
 }
 
+const isInExperiment = (player: Player) => "lead" in player;
+
 /** What would surprise in the outcome of a line. */
 function caveat({ requests }: Player, line: string): string | undefined {
   const words = line.split(/[\s=<"']+/).map((word) => `/${word.replace(/^\.\//, "")}`);
   const unsaved = Object.keys(drafts).find((key) => key.startsWith("/") && words.some((word) => key.endsWith(word)));
   if (unsaved) return texts.unsaved(unsaved.slice(1));
+
   const port = /\bcurl\s.*:(\d+)/.exec(line)?.[1];
   const rival = requests.find(({ to, ways }) => to === port && ways.length > 0);
   return rival && texts.takesTurns(rival.client);
@@ -26,10 +29,12 @@ function caveat({ requests }: Player, line: string): string | undefined {
 async function answerHere(player: Player, line: string, page: Page): Promise<boolean> {
   const path = /^(?:sudo\s+)?(?:vi|vim|nano|edit)\s+([^\s;&|]+)$/.exec(line)?.[1];
   const name = path && (await fileName(player, path));
-  const told = player.terminal.guide?.(line) ?? (["hint", "solution"].includes(line) ? texts.onlyInLessons : null);
+  const reply = player.terminal.guide?.(line) ?? (["hint", "solution"].includes(line) ? texts.onlyInLessons : null);
+
   if (name) page.edit(name);
-  else if (told === null) return false;
-  else if (told) player.terminal.say(line, told);
+  else if (reply === null) return false;
+  else if (reply) player.terminal.say(line, reply);
+
   player.terminal.remember(line);
   return true;
 }
@@ -40,26 +45,34 @@ export async function run(player: Player, lines: string[], isPasted: boolean, pa
   const type = async (line: string, waits: boolean) => {
     const answer = await player.type(line, answers.at(-1)?.to, waits);
     if (answer) answers.push(answer);
-    if (answer?.request === "save")
-      saveText(answer.path?.replace(/^.*\//, "") || "scenario.yaml", answer.content ?? "");
+    if (answer?.request === "save") {
+      const baseName = answer.path?.replace(/^.*\//, "");
+      saveText(baseName || "scenario.yaml", answer.content ?? "");
+    }
   };
+
   for (const line of lines) {
     if (await answerHere(player, line.trim(), page)) continue;
+
     if (isDemoInTheWay(player, line)) {
       const isThere = player.view?.services.some(({ id, name }) => name === DEMO && id === player.series[0]?.id);
-      const isRemoved = player.terminal.log.some((one) => one.line.includes(`service rm ${DEMO}`));
+      const isRemoved = player.terminal.log.some((typed) => typed.line.includes(`service rm ${DEMO}`));
       // The file of a column belongs to its experiment.
-      if (!("lead" in player)) await dismissClient(player);
+      if (!isInExperiment(player)) await dismissClient(player);
       if (isThere && !isRemoved) await type(`docker service rm ${DEMO}`, true);
       page.note(texts.demoRemoved(DEMO));
     }
+
     const note = caveat(player, line);
     if (note) page.note(note);
     await type(line, isPasted);
   }
-  const [start, end] = [answers[0], answers.at(-1)];
-  // In an experiment, a clock that stands stays.
-  if ("lead" in player && !player.isPlaying) return;
+
+  // A line does not start the paused clock of an experiment.
+  if (isInExperiment(player) && !player.isPlaying) return;
+
+  const first = answers[0];
+  const last = answers.at(-1);
   // A `goto` among the lines may have ended before their beginning.
-  if (start && end && start !== end && start.from <= end.from) player.clock.playFrom(start.from);
+  if (first && last && first !== last && first.from <= last.from) player.clock.playFrom(first.from);
 }

@@ -6,10 +6,12 @@ const ROW_COUNT_MAX = 200;
 /** Returns the cells of each line with their padding, or null if the text is not one table. */
 export function cells(text: string): string[][] | null {
   const lines = text.split("\n");
-  if (lines.length > ROW_COUNT_MAX || !HEADING.test((lines[0] ?? "").replace(/ {3,}/g, "\t"))) return null;
-  const starts = [...(lines[0] ?? "").matchAll(/^| {3,}(?=\S)/g)].map((gap) => gap.index + gap[0].length);
+  const heading = lines[0] ?? "";
+  if (lines.length > ROW_COUNT_MAX || !HEADING.test(heading.replace(/ {3,}/g, "\t"))) return null;
+
+  const starts = [...heading.matchAll(/^| {3,}(?=\S)/g)].map((gap) => gap.index + gap[0].length);
   const isAligned = (line: string) => starts.slice(1).every((start) => !line.slice(start - 2, start).trim());
-  return lines.every(isAligned)
-    ? lines.map((line) => starts.map((start, index) => line.slice(start, starts[index + 1])))
-    : null;
+  if (!lines.every(isAligned)) return null;
+
+  return lines.map((line) => starts.map((start, index) => line.slice(start, starts[index + 1])));
 }
