@@ -5,12 +5,15 @@
 
   let { player }: { player: Player } = $props();
 
+  const RECENT_NS = 1e9;
+
   let announced = $state("");
   $effect(() => {
     const now = player.frame?.now ?? 0;
     if (player.motion !== "flow") return;
-    const news = player.lines.filter((line) => line.at_ns <= now && line.at_ns > now - 1e9);
-    const last = news.findLast((line) => line.kind !== "output");
+
+    const recent = player.lines.filter((line) => line.at_ns <= now && line.at_ns > now - RECENT_NS);
+    const last = recent.findLast((line) => line.kind !== "output");
     if (last) announced = eventText(last);
   });
 </script>

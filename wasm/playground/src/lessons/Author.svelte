@@ -13,20 +13,21 @@
 
   /** When the learner begins to type; null while the teacher prepares that. */
   let begins = $state<number | null>(null);
+  /** When the teacher's solution ends. */
   let end = 0;
-  let found = $state.raw<PossibleGoal[] | null>(null);
+  let possibleGoals = $state.raw<PossibleGoal[] | null>(null);
   let title = $state("");
   let task = $state("");
-  /** One in each line. */
+  /** The hints, one in each line. */
   let hints = $state("");
   let chosen = $state<boolean[]>([]);
-  let whys = $state<string[]>([]);
+  let reasons = $state<string[]>([]);
   /** The variables and secrets whose values the lesson holds. */
   let values = $state.raw<string[]>([]);
-  let told = $state("");
-  let isWhole = $derived(title.trim() !== "" && task.trim() !== "" && chosen.some(Boolean));
+  let notice = $state("");
+  let isComplete = $derived(title.trim() !== "" && task.trim() !== "" && chosen.some(Boolean));
 
-  // What a teacher has written is in no store.
+  // The teacher's texts are not stored, so leaving the page would lose them.
   $effect(() => guard(() => title + task + hints !== ""));
 
   const moment = () => Math.round(Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0));
@@ -36,43 +37,51 @@
     begins = moment();
   }
 
-  async function choose() {
+  async function offerGoals() {
     player.isPlaying = false;
     end = moment();
-    found = await player.sim.ask("differences", begins ?? 0, end);
-    chosen = found.map((_, index) => index === 0);
-    whys = found.map(() => "");
+
+    possibleGoals = await player.sim.ask("differences", begins ?? 0, end);
+    chosen = possibleGoals.map((_, index) => index === 0);
+    reasons = possibleGoals.map(() => "");
     values = valuesIn(await player.sim.ask("session", end));
   }
 
-  async function write(): Promise<string> {
+  async function lessonYaml(): Promise<string> {
     const goals = chosen.flatMap((isChosen, index): [number, string][] =>
-      isChosen ? [[index, whys[index]?.trim() ?? ""]] : [],
+      isChosen ? [[index, reasons[index]?.trim() ?? ""]] : [],
     );
-    const lines = hints.split("\n").flatMap((one) => one.trim() || []);
-    const titles = (found ?? []).map((goal) => words(goal.text, goal.message));
+    const lines = hints
+      .split("\n")
+      .map((hint) => hint.trim())
+      .filter(Boolean);
+    const titles = (possibleGoals ?? []).map((goal) => words(goal.text, goal.message));
     return player.sim.ask("makeLesson", { begins_ns: begins ?? 0, title, task, goals, hints: lines, titles }, end);
   }
 
   async function save() {
-    const [{ saveText }, yaml] = await Promise.all([import("../works/save"), write()]);
+    const [{ saveText }, yaml] = await Promise.all([import("../works/save"), lessonYaml()]);
     saveText("lesson.yaml", yaml);
   }
 
-  const fragment = async () => (await import("../works/share")).pack({ yaml: await write(), at: begins ?? 0 });
+  async function fragment() {
+    const { pack } = await import("../works/share");
+    return pack({ yaml: await lessonYaml(), at: begins ?? 0 });
+  }
 
   async function copy() {
     const address = new URL(location.href);
     address.hash = await fragment();
+
     try {
       await navigator.clipboard.writeText(address.href);
-      told = t.course.copied;
+      notice = t.course.copied;
     } catch {
-      told = address.href;
+      notice = address.href;
     }
   }
 
-  async function attempt() {
+  async function tryLesson() {
     location.hash = await fragment();
     course.isMaking = false;
   }
@@ -82,37 +91,37 @@
 
 <p class="making" role="status">
   {begins === null ? texts.makeStart : texts.makeSolve}
-  <button class="primary" onclick={() => (begins === null ? start() : choose())}>
+  <button class="primary" onclick={() => (begins === null ? start() : offerGoals())}>
     {begins === null ? texts.makeBegins : texts.makeGoals}
   </button>
   <button class="outlined" onclick={() => (course.isMaking = false)}>{texts.cancel}</button>
 </p>
-{#if found}
-  <dialog use:show onclose={() => (found = null)} aria-label={texts.make}>
+{#if possibleGoals}
+  <dialog use:show onclose={() => (possibleGoals = null)} aria-label={texts.make}>
     <h1>{texts.make}</h1>
     <label>{texts.makeTitle}<input bind:value={title} /></label>
     <label>{texts.makeTask}<textarea rows="3" bind:value={task}></textarea></label>
     <label>{texts.makeHints}<textarea rows="2" bind:value={hints}></textarea></label>
     <h2>{texts.makeDifferences}</h2>
-    {#each found as goal, index (index)}
+    {#each possibleGoals as goal, index (index)}
       <label class="goal">
         <input type="checkbox" bind:checked={chosen[index]} />
         <span>{words(goal.text, goal.message)}</span>
       </label>
       {#if chosen[index]}
-        <input class="why" bind:value={whys[index]} placeholder={texts.makeWhy} aria-label={texts.makeWhy} />
+        <input class="why" bind:value={reasons[index]} placeholder={texts.makeWhy} aria-label={texts.makeWhy} />
       {/if}
     {:else}
       <p>{texts.makeNothing}</p>
     {/each}
     {#if values.length > 0}<p role="note">{common.holdsValues(values)}</p>{/if}
     <p class="tools">
-      <button class="primary" disabled={!isWhole} onclick={attempt}>{texts.makeTry}</button>
-      <button class="outlined" disabled={!isWhole} onclick={save}>{texts.makeSave}</button>
-      <button class="outlined" disabled={!isWhole} onclick={copy}>{texts.copyProgress}</button>
-      <button onclick={() => (found = null)}>{t.dismiss}</button>
+      <button class="primary" disabled={!isComplete} onclick={tryLesson}>{texts.makeTry}</button>
+      <button class="outlined" disabled={!isComplete} onclick={save}>{texts.makeSave}</button>
+      <button class="outlined" disabled={!isComplete} onclick={copy}>{texts.copyProgress}</button>
+      <button onclick={() => (possibleGoals = null)}>{t.dismiss}</button>
     </p>
-    <p role="status">{told}</p>
+    <p role="status">{notice}</p>
   </dialog>
 {/if}
 

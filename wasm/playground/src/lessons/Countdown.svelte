@@ -17,12 +17,12 @@
   const URGENT_SECONDS = 10;
 
   const secondsAfter = (at: number) => Math.max(0, Math.ceil(((lesson.countdown_ns ?? 0) - at) / 1e9));
-  let all = $derived(secondsAfter(lesson.begins_ns));
-  let left = $derived(secondsAfter(player.now));
+  let totalSeconds = $derived(secondsAfter(lesson.begins_ns));
+  let secondsLeft = $derived(secondsAfter(player.now));
 
   $effect(() => {
-    if (course.race === "running" && !player.isPlaying && player.clock.typing === 0)
-      untrack(() => void course.keepRacing());
+    const isStalled = course.race === "running" && !player.isPlaying && player.clock.typing === 0;
+    if (isStalled) untrack(() => void course.keepRacing());
   });
 
   function start() {
@@ -31,16 +31,16 @@
   }
 </script>
 
-<div class="countdown" class:urgent={left <= URGENT_SECONDS}>
+<div class="countdown" class:urgent={secondsLeft <= URGENT_SECONDS}>
   {#if course.race === "running"}
-    <span role="timer"><Prose text={lesson.countdown} /> <strong>{texts.raceLeft(left)}</strong></span>
+    <span role="timer"><Prose text={lesson.countdown} /> <strong>{texts.raceLeft(secondsLeft)}</strong></span>
     <button onclick={() => course.stopRace()}>{texts.raceStop}</button>
-    <progress max={all} value={left} aria-hidden="true"></progress>
+    <progress max={totalSeconds} value={secondsLeft} aria-hidden="true"></progress>
   {:else}
     {#if course.race === "over"}
       <span role="alert">{course.isSolved ? texts.raceWon(secondsAfter(course.solvedAt)) : texts.raceLost}</span>
     {/if}
-    <button class="outlined" title={texts.raceAbout} onclick={start}>{texts.race(all)}</button>
+    <button class="outlined" title={texts.raceAbout} onclick={start}>{texts.race(totalSeconds)}</button>
   {/if}
 </div>
 

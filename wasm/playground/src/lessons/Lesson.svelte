@@ -32,38 +32,41 @@
   let isWorking = $derived(!course.isAsking && !course.isShowing);
   let missed = $derived(course.isSolved ? null : course.missed);
   /** When the question is answered; nothing may happen for a while before that. */
-  let answeredAt = $derived(
-    Math.min(
-      course.guess?.ends_ns ?? Infinity,
-      player.ahead?.complete && player.ahead.quiet ? player.clock.end : Infinity,
-    ),
-  );
-  let isShown = $derived(course.guess !== null && player.now >= answeredAt);
+  let answeredAt = $derived.by(() => {
+    const endsAt = course.guess?.ends_ns ?? Infinity;
+    const endsIdle = player.ahead?.complete && player.ahead.quiet;
+    return endsIdle ? Math.min(endsAt, player.clock.end) : endsAt;
+  });
+  let isRevealed = $derived(course.guess !== null && player.now >= answeredAt);
   let { hasSolution } = $derived(course);
-  let said: HTMLElement | undefined = $state();
+  let feedback: HTMLElement | undefined = $state();
 
   $effect(() => {
     void player.terminal.log;
     untrack(() => void course.judgeLine());
   });
+
   $effect(() => {
     if (!player.isPlaying) untrack(() => void course.judgeMoment());
   });
+
   $effect(() => {
     player.wanted = (isWorking && lesson?.wanted) || [];
     return () => (player.wanted = []);
   });
+
   // Inside another page, taking the focus would scroll that page.
   $effect(() => {
     if (lesson && isWorking && focus && window === top) untrack(focus);
   });
+
   // After a long task, what is said about a line would lie below the edge.
   $effect(() => {
     void [course.hintCount, hasSolution, course.account];
-    if (course.goals || course.hintCount > 0) said?.scrollIntoView({ block: "nearest" });
+    if (course.goals || course.hintCount > 0) feedback?.scrollIntoView({ block: "nearest" });
   });
 
-  /** What a step of a lesson brings is written in its sheet. */
+  /** A step for the main button. It also shows the lesson's sheet, where the result of the step is written. */
   const step = (label: string, act: () => unknown): Step => ({
     label,
     isOffer: true,
@@ -79,7 +82,7 @@
     const begin = step(texts.begin, () => course.learn());
 
     if (!guess) return { sentence: texts.question, step: { ...begin, isDisabled: true } };
-    if (!isShown) return { sentence: texts.watching, step: step(texts.skip, () => player.clock.seek(answeredAt)) };
+    if (!isRevealed) return { sentence: texts.watching, step: step(texts.skip, () => player.clock.seek(answeredAt)) };
     return { sentence: guess.right.includes(guess.chosen) ? texts.guessedRight : texts.guessedWrong, step: begin };
   }
 
@@ -113,6 +116,11 @@
     return () => (frame.cue = null);
   });
 
+  function pauseAt(at: number) {
+    player.clock.pause();
+    player.clock.seek(at);
+  }
+
   async function handIn() {
     const [{ saveText }, text] = await Promise.all([import("../works/save"), player.sim.ask("session", course.moment)]);
     saveText(`${lesson?.name || "lesson"}.yaml`, text);
@@ -141,7 +149,7 @@
         <p><Commands text={lesson.question} {prefill} /></p>
         <div class="answers">
           {#each lesson.answers as answer, index (index)}
-            {@const isRight = isShown && course.guess?.right.includes(index)}
+            {@const isRight = isRevealed && course.guess?.right.includes(index)}
             {@const isChosen = course.guess?.chosen === index}
             <button
               class="outlined"
@@ -156,7 +164,7 @@
             </button>
           {/each}
         </div>
-        {#if isShown && lesson.because}<p role="status"><Commands text={lesson.because} {prefill} /></p>{/if}
+        {#if isRevealed && lesson.because}<p role="status"><Commands text={lesson.because} {prefill} /></p>{/if}
       {:else}
         <p><Commands text={lesson.task} {prefill} /></p>
         <Goals names={lesson.goals} goals={course.goals} />
@@ -165,7 +173,7 @@
       {/if}
     </div>
     {#if isWorking}
-      <div class="said" bind:this={said}>
+      <div class="said" bind:this={feedback}>
         <div role="status" class="verdict" class:solved={course.isSolved} class:lost={missed?.state === "lost"}>
           {#if course.isSolved}
             <h2>✓ {texts.solved}</h2>
@@ -175,7 +183,7 @@
               <ol class="account">
                 {#each course.account as { at_ns, is_ahead, text }, index (index)}
                   <li>
-                    <button class="mono" onclick={() => (player.clock.pause(), player.clock.seek(at_ns))}>
+                    <button class="mono" onclick={() => pauseAt(at_ns)}>
                       {clock(at_ns, 1)}
                     </button>
                     <span>

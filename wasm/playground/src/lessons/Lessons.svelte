@@ -8,9 +8,9 @@
   let { course, onopen }: { course: Course; onopen: (lesson: string) => void } = $props();
 
   let solved = $derived(new Set(course.progress.solved));
-  let chapters = $derived(new Map(course.lessons.map((one) => [one.chapter, one.chapter_title])));
-  let next = $derived(course.lessons.find((one) => !solved.has(one.name)));
-  let told = $state("");
+  let chapters = $derived(new Map(course.lessons.map((lesson) => [lesson.chapter, lesson.chapter_title])));
+  let next = $derived(course.lessons.find((lesson) => !solved.has(lesson.name)));
+  let notice = $state("");
 
   let dialog: HTMLDialogElement | undefined = $state();
   $effect(() => {
@@ -24,22 +24,29 @@
     onopen(lesson);
   }
 
-  async function copy() {
+  async function copyProgress() {
     const address = new URL(location.href);
     address.hash = `lessons=${course.progress.solved.join("+")}`;
+
     try {
       await navigator.clipboard.writeText(address.href);
-      told = texts.copiedProgress;
+      notice = texts.copiedProgress;
     } catch {
-      told = address.href;
+      notice = address.href;
     }
   }
 
-  async function take(file: File | undefined) {
+  async function importProgress(file: File | undefined) {
     if (!file) return;
+
     const progress = read(await file.text());
     if (progress) course.take(progress);
-    told = progress ? texts.openedProgress : texts.noProgress;
+    notice = progress ? texts.openedProgress : texts.noProgress;
+  }
+
+  function showTeachersPage() {
+    course.isListed = false;
+    course.isForTeachers = true;
   }
 </script>
 
@@ -60,7 +67,7 @@
       <section>
         <h2>{texts.chapter(chapter ?? 0, title)}</h2>
         <ol>
-          {#each course.lessons.filter((one) => one.chapter === chapter) as lesson (lesson.name)}
+          {#each course.lessons.filter((lesson) => lesson.chapter === chapter) as lesson (lesson.name)}
             <li>
               <button onclick={() => open(lesson.name)}>
                 <span class="sign" class:solved={solved.has(lesson.name)} aria-hidden="true">
@@ -79,7 +86,7 @@
   <footer>
     <span class="muted">{texts.progress}</span>
     <button class="outlined" onclick={() => course.download()}>{texts.saveProgress}</button>
-    <button class="outlined" onclick={copy}>{texts.copyProgress}</button>
+    <button class="outlined" onclick={copyProgress}>{texts.copyProgress}</button>
     <label class="outlined">
       {texts.openProgress}
       <input
@@ -87,23 +94,17 @@
         type="file"
         accept=".json"
         onchange={(event) => {
-          void take(event.currentTarget.files?.[0]);
+          void importProgress(event.currentTarget.files?.[0]);
           event.currentTarget.value = "";
         }}
       />
     </label>
     <span class="space"></span>
-    <button
-      class="outlined"
-      onclick={() => {
-        course.isListed = false;
-        course.isForTeachers = true;
-      }}
-    >
+    <button class="outlined" onclick={showTeachersPage}>
       {texts.teachers}
     </button>
     <button class="outlined" onclick={() => course.make()}>{texts.make}</button>
-    <p role="status">{told}</p>
+    <p role="status">{notice}</p>
   </footer>
 </dialog>
 

@@ -6,15 +6,24 @@
   import Prose from "../widgets/Prose.svelte";
 
   let { course }: { course: Course } = $props();
-  let minutes = $derived(course.lessons.reduce((sum, one) => sum + (one.minutes ?? 0), 0));
+
+  let minutes = $derived(course.lessons.reduce((sum, lesson) => sum + (lesson.minutes ?? 0), 0));
+
+  function close() {
+    course.isForTeachers = false;
+  }
+
+  function onkeydown(event: KeyboardEvent) {
+    if (event.key === "Escape") close();
+  }
 </script>
 
-<svelte:window onkeydown={(event) => event.key === "Escape" && (course.isForTeachers = false)} />
+<svelte:window {onkeydown} />
 
 <article aria-label={texts.teachers}>
   <div class="tools">
     <button class="primary" onclick={() => print()}>{texts.print}</button>
-    <button class="outlined" onclick={() => (course.isForTeachers = false)}>{t.dismiss}</button>
+    <button class="outlined" onclick={close}>{t.dismiss}</button>
   </div>
   <h1>{texts.teachersTitle}</h1>
   <p>{texts.teachersIntro(course.lessons.length, minutes)}</p>

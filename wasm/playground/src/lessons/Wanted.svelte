@@ -12,15 +12,19 @@
   /** More places than this are only counted. */
   const PLACE_COUNT_MAX = 12;
 
+  function runningCount(serviceId: number | undefined): number {
+    return player.tasks.filter((task) => {
+      const host = player.view?.nodes.find((node) => node.id === task.node);
+      return host && task.service === serviceId && task.state === RUNNING && isWanted(task) && !isLost(task, host);
+    }).length;
+  }
+
   let goals = $derived(
     player.wanted
-      .filter((one) => one.node === null)
+      .filter((goal) => goal.node === null)
       .map(({ service, count }) => {
         const id = player.view?.services.find(({ name }) => name === service)?.id;
-        const running = player.tasks.filter((task) => {
-          const host = player.view?.nodes.find((one) => one.id === task.node);
-          return host && task.service === id && task.state === RUNNING && isWanted(task) && !isLost(task, host);
-        }).length;
+        const running = runningCount(id);
         return { service, count, running, tint: id === undefined ? "var(--muted)" : colour(id) };
       })
       .filter(({ count, running }) => count + running > 0),

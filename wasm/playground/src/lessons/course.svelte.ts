@@ -33,7 +33,7 @@ interface Guess extends Prediction {
   chosen: number;
 }
 
-/** Under which name its attempt is kept. A teacher's lesson has none but its text. */
+/** The key under which the attempt at a lesson is stored. A teacher's lesson has no name, so its text is hashed. */
 const keyOf = ({ name, yaml }: Lesson) => name || `own:${digest(yaml)}`;
 
 export class Course {
@@ -50,12 +50,12 @@ export class Course {
   /** The demonstration, while it is shown. Nothing of it is judged or kept. */
   demo = $state.raw<Reader | null>(null);
   guess = $state.raw<Guess | null>(null);
-  /** As things are; null before the first line. */
+  /** How the goals end if nothing more is typed; null before the first line. */
   goals = $state.raw<Goal[] | null>(null);
   isSolved = $state(false);
   /** Whether no solution of the lesson works any more, although no goal is lost. */
   isAstray = $state(false);
-  /** What has happened, once it is solved. */
+  /** What has happened in the lesson, once that is solved. */
   account = $state.raw<AccountEntry[]>([]);
   hintCount = $state(0);
   /** Whether the solution is shown. */
@@ -67,12 +67,13 @@ export class Course {
 
   #player: () => Player;
   /** The last moment at which the goals could still be reached. */
-  #hopeAt = 0;
+  #reachableAt = 0;
   #judgedAt = 0;
+  /** Counts the judgements, so that the result of an outdated one is dropped. */
   #judgement = 0;
   #help: Help = { hints: 0, solution: false };
   /** The attempts that the store has not taken yet. */
-  #unkept: Record<string, Attempt> = {};
+  #unstored: Record<string, Attempt> = {};
   /** The player's count of changes when the attempt was opened or last saved. */
   #changes = 0;
 
@@ -88,6 +89,7 @@ export class Course {
   /** Reads the lessons, once. */
   async prepare() {
     if (this.lessons.length > 0) return;
+
     const { sim } = this.#player();
     await sim.complete();
     const views = await Promise.all(files.map(({ yaml }) => sim.ask("lesson", yaml, language)));
@@ -95,7 +97,7 @@ export class Course {
   }
 
   get next(): Lesson | null {
-    const place = this.lessons.findIndex((one) => one.name === this.current?.name);
+    const place = this.lessons.findIndex((lesson) => lesson.name === this.current?.name);
     return place < 0 ? null : (this.lessons[place + 1] ?? null);
   }
 
@@ -108,22 +110,23 @@ export class Course {
 
   /** The first goal that is missed: one that is lost before one that is only open. */
   get missed(): Goal | null {
-    const of = (state: Goal["state"]) => this.goals?.find((one) => one.state === state);
-    return of("lost") ?? of("open") ?? null;
+    const firstGoal = (state: Goal["state"]) => this.goals?.find((goal) => goal.state === state);
+    return firstGoal("lost") ?? firstGoal("open") ?? null;
   }
 
   /** Opens a lesson where it was left. False if there is none with this name. */
   async open(name: string): Promise<boolean> {
-    const newest = this.lessons.find((one) => one.name === name);
+    const newest = this.lessons.find((lesson) => lesson.name === name);
     if (!newest) return false;
+
     const attempt = this.progress.attempts[name];
     const lesson = attempt?.log.length ? await this.#revision(newest, attempt.revision ?? 1) : newest;
     if (!(await this.#begin(lesson))) return false;
+
     this.isAsking = lesson.question !== "" && !attempt?.isAnswered;
     this.hintCount = attempt?.hints ?? 0;
     await this.#showQuestion(lesson);
-    if (!attempt || attempt.log.length === 0) return true;
-    await this.#resume(attempt);
+    if (attempt?.log.length) await this.#resume(attempt);
     return true;
   }
 
@@ -143,21 +146,27 @@ export class Course {
   /** Work goes on in the revision in which it was begun. */
   async #revision(newest: Lesson, revision: number): Promise<Lesson> {
     if (revision === newest.revision) return newest;
-    const yaml = (await import("./earlier")).earlier(newest.name, revision);
-    return yaml ? { name: newest.name, yaml, ...(await this.#player().sim.ask("lesson", yaml, language)) } : newest;
+
+    const { earlier } = await import("./earlier");
+    const yaml = earlier(newest.name, revision);
+    if (!yaml) return newest;
+
+    const view = await this.#player().sim.ask("lesson", yaml, language);
+    return { name: newest.name, yaml, ...view };
   }
 
   /** Opens a lesson of a teacher. */
   async openText(yaml: string): Promise<boolean> {
     const view = await this.#player().sim.ask("lesson", yaml, language);
+
     const lesson = { name: "", yaml, ...view };
     const attempt = this.progress.attempts[keyOf(lesson)];
     if (!(await this.#begin(lesson))) return false;
+
     this.isAsking = view.question !== "" && !attempt?.isAnswered;
     this.hintCount = attempt?.hints ?? 0;
     await this.#showQuestion(lesson);
-    if (!attempt?.log.length) return true;
-    await this.#resume(attempt);
+    if (attempt?.log.length) await this.#resume(attempt);
     return true;
   }
 
@@ -166,22 +175,28 @@ export class Course {
     player.isPlaying = false;
     player.isLesson = true;
     if (!(await player.open(lesson.yaml, lesson.begins_ns))) return false;
+
     player.clock.speed = 1;
     player.terminal.guide = (line) => this.#guide(line);
     this.#changes = player.changes;
+
     this.current = lesson;
     this.guess = null;
     this.goals = null;
-    this.isSolved = this.isAstray = false;
+    this.isAstray = false;
+    this.isSolved = false;
     this.demo = null;
     this.hintCount = 0;
     this.hasSolution = false;
     this.account = [];
+
     const { help, hints = 0 } = this.progress.attempts[keyOf(lesson)] ?? {};
     this.#help = { hints: Math.max(hints, Number(help?.hints) || 0), solution: help?.solution === true };
     void player.sim.ask("noteHelp", this.#help.hints, this.#help.solution);
+
     this.race = "off";
-    this.#hopeAt = this.#judgedAt = lesson.begins_ns;
+    this.#judgedAt = lesson.begins_ns;
+    this.#reachableAt = lesson.begins_ns;
     this.#judgement += 1;
     return true;
   }
@@ -190,23 +205,31 @@ export class Course {
   #guide(line: string): string | null {
     const lesson = this.current;
     if (!lesson) return null;
-    if (line === "goal") return lesson.task;
-    if (line === "solution") {
-      this.showSolution();
-      return lesson.solution.join("\n");
+
+    switch (line) {
+      case "goal":
+        return lesson.task;
+      case "hint":
+        return this.#nextHint(lesson);
+      case "solution":
+        this.showSolution();
+        return lesson.solution.join("\n");
+      case "next":
+        if (this.next) this.onopen(this.next.name);
+        else this.isListed = true;
+        return "";
+      case "reset":
+        this.restart();
+        return "";
+      default:
+        return null;
     }
-    if (line === "next") {
-      if (this.next) this.onopen(this.next.name);
-      else this.isListed = true;
-      return "";
-    }
-    if (line === "reset") {
-      this.restart();
-      return "";
-    }
-    if (line !== "hint") return null;
+  }
+
+  #nextHint(lesson: Lesson): string {
     const hint = lesson.hints[this.hintCount];
     if (hint === undefined) return texts.noMoreHints;
+
     this.showHint();
     return `${texts.hintOf(this.hintCount, lesson.hints.length)}: ${hint}`;
   }
@@ -237,7 +260,7 @@ export class Course {
     this.isMaking = true;
   }
 
-  /** Another scenario is opened. */
+  /** Closes the lesson, as when another scenario is opened. */
   leave() {
     this.#player().isLesson = false;
     this.current = null;
@@ -257,14 +280,18 @@ export class Course {
 
   /** Opens the demonstration, and runs its first step. */
   async show() {
-    const [lesson, player] = [this.current, this.#player()];
+    const lesson = this.current;
+    const player = this.#player();
     if (!lesson) return;
+
     const markdown = demonstration(lesson.demo, lesson.captions, language);
     const page = await player.inTurn(() => player.sim.ask("page", markdown));
     if (this.current !== lesson || this.demo) return;
+
     // The demonstration needs the cluster as the lesson gives it. The learner's work comes back afterwards.
     this.save();
     if (player.terminal.log.length > 0) await player.change(() => this.#begin(lesson));
+
     this.demo = new Reader(player, page, { markdown });
     await this.demo.run(0, null, lesson.demo.slice(0, 1));
   }
@@ -275,13 +302,13 @@ export class Course {
     if (lesson) void this.#player().change(() => (lesson.name ? this.open(lesson.name) : this.openText(lesson.yaml)));
   }
 
-  /** From the beginning of the newest revision, without what was typed. */
+  /** Begins the lesson again in its newest revision, without what was typed. */
   restart() {
-    const lesson = this.lessons.find((one) => one.name === this.current?.name) ?? this.current;
+    const lesson = this.lessons.find(({ name }) => name === this.current?.name) ?? this.current;
     if (lesson) void this.#player().change(() => this.#begin(lesson).then(() => this.save(true)));
   }
 
-  /** From the beginning, against the clock. */
+  /** Begins the lesson again, against the clock. */
   startRace() {
     const lesson = this.current;
     if (!lesson) return;
@@ -298,9 +325,11 @@ export class Course {
 
   /** Called when the clock stands and no line is on its way. In a race it may only stand when the time is up. */
   async keepRacing() {
-    const [player, deadline] = [this.#player(), this.current?.countdown_ns ?? 0];
+    const player = this.#player();
+    const deadline = this.current?.countdown_ns ?? 0;
     if (this.race !== "running") return;
     if (player.now < deadline) return player.clock.playUntil(deadline, Infinity);
+
     this.race = "over";
     player.clock.playUntil(deadline + WATCH_NS, Infinity);
     await this.#judge(this.moment);
@@ -308,13 +337,16 @@ export class Course {
 
   /** Plays what the question is about. */
   async answer(chosen: number) {
-    const [lesson, player] = [this.current, this.#player()];
+    const lesson = this.current;
+    const player = this.#player();
     if (!lesson) return;
-    const found = await player.sim.ask("prediction", lesson.yaml);
-    if (!found || this.current !== lesson) return;
-    await player.change(() => player.open(found.yaml, player.now));
-    this.guess = { ...found, chosen };
-    player.clock.playUntil(found.ends_ns, SHOW_SECONDS);
+
+    const prediction = await player.sim.ask("prediction", lesson.yaml);
+    if (!prediction || this.current !== lesson) return;
+
+    await player.change(() => player.open(prediction.yaml, player.now));
+    this.guess = { ...prediction, chosen };
+    player.clock.playUntil(prediction.ends_ns, SHOW_SECONDS);
   }
 
   /** The question is answered: the lesson begins. */
@@ -328,41 +360,50 @@ export class Course {
     const player = this.#player();
     const [last, before] = player.terminal.log.toReversed();
     if (!this.current || !last || this.isAsking || this.isShowing) return;
+
     const hasChanged = last.undoCount !== (before?.undoCount ?? 0);
     if (player.isPlaying) player.clock.returnsAt = this.moment;
     if (player.isPlaying && this.race !== "running") {
-      player.clock.playUntil(Math.max(this.moment + REST_NS, hasChanged ? last.at + WATCH_NS : 0), SHOW_SECONDS);
+      const watchedUntil = hasChanged ? last.at + WATCH_NS : 0;
+      player.clock.playUntil(Math.max(this.moment + REST_NS, watchedUntil), SHOW_SECONDS);
     }
+
     await this.#judge(this.moment);
   }
 
   /** Called when the clock stands: if the learner let it run, something may have been decided. */
   async judgeMoment() {
     const { now } = this.#player();
-    if (this.current && !this.isAsking && this.race !== "running" && now > this.#judgedAt + WATCH_NS)
-      await this.#judge(now);
+    if (!this.current || this.isAsking || this.race === "running") return;
+    if (now > this.#judgedAt + WATCH_NS) await this.#judge(now);
   }
 
   async #judge(at: number) {
     if (this.isSolved || this.isShowing || !this.current) return;
-    const mine = ++this.#judgement;
+
+    const judgement = ++this.#judgement;
     const goals = await this.#player().sim.ask("goals", language, at);
-    if (mine !== this.#judgement) return;
+    if (judgement !== this.#judgement) return;
+
     this.goals = goals;
     this.#judgedAt = at;
-    if (this.missed?.state !== "lost") this.#hopeAt = at;
+    if (this.missed?.state !== "lost") this.#reachableAt = at;
     this.isAstray = false;
+
     if (this.missed === null) {
       this.#solve(at);
       const account = await this.#player().sim.ask("account", language, at);
-      if (mine === this.#judgement) this.account = account;
+      if (judgement === this.#judgement) this.account = account;
       return;
     }
-    // In a race, the next line must not wait for this.
-    if (this.missed.state === "lost" || this.race === "running" || !this.#player().terminal.log.at(-1)?.undoCount)
-      return;
+
+    // In a race, the next line must not wait for the search for a repair.
+    if (this.missed.state === "lost" || this.race === "running") return;
+    const changeCount = this.#player().terminal.log.at(-1)?.undoCount;
+    if (!changeCount) return;
+
     const isRepairable = await this.#player().sim.ask("isRepairable", at);
-    if (mine === this.#judgement) this.isAstray = !isRepairable;
+    if (judgement === this.#judgement) this.isAstray = !isRepairable;
   }
 
   #solve(at: number) {
@@ -370,26 +411,31 @@ export class Course {
     this.isSolved = true;
     this.solvedAt = this.#player().terminal.log.at(-1)?.at ?? at;
     this.race = this.race === "running" ? "over" : "off";
+
     if (name && !this.progress.solved.includes(name)) {
       this.progress = { ...this.progress, solved: [...this.progress.solved, name] };
     }
     this.save();
-    // The rest of the lesson shows that it holds.
+
+    // Playing the rest of the lesson shows that the solution holds.
     this.#player().clock.playUntil(Math.max(ends_ns, at + WATCH_NS), SHOW_SECONDS);
   }
 
   /** Back to where the goals can still be reached: takes back a line, or else turns back the clock. */
   async undo() {
     if (this.race === "over") this.race = "off";
+
     const player = this.#player();
     const last = player.terminal.log.at(-1);
-    if (last && last.line !== "undo" && last.at >= this.#hopeAt && last.undoCount > 0) {
+    const isLineToBlame = last && last.line !== "undo" && last.at >= this.#reachableAt && last.undoCount > 0;
+    if (isLineToBlame) {
       await player.type("undo");
       return;
     }
+
     player.isPlaying = false;
-    player.clock.seek(this.#hopeAt);
-    await this.#judge(this.#hopeAt);
+    player.clock.seek(this.#reachableAt);
+    await this.#judge(this.#reachableAt);
   }
 
   /** Keeps the progress in the browser. `isNew` if the lesson was begun again. */
@@ -397,34 +443,36 @@ export class Course {
     const lesson = this.current;
     const { changes } = this.#player();
     const { log } = this.#player().terminal;
+
     if (lesson && !this.isAsking && !this.isShowing) {
-      const [key, { revision }] = [keyOf(lesson), lesson];
+      const key = keyOf(lesson);
       const stored = kept().attempts[key]?.log ?? log;
       // A tab in which nothing was typed must not take back what another one has done.
       if (isNew || changes !== this.#changes || JSON.stringify(stored) === JSON.stringify(log)) {
-        this.#unkept[key] = {
+        this.#unstored[key] = {
           log,
           at: this.moment,
           hints: this.hintCount,
           help: this.#help,
           isAnswered: true,
-          revision,
+          revision: lesson.revision,
         };
       }
       this.#changes = changes;
     }
+
     this.#keep();
   }
 
   /** Adds what other tabs have stored. */
   #refresh() {
-    this.progress = merge({ solved: this.progress.solved, attempts: this.#unkept }, kept());
+    this.progress = merge({ solved: this.progress.solved, attempts: this.#unstored }, kept());
   }
 
   #keep() {
     this.#refresh();
     const choices = () => [{ label: common.saveToFile, act: () => this.download() }];
-    if (store(KEEP, this.progress, choices)) this.#unkept = {};
+    if (store(KEEP, this.progress, choices)) this.#unstored = {};
   }
 
   download() {
@@ -433,10 +481,10 @@ export class Course {
 
   /** Adds the progress of another browser. */
   take(other: Progress) {
-    const solved = other.solved.filter((name) => this.lessons.some((one) => one.name === name));
+    const solved = other.solved.filter((name) => this.lessons.some((lesson) => lesson.name === name));
     this.#refresh();
     this.progress = merge(this.progress, { ...other, solved });
-    this.#unkept = { ...this.progress.attempts };
+    this.#unstored = { ...this.progress.attempts };
     this.#keep();
   }
 }

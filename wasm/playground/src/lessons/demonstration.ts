@@ -37,17 +37,23 @@ const CAPTIONS: [RegExp, string, string][] = [
   [/^cat (\S+)$/, "Read the file `$1`.", "`$1` 파일을 읽습니다."],
 ];
 
-/** Empty for a command that no row knows. */
+/** Returns the caption of a command, which is empty if no pattern matches. */
 export function caption(line: string, language: Language): string {
-  const [pattern, en, ko] = CAPTIONS.find(([pattern]) => pattern.test(line)) ?? [/$/, "", ""];
+  const row = CAPTIONS.find(([pattern]) => pattern.test(line));
+  if (!row) return "";
+
+  const [pattern, en, ko] = row;
   return (language === "ko" ? ko : en).replace("$1", () => pattern.exec(line)?.[1] ?? "");
 }
 
 export function demonstration(lines: string[], captions: string[], language: Language): string {
   const steps = lines.map((line, place) => {
+    // The fence must be longer than any run of tildes in the command.
     const fence = (line.match(/~+/g) ?? []).join("") + "~~~";
-    return `**${place + 1}.** ${captions[place] || caption(line, language)}\n\n<!-- swarmlab pause=0s -->\n${fence}sh\n${line}\n${fence}\n`;
+    const text = captions[place] || caption(line, language);
+    return `**${place + 1}.** ${text}\n\n<!-- swarmlab pause=0s -->\n${fence}sh\n${line}\n${fence}\n`;
   });
+
   // With an example for its cluster, a page guesses nothing about machines. The lesson's own cluster is open already.
   return ["<!-- swarmlab example=lesson -->\n", ...steps].join("\n");
 }

@@ -30,34 +30,35 @@ export interface Progress {
 
 export const KEEP = "swarmlab.lessons";
 
-const isObject = (one: unknown): one is Record<string, unknown> => typeof one === "object" && one !== null;
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
 
-const isTyped = (one: unknown) =>
-  isObject(one) &&
-  typeof one["at"] === "number" &&
-  typeof one["to"] === "number" &&
-  typeof one["undoCount"] === "number" &&
-  typeof one["line"] === "string" &&
-  ["string", "undefined"].includes(typeof one["text"]);
+const isTyped = (value: unknown) =>
+  isObject(value) &&
+  typeof value["at"] === "number" &&
+  typeof value["to"] === "number" &&
+  typeof value["undoCount"] === "number" &&
+  typeof value["line"] === "string" &&
+  ["string", "undefined"].includes(typeof value["text"]);
 
-const isAttempt = (one: unknown): one is Attempt =>
-  isObject(one) &&
-  Array.isArray(one["log"]) &&
-  one["log"].every(isTyped) &&
-  typeof one["at"] === "number" &&
-  typeof one["hints"] === "number" &&
-  ["number", "undefined"].includes(typeof one["revision"]);
+const isAttempt = (value: unknown): value is Attempt =>
+  isObject(value) &&
+  Array.isArray(value["log"]) &&
+  value["log"].every(isTyped) &&
+  typeof value["at"] === "number" &&
+  typeof value["hints"] === "number" &&
+  ["number", "undefined"].includes(typeof value["revision"]);
 
 /** Reads what was written here or on another computer; null if it is something else. */
 export function read(text: string): Progress | null {
   try {
-    const found: unknown = JSON.parse(text);
-    if (!isObject(found) || !Array.isArray(found["solved"]) || !isObject(found["attempts"])) return null;
-    const attempts = Object.entries(found["attempts"]).filter((entry): entry is [string, Attempt] =>
+    const parsed: unknown = JSON.parse(text);
+    if (!isObject(parsed) || !Array.isArray(parsed["solved"]) || !isObject(parsed["attempts"])) return null;
+
+    const attempts = Object.entries(parsed["attempts"]).filter((entry): entry is [string, Attempt] =>
       isAttempt(entry[1]),
     );
     return {
-      solved: found["solved"].filter((one) => typeof one === "string"),
+      solved: parsed["solved"].filter((name) => typeof name === "string"),
       attempts: Object.fromEntries(attempts),
     };
   } catch {
@@ -74,7 +75,7 @@ export function kept(): Progress {
 }
 
 /** Adds what was solved elsewhere. A lesson that was begun here stays as it is. */
-export const merge = (own: Progress, other: Progress): Progress => ({
-  solved: [...new Set([...own.solved, ...other.solved])],
-  attempts: { ...other.attempts, ...own.attempts },
+export const merge = (local: Progress, other: Progress): Progress => ({
+  solved: [...new Set([...local.solved, ...other.solved])],
+  attempts: { ...other.attempts, ...local.attempts },
 });

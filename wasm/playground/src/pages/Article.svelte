@@ -10,12 +10,21 @@
 
   let { reader, prefill }: { reader: Reader; prefill: (line: string) => void } = $props();
 
+  const HEADING_LEVEL_MAX = 6;
+  const COMMAND = /^(docker|curl) \S/;
+
   let { page, player } = $derived(reader);
   /** Headings stand below that of the playground, and skip no level. */
   let levels = $derived.by(() => {
-    let above: number[] = [];
-    const level = ({ number }: PageNode) => (above = [...above.filter((one) => one < number), number]).length + 1;
-    return new Map(page.content.filter(({ tag }) => tag === "heading").map((one) => [one, Math.min(6, level(one))]));
+    const byHeading = new Map<PageNode, number>();
+    /** The levels in the Markdown of a heading and of the sections around it. */
+    let outline: number[] = [];
+
+    for (const heading of page.content.filter(({ tag }) => tag === "heading")) {
+      outline = [...outline.filter((level) => level < heading.number), heading.number];
+      byHeading.set(heading, Math.min(HEADING_LEVEL_MAX, outline.length + 1));
+    }
+    return byHeading;
   });
 </script>
 
@@ -35,7 +44,7 @@
       {:else if address}
         <button title={t.browse(address)} onclick={() => (player.visit = { address })}>{text}</button>
       {:else if tag === "a"}<a href={text} target="_blank" rel="noopener noreferrer">{@render inner(children)}</a>
-      {:else if /^(docker|curl) \S/.test(text)}
+      {:else if COMMAND.test(text)}
         <button title={t.course.typeIt} onclick={() => prefill(text)}>{text}</button>
       {:else}<code>{text}</code>{/if}
     {/snippet}

@@ -18,9 +18,9 @@
   let machines = $derived(
     new Set([...(player.view?.nodes ?? []).map(({ name }) => name), ...(player.view?.machines ?? [])]),
   );
-  let chosen = $state<string | null>(null);
-  /** Empty for the container in which the console is. */
-  let machine = $derived(chosen ?? block.node ?? player.machine);
+  let chosenMachine = $state<string | null>(null);
+  /** The machine that the block runs on; empty for the container in which the console is. */
+  let machine = $derived(chosenMachine ?? block.node ?? player.machine);
   let name = $derived(block.file);
   let content = $derived(block.extended_file ?? block.text);
   let edited = $state<string | null>(null);
@@ -33,23 +33,41 @@
   let button: HTMLElement | undefined = $state();
   let picker: { focus: () => void } | undefined = $state();
 
-  async function start(lines: string[], file?: Named) {
-    failure = (await reader.run(index, machine, lines, file)) ? "" : common.notWritten(file?.name ?? "");
+  let runLabel = $derived.by(() => {
+    if (name !== null) return texts.save;
+    if (runs.length > 0) return texts.runAgain;
+    return block.label ?? texts.run;
+  });
+
+  function chooseMachine(choice: string) {
+    chosenMachine = choice;
+    stop = undefined;
+  }
+
+  async function runLines(lines: string[], file?: Named) {
+    const isWritten = await reader.run(index, machine, lines, file);
+    failure = isWritten ? "" : common.notWritten(file?.name ?? "");
   }
 
   async function begin() {
-    [stop, values, tried] = [undefined, {}, []];
-    if (name !== null) return start([], { name, text: edited ?? content });
+    stop = undefined;
+    values = {};
+    tried = [];
+
+    if (name !== null) return runLines([], { name, text: edited ?? content });
     if (edited === null) return proceed(block.values);
+
     const { commands, rest } = await player.sim.ask("paste", edited);
-    return start([...commands, rest].filter(Boolean));
+    return runLines([...commands, rest].filter(Boolean));
   }
 
   $effect(() => {
     reader.starters.set(index, () => {
-      const { open, choices: [choice] = [] } = stop?.step ?? {};
+      const open = stop?.step.open;
+      const choice = stop?.step.choices[0];
       if (open && choice) return proceed({ [open.text]: choice.value });
       if (open) return picker?.focus();
+
       button?.scrollIntoView({ block: "center" });
       void begin();
     });
@@ -67,16 +85,21 @@
     void reader.rewind(index);
   }
 
-  function proceed(more: Record<string, string>) {
+  /** Runs the block from where it has stopped, with further values for its placeholders. */
+  function proceed(newValues: Record<string, string>) {
     if (reader.isBusy) return;
-    values = { ...values, ...more };
-    const contexts = block.contexts.map((one) => ({ ...one, node: null }));
-    const place = chosen === null ? {} : { node: chosen || null, is_node_guessed: false, contexts };
+
+    values = { ...values, ...newValues };
+    const contexts = block.contexts.map((context) => ({ ...context, node: null }));
+    const place = chosenMachine === null ? {} : { node: chosenMachine || null, is_node_guessed: false, contexts };
     const earlier_values = reader.valuesBefore(index);
+
     const from = stop;
-    [stop, failure] = [undefined, ""];
+    stop = undefined;
+    failure = "";
     // The picker goes away, and must not take the focus with it.
     if (from) button?.focus({ preventScroll: true });
+
     void reader.record(index, async (keyboard) => {
       stop = await typeSteps(player, keyboard, { ...block, ...place, values, earlier_values }, from);
       if (stop?.step.lacks_container) failure = texts.noContainer;
@@ -100,7 +123,7 @@
   {/if}
   <div class="tools">
     <button class="go outlined" class:due={reader.next === index} bind:this={button} onclick={begin}>
-      {name !== null ? texts.save : runs.length > 0 ? texts.runAgain : (block.label ?? texts.run)}
+      {runLabel}
     </button>
     {#if name !== null}<input
         bind:value={name}
@@ -110,17 +133,15 @@
       />{/if}
     <span>
       <span class="muted">{texts.on}</span>
-      <select
-        value={machine}
-        aria-label={texts.machine}
-        onchange={(event) => ([chosen, stop] = [event.currentTarget.value, undefined])}
-      >
+      <select value={machine} aria-label={texts.machine} onchange={(event) => chooseMachine(event.currentTarget.value)}>
         {#if !player.machine}<option value="">{texts.container}</option>{/if}
         {#if block.node && !machines.has(block.node)}<option>{block.node}</option>{/if}
-        {#each machines as one (one)}<option>{one}</option>{/each}
+        {#each machines as choice (choice)}<option>{choice}</option>{/each}
       </select>
     </span>
-    {#if block.is_node_guessed && chosen === null && runs.length === 0}<span class="muted">{texts.guessed}</span>{/if}
+    {#if block.is_node_guessed && chosenMachine === null && runs.length === 0}<span class="muted">
+        {texts.guessed}
+      </span>{/if}
     <span class="rest muted">
       <button aria-pressed={edited !== null} onclick={() => (edited = edited === null ? content : null)}>
         {texts.edit}
@@ -140,7 +161,7 @@
         {run}
         {machine}
         bind:tried
-        retry={start}
+        retry={runLines}
       />{/each}
   </div>
   {#if stop?.step.open}

@@ -13,14 +13,14 @@
   const SPECIAL = ["block", "code", "pre", "a", "image", "heading"];
 </script>
 
-{#snippet all(some: PageNode[])}
-  {#each some as node (node)}
+{#snippet content(siblings: PageNode[])}
+  {#each siblings as node (node)}
     {#if node.tag === "text"}{node.text}
-    {:else if SPECIAL.includes(node.tag)}{#if special}{@render special(node, all)}{:else}{node.text}{/if}
+    {:else if SPECIAL.includes(node.tag)}{#if special}{@render special(node, content)}{:else}{node.text}{/if}
     {:else if node.tag === "br" || node.tag === "hr"}<svelte:element this={node.tag} />
-    {:else if node.tag === "ol"}<ol start={node.number}>{@render all(node.children)}</ol>
-    {:else}<svelte:element this={node.tag}>{@render all(node.children)}</svelte:element>{/if}
+    {:else if node.tag === "ol"}<ol start={node.number}>{@render content(node.children)}</ol>
+    {:else}<svelte:element this={node.tag}>{@render content(node.children)}</svelte:element>{/if}
   {/each}
 {/snippet}
 
-{@render all(nodes)}
+{@render content(nodes)}

@@ -28,19 +28,25 @@
   let typed = $derived(
     player.terminal.log
       .slice(run.start, run.end)
-      .map((one, place) => ({ ...one, answer: reader.answers[run.start + place] })),
+      .map((entry, place) => ({ ...entry, answer: reader.answers[run.start + place] })),
   );
-  /** Without the lines that go to the block's machine and back. */
+  /** The commands of the run, without the lines that go to the block's machine and back. */
   let commands = $derived(
-    typed.flatMap(({ line, answer }) =>
-      answer && (answer.text || !line.startsWith("on ")) ? { line, ...answer, ...revised(answer) } : [],
-    ),
+    typed.flatMap(({ line, answer }) => {
+      if (!answer) return [];
+      const onlyChangesMachine = !answer.text && line.startsWith("on ");
+      return onlyChangesMachine ? [] : { line, ...answer, ...revised(answer) };
+    }),
   );
+
   /** A line that has landed while a command ran can change how the command ends. The trace then has its output. */
   function revised({ from, to }: Answer): Partial<Answer> & { terminal?: number | null } {
-    if (!player.terminal.log.slice(run.end).some(({ at }) => from <= at && at < to)) return {};
+    const isOverlapped = player.terminal.log.slice(run.end).some(({ at }) => from <= at && at < to);
+    if (!isOverlapped) return {};
+
     const entry = entries(player.lines).find(({ at }) => from <= at && at <= to);
     if (!entry) return {};
+
     const text = entry.said.flatMap((part) => (part.kind === "code" ? [] : part.text)).join("\n");
     const isWaiting = player.frame?.screens.some(({ terminal }) => terminal === entry.terminal);
     const endsAt = entry.said.at(-1)?.at ?? to;
@@ -51,8 +57,12 @@
       to: isWaiting && endsAt <= now ? player.clock.end + 1 : endsAt,
     };
   }
-  const screen = (own?: number | null) =>
-    player.frame?.screens.findLast(({ terminal }) => terminal === (own ?? terminal))?.text ?? "";
+
+  /** What a terminal shows while its command runs. Without a number, the last terminal is meant. */
+  function screen(terminal?: number | null): string {
+    const screens = player.frame?.screens ?? [];
+    return screens.findLast((candidate) => terminal == null || candidate.terminal === terminal)?.text ?? "";
+  }
 
   let file = $derived(typed.find(({ text }) => text !== undefined));
   let now = $derived(player.frame?.now ?? 0);
@@ -66,25 +76,32 @@
   let tips = $derived(commands.flatMap(({ tips }) => tips).filter((tip) => !isAboutClock(tip)));
 
   let failedAt = $derived(commands.findIndex(({ hasFailed }) => hasFailed));
-  let isMeant = $derived(block.fails || block.contexts.some(({ error, fails }) => error !== null || fails));
+  let isFailureExpected = $derived(block.fails || block.contexts.some(({ error, fails }) => error !== null || fails));
 
   let repairs = $state.raw<PageRepair[]>([]);
-  let failedLine = $derived(isLast && !isMeant ? commands[failedAt]?.line : undefined);
+  let failedLine = $derived(isLast && !isFailureExpected ? commands[failedAt]?.line : undefined);
   const labelOf = ({ kind, subject }: PageRepair) => texts.repair[kind](subject);
 
   $effect(() => {
     const line = failedLine;
     if (line === undefined) return;
+
     let isCurrent = true;
-    const find = async () => {
-      const found = isCurrent ? await player.sim.ask("repairs", machine, line, reader.moment) : [];
+    const findRepairs = async () => {
+      const offers = isCurrent ? await player.sim.ask("repairs", machine, line, reader.moment) : [];
       if (!isCurrent) return;
-      repairs = found;
-      const next = found.find((one) => !tried.includes(labelOf(one)));
+
+      repairs = offers;
+      const next = offers.find((offer) => !tried.includes(labelOf(offer)));
       reader.repair = next ? { label: labelOf(next), act: () => repair(next) } : null;
     };
-    void untrack(() => player.inTurn(find));
-    return () => ([isCurrent, repairs, reader.repair] = [false, [], null]);
+    void untrack(() => player.inTurn(findRepairs));
+
+    return () => {
+      isCurrent = false;
+      repairs = [];
+      reader.repair = null;
+    };
   });
 
   /** Repeats the commands from the one that has failed. */
@@ -92,12 +109,15 @@
     const { lines, replacement, file } = chosen;
     reader.repair = null;
     tried = [...tried, labelOf(chosen)];
-    const rest = commands.slice(failedAt).map(({ line }, place) => (place === 0 ? (replacement ?? line) : line));
-    retry([...lines, ...rest], file ?? undefined);
+
+    const repeatedLines = commands
+      .slice(failedAt)
+      .map(({ line }, place) => (place === 0 ? (replacement ?? line) : line));
+    retry([...lines, ...repeatedLines], file ?? undefined);
   }
 
   let box: HTMLElement | undefined = $state();
-  // Not if the reader has scrolled on.
+  // The newest output is kept in view, unless the reader has scrolled away from it.
   $effect(() => {
     void isOver;
     const top = box?.getBoundingClientRect().top ?? 0;
@@ -127,14 +147,14 @@
         {texts.skip}
       </button>{/if}
   {:else}
-    {#if isMeant && failedAt >= 0}<p>{block.fails ? texts.meant : texts.printsError}</p>{/if}
+    {#if isFailureExpected && failedAt >= 0}<p>{block.fails ? texts.meant : texts.printsError}</p>{/if}
     {#each run.warnings ?? [] as warning, place (place)}
       <p class="warning" role="note"><strong>{texts.warning}</strong> <Prose text={warning} /></p>
     {/each}
     {#each tips as tip, place (place)}<p class="muted"><Prose text={words(tip.text, tip)} /></p>{/each}
-    {#each repairs as one (one)}
-      {#if one.file}<p>{texts.lacks(one.subject)}</p>{/if}
-      <button class="outlined" onclick={() => repair(one)}>{labelOf(one)}</button>
+    {#each repairs as offer (offer)}
+      {#if offer.file}<p>{texts.lacks(offer.subject)}</p>{/if}
+      <button class="outlined" onclick={() => repair(offer)}>{labelOf(offer)}</button>
     {/each}
   {/if}
 </div>

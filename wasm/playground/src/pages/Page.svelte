@@ -11,33 +11,55 @@
   let { reader, prefill, onclose }: { reader: Reader; prefill: (line: string) => void; onclose: () => void } = $props();
 
   let { page, player } = $derived(reader);
-  /** A page that lets a machine join must find it outside. */
+  /** Whether a later block lets a machine join. That machine must stay outside of the swarm until then. */
   let awaitsJoin = $derived(page.blocks.slice(reader.next).some(({ contexts }) => contexts[0]?.awaits_join));
   /** The machines outside of the swarm as a text, so that the core is asked only when they change. */
   let outside = $derived.by(() => {
     const { view, canChange } = player;
     if (!view || !canChange || awaitsJoin) return "";
+
     const names = [...view.nodes.filter((node) => node.has_left).map(({ id }) => id), ...view.machines];
     return names.length > 0 ? [view.nodes.length, ...names].join() : "";
   });
-  let joins = $derived(outside ? untrack(() => player.inTurn(() => player.sim.ask("joins", reader.moment))) : []);
+  let joins = $derived(outside ? untrack(() => player.inTurn(askJoins)) : []);
+  let doneCount = $derived(new Set(reader.runs.map(({ block }) => block)).size);
+
+  function askJoins() {
+    return player.sim.ask("joins", reader.moment);
+  }
 
   const lineOf = (join: PageRepair) => join.lines.join(" && ");
-  const take = (join: PageRepair) => player.type(lineOf(join), reader.moment);
+  const typeJoin = (join: PageRepair) => player.type(lineOf(join), reader.moment);
 
+  function offerJoin(join: PageRepair) {
+    reader.join = {
+      label: texts.repair.join(join.subject),
+      act() {
+        reader.join = null;
+        return typeJoin(join);
+      },
+    };
+  }
+
+  // Before a block that needs the nodes, the main button brings back a machine that has left.
   $effect(() => {
-    const [block, last] = [page.blocks[reader.next], player.terminal.log.at(-1)];
+    const block = page.blocks[reader.next];
+    const last = player.terminal.log.at(-1);
     const needsNodes = block?.contexts.some(({ needs_nodes, error }) => needs_nodes && error === null);
     if (!needsNodes || block?.fails || block?.is_exact || reader.isBusy) return;
+
     let isCurrent = true;
-    const find = async () => {
-      const [join] = isCurrent ? await player.sim.ask("joins", reader.moment) : [];
+    const findJoin = async () => {
+      const [join] = isCurrent ? await askJoins() : [];
       // A join that has just failed must not keep the reader from going on.
-      if (isCurrent && join && lineOf(join) !== last?.line)
-        reader.join = { label: texts.repair.join(join.subject), act: () => ((reader.join = null), take(join)) };
+      if (isCurrent && join && lineOf(join) !== last?.line) offerJoin(join);
     };
-    void untrack(() => player.inTurn(find));
-    return () => ([isCurrent, reader.join] = [false, null]);
+    void untrack(() => player.inTurn(findJoin));
+
+    return () => {
+      isCurrent = false;
+      reader.join = null;
+    };
   });
 
   let scroller: HTMLElement | undefined = $state();
@@ -54,16 +76,17 @@
   /** A page that is opened again continues at its next block. */
   function showNext(column: HTMLElement) {
     const next = column.querySelector(".next");
-    if (next && reader.next > 0)
-      column.scrollTop +=
-        next.getBoundingClientRect().top - column.getBoundingClientRect().top - column.clientHeight / 3;
+    if (!next || reader.next <= 0) return;
+
+    const distance = next.getBoundingClientRect().top - column.getBoundingClientRect().top;
+    column.scrollTop += distance - column.clientHeight / 3;
   }
 </script>
 
 <section class="reader" aria-label={texts.page}>
   <div class="bar">
     <strong>{page.title}</strong>
-    <span class="muted">{texts.progress(new Set(reader.runs.map(({ block }) => block)).size, page.blocks.length)}</span>
+    <span class="muted">{texts.progress(doneCount, page.blocks.length)}</span>
 
     <button onclick={onclose} aria-label={texts.close} title={texts.close}>×</button>
   </div>
@@ -90,7 +113,7 @@
     {#if join}
       <p class="outside" role="status">
         {texts.hasLeft(join.subject)}
-        <button class="outlined" title={lineOf(join)} onclick={() => take(join)}>
+        <button class="outlined" title={lineOf(join)} onclick={() => typeJoin(join)}>
           {texts.repair.join(join.subject)}
         </button>
       </p>

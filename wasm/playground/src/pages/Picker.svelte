@@ -21,6 +21,11 @@
     element?.querySelector<HTMLElement>("button, input")?.focus();
   }
   onMount(focus);
+
+  function onsubmit(event: SubmitEvent) {
+    event.preventDefault();
+    onpick(typed);
+  }
 </script>
 
 <div class="picker" bind:this={element}>
@@ -32,7 +37,7 @@
   {:else}
     <span class="muted">{texts.none}</span>
   {/each}
-  <form onsubmit={(event) => (event.preventDefault(), onpick(typed))}>
+  <form {onsubmit}>
     <input
       bind:value={typed}
       aria-label={texts.other}

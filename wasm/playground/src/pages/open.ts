@@ -3,8 +3,9 @@ import tour from "../../../../pages/first-minute.md?page";
 import type { MarkdownPage } from "../core";
 import { language } from "../messages";
 import { hasVariants, type Player } from "../simulation/player.svelte";
+import type { Typed } from "../simulation/terminal.svelte";
 import { load } from "../examples/scenarios";
-import { Reader, TOUR, type Reading, type Source } from "./reader.svelte";
+import { Reader, TOUR, type Reading, type Run, type Source } from "./reader.svelte";
 
 /** The pages of the project are parsed when the playground is built, so the first minute needs no parser. */
 const BUNDLED = import.meta.glob<MarkdownPage>(["../../../../pages/*.md", "!**/first-minute.md"], {
@@ -17,6 +18,7 @@ async function find(player: Player, { source, scenario }: Reading): Promise<Mark
     const { markdown } = source;
     return scenario === null ? player.sim.ask("page", markdown) : player.sim.ask("storedPage", markdown, scenario);
   }
+
   const file = language === "en" ? source.name : `${source.name}.${language}`;
   return file === TOUR ? tour : BUNDLED[`../../../../pages/${file}.md`]?.();
 }
@@ -24,8 +26,11 @@ async function find(player: Player, { source, scenario }: Reading): Promise<Mark
 /** The stored runs, with the indices that their blocks have in this release. */
 function runsIn({ blocks }: MarkdownPage, { source, runs }: Reading) {
   if ("name" in source) return runs;
+
   return runs.flatMap((run) => {
-    const block = blocks.findIndex((one) => (run.line ? one.line === run.line : one.earlier_index === run.block));
+    const block = blocks.findIndex(({ line, earlier_index }) =>
+      run.line ? line === run.line : earlier_index === run.block,
+    );
     return block < 0 ? [] : { ...run, block, line: blocks[block]?.line };
   });
 }
@@ -33,50 +38,60 @@ function runsIn({ blocks }: MarkdownPage, { source, runs }: Reading) {
 /** Opens the cluster of a page, as far as it was read. Null if it cannot be opened; the user is told why. */
 export async function openPage(player: Player, reading: Reading, at?: number): Promise<Reader | null> {
   const texts = async () => (await import("../works/texts")).texts;
+
   try {
     let page = await find(player, reading);
     if (!page) return null;
+
     let yaml = page.example === null ? page.scenario : await load(page.example);
     if (yaml === null) throw new Error((await texts()).noExample(page.example ?? ""));
     if (hasVariants(yaml)) throw new Error((await texts()).hasVariants);
+
     player.isPlaying = false;
     if ("markdown" in reading.source) {
       page = await player.sim.ask("fittedPage", reading.source.markdown, yaml, reading.scenario);
       if (page.example === null) yaml = page.scenario;
     }
     if (!(await player.open(yaml, at ?? page.begins_ns))) throw new Error((await texts()).noCluster);
+
     const reader = new Reader(player, page, reading.source);
     if (reading.log.length > 0) await reader.resume({ log: reading.log, runs: runsIn(page, reading) }, player.now);
     if (at === undefined || reader.isTour) player.begin();
     return reader;
-  } catch (why) {
+  } catch (error) {
     const { alert } = await import("../frame/alerts.svelte");
-    alert("page", (await texts()).pageRefused(why instanceof Error ? why.message : String(why)));
+    alert("page", (await texts()).pageRefused(error instanceof Error ? error.message : String(error)));
     return null;
   }
 }
 
 export const unread = (source: Source): Reading => ({ source, scenario: null, log: [], runs: [] });
 
-/** Links and the browser's store can hold anything. */
-export function isReading(it: unknown): it is Reading {
-  const { source, scenario, log, runs } = (it ?? {}) as Partial<Reading>;
+const isString = (value: unknown) => typeof value === "string";
+
+function isTyped(typed: Partial<Typed> | null): boolean {
+  const { at, to, line, text } = typed ?? {};
+  return Number.isFinite(at) && Number.isFinite(to) && isString(line) && isString(text ?? "");
+}
+
+function isRun(run: Partial<Run> | null): boolean {
+  if (!run || ![run.block, run.start, run.end].every(Number.isInteger)) return false;
+
+  const warnings = run.warnings ?? [];
+  const values = Object.values(run.values ?? {});
+  return Array.isArray(warnings) && warnings.every(isString) && values.every(isString);
+}
+
+/** Checks a value from a link or the browser's store, which can hold anything. */
+export function isReading(value: unknown): value is Reading {
+  const { source, scenario, log, runs } = (value ?? {}) as Partial<Reading>;
   const { name, markdown } = (source ?? {}) as Record<string, unknown>;
   return (
-    typeof (markdown ?? name) === "string" &&
-    typeof (scenario ?? "") === "string" &&
+    isString(markdown ?? name) &&
+    isString(scenario ?? "") &&
     Array.isArray(log) &&
     Array.isArray(runs) &&
-    log.every(
-      (one) =>
-        [one?.at, one?.to].every(Number.isFinite) &&
-        [one.line, one.text ?? ""].every((text) => typeof text === "string"),
-    ) &&
-    runs.every(
-      (one) =>
-        [one?.block, one?.start, one?.end].every(Number.isInteger) &&
-        Array.isArray(one.warnings ?? []) &&
-        [...(one.warnings ?? []), ...Object.values(one.values ?? {})].every((text) => typeof text === "string"),
-    )
+    log.every(isTyped) &&
+    runs.every(isRun)
   );
 }

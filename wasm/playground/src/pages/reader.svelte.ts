@@ -62,7 +62,7 @@ const isMove = ({ line }: Typed) => line.startsWith("on ");
 export class Reader {
   /** The panes that the user has asked for or put away. */
   panes = $state<Partial<Record<PagePane, boolean>>>({});
-  /** The answers to its commands, by their places in the log. */
+  /** The answers to the commands of the page, by their places in the log. */
   answers = $state<(Answer | undefined)[]>([]);
   isBusy = $state(false);
   /** The block that has stopped, whether a placeholder is open in it, and the first value that is offered for that. */
@@ -73,9 +73,9 @@ export class Reader {
   join = $state.raw<Repair | null>(null);
   /** What the narrator's button does for each block, by the index of the block. */
   readonly starters = new Map<number, () => void>();
-  /** Those that were not undone, in their order. */
+  /** The runs that were not undone, in their order. */
   readonly runs: Run[];
-  /** The scenario that it is read on. */
+  /** The scenario that the page is read on. */
   readonly yaml: string;
   readonly isTour: boolean;
 
@@ -88,12 +88,14 @@ export class Reader {
   ) {
     this.yaml = player.yaml;
     this.isTour = "name" in source && source.name === TOUR;
-    this.runs = $derived(
-      this.#runs.filter(
-        ({ end }) =>
-          (player.terminal.log[end - 1]?.undoCount ?? Infinity) <= (player.terminal.log.at(-1)?.undoCount ?? 0),
-      ),
-    );
+
+    const isInEffect = ({ end }: Run) => {
+      const { log } = player.terminal;
+      const changesAfterRun = log[end - 1]?.undoCount ?? Infinity;
+      const changesNow = log.at(-1)?.undoCount ?? 0;
+      return changesAfterRun <= changesNow;
+    };
+    this.runs = $derived(this.#runs.filter(isInEffect));
   }
 
   /** The index of the block that is to run next. */
@@ -114,7 +116,9 @@ export class Reader {
 
   /** When the last block and its pause are over. */
   get #restsAt(): number {
-    return (this.player.terminal.log[(this.runs.at(-1)?.end ?? 0) - 1]?.to ?? 0) + (this.last?.pause_ns ?? 0);
+    const end = this.runs.at(-1)?.end ?? 0;
+    const returnedAt = this.player.terminal.log[end - 1]?.to ?? 0;
+    return returnedAt + (this.last?.pause_ns ?? 0);
   }
 
   /** When the next block would run. A reader who is faster than the clock skips ahead. */
@@ -142,6 +146,7 @@ export class Reader {
     const { player } = this;
     const home = player.machine;
     const isAway = !!machine && machine !== home;
+
     let isWritten = true;
     await this.record(block, async ({ now, enter }) => {
       if (isAway) await enter(`on ${machine}`);
@@ -156,26 +161,37 @@ export class Reader {
     return isWritten;
   }
 
+  /** Types a line, and keeps its answer. */
+  async #enter(line: string, at: number): Promise<Answer> {
+    const { terminal } = this.player;
+    const { answer } = await terminal.enter(line, at);
+    this.answers[terminal.log.length - 1] = answer;
+    return answer;
+  }
+
   /** Keeps what a function types as a run of a block, unless it returns false. */
   async record(block: number, type: (keyboard: Keyboard) => Promise<boolean>) {
     if (this.isBusy) return;
+
     const { player, runs, moment } = this;
-    const [start, line] = [player.terminal.log.length, this.page.blocks[block]?.line];
+    const start = player.terminal.log.length;
+    const line = this.page.blocks[block]?.line;
+
     let earliest = moment;
     const now = () => Math.max(earliest, player.terminal.log.at(-1)?.to ?? 0);
-    const wait = (ns: number) => void (earliest = now() + ns);
-    const notes: Keyboard["notes"] = { warnings: [], values: {} };
-    const enter = async (typed: string) => {
-      const { answer } = await player.terminal.enter(typed, now());
-      this.answers[player.terminal.log.length - 1] = answer;
-      return answer;
+    const wait = (ns: number) => {
+      earliest = now() + ns;
     };
+    const notes: Keyboard["notes"] = { warnings: [], values: {} };
+    const enter = (typed: string) => this.#enter(typed, now());
+
     this.isBusy = true;
     return player.inTurn(async () => {
       try {
         player.clock.pause();
         const isRun = (await type({ now, wait, enter, notes })) && player.terminal.log.length > start;
         if (isRun) this.#runs = [...runs, { block, line, start, end: player.terminal.log.length, ...notes }];
+
         // A line from before the block replaces the block, as it does any later line.
         player.terminal.onstep = async (at) => (at < moment ? undefined : this.#resumeBlock(at));
         // In a lesson, a line waits for the one before it, as in a terminal.
@@ -194,20 +210,26 @@ export class Reader {
     const { player, runs } = this;
     const run = runs.at(-1);
     if (!run) return;
-    const own = player.terminal.log.slice(run.start, run.end);
-    const cut = own.findIndex((one) => one.at > at && !isMove(one));
+
+    const blockLog = player.terminal.log.slice(run.start, run.end);
+    const cut = blockLog.findIndex((typed) => typed.at > at && !isMove(typed));
     if (cut < 0) return;
-    const [start, move] = [player.terminal.log.length, own.slice(0, cut).findLast(isMove)];
-    let now = own[cut]?.at ?? at;
-    for (const { line, text, at: typedAt } of [...(move ? [move] : []), ...own.slice(cut)]) {
+
+    // The remaining lines need the console at the machine where the block had left it.
+    const remaining = blockLog.slice(cut);
+    const lastMove = blockLog.slice(0, cut).findLast(isMove);
+    if (lastMove) remaining.unshift(lastMove);
+
+    const start = player.terminal.log.length;
+    let now = blockLog[cut]?.at ?? at;
+    for (const { line, text, at: typedAt } of remaining) {
       // The waits between the commands stay.
       now = Math.max(now, typedAt);
-      if (text === undefined) {
-        const { answer } = await player.terminal.enter(line, now);
-        this.answers[player.terminal.log.length - 1] = answer;
-      } else await player.terminal.put({ name: line, text }, now);
+      if (text === undefined) await this.#enter(line, now);
+      else await player.terminal.put({ name: line, text }, now);
       now = player.terminal.log.at(-1)?.to ?? now;
     }
+
     const done = cut > 0 ? [{ ...run, end: run.start + cut, warnings: [] }] : [];
     this.#runs = [...runs.slice(0, -1), ...done, { ...run, start, end: player.terminal.log.length }];
   }
@@ -219,7 +241,10 @@ export class Reader {
       const { log } = player.terminal;
       const start = this.runs.find((run) => run.block === block)?.start;
       if (start === undefined) return;
-      const [runs, at] = [this.runs.filter((run) => run.start < start), log[start]?.at ?? 0];
+
+      const runs = this.runs.filter((run) => run.start < start);
+      const at = log[start]?.at ?? 0;
+
       player.clock.pause();
       await player.load(this.yaml, at);
       await this.resume({ log: log.slice(0, start), runs }, at);

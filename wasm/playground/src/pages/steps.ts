@@ -15,26 +15,36 @@ export interface Stop {
  * Adds the values that hold for later commands to those of the block.
  */
 export async function typeSteps(player: Player, keyboard: Keyboard, block: PageBlock, from?: Stop) {
-  let [home, stop]: [string?, Stop?] = [];
-  async function go(node: string | null, here: string) {
+  /** The node to which the console returns at the end, if the block has named another. */
+  let home: string | undefined;
+  let stop: Stop | undefined;
+
+  async function goToNode(node: string | null, here: string) {
     if (node === null) return;
     home ??= here;
     if (node !== here) await keyboard.enter(`on ${node}`);
   }
+
   function warn(messages: Message[]) {
     const { warnings } = keyboard.notes;
-    warnings.push(...messages.map((one) => words(one.text, one)).filter((text) => !warnings.includes(text)));
+    warnings.push(
+      ...messages.map((message) => words(message.text, message)).filter((text) => !warnings.includes(text)),
+    );
   }
+
   const prepare = (index: number) => player.sim.ask("step", block, index, keyboard.now());
-  // The console has returned while the reader was choosing.
+
+  // The console has gone back to its own node while the reader was choosing a value.
   if (from?.index) {
     const here = (await prepare(from.index)).home;
-    if (here !== from.step.home) await go(from.step.home, here);
+    if (here !== from.step.home) await goToNode(from.step.home, here);
   }
+
   for (let index = from?.index ?? 0; index < block.commands.length; index += 1) {
     const context = block.contexts[index];
     // The reader has chosen one machine for a block that the page runs on several.
     if (context?.is_repeat && !block.is_node_guessed && block.node !== null) continue;
+
     if (index !== from?.index) keyboard.wait(context?.delay_ns ?? 0);
     const step = await prepare(index);
     Object.assign(block.values, step.kept);
@@ -43,16 +53,21 @@ export async function typeSteps(player: Player, keyboard: Keyboard, block: PageB
       stop = { index, step };
       break;
     }
+
     Object.assign(keyboard.notes.values, step.remembered);
     block.earlier_values = { ...block.earlier_values, ...step.remembered };
+
     if (step.leaves_container) await keyboard.enter("exit");
-    await go(step.node, step.home);
-    for (const file of [...step.carried, ...(step.file ? [step.file] : [])])
-      await player.terminal.put(file, keyboard.now());
+    await goToNode(step.node, step.home);
+    const files = step.file ? [...step.carried, step.file] : step.carried;
+    for (const file of files) await player.terminal.put(file, keyboard.now());
+
     const { text } = await keyboard.enter(step.line);
     player.terminal.remember(step.line);
-    warn([...step.warnings, ...(await player.sim.ask("pageWarnings", block, index, text, keyboard.now()))]);
+    const outputWarnings = await player.sim.ask("pageWarnings", block, index, text, keyboard.now());
+    warn([...step.warnings, ...outputWarnings]);
   }
+
   if (home) await keyboard.enter(`on ${home}`);
   return stop;
 }
