@@ -18,17 +18,19 @@ export type Messages = Like<typeof en>;
 
 export type Language = "en" | "ko";
 
-const KEEP = "swarmlab.language";
+const STORAGE_KEY = "swarmlab.language";
 
 function choose(): Language {
   if (typeof location === "undefined") return "en";
+
   const asked = new URLSearchParams(location.search).get("lang");
   if (asked === "en" || asked === "ko") {
     remember(asked);
     return asked;
   }
+
   try {
-    const kept = localStorage.getItem(KEEP);
+    const kept = localStorage.getItem(STORAGE_KEY);
     if (kept === "en" || kept === "ko") return kept;
   } catch {
     // A closed store remembers nothing.
@@ -38,40 +40,43 @@ function choose(): Language {
 
 function remember(language: Language) {
   try {
-    localStorage.setItem(KEEP, language);
+    localStorage.setItem(STORAGE_KEY, language);
   } catch {
-    // It is asked again the next time.
+    // Without a store, the language is chosen anew at the next visit.
   }
 }
 
 export const language = choose();
 
-/** Korean is fetched only where it is shown. */
-const korean = language === "ko" ? await Promise.all([import("./ko"), import("./words.ko")] as const) : null;
+async function loadKorean() {
+  const [{ ko }, { say, note }] = await Promise.all([import("./ko"), import("./words.ko")]);
+  return { texts: ko, say, note };
+}
 
-export const t: Messages = korean ? korean[0].ko : en;
+/** Korean is fetched only where it is shown. */
+const korean = language === "ko" ? await loadKorean() : null;
+
+export const t: Messages = korean ? korean.texts : en;
 
 /** Translates a message of the core. */
-const say = korean ? korean[1].say : (message: Message) => message.text;
+const say = korean ? korean.say : (message: Message) => message.text;
 
-/** What a node is to the managers, or what it lacks where that is more. */
-export const nodeState = (node: NodeView) =>
-  node.is_up
-    ? node.state
-    : node.has_left
-      ? t.left
-      : node.is_booting
-        ? t.booting
-        : node.has_power
-          ? t.noEngine
-          : t.power;
+/** The state of a node as the managers see it, or why the node is not up. */
+export function nodeState(node: NodeView): string {
+  if (node.is_up) return node.state;
+  if (node.has_left) return t.left;
+  if (node.is_booting) return t.booting;
+  return node.has_power ? t.noEngine : t.power;
+}
 
-/** A text of the core, which is also given as data. */
-export const words = (english: string, message: Message | null | undefined) =>
-  !message ? english : language === "en" ? plainly(english, message) : say(message);
+/** Words a text of the core in the language of the page. `message` is the same text as data. */
+export function words(english: string, message: Message | null | undefined): string {
+  if (!message) return english;
+  return language === "en" ? plainly(english, message) : say(message);
+}
 
 /** A note or a reason in a scenario: those of the project are translated. */
-export const note = korean ? korean[1].note : (text: string) => text;
+export const note = korean ? korean.note : (text: string) => text;
 
 /** The text of an event. Texts of users and docker are not translated. */
 export const eventText = (line: Line) => (line.kind === "note" ? note(line.text) : words(line.text, line.message));
@@ -79,6 +84,7 @@ export const eventText = (line: Line) => (line.kind === "note" ? note(line.text)
 /** A notice, and what helps. */
 export function told(notice: Notice): { what: string; wayOut: string } {
   if (language === "en") return { what: notice.what, wayOut: notice.way_out };
+
   const what = say(notice.message);
   return {
     what: notice.subject ? `${notice.subject}: ${what}` : what,

@@ -26,9 +26,11 @@ export const forOneManager = (sentence: string) =>
 
 const isMessage = (value: unknown): value is Message => typeof value === "object" && value !== null && "code" in value;
 
-/** Rewords the parts of an English text that come from such messages. */
+/** Rewords the parts of an English text whose messages have plainer words. */
 export function plainly(text: string, message: Message): string {
   const plain = reworded(message);
   if (plain) return text.replace(message.text, () => plain);
-  return Object.values<unknown>(message.args).flat().filter(isMessage).reduce(plainly, text);
+
+  const innerMessages = Object.values<unknown>(message.args).flat().filter(isMessage);
+  return innerMessages.reduce(plainly, text);
 }

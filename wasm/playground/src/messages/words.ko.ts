@@ -13,17 +13,23 @@ export type Wording = { [Code in keyof MessageArgs]: (args: MessageArgs[Code]) =
 /** A length of time as docker writes it: `1m30s`, `250ms`. */
 function duration(ns: number): string {
   if (ns < 1e9) return `${Math.round(ns / 1e6)}ms`;
-  const seconds = ns / 1e9;
-  const [hours, minutes, rest] = [
-    Math.floor(seconds / 3600),
-    Math.floor((seconds % 3600) / 60),
-    +(seconds % 60).toFixed(3),
-  ];
-  return `${hours ? `${hours}h` : ""}${hours || minutes ? `${minutes}m` : ""}${rest}s`;
+
+  const totalSeconds = ns / 1e9;
+  const hours = Math.floor(totalSeconds / 3600);
+  const minutes = Math.floor((totalSeconds % 3600) / 60);
+  const seconds = Number((totalSeconds % 60).toFixed(3));
+
+  if (hours) return `${hours}h${minutes}m${seconds}s`;
+  return minutes ? `${minutes}m${seconds}s` : `${seconds}s`;
 }
 
 /** Digits that end with a consonant when they are read: 영, 일, 삼, 육, 칠, 팔. */
 const CLOSED_DIGITS = "013678";
+
+/** Unicode orders the syllables of Hangul in groups, with one syllable for each final consonant and one for none. */
+const HANGUL = { first: 0xac00, last: 0xd7a3, groupSize: 28 };
+/** The place of the final ㄹ in such a group. */
+const RIEUL = 8;
 
 /** A word with the particle that fits its last sound: `josa("worker1", "이/가")`. */
 export function josa(
@@ -32,11 +38,14 @@ export function josa(
 ): string {
   const last = word.replace(/[^\p{L}\p{N}]+$/u, "").at(-1) ?? "";
   const code = last.charCodeAt(0);
-  const isHangul = code >= 0xac00 && code <= 0xd7a3;
-  const isClosed = isHangul ? (code - 0xac00) % 28 > 0 : CLOSED_DIGITS.includes(last) || /[lmnr]/i.test(last);
+  const isHangul = code >= HANGUL.first && code <= HANGUL.last;
+  const finalConsonant = (code - HANGUL.first) % HANGUL.groupSize;
+  const isClosed = isHangul ? finalConsonant > 0 : CLOSED_DIGITS.includes(last) || /[lmnr]/i.test(last);
+  const endsWithRieul = isHangul ? finalConsonant === RIEUL : /[l178]/i.test(last);
+
   const [closed = "", open = ""] = particles.split("/");
-  // After ㄹ it is 로.
-  if (closed === "으로" && (/[l178]/i.test(last) || (isHangul && (code - 0xac00) % 28 === 8))) return word + open;
+  // After ㄹ, the particle is 로.
+  if (closed === "으로" && endsWithRieul) return word + open;
   return word + (last !== "" && isClosed ? closed : open);
 }
 
@@ -73,7 +82,7 @@ const TASKS: Record<string, string> = {
   pending: "대기 중",
   tasks: "태스크",
 };
-/** What they count of requests. */
+/** What expectations count of requests. */
 const REQUESTS: Record<string, string> = {
   sent: "전송",
   ok: "응답",

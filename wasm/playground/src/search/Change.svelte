@@ -9,6 +9,11 @@
     proof: string;
   }
   let { trial, proof }: Props = $props();
+
+  let otherChanges = $derived([
+    { title: texts.rejected, changes: trial?.rejected },
+    { title: texts.untried, changes: trial?.untried },
+  ]);
 </script>
 
 {#if trial?.found}
@@ -21,7 +26,7 @@
   {#if assumes}<p>{texts.assumes} <span lang="en">{assumes}</span></p>{/if}
 {:else}
   <p>{texts.noRemedy}</p>
-  {#each [[texts.rejected, trial?.rejected], [texts.untried, trial?.untried]] as const as [title, changes] (title)}
+  {#each otherChanges as { title, changes } (title)}
     {#if changes?.length}<p class="muted">{title} <span lang="en">{changes.join("; ")}</span></p>{/if}
   {/each}
 {/if}

@@ -9,28 +9,28 @@
 
   interface Props {
     report: RankedReport;
-    watch: (one: FindingView) => void;
+    watch: (view: FindingView) => void;
     remedy: Snippet<[FindingView]>;
   }
   let { report, watch, remedy }: Props = $props();
 
-  let isWhole = $state(false);
+  let showsMinor = $state(false);
   let rows = $derived(report.rows.map((row) => row.flatMap((index) => report.findings[index] ?? [])));
-  let shown = $derived(rows.filter(([worst]) => isWhole || !worst?.is_minor));
+  let shown = $derived(rows.filter(([worst]) => showsMinor || !worst?.is_minor));
   let hiddenCount = $derived(report.findings.length - shown.flat().length);
 </script>
 
-{#snippet told(one: FindingView)}
-  {@const { message, fails, review } = one.finding}
+{#snippet finding(view: FindingView)}
+  {@const { message, fails, review } = view.finding}
   <div class="told" class:fails>
     <p class="what">
       <span class="mark" aria-hidden="true">{fails ? "✗" : "!"}</span>
       <strong><Prose text={sentence(message)} /></strong>
-      {#if one.run}<button class="outlined" onclick={() => watch(one)}>{texts.watch}</button>{/if}
+      {#if view.run}<button class="outlined" onclick={() => watch(view)}>{texts.watch}</button>{/if}
     </p>
-    {#if one.cause}<p class="muted"><Prose text={sentence(one.cause)} /></p>{/if}
+    {#if view.cause}<p class="muted"><Prose text={sentence(view.cause)} /></p>{/if}
     {#if review?.odds}<p class="muted">{texts.byChance(review.odds.broken, review.odds.runs)}</p>{/if}
-    {@render remedy(one)}
+    {@render remedy(view)}
   </div>
 {/snippet}
 
@@ -39,17 +39,17 @@
     {#if worst}
       {@const { subject, review } = worst.finding}
       <li>
-        {@render told(worst)}
+        {@render finding(worst)}
         {#if others.length > 0}<details>
             <summary class="muted">{texts.moreAbout(others.length, review?.service ?? subject.name)}</summary>
-            {#each others as one, place (place)}{@render told(one)}{/each}
+            {#each others as view, place (place)}{@render finding(view)}{/each}
           </details>{/if}
       </li>
     {/if}
   {/each}
 </ol>
 {#if hiddenCount > 0}
-  <p><button class="outlined" onclick={() => (isWhole = true)}>{texts.showMinor(hiddenCount)}</button></p>
+  <p><button class="outlined" onclick={() => (showsMinor = true)}>{texts.showMinor(hiddenCount)}</button></p>
 {/if}
 
 <style>

@@ -8,22 +8,24 @@
 
   interface Props {
     verdict: Verdict;
-    /** What another search on the page has assumed too is not repeated. The first search lists its findings itself. */
-    told?: Verdict;
+    /** The verdict of the search above this one, which is not repeated. The first search lists its findings itself. */
+    earlier?: Verdict;
     /** Leaves out how to avoid an assumption. That takes options or scenario keys, which a stack file cannot set. */
     isStack?: boolean;
   }
-  let { verdict, told, isStack = false }: Props = $props();
+  let { verdict, earlier, isStack = false }: Props = $props();
 
-  let assumed = $derived(verdict.assumed.filter(({ kind }) => !told?.assumed.some((one) => one.kind === kind)));
+  let assumed = $derived(
+    verdict.assumed.filter(({ kind }) => !earlier?.assumed.some((assumption) => assumption.kind === kind)),
+  );
 
   const isLike = (a: RatedFinding, b: RatedFinding) => a.kind === b.kind && a.subject.name === b.subject.name;
   /** Data that is left behind without any failure fails the search, and has no requirement. */
-  const isOwn = ({ fails, message, kind }: RatedFinding) =>
+  const lacksRequirement = ({ fails, message, kind }: RatedFinding) =>
     !fails || (kind === "data-left-behind" && !message.code.startsWith("finding.after"));
-  let others = $derived(
-    (verdict.findings ?? []).filter((one) => told && isOwn(one) && !told.findings?.some((known) => isLike(known, one))),
-  );
+  const isNew = (finding: RatedFinding) => earlier && !earlier.findings?.some((other) => isLike(other, finding));
+
+  let others = $derived((verdict.findings ?? []).filter((finding) => lacksRequirement(finding) && isNew(finding)));
 </script>
 
 {#each others as { id, text, message, remedy } (id)}
@@ -36,7 +38,8 @@
 <Races races={verdict.races} />
 {#each assumed as { kind, what, subjects, remedy } (kind)}
   {@const list = subjects.length > 0 ? `: ${subjects.join(", ")}` : ""}
-  {@const text = `${what}${list}${isStack ? "" : ` → ${remedy}`}`}
+  {@const advice = isStack ? "" : ` → ${remedy}`}
+  {@const text = what + list + advice}
   <p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>
 {/each}
 

@@ -18,6 +18,10 @@
 
   let tested = $state.raw(untrack(() => (isSmall ? test() : null)));
   let isRefused = $state(false);
+
+  async function applyRemedy(yaml: string) {
+    isRefused = !(await apply(yaml));
+  }
 </script>
 
 {#if !tested}
@@ -34,7 +38,7 @@
           <span class="muted">{texts.tested} {texts.repeatable}</span>
         </p>
         <p>
-          <button class="primary" onclick={async () => (isRefused = !(await apply(client.yaml)))}>{texts.apply}</button>
+          <button class="primary" onclick={() => applyRemedy(client.yaml)}>{texts.apply}</button>
           {#if isRefused}<span class="trouble">{texts.notApplied}</span>{/if}
         </p>
       {:else}
@@ -45,8 +49,8 @@
           </p>
         {:else if !trial}<p class="muted">{texts.noneTested}</p>{/if}
       {/if}
-    {:catch why}
-      <p class="trouble">{String(why)}</p>
+    {:catch error}
+      <p class="trouble">{String(error)}</p>
     {/await}
   </div>
 {/if}

@@ -12,11 +12,11 @@
   }
   let { sheet, isOpen, watch }: Props = $props();
 
-  /** Those that break first. */
+  /** The tested requirements, the broken ones first. */
   let promises = $derived(
     sheet.promises
-      .map((one, index) => ({ ...one, index }))
-      .filter((one) => one.is_tested)
+      .map((promise, index) => ({ ...promise, index }))
+      .filter((promise) => promise.is_tested)
       .toSorted((a, b) => Number(a.rows.length === 0) - Number(b.rows.length === 0)),
   );
 </script>
@@ -25,13 +25,14 @@
   <summary>{texts.byRequirement(promises.length)}</summary>
   <ul>
     {#each promises as { promise, message, rows, way_out, remedy, index } (index)}
-      <li class:broken={rows.length > 0}>
+      {@const isBroken = rows.length > 0}
+      <li class:broken={isBroken}>
         <div class="promise">
-          <span aria-hidden="true">{rows.length > 0 ? "✗" : "✓"}</span>
-          <span class="hidden">{rows.length > 0 ? texts.breaks : texts.holds}:</span>
+          <span aria-hidden="true">{isBroken ? "✗" : "✓"}</span>
+          <span class="hidden">{isBroken ? texts.breaks : texts.holds}:</span>
           <Prose text={words(promise, message)} />
         </div>
-        {#if rows.length > 0}
+        {#if isBroken}
           <ul class="rows">
             {#each rows as row (row.way)}
               {@const what = words(row.what, row.messages.what)}

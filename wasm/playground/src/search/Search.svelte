@@ -29,22 +29,33 @@
   }
   let { player, isOpen = $bindable(), leave }: Props = $props();
 
-  /** Testing remedies repeats the search several times, and nothing can be watched meanwhile. */
+  /**
+   * Up to this many runs, remedies are tested unasked. That repeats the search several times, and nothing can be
+   * watched meanwhile.
+   */
   const SMALL_COUNT = 40;
+  /** A changed scenario is played from this long before its change. */
+  const LEAD_NS = 1e9;
 
   const isRemedied = untrack(() => player.yaml === remedied);
   const yaml = untrack(() => player.file());
   const job = new Job(
     async (sim) => sim.ask("search", await yaml, isRemedied),
-    async (sim) => [await sim.ask("report", false), ...(await sim.ask("found"))] as const,
+    async (sim) => {
+      const report = await sim.ask("report", false);
+      const [sheet, causes] = await sim.ask("found");
+      return { report, sheet, causes };
+    },
   );
-  // It would cover what a failure does.
+
+  // The alert about an import would cover what a failure does.
   withdraw("import");
   onDestroy(() => job.sim.close());
 
   async function play(run: string, at: number, cause: string | StoryView) {
+    const experiments = await import("../experiment");
     // The dialog stays until the columns are there: without either, what was found would be forgotten.
-    await (await import("../experiment")).watch(player, await yaml, run, at, cause);
+    await experiments.watch(player, await yaml, run, at, cause);
     isOpen = false;
   }
 
@@ -55,7 +66,8 @@
 
   function watchFinding({ run, finding: { message } }: FindingView) {
     if (!run) return;
-    const row = job.result?.[1].promises[run.requirement]?.rows.find(({ way }) => way === run.counterexample);
+
+    const row = job.result?.sheet.promises[run.requirement]?.rows.find(({ way }) => way === run.counterexample);
     const failure = message.code === "finding.after" ? message.args.failure : row?.messages.what;
     void watch(run.requirement, run.counterexample, failure ? words(failure.text, failure) : texts.thisFailure);
   }
@@ -65,19 +77,24 @@
 
   async function testRemedy(requirement: number) {
     const client = await job.sim.ask("clientRemedy", requirement);
-    const all = client ? [] : await (trials ??= job.sim.ask("remedies"));
-    return { client, trial: all.find(({ promise }) => promise === requirement) };
+    if (client) return { client, trial: undefined };
+
+    trials ??= job.sim.ask("remedies");
+    const remedies = await trials;
+    return { client, trial: remedies.find(({ promise }) => promise === requirement) };
   }
 
   /** Opens the changed scenario shortly before the change. The one without it stays among the user's works. */
   async function apply(changed: string, at: number) {
-    if (!(await open(player, changed, leave, Math.max(0, at - 1e9)))) return false;
+    const isOpened = await open(player, changed, leave, Math.max(0, at - LEAD_NS));
+    if (!isOpened) return false;
+
     remedied = changed;
     isOpen = false;
     return true;
   }
 
-  /** A client has its change from the start. */
+  /** Opens the changed scenario at the present moment, since a client has its change from the start. */
   async function applyToClient(changed: string) {
     const isOpened = await open(player, changed, leave, player.now);
     isOpen = !isOpened;
@@ -99,8 +116,8 @@
   {:else if !job.result}
     <progress max={job.count || 1} value={job.played} aria-label={texts.title}></progress>
   {:else}
-    {@const [report, sheet, causes] = job.result}
-    {@const isTested = sheet.promises.some((one) => one.is_tested)}
+    {@const { report, sheet, causes } = job.result}
+    {@const isTested = sheet.promises.some((promise) => promise.is_tested)}
     {#if sheet.problems.length > 0}
       <h3 class="trouble">{texts.problems}</h3>
       <ul>

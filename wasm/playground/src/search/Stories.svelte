@@ -17,34 +17,40 @@
 
   /** The depth and the runs of the first search, and of each further one. */
   const LEVELS = [
-    [2, 2_000],
-    [3, 10_000],
-    [4, 50_000],
+    { depth: 2, runs: 2_000 },
+    { depth: 3, runs: 10_000 },
+    { depth: 4, runs: 50_000 },
   ] as const;
   /** So many stories are shown at first. */
   const STORY_COUNT = 3;
 
-  function search(at: number) {
-    const [depth, runs] = LEVELS[at] ?? LEVELS[0];
+  function search(level: number) {
+    const { depth, runs } = LEVELS[level] ?? LEVELS[0];
     return new Job(
       (sim) => sim.ask("searchStories", yaml, depth, runs),
       (sim) => sim.ask("foundStories"),
     );
   }
 
-  /** One outage is a single failure, and those stand above. */
-  const isTold = ({ steps, promise }: StoryView) =>
+  /** Whether a story is a single outage, which the single failures above it already show. */
+  const isListedAbove = ({ steps, promise }: StoryView) =>
     steps.length === 2 &&
     steps[1]?.kind === "outage" &&
-    sheet.promises.some((one) => one.promise === promise.text && one.rows.length > 0);
+    sheet.promises.some((requirement) => requirement.promise === promise.text && requirement.rows.length > 0);
 
   let level = $state(0);
   let job = $state.raw(search(0));
-  let isWhole = $state(false);
+  let showsAll = $state(false);
+
   $effect(() => {
     const { sim } = job;
     return () => sim.close();
   });
+
+  function searchDeeper() {
+    level += 1;
+    job = search(level);
+  }
 </script>
 
 <section aria-label={texts.sequences}>
@@ -57,25 +63,26 @@
     {:else}<progress max={job.count} value={job.played} aria-label={texts.sequences}></progress>{/if}
   {:else}
     {@const { coverage, verdict } = job.result}
-    {@const stories = job.result.stories.filter((story) => !isTold(story))}
+    {@const stories = job.result.stories.filter((story) => !isListedAbove(story))}
+    {@const emptyText = job.result.stories.length > 0 ? texts.nothingNew : texts.noStory}
     <ul>
-      {#each isWhole ? stories : stories.slice(0, STORY_COUNT) as story (story.index)}
+      {#each showsAll ? stories : stories.slice(0, STORY_COUNT) as story (story.index)}
         <Story {story} sim={job.sim} {play} {apply} />
       {/each}
     </ul>
     <p>
-      {#if !isWhole && stories.length > STORY_COUNT}
-        <button class="outlined" onclick={() => (isWhole = true)}>
+      {#if !showsAll && stories.length > STORY_COUNT}
+        <button class="outlined" onclick={() => (showsAll = true)}>
           {texts.showMore(stories.length - STORY_COUNT)}
         </button>
       {/if}
       {texts.covered(coverage.covered, coverage.sequences, coverage.depth)}
-      {stories.length > 0 ? "" : job.result.stories.length > 0 ? texts.nothingNew : texts.noStory}
+      {stories.length > 0 ? "" : emptyText}
       {#if level + 1 < LEVELS.length}
-        <button class="outlined" onclick={() => (job = search((level += 1)))}>{texts.deeper}</button>
+        <button class="outlined" onclick={searchDeeper}>{texts.deeper}</button>
       {/if}
     </p>
-    <Gaps {verdict} told={sheet.verdict} />
+    <Gaps {verdict} earlier={sheet.verdict} />
   {/if}
 </section>
 

@@ -10,7 +10,7 @@
 
   interface Props {
     story: StoryView;
-    /** The worker that has found it. */
+    /** The worker that has found the story. */
     sim: Sim;
     play: (yaml: string, at: number, story: StoryView) => void;
     apply: (yaml: string, at: number) => Promise<boolean>;
@@ -20,6 +20,15 @@
   let remedy = $state.raw<Promise<RemedyView | null> | null>(null);
   let isRefused = $state(false);
   let { promise, steps, cost, index, odds } = $derived(story);
+
+  async function playStory() {
+    const yaml = await sim.ask("storyRun", index);
+    play(yaml, steps[1]?.at_ns ?? 0, story);
+  }
+
+  async function applyRemedy(yaml: string, at: number) {
+    isRefused = !(await apply(yaml, at));
+  }
 </script>
 
 <li class="story">
@@ -36,10 +45,7 @@
     <span class="trouble">{cost ? words(cost.text, cost) : texts.notAgain}</span>
     {#if odds}<span class="muted">{texts.byChance(odds.broken, odds.runs)}</span>{/if}
     {#if steps.length > 1}
-      <button
-        class="outlined"
-        onclick={async () => play(await sim.ask("storyRun", index), steps[1]?.at_ns ?? 0, story)}
-      >
+      <button class="outlined" onclick={playStory}>
         {texts.play}
       </button>
       <button class="outlined" onclick={() => (remedy ??= sim.ask("remedy", index))}>{texts.findRemedy}</button>
@@ -55,7 +61,7 @@
           <Change trial={view.trial} proof="{texts.thenHolds} {texts.covered(covered, sequences, depth)}" />
           {#if view.yaml}
             {@const yaml = view.yaml}
-            <button class="primary" onclick={async () => (isRefused = !(await apply(yaml, view.at_ns)))}>
+            <button class="primary" onclick={() => applyRemedy(yaml, view.at_ns)}>
               {texts.apply}
             </button>
             {#if isRefused}<span class="trouble">{texts.notApplied}</span>{/if}
@@ -63,8 +69,8 @@
         {:else}
           <Change trial={view?.trial} proof="" />
         {/if}
-      {:catch why}
-        <p class="trouble">{String(why)}</p>
+      {:catch error}
+        <p class="trouble">{String(error)}</p>
       {/await}
     {/if}
   </div>

@@ -19,6 +19,6 @@ export class Job<T> {
       while (this.played < this.count) this.played = await this.sim.ask("searchOn");
       this.result = await end(this.sim);
     };
-    search().catch((why: unknown) => (this.failure = String(why)));
+    search().catch((error: unknown) => (this.failure = String(error)));
   }
 }

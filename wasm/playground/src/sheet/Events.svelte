@@ -1,4 +1,5 @@
 <script lang="ts">
+  /** The description of the scenario, and its events up to the moment on the clock. */
   import type { Player } from "../simulation/player.svelte";
   import { judgedLines } from "../examples/expectations";
   import { isStep } from "../experiment/steps";
@@ -8,9 +9,10 @@
   import { shownDescription } from "../examples/scenarios";
   import { brief, isExitCode } from "../console/transcript";
   import Prose from "../widgets/Prose.svelte";
+
   let { player, isPlain }: { player: Player; isPlain: boolean } = $props();
 
-  /** Only the last so many are written out. */
+  /** Only the last so many events are written out. */
   const COUNT_MAX = 250;
   const SIGNS: Record<string, string> = {
     trouble: "!",
@@ -27,17 +29,24 @@
   let isChanged = $derived((player.history?.undoCount ?? 0) > 0);
   /** Output of commands is shown in the console. */
   let lines = $derived(judgedLines(player, isChanged).filter((line) => line.kind !== "output" && !isExitCode(line)));
-  /** State instead of a derived value, which would make Svelte check every row in every frame. */
-  let past = $state(0);
-  $effect.pre(() => {
-    const now = player.frame?.now ?? 0;
-    let [low, high] = [0, lines.length];
+
+  /** Counts the events up to a moment, by binary search. */
+  function countUntil(now: number): number {
+    let low = 0;
+    let high = lines.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((lines[middle]?.at_ns ?? 0) <= now) low = middle + 1;
       else high = middle;
     }
-    past = low;
+    return low;
+  }
+
+  /** How many events have happened. A derived value would make Svelte check every row in every frame. */
+  let past = $state(0);
+  $effect.pre(() => {
+    const now = player.frame?.now ?? 0;
+    past = countUntil(now);
   });
   let first = $derived(Math.max(0, past - COUNT_MAX));
   let shown = $derived(lines.slice(first, past));
@@ -45,28 +54,36 @@
   $effect(() => {
     void past;
     void width;
-    const turn = requestAnimationFrame(() => list?.scrollTo({ top: list.scrollHeight }));
-    return () => cancelAnimationFrame(turn);
+    const request = requestAnimationFrame(() => list?.scrollTo({ top: list.scrollHeight }));
+    return () => cancelAnimationFrame(request);
   });
 
-  /** What the scenario teaches begins there; the rest comes when it is asked for. */
-  let isWhole = $state(false);
+  /** Whether the whole description is shown, and not only its beginning. */
+  let isExpanded = $state(false);
   let about = $state("");
   $effect(() => {
-    const [title, text] = [player.view?.title ?? "", player.view?.description ?? ""];
+    const title = player.view?.title ?? "";
+    const text = player.view?.description ?? "";
+
     let isWanted = true;
-    void shownDescription(title, text).then((found) => {
-      if (isWanted) about = found;
+    void shownDescription(title, text).then((description) => {
+      if (isWanted) about = description;
     });
     return () => (isWanted = false);
   });
-  /** The lines of a file are no lines of the page: only what stands apart is a paragraph. */
+
+  /** Only an empty line in the description begins a new paragraph. */
   const paragraphs = $derived(about.split(/\n\s*\n/).filter(Boolean));
 </script>
 
 <div class="events">
   {#if paragraphs.length > 0 && !isPlain}
-    <button class="about" class:whole={isWhole} onclick={() => (isWhole = !isWhole)} aria-expanded={isWhole}>
+    <button
+      class="about"
+      class:whole={isExpanded}
+      onclick={() => (isExpanded = !isExpanded)}
+      aria-expanded={isExpanded}
+    >
       {#each paragraphs as paragraph, index (index)}<span><Prose text={paragraph} /></span>{/each}
     </button>
   {/if}
@@ -74,15 +91,15 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} bind:clientWidth={width} tabindex="0" aria-label={t.events}>
     {#each shown as line, index (first + index)}
-      {@const isSame = shown[index - 1]?.at_ns === line.at_ns}
+      {@const isSameMoment = shown[index - 1]?.at_ns === line.at_ns}
       <li class={line.kind}>
         <button
           class="mono at"
           onclick={() => player.clock.seek(line.at_ns)}
-          tabindex={isSame ? -1 : 0}
+          tabindex={isSameMoment ? -1 : 0}
           aria-label={clock(line.at_ns, 2)}
         >
-          {isSame ? "" : clock(line.at_ns, 2)}
+          {isSameMoment ? "" : clock(line.at_ns, 2)}
         </button>
         <span class="sign" aria-hidden="true">{SIGNS[line.kind] ?? "·"}</span>
         <span class="text" class:mono={line.kind === "command"} title={line.kind === "error" ? line.text : undefined}>

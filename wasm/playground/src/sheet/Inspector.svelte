@@ -1,4 +1,5 @@
 <script lang="ts">
+  /** The selected task: its state, and why the scheduler has placed it where it is, or nowhere. */
   import { onDestroy, untrack } from "svelte";
   import type { Player } from "../simulation/player.svelte";
   import type { TaskView, Why } from "../core";
@@ -8,44 +9,51 @@
   import { t, words } from "../messages";
   import { texts } from "../messages/selection";
   import { look, stateName } from "../simulation/tasks";
-
   import Glyph from "../picture/Glyph.svelte";
+
   let { player, id }: { player: Player; id: number } = $props();
+
+  /** The most nodes in the table of filters, and in the ranking. */
+  const FILTERED_COUNT_MAX = 60;
+  const RANKED_COUNT_MAX = 40;
 
   let task = $state.raw<TaskView | null>(null);
   let why = $state.raw<Why | null>(null);
   let isAsking = $state(true);
 
-  let row = $derived(player.tasks.find((one) => one.id === id));
+  let row = $derived(player.tasks.find((candidate) => candidate.id === id));
   /** What a question to the core depends on. */
   let version = $derived(row ? `${row.state} ${row.desired} ${row.node}` : "");
   let exists = $derived(row !== undefined);
   let waits = $derived(row !== undefined && row.node === null);
 
-  /** An answer can come after this is closed, when `id` can no longer be read. */
+  /** An answer can come after the inspector is closed, when `id` can no longer be read. */
   let isOpen = true;
   onDestroy(() => (isOpen = false));
 
   $effect(() => {
     void version;
-    const asked = id;
-    void player.sim.ask("task", asked).then((found) => {
-      if (isOpen && asked === id && found) task = found;
+    const askedId = id;
+    void player.sim.ask("task", askedId).then((answer) => {
+      if (isOpen && askedId === id && answer) task = answer;
     });
   });
+
   $effect(() => {
     // A decision that was made stays. For a task that waits, the reasons change with the nodes and services.
     void [waits && [player.view, version], exists];
-    const asked = id;
+    const askedId = id;
     isAsking = true;
+
     // Asking in every frame would fill the worker's queue faster than it answers.
     const now = untrack(() => player.frame?.now ?? 0);
-    void player.sim.ask("why", asked, now).then((found) => {
-      if (!isOpen || asked !== id) return;
-      why = found;
+    void player.sim.ask("why", askedId, now).then((answer) => {
+      if (!isOpen || askedId !== id) return;
+      why = answer;
       isAsking = false;
     });
   });
+
   $effect(() => {
     const { scene } = player;
     scene.selectedWhy = why;
@@ -69,15 +77,15 @@
   {/if}
 
   {#if why}
+    {@const verdict = words(why.verdict, why.message)}
+    {@const filteredNodes = why.matrix.slice(0, FILTERED_COUNT_MAX)}
     {#if why.node !== null}
       <p class="verdict">
-        <strong>{texts.placedOn(why.node, clock(why.at_ns, 2))}</strong>, {texts.becauseOf(
-          words(why.verdict, why.message),
-        )}
+        <strong>{texts.placedOn(why.node, clock(why.at_ns, 2))}</strong>, {texts.becauseOf(verdict)}
       </p>
     {:else}
       <p class="verdict">{texts.unplaced}</p>
-      <p class="err mono">{words(why.verdict, why.message)}</p>
+      <p class="err mono">{verdict}</p>
     {/if}
 
     {#each why.reason.details as detail, index (index)}
@@ -102,7 +110,7 @@
       </ul>
     {/if}
 
-    {#each why.matrix.slice(0, 60) as { name }, index (index)}<Verdict {why} {name} />{/each}
+    {#each filteredNodes as { name }, index (index)}<Verdict {why} {name} />{/each}
 
     <h3>{texts.filtersTitle}</h3>
     <table>
@@ -114,7 +122,7 @@
         </tr>
       </thead>
       <tbody>
-        {#each why.matrix.slice(0, 60) as node (node.name)}
+        {#each filteredNodes as node (node.name)}
           {@const findings = node.failed.map((failed, filter) =>
             failed.map((text, index) => words(text, node.findings[filter]?.[index])),
           )}
@@ -122,12 +130,11 @@
             <th scope="row">{node.name}</th>
             {#each findings as failed, index (index)}
               <td class:counted={node.counted_under === index} title={failed.join("; ") || texts.passes}>
-                {#if failed.length === 0}<span class="good" aria-label={texts.passes}>✓</span>{:else}<span
-                    class="bad"
-                    aria-label={failed.join("; ")}
-                  >
-                    ✗
-                  </span>{/if}
+                {#if failed.length === 0}
+                  <span class="good" aria-label={texts.passes}>✓</span>
+                {:else}
+                  <span class="bad" aria-label={failed.join("; ")}>✗</span>
+                {/if}
               </td>
             {/each}
           </tr>
@@ -145,16 +152,14 @@
           <tr><th>{texts.rankNode}</th><th>{texts.rankService}</th><th>{texts.rankAll}</th><td></td></tr>
         </thead>
         <tbody>
-          {#each why.ranking.slice(0, 40) as ranked (ranked.name)}
+          {#each why.ranking.slice(0, RANKED_COUNT_MAX) as ranked (ranked.name)}
+            {@const outcome = ranked.is_chosen ? texts.chosen : texts.passes}
+            {@const failures = ranked.failures ? `, ${ranked.failures} ${texts.rankFailures}` : ""}
             <tr class:chosen={ranked.is_chosen}>
               <th scope="row">{ranked.is_chosen ? "→ " : ""}{ranked.name}</th>
               <td>{ranked.service_tasks}</td>
               <td>{ranked.active_tasks}</td>
-              <td class="muted">
-                {ranked.is_chosen ? texts.chosen : texts.passes}{ranked.failures
-                  ? `, ${ranked.failures} ${texts.rankFailures}`
-                  : ""}
-              </td>
+              <td class="muted">{outcome}{failures}</td>
             </tr>
           {/each}
         </tbody>

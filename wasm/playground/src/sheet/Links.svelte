@@ -8,6 +8,8 @@
   let { player, mode, onsearch }: { player: Player; mode: Exclude<Mode, "tour">; onsearch: () => void } = $props();
 
   let { active } = $derived(player);
+  /** The scenario of a lesson holds its solution, so a lesson can show only other files. */
+  let hasFiles = $derived(mode !== "lesson" || active.terminal.files.length > 0 || frame.file !== null);
 
   function show(sheet: SheetName) {
     active.deselect();
@@ -41,11 +43,7 @@
   {/if}
 
   {@render link("events", t.events)}
-  <!-- The scenario of a lesson holds its solution. -->
-  {#if mode !== "lesson" || active.terminal.files.length > 0 || frame.file !== null}{@render link(
-      "file",
-      t.frame.file,
-    )}{/if}
+  {#if hasFiles}{@render link("file", t.frame.file)}{/if}
 </nav>
 
 <style>

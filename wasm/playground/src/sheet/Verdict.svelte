@@ -6,7 +6,7 @@
 
   let { why, name }: { why: Why; name: string } = $props();
 
-  let rival = $derived(why.reason.rivals.find((one) => one.node === name));
+  let rival = $derived(why.reason.rivals.find(({ node }) => node === name));
 </script>
 
 {#if rival && why.node !== null}

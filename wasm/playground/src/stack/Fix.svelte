@@ -8,23 +8,23 @@
   import Diff from "./Diff.svelte";
 
   interface Props {
-    one: FindingView;
-    /** The files in which it was found. */
+    view: FindingView;
+    /** The files that the finding is about. */
     files: Named[];
     /** Whether the diff is shown without a click. */
     isOpen: boolean;
-    apply: (one: FindingView) => void;
+    apply: (view: FindingView) => void;
   }
-  let { one, files, isOpen, apply }: Props = $props();
+  let { view, files, isOpen, apply }: Props = $props();
 
-  let { change, rejected = [] } = $derived({ ...one.finding.review });
-  let isWritten = $derived(Object.keys(one.fixed_files).length > 0);
+  let { change, rejected = [] } = $derived({ ...view.finding.review });
+  let isWritten = $derived(Object.keys(view.fixed_files).length > 0);
 </script>
 
 {#if change}
   <details open={isOpen}>
     <summary>{texts.testedFix} <span lang="en"><Prose text={change.what} /></span></summary>
-    {#if isWritten}<Diff {files} fixed={one.fixed_files} />
+    {#if isWritten}<Diff {files} fixed={view.fixed_files} />
     {:else}
       {#each change.edits ?? [] as { path, yaml }, place (place)}<pre
           class="mono">{`# ${path.join(".")}\n${yaml}`}</pre>{/each}
@@ -33,14 +33,17 @@
         {texts.costs} <span lang="en"><Prose text={change.costs.join("; ")} /></span>
       </p>{/if}
     {#if change.assumes}<p class="muted">{texts.assumes} <span lang="en">{change.assumes}</span></p>{/if}
-    {#if isWritten}<p><button class="primary" onclick={() => apply(one)}>{texts.applyFix}</button></p>{/if}
+    {#if isWritten}<p><button class="primary" onclick={() => apply(view)}>{texts.applyFix}</button></p>{/if}
   </details>
 {:else}
   {#if rejected.length > 0}<p class="muted">
       {texts.noRemedy}
       {texts.rejected} <span lang="en">{rejected.join("; ")}.</span>
     </p>{/if}
-  {#if one.untested}<p class="muted">→ {texts.untested} <Prose text={words(one.untested.text, one.untested)} /></p>{/if}
+  {#if view.untested}<p class="muted">
+      → {texts.untested}
+      <Prose text={words(view.untested.text, view.untested)} />
+    </p>{/if}
 {/if}
 
 <style>

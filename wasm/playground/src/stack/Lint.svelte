@@ -1,6 +1,8 @@
 <script lang="ts" module>
-  export const severityOf = ({ finding, is_minor }: FindingView) =>
-    finding.fails ? "error" : is_minor ? "info" : "warning";
+  export function severityOf({ finding, is_minor }: FindingView) {
+    if (finding.fails) return "error";
+    return is_minor ? "info" : "warning";
+  }
 </script>
 
 <script lang="ts">
@@ -22,29 +24,31 @@
 
   const MARKS = { error: "✗", warning: "!", info: "·" };
 
-  let isWhole = $state(false);
-  let shown = $derived(findings.filter((one) => isWhole || !one.is_minor));
+  let showsMinor = $state(false);
+  let shown = $derived(findings.filter((view) => showsMinor || !view.is_minor));
 </script>
 
 <ol class="lint">
-  {#each shown as one, index (index)}
-    {@const { file, line } = one.finding.review ?? {}}
-    {@const severity = severityOf(one)}
+  {#each shown as view, index (index)}
+    {@const { file, line } = view.finding.review ?? {}}
+    {@const severity = severityOf(view)}
     <li>
       <b class={severity} role="img" aria-label={texts.severities[severity]}>{MARKS[severity]}</b>
       <div>
         {#if file && line}<button onclick={() => reveal(file, line)}>
             {file === shownFile ? texts.line(line) : `${file}:${line}`}
           </button>{/if}
-        <span class="what"><Prose text={sentence(one.finding.message)} /></span>
-        {@render remedy(one)}
+        <span class="what"><Prose text={sentence(view.finding.message)} /></span>
+        {@render remedy(view)}
       </div>
     </li>
   {/each}
 </ol>
 {#if shown.length < findings.length}
   <p>
-    <button class="outlined" onclick={() => (isWhole = true)}>{texts.showMinor(findings.length - shown.length)}</button>
+    <button class="outlined" onclick={() => (showsMinor = true)}>
+      {texts.showMinor(findings.length - shown.length)}
+    </button>
   </p>
 {/if}
 

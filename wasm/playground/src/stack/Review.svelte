@@ -22,12 +22,13 @@
   import type { OwnStack } from "./own.svelte";
   import { frame } from "../frame/state.svelte";
 
-  let {
-    stack,
-    player,
-    isInView,
-    onclose,
-  }: { stack: OwnStack; player: Player; isInView: boolean; onclose: () => void } = $props();
+  interface Props {
+    stack: OwnStack;
+    player: Player;
+    isInView: boolean;
+    onclose: () => void;
+  }
+  let { stack, player, isInView, onclose }: Props = $props();
 
   /** A check begins when the text has not changed for so long. */
   const PAUSE_MS = 250;
@@ -51,16 +52,24 @@
 
   let current = $derived(check?.files === stack.files ? check : undefined);
   /** The last findings stay while the next are searched, so that the list does not flicker with each key. */
-  let last: StackCheck | undefined;
-  let linted = $derived((last = check?.lint || check?.mistake ? check : last));
+  let lastLinted: StackCheck | undefined;
+  let linted = $derived.by(() => {
+    if (check?.lint || check?.mistake) lastLinted = check;
+    return lastLinted;
+  });
   let shown = $derived(pane === "search" ? check : linted);
+  /** Whether `lint` lists docker's refusal of the files, which then needs no line of its own. */
+  let listsRefusal = $derived(
+    pane !== "search" && shown?.lint?.findings.some(({ finding }) => finding.kind === "refused"),
+  );
   let isBusy = $derived(pane === "search" ? !current?.isSearched : !current?.isLinted);
   let status = $derived.by(() => {
     if (!isBusy) return "";
     if (pane === "search") return current?.report ? texts.testingFixes : texts.checking;
     return current?.lint?.verdict.passes === false ? texts.testingFixes : texts.linting;
   });
-  const count = (severity: string) => linted?.lint?.findings.filter((one) => severityOf(one) === severity).length ?? 0;
+  const count = (severity: string) =>
+    linted?.lint?.findings.filter((view) => severityOf(view) === severity).length ?? 0;
 
   const play = (yaml: string, at: number, finding = "") =>
     player.inTurn(async () => {
@@ -69,26 +78,37 @@
       if (await player.open(yaml, at)) player.isPlaying = isWatching;
     });
 
+  function startCheck(files: Named[]): StackCheck {
+    const isNew = stack.deployed !== files;
+    // A file that docker refuses is saved, too.
+    if (isNew) player.changes += 1;
+
+    return new StackCheck(files, (yaml) => {
+      stack.deployed = files;
+      if (isNew) void play(yaml, 0).then(() => (player.changes += 1));
+    });
+  }
+
   $effect(() => {
     const { files } = stack;
-    let own: StackCheck | undefined;
-    const timer = setTimeout(
-      () => {
-        const isNew = stack.deployed !== files;
-        // A file that docker refuses is saved, too.
-        if (isNew) player.changes += 1;
-        check = own = new StackCheck(files, (yaml) => {
-          stack.deployed = files;
-          if (isNew) void play(yaml, 0).then(() => (player.changes += 1));
-        });
-      },
-      untrack(() => (check ? PAUSE_MS : 0)),
-    );
-    return () => (clearTimeout(timer), own?.close());
+    const delayMs = untrack(() => (check ? PAUSE_MS : 0));
+
+    let started: StackCheck | undefined;
+    const timer = setTimeout(() => {
+      started = startCheck(files);
+      check = started;
+    }, delayMs);
+
+    return () => {
+      clearTimeout(timer);
+      started?.close();
+    };
   });
+
   $effect(() => {
     if (pane === "search" && current?.isLinted) untrack(() => current.search());
   });
+
   onMount(() => player.clock.pause());
 
   /** The editor knows only one kind of line end. */
@@ -96,7 +116,9 @@
   const save = () => saveText(name.replace(/^.*\//, ""), file.text);
 
   function edit(host: HTMLElement) {
-    const change = (text: string) => isShown(text) || stack.write([{ name, text }]);
+    const change = (text: string) => {
+      if (!isShown(text)) stack.write([{ name, text }]);
+    };
     editor = create(host, { text: file.text, label: name, change, play: save, hasMarks: true });
   }
 
@@ -105,18 +127,19 @@
     if (editor && !isShown(editor.text())) editor.replace(file.text);
   });
 
+  /** The editor's mark for a finding, or none if the finding has no line in the file that is shown. */
+  function marksOf(view: FindingView): Parameters<Handle["mark"]>[0] {
+    const { review, message } = view.finding;
+    if (!review?.line || review.file !== name) return [];
+    return [{ line: review.line, severity: severityOf(view), message: sentence(message) }];
+  }
+
   // Until the next check has answered, the editor moves the old marks with their lines.
   $effect(() => {
     if (!current?.lint && !current?.mistake) return;
-    const found = (pane === "lint" ? null : current.report) ?? current.lint;
-    editor?.mark(
-      (found?.findings ?? []).flatMap((one) => {
-        const { review, message } = one.finding;
-        return review?.line && review.file === name
-          ? { line: review.line, severity: severityOf(one), message: sentence(message) }
-          : [];
-      }),
-    );
+
+    const result = pane === "lint" ? current.lint : (current.report ?? current.lint);
+    editor?.mark((result?.findings ?? []).flatMap(marksOf));
   });
 
   function show(wanted: typeof pane) {
@@ -151,37 +174,35 @@
     preparation = finding.review?.change?.preparation ?? preparation;
     stack.write(Object.entries(fixed).map(([name, text]) => ({ name, text })));
     applied = { before, after: stack.files, fixed };
-    const old = before.find((one) => Object.hasOwn(fixed, one.name));
+
+    const old = before.find(({ name }) => Object.hasOwn(fixed, name));
     if (!old) return;
+
     chosen = old.name;
     await tick();
     const lines = diff(old.text, file.text).flatMap(({ sign, line }) => (sign === " " ? [] : line));
     if (editorHost) showChanged(editorHost, lines);
   }
 
-  function reveal(other: string, line: number) {
-    chosen = other;
+  function reveal(fileName: string, line: number) {
+    chosen = fileName;
     requestAnimationFrame(() => editor?.revealLine(line));
   }
 </script>
 
 <section class="source" hidden={isWatching} aria-label={texts.stackFiles}>
   <div class="switch">
-    {#each stack.files as one, index (index)}<button
-        class="mono"
-        aria-pressed={one === file}
-        onclick={() => (chosen = one.name)}
-      >
-        {one.name}
-      </button>{/each}
+    {#each stack.files as tab, index (index)}
+      <button class="mono" aria-pressed={tab === file} onclick={() => (chosen = tab.name)}>{tab.name}</button>
+    {/each}
     <button class="end" onclick={save}>{texts.download}</button>
     <button onclick={onclose} aria-label={texts.closeStack} title={texts.closeStack}>×</button>
   </div>
   {#key name}<div class="host" bind:this={editorHost} use:edit></div>{/key}
 </section>
 
-{#snippet remedy(one: FindingView)}
-  <Fix {one} files={shown?.files ?? []} isOpen={one === shown?.lint?.findings[0]} {apply} />
+{#snippet remedy(view: FindingView)}
+  <Fix {view} files={shown?.files ?? []} isOpen={view === shown?.lint?.findings[0]} {apply} />
 {/snippet}
 
 <section class="review" class:watching={isWatching} aria-label={texts.findings} aria-busy={isBusy}>
@@ -213,8 +234,7 @@
           {texts.preparation} <code class="mono">{preparation}</code>
         </p>
         <p><Prose text={texts.firstDeployment} /></p>{/if}
-      <!-- Docker's refusal is a finding of `lint` already. -->
-      {#if shown?.mistake && (pane === "search" || !shown.lint?.findings.some(({ finding }) => finding.kind === "refused"))}
+      {#if shown?.mistake && !listsRefusal}
         <p class="mistake" role="alert" lang="en">{shown.mistake.text}</p>
       {/if}
       <fieldset disabled={shown !== current}>

@@ -6,7 +6,7 @@ const highlight = StateEffect.define<DecorationSet>();
 const highlighted = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update: (old, { effects, docChanged }) =>
-    effects.find((one) => one.is(highlight))?.value ?? (docChanged ? Decoration.none : old),
+    effects.find((effect) => effect.is(highlight))?.value ?? (docChanged ? Decoration.none : old),
   provide: (field) => [
     EditorView.decorations.from(field),
     EditorView.theme({
@@ -23,9 +23,11 @@ export function showChanged(host: HTMLElement, lines: number[]) {
   const content = host.shadowRoot?.querySelector("div");
   const view = content && EditorView.findFromDOM(content);
   if (!view) return;
+
   const { doc } = view.state;
   const starts = [...new Set(lines)].map((line) => doc.line(Math.min(line, doc.lines)).from);
   if (!view.state.field(highlighted, false)) view.dispatch({ effects: StateEffect.appendConfig.of(highlighted) });
+
   const marks = Decoration.set(starts.map((at) => Decoration.line({ class: "changed" }).range(at)));
   const anchor = starts.at(-1) ?? 0;
   view.dispatch({

@@ -40,36 +40,50 @@ export class StackCheck {
   }
 
   #attempt(work: Promise<void>) {
-    work.catch((why: unknown) => this.#refuse({ text: why instanceof Error ? why.message : String(why), line: null }));
+    work.catch((error: unknown) => {
+      const text = error instanceof Error ? error.message : String(error);
+      this.#refuse({ text, line: null });
+    });
   }
 
   async #lint(ondeploy: (yaml: string) => void) {
-    const [sim, name] = [this.#sim, deployLine(this.files)?.select ?? "app"];
-    const files = this.files.map((one): [string, string] => [one.name, one.text]);
+    const sim = this.#sim;
+    const name = deployLine(this.files)?.select ?? "app";
+    const files = this.files.map((file): [string, string] => [file.name, file.text]);
     await sim.complete();
+
+    // The findings are shown at once, and again when their fixes are tested.
     this.lint = await sim.ask("lint", name, files, false);
     if (!this.lint.verdict.passes) this.lint = await sim.ask("lint", name, files, true);
+
     const begun = await sim.ask("searchStack", name, files);
     if ("text" in begun) return this.#refuse(begun);
+
     ondeploy(begun.yaml);
-    [this.count, this.isLinted] = [begun.count, true];
+    this.count = begun.count;
+    this.isLinted = true;
   }
 
   async #search() {
     const sim = this.#sim;
     while (this.played < this.count) this.played = await sim.ask("searchOn");
+
     const report = await sim.ask("report", false);
     for (const { finding, run } of report.findings) {
       if (run) this.runs.set(finding.id, await sim.ask("foundRun", run.requirement, run.counterexample));
     }
     this.report = report;
+
+    // The second report has the tested fixes.
     this.report = await sim.ask("report", true);
     this.isSearched = true;
     this.close();
   }
 
   #refuse(mistake: StackMistake) {
-    [this.mistake, this.isLinted, this.isSearched] = [mistake, true, true];
+    this.mistake = mistake;
+    this.isLinted = true;
+    this.isSearched = true;
   }
 
   close() {

@@ -8,14 +8,24 @@ export interface DiffLine {
   line: number;
 }
 
+const splitLines = (text: string) => text.split(/\r\n?|\n/);
+
+const isChange = (line: DiffLine | undefined) => line !== undefined && line.sign !== " ";
+
 /** Returns the removed and the added lines, each group after the unchanged line above it. */
 export function diff(before: string, after: string): DiffLine[] {
-  const [old = [], fixed = []] = [before, after].map((text) => text.split(/\r\n?|\n/));
+  const lines: DiffLine[] = [];
   let line = 1;
-  const all = diffArrays(old, fixed).flatMap(({ value, added, removed }) =>
-    value.map((text): DiffLine =>
-      removed ? { sign: "-", text, line } : { sign: added ? "+" : " ", text, line: line++ },
-    ),
-  );
-  return all.filter(({ sign }, index) => sign !== " " || (all[index + 1]?.sign ?? " ") !== " ");
+  for (const { value, added, removed } of diffArrays(splitLines(before), splitLines(after))) {
+    for (const text of value) {
+      if (removed) {
+        lines.push({ sign: "-", text, line });
+      } else {
+        lines.push({ sign: added ? "+" : " ", text, line });
+        line += 1;
+      }
+    }
+  }
+
+  return lines.filter((current, index) => isChange(current) || isChange(lines[index + 1]));
 }

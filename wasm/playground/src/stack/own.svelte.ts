@@ -13,12 +13,13 @@ export class OwnStack {
 
   /** Adds files, in place of those with the same names. */
   write(written: Named[]) {
-    this.files = [...new Map([...this.files, ...written].map((one) => [one.name, one])).values()];
+    const byName = new Map([...this.files, ...written].map((file) => [file.name, file]));
+    this.files = [...byName.values()];
   }
 }
 
-/** Links and the browser's store can hold anything. */
-export const areFiles = (it: unknown): it is Named[] =>
-  Array.isArray(it) &&
-  it.length > 0 &&
-  it.every((one?: Partial<Named>) => typeof one?.name === "string" && typeof one.text === "string");
+/** Checks a value from a link or the browser's store, which can hold anything. */
+export const areFiles = (value: unknown): value is Named[] =>
+  Array.isArray(value) &&
+  value.length > 0 &&
+  value.every((file?: Partial<Named>) => typeof file?.name === "string" && typeof file.text === "string");

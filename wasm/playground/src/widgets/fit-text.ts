@@ -1,18 +1,21 @@
 const SIZE_MIN = 13;
+const SHRINK_FACTOR = 0.92;
 
 /** An attachment for a box of fixed size, whose letters shrink until its text fits. */
 export function fitText(box: HTMLElement) {
+  const overflows = () => box.scrollHeight > box.clientHeight + 1;
+
   function fit() {
     box.style.removeProperty("font-size");
 
     let size = parseFloat(getComputedStyle(box).fontSize);
-    while (size > SIZE_MIN && box.scrollHeight > box.clientHeight + 1) {
-      size = Math.max(SIZE_MIN, size * 0.92);
+    while (size > SIZE_MIN && overflows()) {
+      size = Math.max(SIZE_MIN, size * SHRINK_FACTOR);
       box.style.fontSize = `${size}px`;
     }
 
     // What is still too long scrolls, and the keyboard has to reach that.
-    if (box.scrollHeight > box.clientHeight + 1) box.tabIndex = 0;
+    if (overflows()) box.tabIndex = 0;
     else box.removeAttribute("tabindex");
   }
 

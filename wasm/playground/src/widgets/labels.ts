@@ -23,8 +23,9 @@ export function textWidth(text: string, size: number, face: "plain" | "bold" | "
 /** Leaves out whole words until a name fits. Variants often begin alike, so the end of a name stays. */
 export function shortened(name: string, fits: (text: string) => boolean): string {
   if (fits(name)) return name;
-  const [first, ...rest] = name.split(" ");
-  const ends = rest.map((_, index) => rest.slice(index).join(" "));
+
+  const [first, ...laterWords] = name.split(" ");
+  const ends = laterWords.map((_, index) => laterWords.slice(index).join(" "));
   const letters = [...name];
   const candidates = [
     ...ends.slice(1).map((end) => `${first} … ${end}`),

@@ -2,16 +2,19 @@
 export function menu(element: HTMLElement, close: () => void) {
   const opener = document.activeElement as HTMLElement | null;
   const items = () => [...element.querySelectorAll<HTMLElement>("[role^=menuitem]")];
+
   const onkeydown = (event: KeyboardEvent) => {
-    const all = items();
-    const at = all.indexOf(document.activeElement as HTMLElement);
+    const choices = items();
+    const index = choices.indexOf(document.activeElement as HTMLElement);
     if (event.key === "Escape") close();
-    else if (event.key === "ArrowDown") all[(at + 1) % all.length]?.focus();
-    else if (event.key === "ArrowUp") all[(at + all.length - 1) % all.length]?.focus();
+    else if (event.key === "ArrowDown") choices[(index + 1) % choices.length]?.focus();
+    else if (event.key === "ArrowUp") choices[(index + choices.length - 1) % choices.length]?.focus();
     else return;
+
     event.preventDefault();
     event.stopPropagation();
   };
+
   element.addEventListener("keydown", onkeydown);
   items()[0]?.focus();
 
@@ -24,9 +27,10 @@ export function menu(element: HTMLElement, close: () => void) {
   return {
     destroy() {
       watcher.disconnect();
-      // Unless the user has put it elsewhere.
-      const now = document.activeElement;
-      if (now === document.body || element.contains(now)) opener?.focus({ preventScroll: true });
+
+      // The focus returns to the button, unless the user has put it elsewhere.
+      const focused = document.activeElement;
+      if (focused === document.body || element.contains(focused)) opener?.focus({ preventScroll: true });
     },
   };
 }

@@ -1,4 +1,5 @@
 <script lang="ts">
+  /** The editor of the scenario, with its mistakes and the button that plays it. */
   import { untrack } from "svelte";
   import type { Player } from "../../simulation/player.svelte";
   import type { Diagnostic } from "../../simulation/protocol";
@@ -7,9 +8,10 @@
   import { t } from "../../messages";
   import { digest } from "../../works/storage";
   import { texts } from "../../works/texts";
+
   interface Props {
     player: Player;
-    /** The editor is large: it comes when it is looked at. */
+    /** Whether the editor is in view. Its code is large, and is loaded only then. */
     isOpen: boolean;
     onplay: (isNew: boolean) => Promise<void>;
     /** Files were chosen, scenarios and others. */
@@ -17,34 +19,45 @@
   }
   let { player, isOpen, onplay, onfiles }: Props = $props();
 
+  /** Further mistakes are not listed. */
+  const DIAGNOSTIC_COUNT_MAX = 20;
+
   let host: HTMLElement | undefined = $state();
   let handle = $state.raw<Handle | null>(null);
   let text = $state("");
-  let found = $state.raw<Diagnostic[]>([]);
-  let errors = $derived(found.filter((one) => one.severity === "error").length);
-  let warnings = $derived(found.length - errors);
+  let diagnostics = $state.raw<Diagnostic[]>([]);
+  let errors = $derived(diagnostics.filter(({ severity }) => severity === "error").length);
+  let warnings = $derived(diagnostics.length - errors);
   let isChanged = $derived(text !== "" && text !== player.yaml);
-  /** Whether the text came from a file, and is no other state of what was there. */
-  let isOther = false;
+  /** Whether the text came from elsewhere, and is no edit of the open scenario. */
+  let isNewWork = false;
   /** The text that the edit began with, which names its draft. */
   let base = $state("");
   let key = $derived(`#${digest(base)}`);
   /** The edit of a scenario that is no longer open. */
-  let stray = $derived(Object.keys(drafts).find((one) => one.startsWith("#") && one !== key));
+  let stray = $derived(Object.keys(drafts).find((draftKey) => draftKey.startsWith("#") && draftKey !== key));
   /** While files are read, the text is still that of the scenario which one of them may replace. */
   let isOpening = $state(false);
-  let file: HTMLInputElement | undefined = $state();
+  let fileInput: HTMLInputElement | undefined = $state();
+
+  let status = $derived.by(() => {
+    if (errors > 0) return texts.wrong(errors);
+    if (warnings > 0) return texts.warned(warnings);
+    return isChanged ? texts.changed : texts.applied;
+  });
 
   $effect(() => {
     const element = host;
     if (!element || handle || !isOpen) return;
+
     let isGone = false;
     void import("./editor").then(({ create }) => {
       if (isGone) return;
+
       handle = create(element, {
         text,
         label: t.editorLabel,
-        check: async (yaml) => (found = await player.sim.ask("check", yaml)),
+        check: async (yaml) => (diagnostics = await player.sim.ask("check", yaml)),
         change(yaml) {
           text = yaml;
           keepDraft(key, yaml === base ? null : yaml);
@@ -64,7 +77,7 @@
   function show(yaml: string) {
     base = yaml;
     text = drafts[key] ?? yaml;
-    isOther = false;
+    isNewWork = false;
     if (handle && handle.text() !== text) handle.replace(text);
   }
 
@@ -72,52 +85,51 @@
     const yaml = drafts[other] ?? "";
     // An edit of this scenario takes the place of the other, to be brought back in turn.
     keepDraft(other, drafts[key] ?? null);
-    isOther = true;
+    isNewWork = true;
     handle?.replace(yaml);
   }
 
-  /** Puts the text of a file there, to be run. */
+  /** Puts the text of a file into the editor, to be played. */
   export function write(yaml: string) {
     show(yaml);
-    isOther = true;
+    isNewWork = true;
   }
 
   async function play() {
     const yaml = handle?.text() ?? text;
-    const played = key;
+    const playedKey = key;
     // The text lacks the lines that were typed since it was opened: the work that has them stays.
-    await onplay(isOther || (!player.experiment && player.terminal.log.length > 0));
+    await onplay(isNewWork || (!player.experiment && player.terminal.log.length > 0));
+
     if (!(await player.open(yaml))) {
-      found = player.diagnostics;
-      handle?.show(found);
+      diagnostics = player.diagnostics;
+      handle?.show(diagnostics);
       return;
     }
-    keepDraft(played, null);
+
+    keepDraft(playedKey, null);
     show(yaml);
     player.changes += 1;
     player.begin();
+  }
+
+  async function openFiles(input: HTMLInputElement) {
+    const chosen = [...(input.files ?? [])];
+    input.value = "";
+
+    isOpening = true;
+    await onfiles(chosen).finally(() => (isOpening = false));
   }
 </script>
 
 <div class="editor">
   <div class="tools">
     <span class="state" class:errors={errors > 0}>
-      {errors ? texts.wrong(errors) : warnings ? texts.warned(warnings) : isChanged ? texts.changed : texts.applied}
+      {status}
     </span>
     {#if key in drafts}<button onclick={() => handle?.replace(base)}>{texts.discard}</button>{/if}
-    <button onclick={() => file?.click()}>{texts.openFile}</button>
-    <input
-      type="file"
-      multiple
-      hidden
-      bind:this={file}
-      onchange={async (event) => {
-        const chosen = [...(event.currentTarget.files ?? [])];
-        event.currentTarget.value = "";
-        isOpening = true;
-        await onfiles(chosen).finally(() => (isOpening = false));
-      }}
-    />
+    <button onclick={() => fileInput?.click()}>{texts.openFile}</button>
+    <input type="file" multiple hidden bind:this={fileInput} onchange={(event) => openFiles(event.currentTarget)} />
     <button
       class:primary={isChanged && !errors}
       class:outlined={!isChanged || errors > 0}
@@ -139,14 +151,14 @@
   <div class="host" bind:this={host}>
     {#if !handle}<p class="muted">{texts.editorLoading}</p>{/if}
   </div>
-  {#if found.length > 0}
+  {#if diagnostics.length > 0}
     <ul class="found" aria-live="polite">
-      {#each found.slice(0, 20) as one, index (index)}
-        <li class={one.severity}>
-          <button onclick={() => handle?.reveal(one)}>
-            <span class="mono muted">{one.span.line}:{one.span.column}</span>
-            <span class="mono code">{one.code}</span>
-            {one.message}{#if one.help}<span class="muted">. {one.help}</span>{/if}
+      {#each diagnostics.slice(0, DIAGNOSTIC_COUNT_MAX) as diagnostic, index (index)}
+        <li class={diagnostic.severity}>
+          <button onclick={() => handle?.reveal(diagnostic)}>
+            <span class="mono muted">{diagnostic.span.line}:{diagnostic.span.column}</span>
+            <span class="mono code">{diagnostic.code}</span>
+            {diagnostic.message}{#if diagnostic.help}<span class="muted">. {diagnostic.help}</span>{/if}
           </button>
         </li>
       {/each}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  /** The editor of a file at the node of the console. */
   import { untrack } from "svelte";
   import type { Player } from "../../simulation/player.svelte";
   import type { Handle } from "./editor";
@@ -10,6 +11,7 @@
   import { t } from "../../messages";
   import { filePath } from "../../console/paths";
   import { texts } from "../../works/texts";
+
   interface Props {
     player: Player;
     /** A file of the node that is typed at. It need not be there yet. */
@@ -21,44 +23,56 @@
 
   let host: HTMLElement | undefined = $state();
   let handle = $state.raw<Handle | null>(null);
-  let kept = $derived(player.terminal.files.find((one) => one.name === name)?.text);
+  let savedText = $derived(player.terminal.files.find((file) => file.name === name)?.text);
   let key = $derived(`/${name}`);
-  let text = $derived(drafts[key] ?? kept ?? "");
-  let isChanged = $derived(text !== (kept ?? ""));
+  let text = $derived(drafts[key] ?? savedText ?? "");
+  let isChanged = $derived(text !== (savedText ?? ""));
 
   /** The editor knows only one kind of line end. */
-  const same = (a: string, b: string) => a.replace(/\r\n?/g, "\n") === b.replace(/\r\n?/g, "\n");
+  const isSameText = (a: string, b: string) => a.replace(/\r\n?/g, "\n") === b.replace(/\r\n?/g, "\n");
 
   $effect(() => {
     const element = host;
     if (!element || handle) return;
+
     let isGone = false;
     void import("./editor").then(({ create }) => {
       if (isGone) return;
-      const change = (now: string) => keepDraft(key, same(now, kept ?? "") ? null : now);
+
+      const change = (edited: string) => keepDraft(key, isSameText(edited, savedText ?? "") ? null : edited);
       handle = create(element, { text, label: name, change, play: () => void save() });
       handle.focus();
     });
     return () => (isGone = true);
   });
 
-  // Without an edit it shows what the file holds, also after a command or the clock has changed that.
+  // Without an edit, the editor shows what the file holds, also after a command or the clock has changed that.
   $effect(() => {
-    const [editor, now] = [handle, text];
-    untrack(() => editor && !same(editor.text(), now) && editor.replace(now));
+    const editor = handle;
+    const wantedText = text;
+    untrack(() => {
+      if (editor && !isSameText(editor.text(), wantedText)) editor.replace(wantedText);
+    });
   });
 
   async function save(): Promise<boolean> {
-    const [draft, saved, file] = [key, text, name];
-    const isWritten = await player.write({ name: await filePath(player, file), text: saved });
-    if (!isWritten) alert("edit", texts.notWritten(file));
-    else withdraw("edit");
-    if (isWritten && drafts[draft] === saved) keepDraft(draft, null);
-    return isWritten;
+    // The user can go on editing while the file is written.
+    const file = { key, text, name };
+
+    const isWritten = await player.write({ name: await filePath(player, file.name), text: file.text });
+    if (!isWritten) {
+      alert("edit", texts.notWritten(file.name));
+      return false;
+    }
+
+    withdraw("edit");
+    if (drafts[file.key] === file.text) keepDraft(file.key, null);
+    return true;
   }
 
   async function deploy() {
     if (isChanged && !(await save())) return;
+
     const running = await runningStack(player, [{ name, text }]);
     const line = deployLine([{ name: await filePath(player, name), text }], running);
     if (line) prefill(line.text, line.select);
@@ -70,7 +84,7 @@
 </script>
 
 <div class="tools">
-  {#if isChanged || kept !== undefined}<span class="muted">{isChanged ? texts.changed : texts.saved}</span>{/if}
+  {#if isChanged || savedText !== undefined}<span class="muted">{isChanged ? texts.changed : texts.saved}</span>{/if}
   {#if key in drafts}<button onclick={() => keepDraft(key, null)}>{texts.discard}</button>{/if}
   {#if isStack(text) && !player.isLesson}<button class="outlined" onclick={plan}>{planTexts.plan}</button>{/if}
   {#if isStack(text)}<button class="outlined" onclick={deploy}>{texts.deploy}</button>{/if}

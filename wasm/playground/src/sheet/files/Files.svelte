@@ -12,7 +12,7 @@
     prefill: (line: string, select?: string) => void;
     focusConsole: () => void;
     onfiles: (files: File[]) => Promise<void>;
-    /** Another text is about to be played; `isNew` if it is no other state of what was there. */
+    /** Another text is about to be played. `isNew` if it is a new work, and no edit of the open one. */
     onplay: (isNew: boolean) => Promise<void>;
   }
   let { player, prefill, focusConsole, onfiles, onplay }: Props = $props();
@@ -24,7 +24,8 @@
   let names = $derived.by(() => {
     const saved = active.terminal.files.map((file) => file.name);
     const drafted = Object.keys(drafts).flatMap((key) => (key.startsWith("/") ? key.slice(1) : []));
-    return [...new Set([...saved, ...drafted, ...(frame.file === null ? [] : [frame.file])])];
+    const opened = frame.file === null ? [] : [frame.file];
+    return [...new Set([...saved, ...drafted, ...opened])];
   });
 
   /** The scenario of a lesson holds its solution, and is not shown. */

@@ -8,7 +8,7 @@ import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
 import { HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/language";
 import { lintGutter, linter, setDiagnostics, type Diagnostic as Lint } from "@codemirror/lint";
-import { EditorState } from "@codemirror/state";
+import { EditorState, type Extension } from "@codemirror/state";
 import { EditorView, drawSelection, highlightActiveLine, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 import type { Diagnostic } from "../../simulation/protocol";
@@ -17,7 +17,7 @@ import { completeScenario } from "./schema";
 export interface Options {
   text: string;
   label: string;
-  /** Says what is wrong with a scenario. Other files have none that could say so. */
+  /** Says what is wrong with a scenario. Other files are not checked. */
   check?: (yaml: string) => Promise<Diagnostic[]>;
   /** Whether lines are marked from outside. */
   hasMarks?: boolean;
@@ -28,12 +28,14 @@ export interface Options {
 export interface Handle {
   text(): string;
   replace(text: string): void;
-  show(found: Diagnostic[]): void;
-  reveal(one: Diagnostic): void;
+  show(diagnostics: Diagnostic[]): void;
+  reveal(diagnostic: Diagnostic): void;
   focus(): void;
   mark(lines: { line: number; severity: Lint["severity"]; message: string }[]): void;
   revealLine(line: number): void;
 }
+
+const CHECK_DELAY_MS = 250;
 
 const look = EditorView.theme({
   "&": { height: "100%", backgroundColor: "transparent", color: "var(--ink)", fontSize: "max(var(--least), 12.5px)" },
@@ -75,24 +77,55 @@ const overtyping = EditorView.domEventHandlers({
   },
 });
 
-const lint = (found: Diagnostic[], length: number): Lint[] =>
-  found.map((one) => ({
-    from: Math.min(one.span.start, length),
-    to: Math.min(Math.max(one.span.end, one.span.start), length),
-    severity: one.severity,
-    source: one.code,
-    message: one.help ? `${one.message}\n${one.help}` : one.message,
+const lint = (diagnostics: Diagnostic[], length: number): Lint[] =>
+  diagnostics.map(({ span, severity, code, message, help }) => ({
+    from: Math.min(span.start, length),
+    to: Math.min(Math.max(span.end, span.start), length),
+    severity,
+    source: code,
+    message: help ? `${message}\n${help}` : message,
   }));
 
-export function create(host: HTMLElement, options: Options): Handle {
-  const { check } = options;
+/** The marks of mistakes, and for a scenario its checks and completions. */
+function assistance({ check, hasMarks }: Options): Extension[] {
+  if (!check) return hasMarks ? [lintGutter()] : [];
+
+  const findMistakes = async (view: EditorView) => {
+    const diagnostics = await check(view.state.doc.toString());
+    return lint(diagnostics, view.state.doc.length);
+  };
+  return [
+    lintGutter(),
+    linter(findMistakes, { delay: CHECK_DELAY_MS }),
+    autocompletion({ override: [completeScenario], icons: false }),
+  ];
+}
+
+function keys(options: Options): Extension {
+  function play() {
+    options.play();
+    return true;
+  }
+
+  // Tab belongs to the page: Ctrl-] and Ctrl-[ move lines.
+  return keymap.of([
+    { key: "Mod-Enter", run: play },
+    { key: "Mod-s", run: play, preventDefault: true },
+    ...completionKeymap,
+    ...defaultKeymap,
+    ...historyKeymap,
+  ]);
+}
+
+function mountView(host: HTMLElement, options: Options): EditorView {
   const root = host.attachShadow({ mode: "open" });
   const inner = document.createElement("div");
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(":host > div { height: 100% }");
   root.adoptedStyleSheets = [sheet];
   root.append(inner);
-  const view = new EditorView({
+
+  return new EditorView({
     root,
     parent: inner,
     state: EditorState.create({
@@ -109,43 +142,30 @@ export function create(host: HTMLElement, options: Options): Handle {
         look,
         EditorView.lineWrapping,
         overtyping,
-        ...(check
-          ? [
-              lintGutter(),
-              linter(async (it) => lint(await check(it.state.doc.toString()), it.state.doc.length), { delay: 250 }),
-              autocompletion({ override: [completeScenario], icons: false }),
-            ]
-          : options.hasMarks
-            ? [lintGutter()]
-            : []),
+        ...assistance(options),
         EditorView.contentAttributes.of({ "aria-label": options.label, tabindex: "0" }),
         EditorView.updateListener.of((update) => {
           if (update.docChanged) options.change(update.state.doc.toString());
         }),
-        keymap.of([
-          // Tab belongs to the page: Ctrl-] and Ctrl-[ move lines.
-          { key: "Mod-Enter", run: () => (options.play(), true) },
-          { key: "Mod-s", run: () => (options.play(), true), preventDefault: true },
-          ...completionKeymap,
-          ...defaultKeymap,
-          ...historyKeymap,
-        ]),
+        keys(options),
       ],
     }),
   });
+}
+
+export function create(host: HTMLElement, options: Options): Handle {
+  const view = mountView(host, options);
+
   /** Returns the range of a line without its indentation. */
   function rangeOf(line: number) {
     const { to, text } = view.state.doc.line(Math.min(line, view.state.doc.lines));
     return { from: to - text.trimStart().length, to };
   }
+
   return {
     mark(lines) {
-      view.dispatch(
-        setDiagnostics(
-          view.state,
-          lines.map((one) => ({ ...one, ...rangeOf(one.line) })),
-        ),
-      );
+      const marks = lines.map((mark) => ({ ...mark, ...rangeOf(mark.line) }));
+      view.dispatch(setDiagnostics(view.state, marks));
     },
     revealLine(line) {
       view.dispatch({ selection: { anchor: rangeOf(line).from }, scrollIntoView: true });
@@ -155,11 +175,11 @@ export function create(host: HTMLElement, options: Options): Handle {
     replace(text) {
       view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text } });
     },
-    show(found) {
-      view.dispatch(setDiagnostics(view.state, lint(found, view.state.doc.length)));
+    show(diagnostics) {
+      view.dispatch(setDiagnostics(view.state, lint(diagnostics, view.state.doc.length)));
     },
-    reveal(one) {
-      const at = Math.min(one.span.start, view.state.doc.length);
+    reveal(diagnostic) {
+      const at = Math.min(diagnostic.span.start, view.state.doc.length);
       view.dispatch({ selection: { anchor: at }, effects: EditorView.scrollIntoView(at, { y: "center" }) });
       view.focus();
     },

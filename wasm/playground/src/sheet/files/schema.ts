@@ -22,12 +22,16 @@ export interface Node {
 
 const definitions = (schema as { $defs?: Record<string, Node> }).$defs ?? {};
 
+/** References and alternatives are followed this far. */
+const DEPTH_MAX = 8;
+
 /** A node and everything that it stands for. */
 function* meanings(node: Node, depth = 0): Generator<Node> {
-  if (depth > 8) return;
+  if (depth > DEPTH_MAX) return;
+
   if (node.$ref) {
-    const found = definitions[node.$ref.replace(/^.*\//, "")];
-    if (found) yield* meanings(found, depth + 1);
+    const definition = definitions[node.$ref.replace(/^.*\//, "")];
+    if (definition) yield* meanings(definition, depth + 1);
   }
   yield node;
   for (const part of [...(node.anyOf ?? []), ...(node.oneOf ?? []), ...(node.allOf ?? [])]) {
@@ -35,12 +39,16 @@ function* meanings(node: Node, depth = 0): Generator<Node> {
   }
 }
 
+/** The nodes that can stand under a key of a node. */
 function* below(node: Node, key: string): Generator<Node> {
-  for (const one of meanings(node)) {
+  for (const { items, properties, additionalProperties } of meanings(node)) {
     if (key === "[]") {
-      if (one.items) yield one.items;
-    } else if (one.properties?.[key]) yield one.properties[key];
-    else if (typeof one.additionalProperties === "object") yield one.additionalProperties;
+      if (items) yield items;
+    } else if (properties?.[key]) {
+      yield properties[key];
+    } else if (typeof additionalProperties === "object") {
+      yield additionalProperties;
+    }
   }
 }
 
@@ -49,28 +57,32 @@ export function path(lines: string[]): string[] {
   const last = lines.at(-1) ?? "";
   let indent = last.search(/\S|$/);
   const keys: string[] = [];
+
   const dash = /^(\s*)-\s+/.exec(last);
   if (dash) {
     keys.unshift("[]");
     indent = (dash[1] ?? "").length;
   }
+
   // The first key of an element stands behind its dash.
   let isElement = Boolean(dash);
   for (let index = lines.length - 2; index >= 0 && (indent > 0 || isElement); index--) {
     const line = lines[index] ?? "";
     if (!line.trim() || line.trim().startsWith("#")) continue;
-    const at = line.search(/\S/);
+
+    const lineIndent = line.search(/\S/);
     const element = /^(\s*)-\s+/.exec(line);
-    if (element && !isElement && at < indent) {
+    if (element && !isElement && lineIndent < indent) {
       keys.unshift("[]");
-      indent = at;
+      indent = lineIndent;
       isElement = true;
       continue;
     }
+
     const key = /^\s*([\w.-]+):/.exec(line);
-    if (key && (at < indent || (isElement && at <= indent))) {
+    if (key && (lineIndent < indent || (isElement && lineIndent <= indent))) {
       keys.unshift(key[1] ?? "");
-      indent = at;
+      indent = lineIndent;
       isElement = false;
     }
   }
@@ -83,43 +95,48 @@ export interface Offer {
   isKey: boolean;
 }
 
+function valueOffers(node: Node): Offer[] {
+  const values = [...(node.enum ?? [])];
+  if ("const" in node) values.push(node.const);
+  if (node.type === "boolean") values.push(true, false);
+  return values.map((value) => ({ label: String(value), info: node.description ?? "", isKey: false }));
+}
+
+function keyOffers(node: Node): Offer[] {
+  const properties = Object.entries(node.properties ?? {});
+  return properties.map(([key, { description }]) => ({ label: key, info: description ?? "", isKey: true }));
+}
+
 /** What could stand at the end of a text. */
 export function offers(text: string): Offer[] {
   const lines = text.split("\n");
   const last = lines.at(-1) ?? "";
+  const keys = path(lines);
+  const keyBeforeValue = /^\s*(?:-\s+)?([\w.-]+):\s+[\w-]*$/.exec(last)?.[1];
+  if (keyBeforeValue) keys.push(keyBeforeValue);
+
   let nodes: Node[] = [schema as Node];
-  const value = /^\s*(?:-\s+)?([\w.-]+):\s+[\w-]*$/.exec(last);
-  for (const key of [...path(lines), ...(value ? [value[1] ?? ""] : [])]) {
-    nodes = nodes.flatMap((node) => [...below(node, key)]);
-  }
-  const found = new Map<string, Offer>();
-  for (const node of nodes.flatMap((one) => [...meanings(one)])) {
-    if (value) {
-      const values = [...(node.enum ?? []), ...("const" in node ? [node.const] : [])];
-      if (node.type === "boolean") values.push(true, false);
-      for (const one of values) {
-        found.set(String(one), { label: String(one), info: node.description ?? "", isKey: false });
-      }
-      continue;
-    }
-    for (const [key, property] of Object.entries(node.properties ?? {})) {
-      found.set(key, { label: key, info: property.description ?? "", isKey: true });
-    }
-  }
-  return [...found.values()];
+  for (const key of keys) nodes = nodes.flatMap((node) => [...below(node, key)]);
+
+  const alternatives = nodes.flatMap((node) => [...meanings(node)]);
+  const candidates = alternatives.flatMap(keyBeforeValue ? valueOffers : keyOffers);
+  const byLabel = new Map(candidates.map((offer) => [offer.label, offer]));
+  return [...byLabel.values()];
 }
 
 export function completeScenario(context: CompletionContext): CompletionResult | null {
   const word = context.matchBefore(/[\w-]*/);
   if (!word || (word.from === word.to && !context.explicit)) return null;
+
   const options = offers(context.state.sliceDoc(0, context.pos));
   if (options.length === 0) return null;
+
   return {
     from: word.from,
-    options: options.map((one) => ({
-      label: one.label,
-      info: one.info || "",
-      apply: one.isKey ? `${one.label}: ` : one.label,
+    options: options.map((offer) => ({
+      label: offer.label,
+      info: offer.info || "",
+      apply: offer.isKey ? `${offer.label}: ` : offer.label,
     })),
     validFor: /^[\w-]*$/,
   };

@@ -18,10 +18,13 @@
     largest(sum),
   ]);
 
-  /** Menus, dialogs and other fields have their own use for the key. */
+  /** Escape goes back in the overview, except in menus, dialogs and fields, which have their own use for the key. */
   function onkeydown({ key, target }: KeyboardEvent) {
-    const others = "dialog, [role=menu], textarea, input:not([type=range]), [contenteditable]";
-    if (key === "Escape" && !(target instanceof Element && target.closest(others))) overview.back();
+    if (key !== "Escape") return;
+
+    const controls = "dialog, [role=menu], textarea, input:not([type=range]), [contenteditable]";
+    const isInControl = target instanceof Element && target.closest(controls);
+    if (!isInControl) overview.back();
   }
 </script>
 
@@ -32,7 +35,7 @@
     {#if keys.length > 0}
       <label>
         <span class="muted">{texts.groupBy}</span>
-        <select value={overview.key} onchange={(it) => (overview.wanted = it.currentTarget.value)}>
+        <select value={overview.key} onchange={(event) => (overview.wanted = event.currentTarget.value)}>
           <option value="">{texts.ungrouped}</option>
           {#each keys as key (key)}<option value={key}>{key === ROLE ? texts.role : labelOf(key)}</option>{/each}
         </select>

@@ -8,13 +8,16 @@
   let { found, isSearching, player } = $derived(overview);
 
   function onkeydown(event: KeyboardEvent) {
-    // While Korean is composed, both keys belong to the input method.
+    // While Korean is composed, Enter and Escape belong to the input method.
     if (event.isComposing) return;
-    if (event.key === "Enter" && isSearching && found[0]) overview.toggle(found[0]);
-    if (event.key !== "Escape") return;
-    // The browser would empty the field, too, when only the selection is to end.
-    event.preventDefault();
-    overview.back();
+
+    if (event.key === "Enter" && isSearching && found[0]) {
+      overview.toggle(found[0]);
+    } else if (event.key === "Escape") {
+      // The browser would empty the field, too, when only the selection is to end.
+      event.preventDefault();
+      overview.back();
+    }
   }
 </script>
 

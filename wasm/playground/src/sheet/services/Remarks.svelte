@@ -22,24 +22,25 @@
   /** A timer about a node counts down on that node's card. */
   let timer = $derived(player.timers.find(({ node }) => isOpen || node === null));
 
-  let notices = $derived([
-    ...(player.view?.notices ?? []).map((notice) => {
+  let notices = $derived.by(() => {
+    const aboutSwarm = (player.view?.notices ?? []).map((notice) => {
       const { what, wayOut } = told(notice);
       return { what: notice.subject ? what : capitalized(what, notice.message), wayOut };
-    }),
-    ...player.requests.flatMap((requests) =>
+    });
+    const aboutRequests = player.requests.flatMap((requests) =>
       requests.notices.map(told).map(({ what, wayOut }) => ({ what: t.requestsOf(requests.client, what), wayOut })),
-    ),
-  ]);
+    );
+    return [...aboutSwarm, ...aboutRequests];
+  });
   let shownCount = $derived.by(() => {
     if (isOpen) return COUNT_MAX;
-    // A scene has the learner's eyes, so nothing else is said during it.
+    // A notice would distract the learner from a scene.
     return isBrief || player.scene.stop ? 0 : 1;
   });
 
   let reasons = $derived((stop?.details ?? []).filter(({ text }) => !stop?.headline.text.includes(text)));
 
-  /** A line in backticks does what it says. One that explains a task selects the task. */
+  /** Runs a line that a notice has in backticks. A line that explains a task selects the task instead. */
   function run(line: string) {
     const name = /^explain (.*)$/.exec(line)?.[1];
     const task = player.tasks.findLast((candidate) => taskName(candidate, player.serviceNames) === name);

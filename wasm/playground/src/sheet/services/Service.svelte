@@ -6,7 +6,6 @@
   import { t } from "../../messages";
   import { clock } from "../../messages/format";
   import Glyph from "../../picture/Glyph.svelte";
-
   import type { Player } from "../../simulation/player.svelte";
   import { isJob, type Tally } from "../../simulation/standing";
   import { withoutDigest } from "../../simulation/versions";
@@ -28,6 +27,7 @@
 
   /** Among more services, all but the selected one take a single line. */
   const OPEN_COUNT_MAX = 3;
+  const PUBLISHED_TCP_PORT = /^[1-9].*tcp/;
 
   let { view, overview, canChange } = $derived(player);
   let { id, name, replicas } = $derived(service);
@@ -42,10 +42,11 @@
 
   let wanted = $derived(replicas ?? service.wanted);
   let alive = $derived(isJob(service) ? counts.alive : service.alive);
-  let isShort = $derived(
-    isJob(service) ? counts.failed > 0 && alive + counts.complete === 0 : alive + counts.stopping < wanted,
-  );
-  /** The slots show a service that is well, and the progress of an update. */
+  let isShort = $derived.by(() => {
+    if (isJob(service)) return counts.failed > 0 && alive + counts.complete === 0;
+    return alive + counts.stopping < wanted;
+  });
+  /** The count is left out where the slots in the picture say enough: if all is well, or an update is under way. */
   let showsCount = $derived(isSelected || isJob(service) || (alive !== wanted && (!update || update.is_paused)));
   let count = $derived.by(() => {
     const running = isJob(service) ? t.jobTasks(alive, counts.complete, counts.failed) : t.runningOf(alive, wanted);
@@ -103,7 +104,7 @@
       {#if oldImage && oldImage !== image}{@render version(oldImage)} →{/if}
       {@render version(image)}
       {#each isBrief ? [] : service.ports as port, index (index)}
-        {#if address && /^[1-9].*tcp/.test(port)}
+        {#if address && PUBLISHED_TCP_PORT.test(port)}
           {@const served = address.replace(/\d+$/, String(parseInt(port)))}
           <button class="link mono" title={t.browse(served)} onclick={() => (player.visit = { address: served })}>
             {port}

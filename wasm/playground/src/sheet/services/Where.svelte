@@ -23,9 +23,13 @@
       if (!node || !test(task, !node.is_up || node.state === "down")) continue;
       counts.set(node.name, (counts.get(node.name) ?? 0) + 1);
     }
-    const all = [...counts].sort(([a], [b]) => byName(a, b)).map(([name, n]) => (n > 1 ? `${name} ×${n}` : name));
-    const rest = all.length - NAME_COUNT_MAX;
-    return all.slice(0, NAME_COUNT_MAX).join(", ") + (rest > 0 ? ` ${texts.others(rest)}` : "");
+
+    const labels = [...counts]
+      .sort(([a], [b]) => byName(a, b))
+      .map(([name, count]) => (count > 1 ? `${name} ×${count}` : name));
+    const listed = labels.slice(0, NAME_COUNT_MAX).join(", ");
+    const hiddenCount = labels.length - NAME_COUNT_MAX;
+    return hiddenCount > 0 ? `${listed} ${texts.others(hiddenCount)}` : listed;
   }
 
   let running = $derived(names((task, isLost) => !isLost && task.state === RUNNING));
@@ -37,7 +41,7 @@
   onMount(() => line?.parentElement?.scrollIntoView({ block: "nearest" }));
 </script>
 
-<!-- A line would else break at the hyphen in a name. -->
+<!-- Each word has a span, so that no line breaks at the hyphen in a name. -->
 {#snippet words(text: string)}
   {#each text.split(" ") as word, index (index)}<span class="word">{`${word} `}</span>{/each}
 {/snippet}
