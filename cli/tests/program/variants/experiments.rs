@@ -49,7 +49,7 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
             Notes:
               `cluster.workers=3` changes nothing: the scenario says so already
 
-            Each variant has 3 runs. `--replay 'workers=2#1'` plays one. `--all` has more, and 1 assumption.
+            Each variant has 3 runs. `--replay 'workers=2#1'` plays one. `--all` adds details and 1 assumption.
         "#]],
     );
     assert_eq!(
@@ -74,7 +74,8 @@ fn more_traffic_says_what_it_does_not_know() {
               Assumed: a task of these images handles any number of requests at once, so more traffic does no
                 harm: nginx:latest → `images.NAME.capacity` and `service_time`
 
-            Each variant has one run, and a real swarm may decide otherwise. `--all` has more, and 1 assumption.
+            Each variant has one run, and a real swarm may decide otherwise. `--all` adds details and 1
+            assumption.
         "#]],
     );
 }
@@ -194,7 +195,7 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
           ! b: a slow image was not tested, because no task starts after the first ones. Add an update or a
             failure
 
-        Each variant has 20 runs. `--replay 'a#11'` plays one. `--all` has more, and 1 assumption.
+        Each variant has 20 runs. `--replay 'a#11'` plays one. `--all` adds details and 1 assumption.
     "#]].assert_eq(&out);
     assert_eq!(code, Some(0));
 }

@@ -362,8 +362,8 @@ impl ExperimentResult {
         };
         match hidden_count {
             0 => format!("{text} {whole} has more."),
-            1 => format!("{text} {whole} has more, and 1 assumption."),
-            count => format!("{text} {whole} has more, and {count} assumptions."),
+            1 => format!("{text} {whole} adds details and 1 assumption."),
+            count => format!("{text} {whole} adds details and {count} assumptions."),
         }
     }
 
