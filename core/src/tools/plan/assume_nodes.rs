@@ -177,6 +177,18 @@ impl ServiceNodeConstraints {
         }
     }
 
+    /// Returns a sort key that is greater if fewer nodes suit the service. A pin narrows the choice
+    /// most, then a role, then each further pin, and then any other attribute.
+    fn strictness(&self, pins: &FlatSet<AttributeWithValue>) -> impl Ord + use<> {
+        let pin_count = self.wanted.iter().filter(|it| pins.contains(*it)).count();
+        (
+            pin_count > 0,
+            self.role.is_some(),
+            pin_count,
+            self.wanted.len(),
+        )
+    }
+
     /// Whether a node meets the constraints, or can still get the attributes to meet them.
     fn fits(&self, node: &AttributedNode<'_>) -> bool {
         self.role.is_none_or(|role| role == node.setup.role)
@@ -259,7 +271,7 @@ pub(crate) struct RequiredNodeAttributes {
     /// The attributes that pin a service, and that therefore go to a single node.
     pins: FlatSet<AttributeWithValue>,
     /// The values of the labels and platforms that pin no service. They are spread evenly over the
-    /// nodes.
+    /// nodes. `None` stands for the nodes that must lack the attribute.
     shared: FlatMap<ConstraintAttribute, FlatSet<Option<String>>>,
 }
 
@@ -299,19 +311,7 @@ impl RequiredNodeAttributes {
         }
 
         // The services with the fewest suitable nodes choose first.
-        services.order_by_key(|service| {
-            let pin_count = service
-                .wanted
-                .iter()
-                .filter(|it| pins.contains(*it))
-                .count();
-            Reverse((
-                pin_count > 0,
-                service.role.is_some(),
-                pin_count,
-                service.wanted.len(),
-            ))
-        });
+        services.order_by_key(|service| Reverse(service.strictness(&pins)));
 
         Self {
             services,

@@ -24,19 +24,28 @@ pub(super) fn run_count(task_count: usize) -> u64 {
     (TASK_BUDGET / task_count.max(1) as u64).clamp(RUN_COUNT_MIN, RUN_COUNT_MAX)
 }
 
-/// Repeats a deployment, and adds to the verdict what depends on chance and what was not tested.
-/// `reported` is the run that the plan shows, and `deploy` has started it from `before`.
+/// How a deployment has ended in the run that the plan shows, and in its repetitions.
+pub(super) struct RepeatedDeployment {
+    reported: ProblemsByService,
+    /// The repetitions that have stayed within their budget.
+    outcomes: Vec<ProblemsByService>,
+    /// The number of repetitions that were started.
+    run_count: u64,
+}
+
+/// Repeats a deployment with `run_count` seeds. `reported` is the run that the plan shows, and
+/// `deploy` has started it from `before`.
 pub(super) fn repeat(
-    verdict: &mut Verdict,
     before: &Simulation,
     reported: &DeploymentRun,
     stack: &str,
     run_count: u64,
     deploy: &dyn Fn(&mut Simulation),
-) {
+) -> RepeatedDeployment {
     let mut outcomes = Vec::new();
     for seed in 1..=run_count {
         let mut run = DeploymentRun::new(before);
+        // With an empty list of choices, the seed decides all ties and timings.
         run.fork.choose(ChoiceList::default(), Some(seed));
         deploy(&mut run.fork);
         run.settle(before, stack);
@@ -45,20 +54,32 @@ pub(super) fn repeat(
         }
     }
 
-    if run_count < RUN_COUNT_MAX {
-        let runs = format!("{run_count} of the usual {RUN_COUNT_MAX} runs");
-        verdict.assume(AssumptionKind::FewRuns, [runs]);
+    RepeatedDeployment {
+        reported: lasting_problems(reported, before, stack),
+        outcomes,
+        run_count,
     }
-    let stopped_count = run_count - outcomes.len() as u64;
-    if stopped_count > 0 {
-        verdict.cut_short.push(format!(
-            "whether the result of {stack} depends on chance, because {stopped_count} of \
-             {run_count} runs with other ties and timings exceeded their budget"
-        ));
-    }
+}
 
-    let reported_problems = lasting_problems(reported, before, stack);
-    verdict.add_findings(findings(&reported_problems, &outcomes));
+impl RepeatedDeployment {
+    /// Adds to the verdict on `stack` what depends on chance, and what was not tested.
+    pub(super) fn add_to(&self, verdict: &mut Verdict, stack: &str) {
+        let run_count = self.run_count;
+        if run_count < RUN_COUNT_MAX {
+            let runs = format!("{run_count} of the usual {RUN_COUNT_MAX} runs");
+            verdict.assume(AssumptionKind::FewRuns, [runs]);
+        }
+
+        let stopped_count = run_count - self.outcomes.len() as u64;
+        if stopped_count > 0 {
+            verdict.cut_short.push(format!(
+                "whether the result of {stack} depends on chance, because {stopped_count} of \
+                 {run_count} runs with other ties and timings exceeded their budget"
+            ));
+        }
+
+        verdict.add_findings(findings(&self.reported, &self.outcomes));
+    }
 }
 
 /// Returns a warning for each service that ends well in some runs and badly in others.

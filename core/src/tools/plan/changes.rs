@@ -204,12 +204,14 @@ fn service_change(
     new: &Service,
     renewed: &RenewedSlots,
 ) -> ObjectChange {
-    let replaced = before.tasks_of_service(old.id).filter(|task| {
-        task.desired_state <= TaskState::Running
-            && renewed.contains(&(old.id, task.slot_key()))
-            && is_task_dirty(before, &context.ids, new, task)
-    });
-    let replaced_tasks = replaced.count() as u64;
+    // A task counts as replaced if it no longer matches the spec, and the run has really given its
+    // slot a new task. An update that pauses leaves the remaining tasks alone.
+    let replaced_tasks = before
+        .tasks_of_service(old.id)
+        .filter(|task| task.desired_state <= TaskState::Running)
+        .filter(|task| renewed.contains(&(old.id, task.slot_key())))
+        .filter(|task| is_task_dirty(before, &context.ids, new, task))
+        .count() as u64;
 
     let mut fields = changed_fields(context, old, new);
     for field in &mut fields {
@@ -312,7 +314,8 @@ fn replaces_tasks(path: &str) -> bool {
     path.starts_with("TaskTemplate") || path.starts_with("EndpointSpec")
 }
 
-/// Collects the leaves in which two values differ.
+/// Collects the leaves in which two values differ. A list counts as one leaf. `path` leads to the
+/// values with dots, and is empty at the root. The caller decides which fields replace tasks.
 pub(super) fn add_differences(
     fields: &mut Vec<Field>,
     path: &str,
@@ -323,27 +326,27 @@ pub(super) fn add_differences(
         return;
     }
 
-    // An absent value counts as an empty object, so that the leaves of the other are listed.
-    let are_objects = old.is_none_or(Value::is_object) && new.is_none_or(Value::is_object);
-    if are_objects {
-        let empty = serde_json::Map::new();
-        let old = old.and_then(Value::as_object).unwrap_or(&empty);
-        let new = new.and_then(Value::as_object).unwrap_or(&empty);
-        for key in sorted_unique(old.keys().chain(new.keys())) {
-            let path = if path.is_empty() {
-                key.clone()
-            } else {
-                format!("{path}.{key}")
-            };
-            add_differences(fields, &path, old.get(key), new.get(key));
-        }
+    let is_leaf = old.into_iter().chain(new).any(|value| !value.is_object());
+    if is_leaf {
+        fields.push(Field {
+            path: path.to_owned(),
+            before: old.cloned(),
+            after: new.cloned(),
+            replaces_tasks: false,
+        });
         return;
     }
 
-    fields.push(Field {
-        path: path.to_owned(),
-        before: old.cloned(),
-        after: new.cloned(),
-        replaces_tasks: false,
-    });
+    // An absent value counts as an empty object, so that the leaves of the other are listed.
+    let empty = serde_json::Map::new();
+    let old = old.and_then(Value::as_object).unwrap_or(&empty);
+    let new = new.and_then(Value::as_object).unwrap_or(&empty);
+    for key in sorted_unique(old.keys().chain(new.keys())) {
+        let child_path = if path.is_empty() {
+            key.clone()
+        } else {
+            format!("{path}.{key}")
+        };
+        add_differences(fields, &child_path, old.get(key), new.get(key));
+    }
 }

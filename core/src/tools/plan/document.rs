@@ -59,6 +59,7 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         add_outcome(&mut parts, plan);
     }
 
+    // The verdict appends its own sections, such as the assumptions.
     plan.verdict.append_to_rehearsal(Document {
         title: title(plan),
         headline: headline(plan),
@@ -119,26 +120,8 @@ fn add_outcome(parts: &mut Vec<DocumentPart>, plan: &DeploymentPlan) {
 /// objects share a line. With `is_tight`, so do changed and removed objects, unless they are few.
 pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<DocumentPart> {
     let mut items = Vec::new();
-    for (action, sign) in [
-        (ChangeKind::Create, '+'),
-        (ChangeKind::Change, '~'),
-        (ChangeKind::Remove, '-'),
-    ] {
-        let changes: Vec<&ObjectChange> = plan
-            .changes
-            .iter()
-            .filter(|it| it.action == action)
-            .collect();
-        let shares_line =
-            action == ChangeKind::Create || (is_tight && changes.len() > CHANGES_SHOWN);
-
-        if !shares_line {
-            items.extend(changes.into_iter().filter_map(change_item));
-        } else if !changes.is_empty() {
-            let only_counts = is_tight && action == ChangeKind::Create;
-            let objects = objects_by_kind(&changes, only_counts);
-            items.push(ListItem::new(format!("{sign} {objects}")));
-        }
+    for action in [ChangeKind::Create, ChangeKind::Change, ChangeKind::Remove] {
+        items.extend(folded_changes(plan, action, is_tight));
     }
 
     let warning_count = if is_tight { 1 } else { NAMES_SHOWN };
@@ -150,6 +133,37 @@ pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<Documen
         return Vec::new();
     }
     vec![DocumentPart::List(items)]
+}
+
+/// Returns the lines of the short report for the objects to which a deployment does `action`.
+fn folded_changes(plan: &DeploymentPlan, action: ChangeKind, is_tight: bool) -> Vec<ListItem> {
+    let changes: Vec<&ObjectChange> = plan
+        .changes
+        .iter()
+        .filter(|it| it.action == action)
+        .collect();
+    if changes.is_empty() {
+        return Vec::new();
+    }
+
+    let are_new = action == ChangeKind::Create;
+    let shares_line = are_new || (is_tight && changes.len() > CHANGES_SHOWN);
+    if !shares_line {
+        return changes.into_iter().filter_map(change_item).collect();
+    }
+
+    let only_counts = is_tight && are_new;
+    let objects = objects_by_kind(&changes, only_counts);
+    vec![ListItem::new(format!("{} {objects}", diff_sign(action)))]
+}
+
+const fn diff_sign(action: ChangeKind) -> char {
+    match action {
+        ChangeKind::Create => '+',
+        ChangeKind::Change => '~',
+        ChangeKind::Remove => '-',
+        ChangeKind::Keep => ' ',
+    }
 }
 
 /// Lists objects on one line, as in `services web, db; network default`. With `only_counts`,
@@ -218,30 +232,19 @@ fn title(plan: &DeploymentPlan) -> String {
 /// Returns a line such as `~ service web`, with the changed fields as its details. An unchanged
 /// object has none.
 fn change_item(change: &ObjectChange) -> Option<ListItem> {
-    let sign = match change.action {
-        ChangeKind::Create => '+',
-        ChangeKind::Change => '~',
-        ChangeKind::Remove => '-',
-        ChangeKind::Keep => return None,
-    };
+    if change.action == ChangeKind::Keep {
+        return None;
+    }
 
-    let kind = change.kind;
-    let name = &change.name;
-    let replaced = change.replaced_tasks;
-    let present = change.present_tasks;
-    let tasks = match change.action {
-        ChangeKind::Change if kind == "service" && replaced == 0 => {
-            " (no task is replaced)".to_owned()
-        }
-        ChangeKind::Change if kind == "service" && change.fields.is_empty() => {
-            format!(" (its unfinished update goes on: {replaced} of {present} tasks are replaced)")
-        }
-        ChangeKind::Change if kind == "service" => {
-            format!(" ({replaced} of {present} tasks are replaced)")
-        }
-        ChangeKind::Remove if present == 1 => " (with 1 task)".to_owned(),
-        ChangeKind::Remove if present > 0 => format!(" (with {present} tasks)"),
-        _ => String::new(),
+    let object = format!(
+        "{} {} {}",
+        diff_sign(change.action),
+        change.kind,
+        change.name
+    );
+    let line = match effect_on_tasks(change) {
+        Some(effect) => format!("{object} ({effect})"),
+        None => object,
     };
 
     // Skip the stack's image label, which only repeats the change of the image.
@@ -250,7 +253,27 @@ fn change_item(change: &ObjectChange) -> Option<ListItem> {
         .iter()
         .filter(|field| !field.path.ends_with(LABEL_IMAGE))
         .map(|field| format!("{}: {}", values::name(&field.path), values::change(field)));
-    Some(ListItem::new(format!("{sign} {kind} {name}{tasks}")).with(fields))
+    Some(ListItem::new(line).with(fields))
+}
+
+/// Says what happens to the tasks of a service that is changed or removed.
+fn effect_on_tasks(change: &ObjectChange) -> Option<String> {
+    if change.kind != "service" {
+        return None;
+    }
+
+    let replaced = change.replaced_tasks;
+    let present = change.present_tasks;
+    Some(match change.action {
+        ChangeKind::Change if replaced == 0 => "no task is replaced".to_owned(),
+        ChangeKind::Change if change.fields.is_empty() => {
+            format!("its unfinished update goes on: {replaced} of {present} tasks are replaced")
+        }
+        ChangeKind::Change => format!("{replaced} of {present} tasks are replaced"),
+        ChangeKind::Remove if present == 1 => "with 1 task".to_owned(),
+        ChangeKind::Remove if present > 0 => format!("with {present} tasks"),
+        _ => return None,
+    })
 }
 
 fn timeline(plan: &DeploymentPlan) -> Table {

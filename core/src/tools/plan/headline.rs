@@ -138,7 +138,7 @@ fn recovers(plan: &DeploymentPlan, service: &str) -> bool {
         && plan.unplaced.iter().all(|it| it.service() != service)
 }
 
-/// Returns a clause of the headline for each kind of problem in the plan.
+/// Returns a clause of the headline for each kind of problem in the plan, the worst first.
 fn problem_clauses(plan: &DeploymentPlan) -> Vec<String> {
     let services_with_new_risk = |kind: RiskKind| {
         plan.risks

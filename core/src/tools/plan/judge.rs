@@ -38,47 +38,64 @@ pub(super) fn assume_unseen(
     options: &PlanOptions,
 ) {
     let existing = &scenario.existing;
-    let asks_registry = options
-        .resolve_image
-        .as_deref()
-        .is_none_or(|it| it == "always");
-    let new_specs = config
+    let new_specs: Vec<ServiceSpec> = config
         .services
         .iter()
         .flat_map(|service| compose::convert_service(&plan.stack, service, config))
-        .map(|converted| converted.spec);
-
-    let mut volumes = Vec::new();
-    let mut tags = Vec::new();
-    let mut with_unsure_defaults = Vec::new();
-    let mut with_reordered_ports = Vec::new();
-    for new in new_specs {
-        if existing.snapshot.is_some() {
-            volumes.extend(unseen_volumes(before, &new));
-        }
-
-        let name = &new.annotations.name;
-        let is_imported = existing.services.iter().any(|it| it.what.name == *name);
-        if is_imported && let Some(old) = before.store.service_by_name(name) {
-            if asks_registry && keeps_movable_tag(&old.spec, &new) {
-                tags.push(new.task.container.image.clone());
-            }
-            if has_unsure_defaults(before, old, &new) {
-                with_unsure_defaults.push(name.clone());
-            }
-            if depends_on_client(&old.spec, &new) {
-                with_reordered_ports.push(name.clone());
-            }
-        }
-    }
-    let contents = unseen_contents(existing, &plan.stack, config);
-
+        .map(|converted| converted.spec)
+        .collect();
+    let redeployed: Vec<(&Service, &ServiceSpec)> = new_specs
+        .iter()
+        .filter_map(|new| {
+            Some((
+                imported_service(before, existing, &new.annotations.name)?,
+                new,
+            ))
+        })
+        .collect();
     let verdict = &mut plan.verdict;
-    verdict.assume(AssumptionKind::Volume, volumes);
-    verdict.assume(AssumptionKind::Tag, tags);
+
+    if existing.snapshot.is_some() {
+        let volumes = new_specs.iter().flat_map(|new| unseen_volumes(before, new));
+        verdict.assume(AssumptionKind::Volume, volumes);
+    }
+
+    let asks_registry = matches!(options.resolve_image.as_deref(), None | Some("always"));
+    if asks_registry {
+        let tags = redeployed
+            .iter()
+            .filter(|(old, new)| keeps_movable_tag(&old.spec, new))
+            .map(|(_, new)| new.task.container.image.clone());
+        verdict.assume(AssumptionKind::Tag, tags);
+    }
+
+    let contents = unseen_contents(existing, &plan.stack, config);
     verdict.assume(AssumptionKind::Content, contents);
+
+    let with_unsure_defaults = redeployed
+        .iter()
+        .filter(|(old, new)| has_unsure_defaults(before, old, new))
+        .map(|(_, new)| new.annotations.name.clone());
     verdict.assume(AssumptionKind::Defaults, with_unsure_defaults);
+
+    let with_reordered_ports = redeployed
+        .iter()
+        .filter(|(old, new)| depends_on_client(&old.spec, new))
+        .map(|(_, new)| new.annotations.name.clone());
     verdict.assume(AssumptionKind::ClientVersion, with_reordered_ports);
+}
+
+/// Returns a service that the scenario lists as existing, unlike one that its steps create.
+fn imported_service<'c>(
+    context: &'c Context,
+    existing: &Existing,
+    name: &str,
+) -> Option<&'c Service> {
+    if !existing.services.iter().any(|it| it.what.name == name) {
+        return None;
+    }
+    let service: &Service = context.store.service_by_name(name)?;
+    Some(service)
 }
 
 /// Returns the local volumes of a service that no node is known to have.
@@ -139,16 +156,13 @@ fn depends_on_client(old: &ServiceSpec, new: &ServiceSpec) -> bool {
 /// Adds the findings to the verdict, and the assumptions about images, existing objects and
 /// placement ([`assume_unseen`] adds others). `problems` are those of the stack's own
 /// services, and `observed` has the findings that the deployment has caused anywhere in the
-/// cluster.
+/// cluster. Also masks the names of the plan's routes.
 pub(super) fn judge(
     plan: &mut DeploymentPlan,
     problems: &[ServiceProblem],
     observed: Vec<SwarmFinding>,
     mask: &ValueMask,
 ) {
-    let starting = problems.iter().filter(|it| it.awaits_health);
-    plan.starting = starting.map(|it| it.service.clone()).collect();
-
     let findings = findings(plan, problems, observed, mask);
 
     // Mask the names of routes only now, because the code above needs the full names to match

@@ -115,31 +115,32 @@ impl HiddenValues {
         let plain_before = texts(field.before.as_ref());
         let plain_after = texts(field.after.as_ref());
 
+        // The environment loses all its values, and the open fields show their old ones.
         let is_environment = field.path.ends_with("ContainerSpec.Env");
+        // Only the remaining fields can show a value that the mask of all reports does not know.
         let hides_old_words = !is_environment && !shows_old_value(&field.path);
         let variables = if hides_old_words {
             self.variables_in(service, &field.path)
         } else {
             Vec::new()
         };
+        // This mask hides the values of the variables that may end up in this very field.
         let field_mask = mask_for_field(variables.iter().copied());
 
-        each_text(
-            field.before.iter_mut().chain(&mut field.after),
-            &mut |text| {
-                if is_environment {
-                    // Keep only the name of the variable.
-                    text.truncate(text.find('=').unwrap_or(text.len()));
-                } else {
-                    field_mask.edit(text);
-                    self.mask.edit(text);
-                }
-            },
-        );
+        let values = field.before.iter_mut().chain(&mut field.after);
+        if is_environment {
+            each_text(values, &mut keep_variable_name);
+        } else {
+            each_text(values, &mut |text| {
+                field_mask.edit(text);
+                self.mask.edit(text);
+            });
+        }
         if hides_old_words {
             let is_free_text = !variables.is_empty() || holds_free_text(&field.path);
             self.hide_unknown_values(field, is_free_text);
         }
+
         mark_hidden_changes(field, &plain_before, &plain_after);
         self.mask_path(&mut field.path, &field_mask);
     }
@@ -196,6 +197,11 @@ impl HiddenValues {
             hide_credentials(key, value);
         }
     }
+}
+
+/// Cuts `NAME=value` down to `NAME`.
+fn keep_variable_name(entry: &mut String) {
+    entry.truncate(entry.find('=').unwrap_or(entry.len()));
 }
 
 /// Whether a plan shows the old value of the field at `path`.

@@ -3,6 +3,7 @@
 use super::Risk;
 use super::losses::PlanLosses;
 use super::mask::HiddenValues;
+use super::requests::TestedRoutes;
 use super::{
     Deployment, DeploymentPlan, Interruption, ObjectChange, PlanEvent, PlanOptions, SCHEMA_VERSION,
     Shortfall, Unplaced, WATCH_NS, chance, changes, data, judge, networks, requests, risks, routes,
@@ -39,12 +40,14 @@ pub(crate) fn plan_in_turn(
     scenario: &Scenario,
     options: &PlanOptions,
 ) -> (Vec<DeploymentPlan>, Simulation) {
-    let hidden = if options.shows_values {
+    // All stacks share one mask. If values are shown, the cluster keeps the mask that it has.
+    let hidden_by_stack = if options.shows_values {
         Vec::new()
     } else {
         HiddenValues::for_stacks(&start.swarm().kernel, scenario, stacks)
     };
-    let start = start.with_mask(hidden.first().map_or(start.mask(), |it| &it.mask));
+    let mask = hidden_by_stack.first().map_or(start.mask(), |it| &it.mask);
+    let start = start.with_mask(mask);
 
     // Deploy all stacks once without planning, because each plan needs the final cluster. Deploying
     // twice takes less memory than keeping a copy of the cluster after each stack.
@@ -65,9 +68,10 @@ pub(crate) fn plan_in_turn(
             options,
             losses: &losses,
         };
-        let (mut plan, after) = planner.plan(hidden.get(index), repeat_count);
+        let (mut plan, after) = planner.plan(hidden_by_stack.get(index), repeat_count);
 
-        if index + 1 == tried.len() {
+        let is_last = index + 1 == tried.len();
+        if is_last {
             plan.picture = picture::svg_of_change(&before.store, &after, scenario);
             plan.losses.clone_from(&losses.after);
             let notes = untried.iter().map(|it| untried_note(it, deployment));
@@ -115,7 +119,7 @@ impl StacksPreview {
             let mut run = DeploymentRun::new(&preview.end);
             let line = deployment.line(scenario, options);
             run.fork.type_line(scenario.first_manager(), &line);
-            let output = StackDeployOutput::read(run.records(), None);
+            let is_refused = has_command_failed(run.records());
             run.settle(&preview.end, &deployment.stack);
 
             if run.changes_tasks() {
@@ -123,12 +127,22 @@ impl StacksPreview {
             }
             preview.end = run.fork;
             preview.tried_count += 1;
-            if output.refusal.is_some() {
+            if is_refused {
                 break;
             }
         }
         preview
     }
+}
+
+/// The effects of a deployment that has been watched until it settled or the time ran out.
+struct DeploymentEffects {
+    output: StackDeployOutput,
+    changes: Vec<ObjectChange>,
+    settled_at: Option<SimTime>,
+    /// What is still wrong with the stack's services at the end.
+    problems: Vec<ServiceProblem>,
+    uptime: Vec<ServiceUptime>,
 }
 
 /// Makes the plan of one stack.
@@ -152,43 +166,56 @@ impl StackPlanner<'_> {
         repeat_count: u64,
     ) -> (DeploymentPlan, Simulation) {
         let stack = &self.deployment.stack;
-        let config = self.config.as_ref().ok();
-        let before = &self.before.swarm().kernel;
-
-        // Deploy the stack, and let the cluster settle.
         let line = self.deployment.line(self.scenario, self.options);
         let deploy = |run: &mut Simulation| {
             run.type_line(self.scenario.first_manager(), &line);
         };
+
         let mut run = DeploymentRun::new(self.before);
         deploy(&mut run.fork);
-        let output = StackDeployOutput::read(run.records(), config);
-        // Copy the state right after the command, because a later rollback may undo its changes.
-        let deployed = run.fork.swarm().kernel.clone();
-        let settled_at = run.settle(self.before, stack);
-        let after = &run.fork;
-
-        // Collect what has happened.
-        let changes = changes::between(&before.store, &deployed, stack, run.records());
-        let problems = run.service_problems(stack);
-        let uptime = run.uptime();
-        let mut plan = self.describe(&run, output, settled_at, changes, &problems, &uptime);
+        let effects = self.watch_until_settled(&mut run);
 
         // That run had no added clients, so another one finds out what happens to requests.
-        requests::redeploy_with_clients(&mut plan, self.before, after, settled_at, deploy);
+        let routes = requests::redeploy_with_clients(
+            stack,
+            self.before,
+            &run.fork,
+            effects.settled_at,
+            deploy,
+        );
+
+        // Mask the plan before it is judged, because the verdict quotes docker's refusal.
+        let mut plan = self.describe(&run, &effects, routes);
         if let Some(hidden) = hidden {
             hidden.mask_output_and_changes(&mut plan);
         }
-
-        // Turn it into a verdict.
-        self.complete_verdict(&mut plan, &run, &problems, uptime);
+        self.complete_verdict(&mut plan, &run, effects);
 
         // Chance only matters if tasks change, and the scenario leaves the ties open.
         if plan.refusal.is_none() && run.changes_tasks() && !self.before.fixes_ties {
-            let verdict = &mut plan.verdict;
-            chance::repeat(verdict, self.before, &run, stack, repeat_count, &deploy);
+            let repeats = chance::repeat(self.before, &run, stack, repeat_count, &deploy);
+            repeats.add_to(&mut plan.verdict, stack);
         }
         (plan, run.fork)
+    }
+
+    /// Continues a run in which `docker stack deploy` has just returned, and collects its effects.
+    fn watch_until_settled(&self, run: &mut DeploymentRun) -> DeploymentEffects {
+        let stack = &self.deployment.stack;
+        let old_store = &self.before.swarm().kernel.store;
+        let output = StackDeployOutput::read(run.records(), self.config.as_ref().ok());
+
+        // Copy the state right after the command, because a later rollback may undo its changes.
+        let deployed = run.fork.swarm().kernel.clone();
+        let settled_at = run.settle(self.before, stack);
+
+        DeploymentEffects {
+            output,
+            changes: changes::between(old_store, &deployed, stack, run.records()),
+            settled_at,
+            problems: run.service_problems(stack),
+            uptime: run.uptime(),
+        }
     }
 
     /// Adds the assumptions, broken routes and findings of a settled run to its plan.
@@ -196,8 +223,7 @@ impl StackPlanner<'_> {
         &self,
         plan: &mut DeploymentPlan,
         run: &DeploymentRun,
-        problems: &[ServiceProblem],
-        uptime: Vec<ServiceUptime>,
+        effects: DeploymentEffects,
     ) {
         let config = self.config.as_ref().ok();
         let before = self.before.swarm();
@@ -206,25 +232,34 @@ impl StackPlanner<'_> {
         if let Some(config) = config {
             judge::assume_unseen(plan, &before.kernel, self.scenario, config, self.options);
         }
-        // Compare the routes first, because `judge` turns them into findings and masks their names.
-        routes::compare(plan, before, after.swarm());
-        judge::judge(plan, problems, run.findings(self.before), after.mask());
+        // The routes come first, because `judge` turns them into findings and masks their names.
+        routes::add_broken_routes(plan, before, after.swarm());
+        judge::judge(
+            plan,
+            &effects.problems,
+            run.findings(self.before),
+            after.mask(),
+        );
         plan.verdict
-            .note_causes(after.swarm(), run.begun_at, uptime);
+            .note_causes(after.swarm(), run.begun_at, effects.uptime);
         judge::add_spec_findings(plan, after, self.scenario, config);
     }
 
-    /// Returns a plan with the facts of a run that has settled. It has no routes, findings, picture
-    /// or losses yet.
+    /// Returns a plan with the facts of a run, for [`Self::complete_verdict`] to judge. The picture
+    /// and the losses stay empty, because only the plan of the last stack has them.
     fn describe(
         &self,
         run: &DeploymentRun,
-        output: StackDeployOutput,
-        settled_at: Option<SimTime>,
-        changes: Vec<ObjectChange>,
-        problems: &[ServiceProblem],
-        uptime: &[ServiceUptime],
+        effects: &DeploymentEffects,
+        routes: TestedRoutes,
     ) -> DeploymentPlan {
+        let DeploymentEffects {
+            output,
+            changes,
+            settled_at,
+            problems,
+            uptime,
+        } = effects;
         let stack = &self.deployment.stack;
         let old_store = &self.before.swarm().kernel.store;
         let after = &run.fork.swarm().kernel;
@@ -234,6 +269,7 @@ impl StackPlanner<'_> {
             output.refusal.is_none() && !places.contains_key(service.name())
         });
         let short: Vec<Shortfall> = problems.iter().filter_map(Shortfall::of).collect();
+        let starting = problems.iter().filter(|it| it.awaits_health);
         let guessed_placement = self.scenario.existing.has_guessed_placement();
         let pending = pending_tasks(self.before, &run.fork, stack);
 
@@ -250,20 +286,20 @@ impl StackPlanner<'_> {
                 line: error.span.map(|span| span.line),
             }),
             places,
-            refusal: output.refusal,
-            warnings: output.warnings,
-            risks: self.risks(run, &changes),
-            changes,
+            refusal: output.refusal.clone(),
+            warnings: output.warnings.clone(),
+            risks: self.risks(run, changes),
+            changes: changes.clone(),
             settled_after_ns: settled_at.map(|at| at.since(run.begun_at)),
             timeline: run.events(self.scenario),
             interruptions: interruptions(uptime),
-            routes: Vec::new(),
-            cut_routes: Vec::new(),
+            routes: routes.results,
+            cut_routes: routes.cut,
             unplaced: with_remedies(&run.fork, pending, guessed_placement),
             guessed_placement,
-            unknown: self.unknowns(run, settled_at, &short),
+            unknown: self.unknowns(run, *settled_at, &short),
             short,
-            starting: Vec::new(),
+            starting: starting.map(|it| it.service.clone()).collect(),
             picture: String::new(),
             reserves: reserves(&after.store),
             losses: Vec::new(),
@@ -597,7 +633,8 @@ fn with_remedies(
     is_placement_guessed: bool,
 ) -> Vec<Unplaced> {
     for alike in waiting.chunk_by_mut(|a, b| a.service() == b.service()) {
-        let remedies = rehearse::remedies(simulation, &alike[0].task, false);
+        let is_node_loss = false;
+        let remedies = rehearse::remedies(simulation, &alike[0].task, is_node_loss);
         for task in alike {
             task.may_fit = is_placement_guessed && remedies.fits_without_others;
             task.remedies = remedies.messages.iter().map(ToString::to_string).collect();
@@ -618,20 +655,8 @@ impl StackDeployOutput {
     /// Splits what `docker stack deploy` wrote to stderr into warnings and, if it failed, the
     /// error. Without `config`, warnings about the files stay part of the error.
     fn read(records: &[Record], config: Option<&StackConfig>) -> Self {
-        let mut stderr = String::new();
-        let mut exit_code = 0;
-        for record in records {
-            match &record.what {
-                RecordKind::Output {
-                    is_error: true,
-                    text,
-                    ..
-                } => stderr += text,
-                RecordKind::Exit { code, .. } => exit_code = *code,
-                _ => {}
-            }
-        }
-        if exit_code == 0 {
+        let stderr = stderr_text(records);
+        if !has_command_failed(records) {
             return Self {
                 refusal: None,
                 warnings: non_empty_lines(&stderr),
@@ -651,6 +676,30 @@ impl StackDeployOutput {
             warnings,
         }
     }
+}
+
+/// Whether the last command in `records` has exited with an error.
+fn has_command_failed(records: &[Record]) -> bool {
+    let exit_code = records.iter().rev().find_map(|record| match &record.what {
+        RecordKind::Exit { code, .. } => Some(*code),
+        _ => None,
+    });
+    exit_code.is_some_and(|code| code != 0)
+}
+
+fn stderr_text(records: &[Record]) -> String {
+    let mut stderr = String::new();
+    for record in records {
+        if let RecordKind::Output {
+            is_error: true,
+            text,
+            ..
+        } = &record.what
+        {
+            stderr += text;
+        }
+    }
+    stderr
 }
 
 fn non_empty_lines(text: &str) -> Vec<String> {

@@ -32,8 +32,8 @@ impl Deployment {
 }
 
 /// Returns `cluster` with one more step, which deploys the stacks in order at the first whole
-/// second from `rested_at`. Files in `directory` get names relative to it. See
-/// [`Deployment::rehearsal`].
+/// second from `rested_at`. Files in `directory` get names relative to it. Variables that neither
+/// the stack files nor the steps use are dropped.
 pub(crate) fn rehearsal_of(
     stacks: &[Deployment],
     cluster: &ParsedScenario,
@@ -43,13 +43,14 @@ pub(crate) fn rehearsal_of(
 ) -> ParsedScenario {
     let mut scenario = cluster.clone();
 
-    let folder = if has_name_conflict(cluster, directory) {
+    // Rename the files, both in the scenario and in the commands that deploy them.
+    let prefix = if has_name_conflict(cluster, directory) {
         NAME_CONFLICT_FOLDER
     } else {
         ""
     };
     let renamed = |name: &String| match path_within(directory, name) {
-        Some(name) => format!("{folder}{name}"),
+        Some(name) => format!("{prefix}{name}"),
         None => name.clone(),
     };
     let files = cluster.files.iter();

@@ -1,6 +1,6 @@
 //! What a deployment does to requests from outside.
 
-use super::{DeploymentPlan, Risk, RiskKind, WATCH_NS, belongs};
+use super::{Risk, RiskKind, WATCH_NS, belongs};
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::node::mesh::loses_changed_ports;
@@ -31,6 +31,14 @@ pub(super) struct CutRoute {
     pub(super) message: Message,
     /// Whether the broken route fails the plan.
     pub(super) fails: bool,
+}
+
+/// What test requests have shown about the published ports and routes.
+#[derive(Default)]
+pub(super) struct TestedRoutes {
+    pub(super) results: Vec<RouteResult>,
+    /// The routes that the deployment breaks by leaving a service off its caller's network.
+    pub(super) cut: Vec<CutRoute>,
 }
 
 /// When the clients of a deployment send their requests.
@@ -66,18 +74,18 @@ impl RequestSchedule {
 }
 
 /// Repeats the deployment while clients send requests to the published ports and routes that
-/// involve the stack. Adds the results to the plan, and the routes that the deployment breaks for
-/// good. `deploy` types the command, and `after` is the result of the deployment without clients.
+/// involve the stack. `deploy` types the command, and `after` is the result of the deployment
+/// without clients.
 pub(super) fn redeploy_with_clients(
-    plan: &mut DeploymentPlan,
+    stack: &str,
     before: &Simulation,
     after: &Simulation,
     settled_at: Option<SimTime>,
     deploy: impl FnOnce(&mut Simulation),
-) {
-    let entrances = involved_entrances(before.swarm(), after.swarm(), &plan.stack);
+) -> TestedRoutes {
+    let entrances = involved_entrances(before.swarm(), after.swarm(), stack);
     if entrances.is_empty() {
-        return;
+        return TestedRoutes::default();
     }
 
     let old_entrances = before.swarm().entrances(ProxyRoutes::Reloaded);
@@ -87,11 +95,14 @@ pub(super) fn redeploy_with_clients(
     let schedule = RequestSchedule::new(before, after, settled_at);
     let run = deploy_with_clients(before, &entrances, &working_before, &schedule, deploy);
 
+    // The totals come in the order of the clients, of which each entrance has two.
     let client_sums = traffic::sums(&run);
     let (pairs, _) = client_sums.as_chunks::<2>();
+
+    let mut routes = TestedRoutes::default();
     for (entrance, [counter, probe]) in entrances.iter().zip(pairs) {
         let route = entrance.unmasked_name.as_str();
-        plan.routes.push(RouteResult {
+        routes.results.push(RouteResult {
             route: route.to_owned(),
             stays_broken: probe.counts.failed() > 0,
             ..RouteResult::of(counter)
@@ -101,13 +112,14 @@ pub(super) fn redeploy_with_clients(
         if !broken_before.contains(&route)
             && let Some(call) = failed_calls.find(|it| it.cause == Cause::NoNetwork)
         {
-            plan.cut_routes.push(CutRoute {
+            routes.cut.push(CutRoute {
                 route: route.to_owned(),
                 message: finding::route_cut(route, off_network(&call.service)).masked(after.mask()),
                 fails: true,
             });
         }
     }
+    routes
 }
 
 /// Deploys to a fork of `before`, and runs it until the last request has ended. Each entrance gets

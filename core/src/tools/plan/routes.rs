@@ -48,7 +48,7 @@ fn is_gone(before: &Swarm, after: &Swarm, old: &Entrance, entrances: &[Entrance]
 /// Adds the routes that are broken after the deployment to the plan, and an assumption for the
 /// routes that only a proxy outside of the simulation could serve. A route keeps the first reason
 /// that is found: unserved, refused, or gone. The first two fail the plan if it worked before.
-pub(super) fn compare(plan: &mut DeploymentPlan, before: &Swarm, after: &Swarm) {
+pub(super) fn add_broken_routes(plan: &mut DeploymentPlan, before: &Swarm, after: &Swarm) {
     let mask = &after.kernel.mask;
     let entrances = after.entrances(ProxyRoutes::Reloaded);
     let mut working_before = before.entrances(ProxyRoutes::Reloaded);
@@ -60,6 +60,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, before: &Swarm, after: &Swarm) 
     for route in reported_unserved(before, after, &plan.stack) {
         match route.why {
             Some(why) => add_cut_route(plan, mask, &route.name, why, worked(&route.name)),
+            // No reason is known if a proxy that is not simulated may serve the route.
             None => unproxied.push(route.name),
         }
     }
@@ -75,13 +76,14 @@ pub(super) fn compare(plan: &mut DeploymentPlan, before: &Swarm, after: &Swarm) 
         }
     }
 
-    // A route that is gone does not fail the plan, because its label may have been removed on
-    // purpose.
+    // Find the routes that no longer lead to their service.
     for old in &working_before {
         if is_gone(before, after, old, &entrances) {
             let service = old.upstream.as_deref().unwrap_or_default();
             let why = message::gone(&old.port.published_port.to_string(), service);
-            add_cut_route(plan, mask, &old.unmasked_name, why, false);
+            // The label may have been removed on purpose.
+            let fails_plan = false;
+            add_cut_route(plan, mask, &old.unmasked_name, why, fails_plan);
         }
     }
 

@@ -8,6 +8,7 @@ use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::{self, Purpose};
 use crate::run::console::Console;
+use crate::run::scenario::ParsedScenario;
 use crate::shell::{WORKING_DIRECTORY, absolute};
 
 /// The directory of the first manager into which the console's files are copied for the deployment.
@@ -19,12 +20,9 @@ pub fn plan_in_session(
     console: &Console,
     deployment: &Deployment,
 ) -> Result<DeploymentPlan, Diagnostics> {
-    let now = console.simulation().moment().time;
-    let mut scenario = console.saved();
-    scenario.expectations.clear();
-    scenario.steps.retain(|step| step.at <= now);
-    scenario.lesson = None;
+    let mut scenario = scenario_so_far(console);
 
+    // The client reads the files to prepare the plan, and the scenario to deploy them.
     let mut client = console.host();
     for (name, text) in console.files() {
         let path = absolute(COPIES, &name);
@@ -37,6 +35,7 @@ pub fn plan_in_session(
         files: files.collect(),
         ..deployment.clone()
     };
+    // If an import could not read the secrets, for example, add those that the files need.
     deployment.assumed = assume_unread(&mut scenario, &client, &deployment.files);
 
     let budget = console.simulation().budget();
@@ -46,10 +45,21 @@ pub fn plan_in_session(
     let rested_at = simulation.moment().time.as_nanos();
     simulation.run_until(SimTime(rested_at.next_multiple_of(SECOND)));
 
+    // Export the session's values of the variables that the files use.
     override_variables(&mut simulation, &mut scenario, &deployment, &client);
     let mut plan = deployment.plan(&simulation, &scenario, &PlanOptions::default());
     plan.relative_to(COPIES);
     Ok(plan)
+}
+
+/// Returns the steps that a session has taken until now, without its expectations and its lesson.
+fn scenario_so_far(console: &Console) -> ParsedScenario {
+    let now = console.simulation().moment().time;
+    let mut scenario = console.saved();
+    scenario.expectations.clear();
+    scenario.steps.retain(|step| step.at <= now);
+    scenario.lesson = None;
+    scenario
 }
 
 /// Guesses which deployed stack `files` are a new version of. Returns the stack that has most of

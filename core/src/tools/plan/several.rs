@@ -48,6 +48,7 @@ impl Deployment {
 impl DeploymentPlan {
     /// Merges this plan with the plan of a deployment that begins once this one has settled.
     pub(crate) fn followed_by(mut self, mut next: Self) -> Self {
+        // A deployment that does not settle is watched for `WATCH_NS` before the next one begins.
         let begin_ns = self.settled_after_ns.unwrap_or(super::WATCH_NS);
         let later = next.timeline.into_iter().map(|event| PlanEvent {
             after_ns: begin_ns + event.after_ns,
@@ -90,6 +91,7 @@ impl DeploymentPlan {
             starting: [self.starting, next.starting].concat(),
             guessed_placement: self.guessed_placement,
             risks: self.risks,
+            // These three describe the final cluster.
             picture: next.picture,
             reserves: next.reserves,
             losses: next.losses,

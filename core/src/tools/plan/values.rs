@@ -140,32 +140,48 @@ fn item(value: &Value) -> String {
         return text.clone();
     }
 
-    let text = |key: &str| value.get(key).and_then(Value::as_str).unwrap_or_default();
-    let number = |key: &str| value.get(key).and_then(Value::as_u64);
+    port_item(value)
+        .or_else(|| secret_or_config_item(value))
+        .or_else(|| mount_or_network_item(value))
+        .unwrap_or_else(|| value.to_string())
+}
 
-    if let Some(target) = number("TargetPort") {
-        let published = number("PublishedPort").map_or_else(String::new, |port| format!("{port}:"));
-        let on_node = if text("PublishMode") == "host" {
-            " of the node"
-        } else {
-            ""
-        };
-        return format!("{published}{target}/{}{on_node}", text("Protocol"));
-    }
+fn port_item(value: &Value) -> Option<String> {
+    let target = value.get("TargetPort")?.as_u64()?;
+    let protocol = text_at(value, "Protocol").unwrap_or_default();
 
-    for key in ["SecretName", "ConfigName"] {
-        if value.get(key).is_some() {
-            let name = text(key);
-            return match value.pointer("/File/Name").and_then(Value::as_str) {
-                Some(target) if target != name => format!("{name} at {target}"),
-                _ => name.to_owned(),
-            };
-        }
+    let mut port = match value.get("PublishedPort").and_then(Value::as_u64) {
+        Some(published) => format!("{published}:{target}/{protocol}"),
+        None => format!("{target}/{protocol}"),
+    };
+    if text_at(value, "PublishMode") == Some("host") {
+        port.push_str(" of the node");
     }
+    Some(port)
+}
 
-    match (text("Source"), text("Target")) {
-        ("", "") => value.to_string(),
-        ("", target) => target.to_owned(),
-        (source, target) => format!("{source}:{target}"),
+fn secret_or_config_item(value: &Value) -> Option<String> {
+    let name = value
+        .get("SecretName")
+        .or_else(|| value.get("ConfigName"))?
+        .as_str()
+        .unwrap_or_default();
+    Some(match value.pointer("/File/Name").and_then(Value::as_str) {
+        Some(target) if target != name => format!("{name} at {target}"),
+        _ => name.to_owned(),
+    })
+}
+
+/// Describes a mount as `source:target`. A network, a tmpfs and an anonymous volume have no source.
+fn mount_or_network_item(value: &Value) -> Option<String> {
+    let target = text_at(value, "Target");
+    match text_at(value, "Source") {
+        Some(source) => Some(format!("{source}:{}", target.unwrap_or_default())),
+        None => target.map(str::to_owned),
     }
+}
+
+/// Returns the string under a key of an object, unless it is absent or empty.
+fn text_at<'v>(value: &'v Value, key: &str) -> Option<&'v str> {
+    value.get(key)?.as_str().filter(|text| !text.is_empty())
 }

@@ -82,6 +82,7 @@ pub(crate) fn is_database(service: &Service) -> bool {
 /// Finds a database whose data is lost with each task.
 pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
     let container = &service.spec.task.container;
+    // Look the image up by its bare name, so that bitnami/mysql counts as mysql.
     let image = WellKnownImage::of(image_name(container.origin()))
         .filter(|it| DURABLE_IMAGES.contains(&it.name) && keeps_data(it, container))?;
     let path = image.data_path(container)?;
@@ -97,8 +98,9 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
         .iter()
         .filter(|mount| may_hold_data(mount))
         .collect();
-    // The image of another publisher, such as bitnami/mysql, may have a path of its own.
-    if WellKnownImage::of(container.origin()).is_none() && !other_places.is_empty() {
+    // The image of another publisher may keep its data at a path of its own.
+    let has_other_publisher = WellKnownImage::of(container.origin()).is_none();
+    if has_other_publisher && !other_places.is_empty() {
         return None;
     }
 

@@ -52,7 +52,9 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> NodeLossOutcome {
             .filter_map(|&id| run.swarm().kernel.store.node(id))
             .any(|node| node.status.state != NodeState::Down)
     });
-    if halt != HaltReason::Condition && !fork.is_over_budget() {
+    // A run that is over its budget gets the budget's own reason below.
+    let is_noticed = halt == HaltReason::Condition;
+    if !is_noticed && !fork.is_over_budget() {
         let waited = format_duration(NOTICE_NS);
         return NodeLossOutcome::Unknown(format!(
             "the managers do not notice the loss within {waited}"

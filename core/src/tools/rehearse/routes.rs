@@ -111,15 +111,17 @@ pub(crate) fn unserved<'s>(
         }
 
         // Routers on the containers only count, as misplaced, if the service has none of its own.
-        let routers = if service_routers.is_empty() {
+        let are_misplaced = service_routers.is_empty();
+        let routers = if are_misplaced {
             &container_routers
         } else {
             &service_routers
         };
         for (router, request) in routers {
             let why = if traefiks.is_empty() {
+                // A Traefik that is not simulated may reach a service on a shared network.
                 is_self_contained(swarm, service, stack).then(message::no_traefik)
-            } else if service_routers.is_empty() {
+            } else if are_misplaced {
                 Some(message::container_labels(service.name()))
             } else if let Some(why) = refusal(traefiks, service, router) {
                 Some(why)
@@ -186,13 +188,11 @@ fn route_to_other_network<'s>(
     let (_, request) = routers.first()?;
 
     // `reaches` is `None` for a Traefik that forwards nothing to the service.
-    let proxy = traefiks
+    let mut forwarding = traefiks
         .iter()
-        .find(|traefik| traefik.reaches(service.id).is_some())?;
-    let is_reached = traefiks
-        .iter()
-        .any(|traefik| traefik.reaches(service.id) == Some(true));
-    if is_reached {
+        .filter_map(|traefik| Some((traefik, traefik.reaches(service.id)?)));
+    let (proxy, _) = forwarding.clone().next()?;
+    if forwarding.any(|(_, shares_network)| shares_network) {
         return None;
     }
 

@@ -83,8 +83,9 @@ pub(crate) fn replicas(service: &Service) -> Option<u64> {
 
 /// Adds the risks of local volumes and bind mounts. Volumes of global services are safe because
 /// their tasks do not move, and a volume with options may be on a file server.
-fn add_storage_risks(risks: &mut Vec<Risk>, service: &Service, node_count: u64) {
-    if node_count < 2 {
+fn add_storage_risks(risks: &mut Vec<Risk>, service: &Service, possible_node_count: u64) {
+    // A service that only one node can run always finds the same files.
+    if possible_node_count < 2 {
         return;
     }
 
@@ -101,14 +102,14 @@ fn add_storage_risks(risks: &mut Vec<Risk>, service: &Service, node_count: u64) 
         let Mount { source, target, .. } = mount;
         if is_local_volume(mount) && movable_task_count > 0 {
             let message = if movable_task_count > 1 {
-                message::local_volume_not_shared(source, target, node_count)
+                message::local_volume_not_shared(source, target, possible_node_count)
             } else {
-                message::local_volume(source, target, node_count)
+                message::local_volume(source, target, possible_node_count)
             };
             let detail = format!("{source} at {target}");
             risks.push(Risk::new(RiskKind::LocalVolume, name, detail, message));
         } else if let Some(path) = host_path(mount) {
-            let message = message::bind_mount(path, target, node_count);
+            let message = message::bind_mount(path, target, possible_node_count);
             risks.push(Risk::new(RiskKind::BindMount, name, path, message));
         }
     }
@@ -150,6 +151,7 @@ fn add_start_first_risks(
     let task = &service.spec.task;
     let node_count = hostnames.len() as u64;
 
+    // Only a single replica has its data to itself outside of updates.
     if wanted == 1 {
         risks.extend(two_writers_risk(service));
     }

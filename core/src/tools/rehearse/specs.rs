@@ -25,8 +25,8 @@ use crate::swarm::{Entrance, Swarm};
 /// If a task waits longer than this for its first health check, that is reported as a finding.
 const FIRST_CHECK_MAX_NS: u64 = MINUTE;
 
-/// Returns the findings that the specs of the selected services show. `scenario` is the scenario
-/// that `swarm` runs.
+/// Returns the findings that the specs of the selected services show, unless they are scaled to 0.
+/// `scenario` is the scenario that `swarm` runs.
 pub(crate) fn spec_findings(
     swarm: &Swarm,
     scenario: &Scenario,
@@ -39,6 +39,7 @@ pub(crate) fn spec_findings(
         .map(|service| &**service)
         .filter(|service| service.spec.mode != ServiceMode::Replicated { replicas: 0 })
         .collect();
+    // A selected service can share its data with a database that is not selected.
     let databases: Vec<(&Service, &Mount)> = services
         .iter()
         .filter_map(|&service| Some((service, database_mount(service)?)))
@@ -52,6 +53,7 @@ pub(crate) fn spec_findings(
     }
 
     if selected().next().is_some() && !selected().any(reserves_cpu_or_memory) {
+        // The finding is about all services together, so its subject has no name.
         let message = message::nothing_reserved();
         findings.push(SwarmFinding::new(FindingKind::NothingReserved, "", message));
     }
@@ -256,13 +258,15 @@ fn exit_finding(context: &Context, scenario: &Scenario, service: &Service) -> Op
     let image = WellKnownImage::of(container.origin())?;
 
     // Skip an image whose behaviour is simulated, because the run itself then shows the problem.
-    if uses_well_known(&context.settings)
+    let is_simulated = uses_well_known(&context.settings)
         || declared_image(&context.settings, container.origin())
-            .is_some_and(Image::describes_process)
-    {
+            .is_some_and(Image::describes_process);
+    if is_simulated {
         return None;
     }
 
+    // Report one mistake. A health check whose program the image lacks is listed last, and is the
+    // only one with a remedy.
     if let Some(mistake) = image_mistakes(name, container).pop() {
         let finding = SwarmFinding {
             remedy: lacked_program(container).map(|_| message::add_health_check()),
@@ -270,6 +274,17 @@ fn exit_finding(context: &Context, scenario: &Scenario, service: &Service) -> Op
         };
         return Some(RatedFinding::from(finding).failing(true));
     }
+    missing_variable(scenario, service, image).map(RatedFinding::from)
+}
+
+/// Finds a variable that a service does not set, although its `image` exits without it.
+fn missing_variable(
+    scenario: &Scenario,
+    service: &Service,
+    image: &'static WellKnownImage,
+) -> Option<SwarmFinding> {
+    let name = service.name();
+    let container = &service.spec.task.container;
 
     // An existing service with mounts probably has data, and the image needs the variable only to
     // initialize it.
@@ -280,10 +295,10 @@ fn exit_finding(context: &Context, scenario: &Scenario, service: &Service) -> Op
 
     let variable = image.lacking(container)?;
     let message = tip::needs_variable(name, image.name, variable);
-    Some(RatedFinding::from(SwarmFinding {
+    Some(SwarmFinding {
         remedy: Some(message::set_variable(variable)),
         ..SwarmFinding::new(FindingKind::Exits, name, message)
-    }))
+    })
 }
 
 /// Finds a database whose files another replica or another database can have open at the same time.
@@ -295,37 +310,63 @@ fn shared_data(
     let name = service.name();
     let mount = data_mount(service)?;
     let writers = writers_of(service, mount, databases);
+    let rival = find_rival(swarm, service, mount, &writers)?;
 
-    let rival_on_same_node = || {
-        writers
-            .iter()
-            .find(|other| can_share_node(swarm, service, other))
-    };
-    let rival_on_any_node = || {
-        writers
-            .iter()
-            .find(|other| can_run_together(swarm, service, other))
-    };
-    let (other, is_certain) = match StorageReach::of_mount(mount) {
-        StorageReach::OneNode => (rival_on_same_node()?, true),
-        StorageReach::AllNodes => (rival_on_any_node()?, true),
-        StorageReach::ProbablyAllNodes => match rival_on_same_node() {
-            Some(other) => (other, true),
-            None => (rival_on_any_node()?, false),
-        },
-    };
-
-    let mut message = if other.id == service.id {
+    let mut message = if rival.service.id == service.id {
         message::replicas_share_data(name, &mount.source)
     } else {
-        message::services_share_data(name, other.name(), &mount.source)
+        message::services_share_data(name, rival.service.name(), &mount.source)
     };
     message = message.masked(&swarm.kernel.mask);
-    if !is_certain {
+    if rival.assumes_shared_path {
         let path = swarm.kernel.mask.text(host_path(mount)?);
         message = message::if_path_is_shared(message, &path);
     }
     Some(SwarmFinding::new(FindingKind::SharedData, name, message))
+}
+
+/// A service with a task that can open the files of a database while that runs.
+struct RivalWriter<'s> {
+    service: &'s Service,
+    /// Whether the two only meet if a host's path is on a file server, as its name suggests.
+    assumes_shared_path: bool,
+}
+
+/// Returns the first of `writers` that can see the same files as `service` does through `mount`.
+/// A certain rival is preferred.
+fn find_rival<'s>(
+    swarm: &Swarm,
+    service: &Service,
+    mount: &Mount,
+    writers: &[&'s Service],
+) -> Option<RivalWriter<'s>> {
+    let reach = StorageReach::of_mount(mount);
+    let on_same_node = || {
+        let other = writers
+            .iter()
+            .copied()
+            .find(|other| can_share_node(swarm, service, other))?;
+        Some(RivalWriter {
+            service: other,
+            assumes_shared_path: false,
+        })
+    };
+    let on_any_node = || {
+        let other = writers
+            .iter()
+            .copied()
+            .find(|other| can_run_together(swarm, service, other))?;
+        Some(RivalWriter {
+            service: other,
+            assumes_shared_path: reach == StorageReach::ProbablyAllNodes,
+        })
+    };
+
+    match reach {
+        StorageReach::OneNode => on_same_node(),
+        StorageReach::AllNodes => on_any_node(),
+        StorageReach::ProbablyAllNodes => on_same_node().or_else(on_any_node),
+    }
 }
 
 /// Returns the services that write to the source of a service's `mount`. The service itself comes

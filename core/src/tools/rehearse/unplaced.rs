@@ -82,16 +82,19 @@ pub(crate) fn remedies(
         return PlacementRemedies::default();
     };
 
+    // Begin with the advice for the task as a whole, and then add that for single nodes.
     let explanation = decision.explanation;
     let mut messages = Vec::from_iter(decision.reason.remedy);
     for remedy in &explanation.remedies {
         let node = context.store.node(remedy.node);
         let is_down = node.is_some_and(|it| it.status.state == NodeState::Down);
-        if !(is_node_loss && is_down) {
-            messages.push(remedy.message().masked(&context.mask));
+        if is_node_loss && is_down {
+            continue;
         }
+        messages.push(remedy.message().masked(&context.mask));
     }
 
+    // If no other node can help, suggest storage that the nodes share.
     if messages.is_empty() && is_node_loss && has_local_data(&task.spec) {
         messages.push(check::share_data());
     }
