@@ -136,17 +136,15 @@ impl<'n> CaseDice<'n> {
 
         // If shrinking has emptied too many slots, the first empty ones are filled again.
         let filled_count = rolled.iter().filter(|(is_filled, _)| *is_filled).count();
-        let mut missing = counts.start().saturating_sub(filled_count);
-        let slots = rolled.into_iter().map(|(is_filled, item)| {
-            if is_filled {
-                Some(item)
-            } else if missing > 0 {
-                missing -= 1;
-                Some(item)
-            } else {
-                None
-            }
-        });
+        let missing_count = counts.start().saturating_sub(filled_count);
+        let empty = rolled.iter_mut().filter(|(is_filled, _)| !*is_filled);
+        for (is_filled, _) in empty.take(missing_count) {
+            *is_filled = true;
+        }
+
+        let slots = rolled
+            .into_iter()
+            .map(|(is_filled, item)| is_filled.then_some(item));
         slots.collect()
     }
 

@@ -170,6 +170,9 @@ impl PlacementCases {
             .user_lab
             .as_ref()
             .is_some_and(|lab| lab.fixes_seed_or_ties());
+
+        // Begin with the cluster alone, because the services and operations need the names that the
+        // case gives its machines.
         let mut case = PlacementCase {
             cluster: cluster::cluster(&slots.machines),
             services: Vec::new(),
@@ -193,6 +196,7 @@ impl PlacementCases {
             services: [self.user_services.clone(), services].concat(),
             zone_key: self.label_keys.first().map(String::as_str),
         };
+        // Give each operation the name of its target, and drop those that find none.
         let operations = slots.operations.iter().flatten();
         case.operations = operations.filter_map(|it| targets.resolve(it)).collect();
         Ok(case)
@@ -216,6 +220,7 @@ impl PlacementCases {
         dice.begin_row();
         let seed = dice.below(SEED_COUNT);
 
+        // A lab brings its own machines, so none are rolled.
         let (machines, filled_machines) = if self.user_lab.is_some() {
             (Vec::new(), filled_slots(&self.user_machines).collect())
         } else {

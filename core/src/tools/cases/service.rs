@@ -98,7 +98,8 @@ pub(super) fn roll<'k>(
     }
 }
 
-/// Rolls up to two constraints. The second is less likely than the first.
+/// Rolls up to two constraints from pairs of a value and its weight. The second constraint is less
+/// likely than the first.
 fn roll_constraints<'k>(
     dice: &mut FeatureDice<'_, '_>,
     keys: &'k [String],
@@ -140,6 +141,7 @@ fn roll_placement(
 
     // `fitted` names the service later.
     let mut service = ServiceBuilder::new("");
+    // Roll every setting even for a global service, so that each keeps its place in the row.
     let is_global = dice.presence(Global, &[(false, 5), (true, 1)]);
     service.spread = roll_spread(dice, keys);
 
@@ -218,7 +220,8 @@ fn roll_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Se
         ..service.clone()
     };
 
-    // If a policy is required, make sure that it differs from the default.
+    // A required policy must differ from the default. If its other settings do not, the update
+    // order or the restart delay has to.
     let has_default_updates = rolled.update_parallelism == service.update_parallelism
         && rolled.update_delay_ns == service.update_delay_ns
         && rolled.update_failure_action == service.update_failure_action;
@@ -236,7 +239,8 @@ fn roll_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Se
 
 impl GeneratedService<'_> {
     /// Returns the service for these machines. Its reservations and constraints are derived from
-    /// one of them, the anchor, which is an active node if there is one.
+    /// one of them, the anchor: the next active node from `anchor_slot` on, or else the next of any
+    /// availability. Without machines, the service gets neither.
     pub(super) fn fitted(&self, name: String, machines: &[Option<NodeSetup>]) -> ServiceBuilder {
         let mut service = ServiceBuilder {
             name,
@@ -262,6 +266,7 @@ impl GeneratedService<'_> {
             .collect();
         service.constraints.dedup();
 
+        // If a required constraint was dropped above, use one that the anchor always meets.
         if self.needs_constraint && service.constraints.is_empty() {
             service
                 .constraints

@@ -94,7 +94,7 @@ impl Session {
     /// operations so far.
     pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
         self.begin_operations()?;
-        derive::check(
+        derive::check_subject(
             self.simulation().swarm(),
             self.initial_scenario(),
             operation,
@@ -217,8 +217,8 @@ impl Session {
         let mut end = self.simulation().fork();
         end.finish();
 
-        let mut lines = Vec::new();
-        let mut services: Vec<&str> = Vec::new();
+        let mut violations = Vec::new();
+        let mut services_to_show: Vec<&str> = Vec::new();
         for (expectation, judgement) in self
             .initial_scenario()
             .expectations
@@ -228,19 +228,19 @@ impl Session {
             if judgement.outcome == ExpectationOutcome::Fails {
                 let at = judgement.at.unwrap_or_default();
                 let claim = &expectation.claim;
-                lines.push(format!(
+                violations.push(format!(
                     "at {at}: expected {claim}; seen {}",
                     judgement.seen
                 ));
-                services.extend(claim.main_services(&end.swarm().kernel.store));
+                services_to_show.extend(claim.main_services(&end.swarm().kernel.store));
             }
         }
-        lines.extend(self.console.invariants().report_violations());
-        lines.extend(problems::of_containers(&end).iter().map(Problem::to_string));
+        violations.extend(self.console.invariants().report_violations());
+        violations.extend(problems::of_containers(&end).iter().map(Problem::to_string));
 
-        if lines.is_empty() {
+        if violations.is_empty() {
             return Ok(());
         }
-        Err(self.violation(&lines, &services))
+        Err(self.violation(&violations, &services_to_show))
     }
 }

@@ -173,28 +173,13 @@ fn constant_choices(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice>
         OpenChoice::new(ChoiceKind::LossNoticed, None, DELAY_OPTIONS),
     ];
 
+    // Offer the rare outcome of each race. Other kinds get no options here.
     for &kind in ChoiceKind::ALL {
         choices.push(OpenChoice::new(kind, None, rare_outcomes(kind)));
     }
 
     for service in store.services() {
-        let slot_count = match service.spec.mode {
-            ServiceMode::Replicated { replicas } => replicas.min(SLOTS_MAX),
-            ServiceMode::Global | ServiceMode::GlobalJob => continue,
-            // A job gets no order of slots or tasks, but the other choices.
-            ServiceMode::ReplicatedJob { .. } => 0,
-        };
-        let name = service.name();
-        let slots: Vec<String> = (1..=slot_count)
-            .map(|slot| format!("{name}.{slot}"))
-            .collect();
-        let branches = branches(store, scenario, service);
-        choices.extend([
-            OpenChoice::new(ChoiceKind::NodeOrder, Some(name), &nodes),
-            OpenChoice::new(ChoiceKind::TaskOrder, Some(name), &slots),
-            OpenChoice::new(ChoiceKind::SlotOrder, Some(name), &slots),
-            OpenChoice::new(ChoiceKind::BranchOrder, Some(name), branches),
-        ]);
+        choices.extend(service_choices(store, scenario, service, &nodes));
     }
 
     for node in &scenario.nodes {
@@ -205,6 +190,34 @@ fn constant_choices(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice>
         ));
     }
     choices
+}
+
+/// Returns the orders of nodes, tasks, slots and spread groups that can be chosen for a service.
+fn service_choices(
+    store: &Store,
+    scenario: &ParsedScenario,
+    service: &Service,
+    nodes: &[&str],
+) -> Vec<OpenChoice> {
+    let slot_count = match service.spec.mode {
+        ServiceMode::Replicated { replicas } => replicas.min(SLOTS_MAX),
+        // Global tasks have no slots, and are created for their nodes.
+        ServiceMode::Global | ServiceMode::GlobalJob => return Vec::new(),
+        // A job gets no order of slots or tasks, but the other choices.
+        ServiceMode::ReplicatedJob { .. } => 0,
+    };
+
+    let name = service.name();
+    let slots: Vec<String> = (1..=slot_count)
+        .map(|slot| format!("{name}.{slot}"))
+        .collect();
+    let branches = branches(store, scenario, service);
+    vec![
+        OpenChoice::new(ChoiceKind::NodeOrder, Some(name), nodes),
+        OpenChoice::new(ChoiceKind::TaskOrder, Some(name), &slots),
+        OpenChoice::new(ChoiceKind::SlotOrder, Some(name), &slots),
+        OpenChoice::new(ChoiceKind::BranchOrder, Some(name), branches),
+    ]
 }
 
 /// Returns the names of the machines, except those that are drained both at the start and now.

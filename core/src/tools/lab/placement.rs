@@ -171,6 +171,8 @@ impl ClusterSnapshot<'_> {
         services
     }
 
+    /// Returns where the tasks of a service are, and which nodes it may use. `nodes` pairs each
+    /// stored node with the snapshot that all services share.
     fn service_placement(
         self,
         service: &Service,

@@ -88,7 +88,8 @@ impl Session {
         self.docker_at(&node, line)
     }
 
-    /// Runs a command on a node and waits until it returns.
+    /// Runs a command on a node and waits until it returns. A command that fails or would never
+    /// return is an [`Error::Command`].
     pub fn docker_at(&mut self, node: &str, line: &str) -> Result<Output, Error> {
         self.check_node(node)?;
         self.bring_files(line)?;

@@ -30,6 +30,8 @@ const MANAGER_COUNTS_TRIED: usize = 2;
 const CHECK_EVERY: Duration = Duration(2 * SECOND);
 /// The least number of retries to try for a client. It is the default of HAProxy.
 const RETRY_COUNT: u32 = 3;
+/// The stop grace period to try for a task that still runs when its replacement starts.
+const STOP_GRACE_NS: u64 = 30 * SECOND;
 
 /// Lists of edits to a service spec. The edits of one list are tried together.
 type EditAlternatives = Vec<Vec<SpecEdit>>;
@@ -270,12 +272,13 @@ impl TrialCluster<'_> {
             // Propose nothing for a minor overlap of old and new tasks. The spec asks for it, and
             // `stop-first` would only trade it for downtime.
             Kind::RunsTwice if need.finding.severity == FindingSeverity::Low => Vec::new(),
+            // The update order has no bearing on a second task that no update has started.
             Kind::RunsTwice if !need.has_update => Vec::new(),
             Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => {
                 separately(stop_first(service))
             }
             Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
-            Kind::TwoInSlot => separately([SpecEdit::StopGrace(MINUTE / 2)]),
+            Kind::TwoInSlot => separately([SpecEdit::StopGrace(STOP_GRACE_NS)]),
 
             Kind::RestartsUsedUp => {
                 [image_repairs(), separately(self.more_restarts(service))].concat()

@@ -218,7 +218,8 @@ impl RemedyChange {
         masked
     }
 
-    /// Describes the change for a report.
+    /// Describes the change for a report: in words, as a command and as keys of a stack file. The
+    /// fields that only a test of the change can tell are left empty.
     pub(super) fn advice(&self, swarm: &Swarm) -> Advice {
         let edits = self.spec_edits();
         let (mut phrases, stack_keys): (Vec<_>, Vec<_>) = edits

@@ -89,7 +89,10 @@ impl ServiceProbe {
 
 /// Types a command on a copy of the running cluster, and returns the outages that it causes. None
 /// if it fails, or leaves more tasks waiting for a node.
-pub(super) fn outages_of(start: &Simulation, command: String) -> Option<Vec<SwarmFinding>> {
+pub(super) fn outages_from_command(
+    start: &Simulation,
+    command: String,
+) -> Option<Vec<SwarmFinding>> {
     let changed = settled_after(start, command);
     let mut findings = SwarmObserver::of(&changed).new_findings(start);
     findings.retain(|it| it.kind == FindingKind::Outage);

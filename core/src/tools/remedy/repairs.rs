@@ -42,9 +42,9 @@ pub(super) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
 pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit> {
     let task = &service.spec.task;
     let container = &task.container;
-    if container.healthcheck.is_some()
-        || image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some())
-    {
+    let has_check = container.healthcheck.is_some()
+        || image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some());
+    if has_check {
         return None;
     }
 
@@ -61,12 +61,13 @@ pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit>
         return None;
     }
 
-    let has = |program| WellKnownImage::has_program(container, program) == Some(true);
+    // `pg_isready` comes with the server. The other programs depend on the tag of the image.
+    let is_known_to_have = |program| WellKnownImage::has_program(container, program) == Some(true);
     let line = if image.has_tool("pg_isready") {
         "pg_isready -h 127.0.0.1".to_owned()
-    } else if has("nc") {
+    } else if is_known_to_have("nc") {
         format!("nc -z 127.0.0.1 {port}")
-    } else if has("curl") {
+    } else if is_known_to_have("curl") {
         // Leave out curl's `-f`, which would make a site without a start page unhealthy.
         format!("curl -s -o /dev/null http://127.0.0.1:{port}/")
     } else {

@@ -112,32 +112,35 @@ impl TrialCluster<'_> {
     pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, rerun: RerunWithChange<'_>) -> Trials {
         let mut trials = Trials::default();
         for change in self.candidates(need) {
-            let mut advice = self.describe(&change);
-            match self.try_change(need.finding, &change, &mut advice, &mut *rerun) {
-                Ok(()) => {
+            let untested = self.describe(&change);
+            let what = untested.what.clone();
+            match self.try_change(need.finding, &change, untested, &mut *rerun) {
+                Ok(mut advice) => {
                     self.add_instructions(&mut advice, &change);
                     trials.found = Some((change, advice));
                     break;
                 }
-                Err(TrialFailure::Rejected) => trials.rejected.push(advice.what),
+                Err(TrialFailure::Rejected) => trials.rejected.push(what),
                 Err(TrialFailure::RejectedFor(reason)) => {
-                    trials.rejected.push(format!("{} ({reason})", advice.what));
+                    trials.rejected.push(format!("{what} ({reason})"));
                 }
-                Err(TrialFailure::Untried) => trials.untried.push(advice.what),
+                Err(TrialFailure::Untried) => trials.untried.push(what),
             }
         }
         trials
     }
 
-    /// Tests one change against a finding. Adds its side effects and the certainty of the test to
-    /// `advice`.
+    /// Tests one change against a finding. If the change helps, returns `advice` with its side
+    /// effects and the certainty of the test.
     fn try_change(
         &self,
         finding: &RatedFinding,
         change: &RemedyChange,
-        advice: &mut Advice,
+        mut advice: Advice,
         rerun: RerunWithChange<'_>,
-    ) -> Result<(), TrialFailure> {
+    ) -> Result<Advice, TrialFailure> {
+        // `rerun` shows the changed cluster to this closure before its long search, so that the
+        // probe can reject the change early.
         let mut adds_nodes = false;
         let mut after = rerun(change, &mut |settled| {
             adds_nodes = node_count(settled.swarm()) > node_count(self.swarm());
@@ -170,7 +173,7 @@ impl TrialCluster<'_> {
         let mut seen = FlatSet::new();
         advice.costs.retain(|cost| seen.insert(cost.clone()));
         advice.certainty = after.certainty;
-        Ok(())
+        Ok(advice)
     }
 
     /// Adds the edits of stack files and the values of `--set` that make a change to its advice.
@@ -197,8 +200,9 @@ impl TrialCluster<'_> {
         let with_change = ServiceProbe::run(changed, service);
         check_probe(&with_change, service, finding)?;
 
+        // The command that makes the change must succeed, and leave no more tasks without a node.
         let command_outages = match change.command() {
-            Some(command) => probe::outages_of(self.settled, command)
+            Some(command) => probe::outages_from_command(self.settled, command)
                 .ok_or_else(|| rejected_for("the running cluster does not take it"))?,
             None => Vec::new(),
         };
@@ -234,7 +238,7 @@ impl TrialCluster<'_> {
 
     /// Whether a change can lead to a finding. A change of one service also shifts the ties and
     /// timings of all others, so its test can come upon findings that the first run or sample has
-    /// only missed.
+    /// only missed. When in doubt, as for a change of nodes or an unknown subject, returns true.
     fn may_cause(&self, change: &RemedyChange, finding: &RatedFinding) -> bool {
         let swarm = self.swarm();
         let store = &swarm.kernel.store;
@@ -262,6 +266,7 @@ impl TrialCluster<'_> {
                 competes(changed, other) || (finding.kind.is_shortage() && may_call(other, changed))
             }),
             SubjectKind::Client => {
+                // A generated client is named after its published port or route.
                 let entrances = swarm.entrances(ProxyRoutes::Reloaded);
                 let Some(entrance) = entrances.iter().find(|it| it.name == *subject) else {
                     return true;
@@ -370,6 +375,7 @@ impl TrialCluster<'_> {
 
         let store = &self.swarm().kernel.store;
         let Some(service) = change.service().and_then(|it| store.service_by_name(it)) else {
+            // A change that edits no spec is only ruled out if it makes a task leave its data.
             return added.kind == Kind::DataLeftBehind;
         };
 

@@ -184,24 +184,15 @@ fn find_chains(run: &Simulation, breach: &Breach<'_>) -> Vec<CauseChain> {
 fn describe_stalls(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for stall in stalls::of(run) {
-        if matches!(stall.kind, StallKind::Line | StallKind::Pitfall)
-            || !breach.concerns(&stall.subject)
-        {
+        // A hanging command or a surprising design is no stuck service.
+        let is_stuck_service = !matches!(stall.kind, StallKind::Line | StallKind::Pitfall);
+        if !is_stuck_service || !breach.concerns(&stall.subject) {
             continue;
         }
 
         let is_explained = chains
             .iter()
-            .filter(|chain| chain.subject == stall.subject)
-            .any(|chain| match stall.kind {
-                StallKind::Update | StallKind::Stopped => {
-                    chain.effect == EffectKind::Update && !chain.triggers.is_empty()
-                }
-                StallKind::Unplaced | StallKind::GivenUp => {
-                    !chain.is_over && !chain.parts.is_empty()
-                }
-                _ => false,
-            });
+            .any(|chain| chain.subject == stall.subject && explains_stall(chain, stall.kind));
         let sentence = format!("{} stays stuck until an operator acts", stall.subject);
         lines.push(if is_explained {
             format!("{sentence}.")
@@ -212,6 +203,19 @@ fn describe_stalls(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_>)
 
     lines.dedup();
     lines
+}
+
+/// Whether a chain of causes says why its service has a stall of this kind.
+fn explains_stall(chain: &CauseChain, kind: StallKind) -> bool {
+    match kind {
+        // The chain names what has triggered the trouble of the update.
+        StallKind::Update | StallKind::Stopped => {
+            chain.effect == EffectKind::Update && !chain.triggers.is_empty()
+        }
+        // The chain breaks down a wait for tasks that still goes on.
+        StallKind::Unplaced | StallKind::GivenUp => !chain.is_over && !chain.parts.is_empty(),
+        _ => false,
+    }
 }
 
 /// Names the restart loops, which no chain shows if their tasks happen to run at the breach.
@@ -303,8 +307,8 @@ fn may_be_about_placement(breach: &Breach<'_>) -> bool {
     }
 }
 
-/// Explains the placement of the services, if the requirement may be about it. Otherwise it only
-/// explains the services that were uneven just before.
+/// Says why the tasks of the breach's services were on their nodes. Unless the requirement may be
+/// about placement, only services that were unevenly spread before the harm are included.
 fn describe_placements(
     run: &Simulation,
     chains: &[CauseChain],
@@ -361,7 +365,8 @@ fn unknown_to_scheduler(run: &Simulation, claim: &PlacementClaim) -> Option<Stri
     is_ignored.then(|| format!("{} has no spread preference for {label}.", claim.service))
 }
 
-/// Describes the steps between the set-up and the end of the breach.
+/// Describes the steps up to the end of the breach, each with its time. Skips the set-up, which is
+/// the leading commands that create services or come before the first one.
 fn describe_steps(
     run: &Simulation,
     scenario: &ParsedScenario,
@@ -369,11 +374,11 @@ fn describe_steps(
     breach: &Breach<'_>,
 ) -> Vec<(SimTime, String)> {
     let services = run.swarm().kernel.store.services();
-    let created: Vec<SimTime> = services.map(|it| it.meta.created_at).collect();
+    let creation_times: Vec<SimTime> = services.map(|it| it.meta.created_at).collect();
     let until = breach.broken_at.max(breach.from + breach.lasting_ns);
     let steps: Vec<&Step> = steps
         .iter()
-        .skip_while(|step| sets_up(step, &created))
+        .skip_while(|step| sets_up(step, &creation_times))
         .take_while(|step| step.at <= until)
         .collect();
 

@@ -289,6 +289,8 @@ impl Counterexample {
     /// Creates a counterexample by running `scenario` and reading the effect and its causes from
     /// that run. The report and the saved scenario therefore cannot disagree. `other_steps` are the
     /// steps of the scenario for which `steps` have no operation or failure.
+    ///
+    /// If the scenario cannot start or meets the requirement, the effect is [`NOT_REPRODUCED`].
     pub(crate) fn replayed(
         mut steps: Vec<StoryStep>,
         other_steps: &[Step],
@@ -324,6 +326,7 @@ impl Counterexample {
         let breach = find_breach(monitored, &run);
         let account = RunAccount::of(&run, &counterexample.kept, other_steps, &breach);
         counterexample.explain(&run, account, &shown_services, unplaced_task);
+        // The wording of the effect depends on the cause that `explain` has set.
         counterexample.effect = counterexample.describe_effect(monitored, &cost);
         counterexample.cost = Some(cost.message);
         counterexample
@@ -380,6 +383,7 @@ impl Counterexample {
         let mut lines = Vec::new();
         let mut other_steps = self.account.steps.iter().peekable();
         for (number, step) in self.steps.iter().enumerate() {
+            // The other steps that precede this one come first.
             let failed_at = step.faults.first().and_then(|it| it.at);
             let moment = failed_at.unwrap_or(step.placed_at);
             while let Some((_, line)) = other_steps.next_if(|(at, _)| *at < moment) {
@@ -388,13 +392,16 @@ impl Counterexample {
 
             let what = step.what();
             let placement = step.placement_text();
+            // Omit a placement that results from other steps which are only listed below.
             let is_placed_later = other_steps
                 .peek()
                 .is_some_and(|(at, _)| *at < step.placed_at);
             // Step 0 is the state after the set-up. Only the later steps are numbered in the text.
+            if number == 0 && what.is_empty() && placement.is_empty() {
+                continue;
+            }
             lines.push(match number {
                 0 if !what.is_empty() => format!("before any operation {what}, then {placement}"),
-                0 if placement.is_empty() => continue,
                 0 if lines.is_empty() => format!("at first {placement}"),
                 0 => format!("then {placement}"),
                 _ if is_placed_later || placement.is_empty() => format!("{number}. {what}"),

@@ -57,6 +57,7 @@ pub(crate) fn measure_slow_node_odds(
     runner: &mut dyn RecipeRunner,
 ) {
     let runs = runner.repeat_count();
+    // A search whose seeds decide ties and timing repeats nothing.
     if runs == 0 {
         return;
     }

@@ -157,7 +157,6 @@ pub(crate) fn try_changes<'n>(
     // Reducing a counterexample can take longer than the search, and there may be no change to
     // test.
     let counterexample = LazyCell::new(|| search.reproduction(finding, requirement_index));
-    let mut coverage = None;
     let unchanged = TrialCluster {
         input,
         scenario,
@@ -166,9 +165,11 @@ pub(crate) fn try_changes<'n>(
         verdict: search.verdict(),
     };
 
-    // Each change has to pass three tests: the counterexample, the probe of the settled cluster,
-    // and a whole new search.
-    let trials = unchanged.try_changes(&need, &mut |change, probe| {
+    // Each change has to pass three tests: the counterexample, an update and drains on the settled
+    // cluster, and a whole new search. The trials end with the first change that helps, so the
+    // last search is the one with that change.
+    let mut last_coverage = None;
+    let trials = unchanged.try_changes(&need, &mut |change, try_update_and_drains| {
         if let Some(counterexample) = &*counterexample {
             cluster.replay(counterexample, change, input, finding)?;
         }
@@ -179,12 +180,13 @@ pub(crate) fn try_changes<'n>(
         let changed_cluster = SettledCluster::of(&changed, &cluster.options)
             .or(Err(TrialFailure::Rejected))?
             .simulation;
-        probe(&changed_cluster)?;
+        try_update_and_drains(&changed_cluster)?;
 
         let requirement = monitored.map(|it| &it.requirement);
-        let (mut verdict, new_coverage) =
+        let (mut verdict, coverage) =
             search.search_again(&changed, change, requirement, should_continue)?;
-        coverage = new_coverage;
+        last_coverage = coverage;
+        // Add the findings that the user's command has beyond those of the search.
         input.complete(&mut verdict, &changed, &changed_cluster);
         Ok(verdict)
     });
@@ -193,7 +195,7 @@ pub(crate) fn try_changes<'n>(
         finding: finding.clone(),
         requirement: requirement_index,
         trials,
-        coverage,
+        coverage: last_coverage,
         idle_at: next_second(settled),
     })
 }

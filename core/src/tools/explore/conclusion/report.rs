@@ -175,6 +175,7 @@ impl SearchSummary<'_> {
         }
         parts.extend(self.scope.into_iter().map(DocumentPart::Paragraph));
 
+        // The verdict adds its limits and assumptions, and lowers the rating if the check fails.
         self.verdict.append_to(Document {
             headline,
             cases,
@@ -199,6 +200,18 @@ impl SearchSummary<'_> {
         } = counts;
         let decided = self.decided_certainty();
 
+        let have_all_held = !self.is_interrupted && total > 0 && broken == 0 && untested == 0;
+        if have_all_held
+            && verdict.passes
+            && let Some(certainty) = decided
+        {
+            return if verdict.has_notable_findings() {
+                format!("There are other findings, but no requirement broke {certainty}")
+            } else {
+                format!("No requirement broke {certainty}")
+            };
+        }
+
         let result = if self.is_interrupted {
             format!("Interrupted: so far, {broken} of {total} requirements break")
         } else if untested == total {
@@ -207,15 +220,6 @@ impl SearchSummary<'_> {
             format!("{broken} of {total} requirements break")
         } else if untested > 0 && (verdict.passes || decided.is_none()) {
             format!("{untested} of {total} requirements were not tested")
-        } else if verdict.passes
-            && let Some(certainty) = decided
-        {
-            // These sentences state their certainty themselves.
-            return if verdict.has_notable_findings() {
-                format!("There are other findings, but no requirement broke {certainty}")
-            } else {
-                format!("No requirement broke {certainty}")
-            };
         } else {
             "The scenario has problems even without a failure or an operation".to_owned()
         };

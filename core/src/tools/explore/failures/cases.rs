@@ -64,7 +64,6 @@ impl CaseList {
 
 /// The single faults that a check can inject. A fault is skipped if the scenario runs a command on
 /// its node before the repair.
-#[derive(Default)]
 pub(super) struct SingleFaults {
     /// The faults in order of time.
     pub(super) faults: Vec<TimedFault>,
@@ -112,7 +111,8 @@ impl SingleFaults {
     ) -> Self {
         let initial_domains =
             FailureDomain::among(scenario.nodes.iter().map(|it| (&*it.name, &it.labels)));
-        let mut listed = Self::default();
+        let mut faults = Vec::new();
+        let mut spared_moments = Vec::new();
         let mut spared_subjects = FlatSet::<&str>::new();
 
         for moment in &run.moments {
@@ -128,28 +128,27 @@ impl SingleFaults {
             let mut has_spared = false;
             for candidate in fault_candidates(scenario, domains, moment) {
                 let is_busy = candidate.nodes.iter().any(|it| busy_nodes.contains(&it));
-                let mut faults = candidate.faults(moment.at, search);
+                let mut candidate_faults = candidate.faults(moment.at, search);
                 if !is_busy {
-                    listed.faults.extend(faults);
-                } else if faults.next().is_some() {
+                    faults.extend(candidate_faults);
+                } else if candidate_faults.next().is_some() {
                     spared_subjects.insert(candidate.subject);
                     has_spared = true;
                 }
             }
             if has_spared {
-                listed.spared_moments.push(moment.at);
+                spared_moments.push(moment.at);
             }
         }
 
-        let spared_count = listed.spared_moments.len();
-        if spared_count > 0 && search.fault_count_max > 0 {
-            listed.note = Some(describe_spared(
-                spared_subjects,
-                spared_count,
-                run.moments.len(),
-            ));
+        let needs_note = !spared_moments.is_empty() && search.fault_count_max > 0;
+        let note = needs_note
+            .then(|| describe_spared(spared_subjects, spared_moments.len(), run.moments.len()));
+        Self {
+            faults,
+            spared_moments,
+            note,
         }
-        listed
     }
 }
 
@@ -204,7 +203,7 @@ fn fault_candidates<'s>(
 
 /// Estimates how many cases [`cases`] returns, and how many single-fault cases it has to list to
 /// choose them.
-pub(crate) fn counts(single_faults: &[TimedFault], search: &Search) -> (u64, u64) {
+pub(crate) fn estimate_case_counts(single_faults: &[TimedFault], search: &Search) -> (u64, u64) {
     let run_count_max = search.run_count_max as u64;
     let seed_count = search.seed_count.max(1).min(run_count_max);
     if search.fault_count_max == 0 || seed_count == run_count_max {
@@ -269,6 +268,7 @@ pub(crate) fn cases(
     }));
 
     if is_sampled {
+        // Sampling has shuffled the cases, so sort them.
         cases.order();
         return cases;
     }
@@ -305,7 +305,7 @@ fn sample<'f>(
     // The sorts are stable, so the last one takes precedence.
     rng.shuffle(&mut singles);
     let mut ranked = order_by_diversity(singles);
-    ranked.order_by_key(|(_, fault)| unrelated.has_failure(&fault.mishap));
+    ranked.order_by_key(|(_, fault)| unrelated.includes_failure(&fault.mishap));
     ranked.truncate(count);
     ranked
 }
@@ -325,6 +325,7 @@ pub(crate) fn combinations(
 
     let by_subject = by_subject(single_faults);
     let mut sources: Vec<Box<dyn Iterator<Item = Case>>> = Vec::new();
+    // Overlapping faults need different targets, which limits their number.
     for fault_count in 2..=fault_count_max.min(by_subject.len()) {
         sources.push(Box::new(overlapping_cases(
             single_faults,
@@ -386,7 +387,7 @@ fn combination_rng(seed: u64, fault_count: usize) -> Stream {
 }
 
 /// Returns the up to `count_max` cases with several faults that an earlier version has listed.
-/// Its stored batches are resumed with them, so the order of the random draws must not change.
+/// Stored batches are resumed with these cases, so the order of the random draws must not change.
 fn legacy_combinations(
     single_faults: &[TimedFault],
     seeds: &[u64],
@@ -397,6 +398,7 @@ fn legacy_combinations(
 ) -> Vec<Case> {
     let mut cases = Vec::new();
     if list != CaseList::FirstVersion {
+        // Two faults in a row get the same share as each number of overlapping faults.
         let last = latest(single_faults);
         let wanted_count = count_max / search.fault_count_max;
         for number in pick_distinct(wanted_count as u64, pair_count(last, seeds), rng) {
@@ -531,6 +533,7 @@ fn pick_overlapping(
                 index += 1;
             }
         }
+        // If all overlapping faults are excluded, the index is now past them.
         faults.push(single_faults[..overlapping.end].get(index)?.clone());
     }
 

@@ -8,9 +8,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::cases::{CaseList, SingleFaults, cases, counts};
+use super::cases::{CaseList, SingleFaults, cases, estimate_case_counts};
 use super::client_groups::ClientGroups;
-use super::clients;
+use super::clients::{self, GeneratedClients};
 use super::lanes::CaseLanes;
 use super::player::CheckPlayer;
 use crate::base::collections::StableSort as _;
@@ -90,24 +90,14 @@ pub struct Check {
     pub(crate) cases: Vec<Case>,
     /// The number of possible runs with one fault; the cases may be a sample of them.
     pub(crate) single_count: usize,
-    /// The moments at which failures are tried, in ascending order.
-    pub(crate) moments: Vec<SimTime>,
-    /// The moments at which no failure is tried, because there are too many.
-    pub(crate) dropped_moments: Vec<SimTime>,
-    /// The `moments` at which some failure can strike.
-    fault_moments: Vec<SimTime>,
-    /// The `moments` at which a node is spared, because a command runs on it.
-    spared_moments: Vec<SimTime>,
+    pub(super) moments: CheckMoments,
     pub(crate) unrelated: Unrelated,
     /// The result of [`draws::repeat_count`] for the cluster.
     pub(crate) repeat_count: usize,
     /// The version of swarmlab whose rules were used to list the cases.
     pub(crate) list: CaseList,
-    pub(crate) lasting_ns: u64,
     pub(crate) clients: ClientGroups,
     pub(crate) restart_loops: Option<RestartLoops>,
-    /// Whether failures were asked for.
-    has_faults: bool,
     /// The [`verdict::Verdict`] of the run without faults, with notes on what the check leaves
     /// untested.
     pub(crate) baseline_verdict: verdict::Verdict,
@@ -115,6 +105,30 @@ pub struct Check {
     pub(crate) baseline_findings: Option<Vec<SwarmFinding>>,
     /// The routes that would get a generated client, but fail without any fault.
     dead_routes: Vec<RatedFinding>,
+}
+
+/// The moments at which a check considers failures. Each list is in ascending order.
+#[derive(Clone, Debug)]
+pub(super) struct CheckMoments {
+    /// The moments at which failures are tried.
+    pub(super) chosen: Vec<SimTime>,
+    /// The moments at which no failure is tried, because there are too many.
+    pub(super) dropped: Vec<SimTime>,
+    /// The chosen moments at which some failure can strike.
+    with_fault: Vec<SimTime>,
+    /// The chosen moments at which a node is spared, because a command runs on it.
+    with_spared_node: Vec<SimTime>,
+}
+
+impl CheckMoments {
+    fn new(baseline: &BaselineRun, singles: &SingleFaults) -> Self {
+        Self {
+            chosen: baseline.moments.iter().map(|it| it.at).collect(),
+            dropped: baseline.dropped_moments.clone(),
+            with_fault: moments_of(&singles.faults),
+            with_spared_node: singles.spared_moments.clone(),
+        }
+    }
 }
 
 /// The indexes of the requirements that a run violates, each with the effect. For a run with
@@ -196,6 +210,49 @@ fn is_narrow(search: &Search, list: CaseList) -> bool {
     search.only_expected && list == CaseList::Current
 }
 
+/// The run of a check without faults, and the requirements that follow from it.
+struct CheckBaseline {
+    /// The scenario with the generated clients, and with the requirements as its expectations.
+    scenario: ParsedScenario,
+    clients: GeneratedClients,
+    run: BaselineRun,
+    requirements: Vec<MonitoredRequirement>,
+    unrelated: Unrelated,
+}
+
+impl CheckBaseline {
+    fn play(
+        original: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+        list: CaseList,
+    ) -> Result<Self, Diagnostics> {
+        let mut scenario = list.scenario(original);
+        let clients = clients::add(&mut scenario, options, search, list)?;
+        let run = play_baseline(&scenario, options, search, list, clients.period.clone())?;
+
+        // A built-in requirement counts only if it holds without faults as long as any case lasts.
+        let latest_end = run.settled_at.map(|at| at + failure_period_ns(search));
+        let requirements =
+            requirements(&scenario, &run, latest_end, options, search.only_expected)?;
+        scenario.expectations = expectations(&requirements);
+
+        // Failures of unrelated services and workers get a low priority.
+        let unrelated = if is_narrow(search, list) {
+            Unrelated::of(run.ended.swarm(), &requirements)
+        } else {
+            Unrelated::default()
+        };
+        Ok(Self {
+            scenario,
+            clients,
+            run,
+            requirements,
+            unrelated,
+        })
+    }
+}
+
 /// Runs the scenario without faults. `client_period` is the period in which all generated clients
 /// run.
 fn play_baseline(
@@ -225,6 +282,7 @@ fn play_baseline(
 
     let mut run = BaselineRun::play(scenario, options, limits, &periods)?;
     if search.fault_count_max == 0 {
+        // No failures were asked for, so a dropped moment leaves nothing untested.
         run.dropped_moments.clear();
     }
     Ok(run)
@@ -306,8 +364,11 @@ impl Check {
         results
     }
 
-    /// Runs a scenario without faults. The cases are listed once the check has no
-    /// [turns](Self::turns) left.
+    /// Runs a scenario without faults, and begins to choose the cases by the rules of `list`. Fails
+    /// if the search is too large for the budget.
+    ///
+    /// If the seeds decide ties and timing, the cases are final. Otherwise a scheduler chooses them
+    /// from the results of first runs, its [turns](Self::turns), which the caller has to play.
     pub(crate) fn begin(
         original: &ParsedScenario,
         options: &RunOptions,
@@ -315,73 +376,67 @@ impl Check {
         list: CaseList,
         random_run_count: Option<usize>,
     ) -> Result<Self, Diagnostics> {
-        let mut scenario = list.scenario(original);
-        let clients = clients::add(&mut scenario, options, search, list)?;
-        let baseline = play_baseline(&scenario, options, search, list, clients.period)?;
+        let baseline = CheckBaseline::play(original, options, search, list)?;
+        let singles = SingleFaults::new(&baseline.scenario, &baseline.run, search, list);
 
-        let latest_end = baseline
-            .settled_at
-            .map(|last| last + failure_period_ns(search));
-        let requirements = requirements(
-            &scenario,
-            &baseline,
-            latest_end,
-            options,
-            search.only_expected,
-        )?;
-        scenario.expectations = expectations(&requirements);
+        let (case_count, listed_count) = estimate_case_counts(&singles.faults, search);
+        let run_count = case_count.saturating_add(random_run_count.unwrap_or(0) as u64);
+        listing::check_size(run_count, listed_count, options.budget)?;
 
-        let singles = SingleFaults::new(&scenario, &baseline, search, list);
-        let (run_count, listed_count) = counts(&singles.faults, search);
-        let run_count = run_count.saturating_add(random_run_count.unwrap_or(0) as u64);
-        listing::admit(run_count, listed_count, options.budget)?;
-
-        let notes = clients.notes.into_iter().chain(singles.note);
-        let (baseline_verdict, problems) =
-            evaluate_baseline(original, options, search, &baseline, notes)?;
-        let user_scenario = original.with_options(options);
-        let unrelated = if is_narrow(search, list) {
-            Unrelated::of(baseline.ended.swarm(), &requirements)
-        } else {
-            Unrelated::default()
-        };
-
-        let mut check = Self {
-            dead_routes: clients::dead_routes(original, search.only_expected, &baseline.ended),
-            options: case_options(options, &user_scenario, search),
-            user_scenario,
-            search: search.clone(),
-            draws: None,
-            cases: Vec::new(),
-            unrelated,
-            list,
-            repeat_count: draws::repeat_count(&baseline.ended),
-            moments: baseline.moments.iter().map(|it| it.at).collect(),
-            dropped_moments: baseline.dropped_moments,
-            fault_moments: moments_of(&singles.faults),
-            spared_moments: singles.spared_moments,
-            has_faults: search.fault_count_max > 0,
-            scenario,
-            requirements,
-            problems,
-            single_count: singles.faults.len().saturating_mul(seed_count(search)),
-            lasting_ns: search.lasting_ns,
-            baseline_verdict,
-            clients: clients.groups,
-            restart_loops: baseline.restart_loops,
-            baseline_findings: (!search.only_expected).then_some(baseline.findings),
-        };
-
-        // Either the scheduler enumerates the ties and timings of each case, or the seeds decide
-        // them.
-        if list == CaseList::Current
-            && symmetry::enumerates_choices(original, options, search.seed_count)
-        {
-            check.schedule(&singles.faults, random_run_count);
+        let mut check = Self::without_cases(original, options, search, list, baseline, &singles)?;
+        let enumerates_choices = list == CaseList::Current
+            && symmetry::enumerates_choices(original, options, search.seed_count);
+        if enumerates_choices {
+            check.start_scheduler(&singles.faults, random_run_count);
         } else {
             check.cases = check.seeded_cases(&singles.faults);
         }
         Ok(check)
+    }
+
+    /// Judges the `original` scenario without faults, and returns a check that has no cases yet.
+    fn without_cases(
+        original: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+        list: CaseList,
+        baseline: CheckBaseline,
+        singles: &SingleFaults,
+    ) -> Result<Self, Diagnostics> {
+        let CheckBaseline {
+            scenario,
+            clients,
+            run,
+            requirements,
+            unrelated,
+        } = baseline;
+        let untested_notes = clients.notes.into_iter().chain(singles.note.clone());
+        let (baseline_verdict, problems) =
+            evaluate_baseline(original, options, search, &run, untested_notes)?;
+        let user_scenario = original.with_options(options);
+
+        Ok(Self {
+            scenario,
+            options: case_options(options, &user_scenario, search),
+            user_scenario,
+            search: search.clone(),
+            list,
+            requirements,
+            unrelated,
+            clients: clients.groups,
+
+            cases: Vec::new(),
+            draws: None,
+            moments: CheckMoments::new(&run, singles),
+            single_count: singles.faults.len().saturating_mul(seed_count(search)),
+            repeat_count: draws::repeat_count(&run.ended),
+
+            baseline_verdict,
+            problems,
+            dead_routes: clients::dead_routes(original, search.only_expected, &run.ended),
+            restart_loops: run.restart_loops,
+            baseline_findings: (!search.only_expected).then_some(run.findings),
+        })
     }
 
     /// Returns the cases of a check whose seeds decide ties and timing.
@@ -396,7 +451,7 @@ impl Check {
 
     /// Returns the time of the latest single failure, at which the cluster is taken to be idle.
     pub(crate) fn idle_at(&self) -> Option<SimTime> {
-        self.fault_moments.last().copied()
+        self.moments.with_fault.last().copied()
     }
 
     /// The title of the scenario.
@@ -436,7 +491,8 @@ impl Check {
 
     fn without_case(&self) -> impl Iterator<Item = &MonitoredRequirement> {
         self.requirements.iter().filter(|monitored| {
-            self.has_faults && !self.cases.iter().any(|case| monitored.is_tested_by(case))
+            self.search.fault_count_max > 0
+                && !self.cases.iter().any(|case| monitored.is_tested_by(case))
         })
     }
 
@@ -449,15 +505,15 @@ impl Check {
         is_interrupted: bool,
     ) {
         let has_any = |moments: &[SimTime]| moments.iter().any(|&it| monitored.applies_at(it));
-        let why = if has_any(&self.fault_moments) && is_interrupted {
+        let why = if has_any(&self.moments.with_fault) && is_interrupted {
             "the search was interrupted"
-        } else if has_any(&self.fault_moments) {
+        } else if has_any(&self.moments.with_fault) {
             "there were too few runs, so raise `--runs` to try more"
-        } else if has_any(&self.spared_moments) {
+        } else if has_any(&self.moments.with_spared_node) {
             "a command runs on each node that could fail before it would be back"
-        } else if has_any(&self.moments) {
+        } else if has_any(&self.moments.chosen) {
             "the cluster then has no target for these kinds of failure"
-        } else if has_any(&self.dropped_moments) {
+        } else if has_any(&self.moments.dropped) {
             "too few moments were tried, so raise `--moments` to try more"
         } else {
             "the run has no moment for a failure in that period"
@@ -642,7 +698,7 @@ pub(crate) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violat
     let mut violations = Vec::new();
     for (number, monitored) in check.requirements.iter().enumerate() {
         let requirement = &monitored.requirement;
-        if !monitored.is_about(case) || slow_nodes::exempts_requirement(requirement, run) {
+        if !monitored.counts_case(case) || slow_nodes::exempts_requirement(requirement, run) {
             continue;
         }
 

@@ -65,7 +65,8 @@ impl ClientGroups {
     }
 
     /// Stops the clients that the failures of a case do not affect. `run` must be just before the
-    /// first failure.
+    /// first failure. Stops none if the swarm is still busy or a manager fails, since any service
+    /// may then be affected.
     pub(crate) fn stop_unaffected(&self, run: &mut Simulation, case: &Case) -> StoppedClients {
         if self.groups.is_empty() || case.faults.is_empty() || !run.is_settled() {
             return StoppedClients::default();

@@ -74,6 +74,7 @@ pub(super) fn add(
     let mut run = Simulation::start(scenario, &options)?;
     let mut ended = run.fork();
     let end = ended.run_to_end();
+    // A cluster with restart loops never becomes idle, so take its last change outside of them.
     let idle_at = match RestartLoops::of(scenario, &ended, end) {
         Some(loops) if list == CaseList::Current => loops.rests_at,
         _ => ended.moment().time,

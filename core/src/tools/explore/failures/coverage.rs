@@ -45,7 +45,7 @@ impl Check {
     /// Whether the check leaves out some choices, however many draws each case gets.
     pub(crate) fn lacks_choices(&self) -> bool {
         !self.has_all_failures()
-            || !self.dropped_moments.is_empty()
+            || !self.moments.dropped.is_empty()
             || symmetry::has_unenumerable_randomness(&self.scenario)
     }
 
@@ -119,10 +119,11 @@ impl Check {
     fn lacks_moments(&self, requirement: usize) -> bool {
         let from = self.requirements[requirement].from;
         let lacks_second = |step_at| {
-            let mut seconds = seconds_before(&self.moments, step_at, self.lasting_ns);
+            let mut seconds = seconds_before(&self.moments.chosen, step_at, self.search.lasting_ns);
             seconds.any(|it| it >= from)
         };
-        self.dropped_moments
+        self.moments
+            .dropped
             .iter()
             .any(|&at| self.requirements[requirement].applies_at(at))
             || self.later_steps(requirement).any(lacks_second)
@@ -132,11 +133,12 @@ impl Check {
     /// still violate it.
     pub(crate) fn evidence(&self, requirement: usize, results: &[CaseResult]) -> SearchEvidence {
         let monitored = &self.requirements[requirement];
+        // A case has no draws if its seed has decided ties and timing, which makes it a sample.
         let draws = self
             .cases
             .iter()
             .zip(results)
-            .filter(|(case, _)| monitored.is_about(case))
+            .filter(|(case, _)| monitored.counts_case(case))
             .map(|(_, result)| result.draws.as_ref());
 
         let depends_on_seed = monitored
@@ -147,6 +149,8 @@ impl Check {
             && draws
                 .clone()
                 .all(|of_case| of_case.is_some_and(|it| it.is_whole));
+
+        // A doubt is a reason why an untried run could exceed the requirement's time limit.
         let has_doubt = |doubt| {
             draws
                 .clone()

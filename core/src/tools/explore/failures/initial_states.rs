@@ -33,7 +33,7 @@ pub(crate) struct InitialStates {
 #[derive(Clone, Debug)]
 pub(crate) struct InitialState {
     pub(crate) script: DrawScript,
-    /// The result of [`Check::exempt_requirements`] for this state.
+    /// The result of [`Check::excused_requirements`] for this state.
     pub(crate) excused: Vec<usize>,
 }
 
@@ -42,7 +42,7 @@ impl InitialStates {
         let mut symmetry = symmetry::find(
             &check.scenario,
             FlatSet::new(),
-            check.lasting_ns,
+            check.search.lasting_ns,
             &check.unrelated,
         );
         if check.search.fault_count_max > 1 {
@@ -79,7 +79,7 @@ impl InitialStates {
             if self.seen.insert(tape.effect()) {
                 self.list.push(InitialState {
                     script: tape.script(),
-                    excused: check.exempt_requirements(&run),
+                    excused: check.excused_requirements(&run),
                 });
                 due_counts.push(draw_count);
             }
@@ -114,7 +114,7 @@ impl Check {
     /// Returns the indexes of the requirements to ignore in the runs that begin like `ended`, a run
     /// without faults. Their limits come from the first such run, and this one misses them only
     /// because its ties or timing differ.
-    pub(crate) fn exempt_requirements(&self, ended: &Simulation) -> Vec<usize> {
+    pub(crate) fn excused_requirements(&self, ended: &Simulation) -> Vec<usize> {
         (0..self.requirements.len())
             .filter(|&index| self.requirements[index].is_baseline_variation(index, ended))
             .collect()

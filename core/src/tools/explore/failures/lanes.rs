@@ -175,9 +175,10 @@ impl Check {
         let mut faults: Vec<&TimedFault> = single_faults.iter().collect();
         Stream::new(self.user_scenario.seed, "explore").shuffle(&mut faults);
         faults.order_by_key(|fault| {
-            let rank = kind_rank(fault.mishap.kind);
-            let is_loss_when_idle = rank <= RANK_STEP && Some(fault.at_ns) == self.idle_at();
-            (rank, !is_loss_when_idle)
+            let kind = fault.mishap.kind;
+            let is_loss = kind.target() == Target::Zone || kind == Kind::Power;
+            let is_loss_when_idle = is_loss && Some(fault.at_ns) == self.idle_at();
+            (kind_rank(kind), !is_loss_when_idle)
         });
 
         let mut moment_counts = FlatMap::<&Mishap, usize>::new();
@@ -187,8 +188,9 @@ impl Check {
             let position = *moment_count;
             *moment_count += 1;
 
+            // Each round takes twice as many further moments of a failure as the one before.
             let mut first_round = rank_of(position);
-            if self.unrelated.has_failure(&fault.mishap) {
+            if self.unrelated.includes_failure(&fault.mishap) {
                 first_round += UNRELATED_DELAY;
             }
             ranked.push(RankedFault {
@@ -204,7 +206,11 @@ impl Check {
 
     /// Ranks the cases, and starts the scheduler that shares the runs among them. The caller then
     /// has to play the [turns](Self::turns), after which the list of cases is final.
-    pub(crate) fn schedule(&mut self, single_faults: &[TimedFault], random_count: Option<usize>) {
+    pub(crate) fn start_scheduler(
+        &mut self,
+        single_faults: &[TimedFault],
+        random_count: Option<usize>,
+    ) {
         let single_faults = if self.search.fault_count_max > 0 {
             single_faults
         } else {
@@ -213,6 +219,8 @@ impl Check {
         let random = RandomCases::new(self, single_faults, random_count);
         let (cases, lanes): (Vec<Case>, Vec<Lane>) = self.ranked(single_faults).into_iter().unzip();
 
+        // The scheduler gets the runs that are not reserved for random ones. Until `lift_limit`, a
+        // search for every choice has no more room than a sample.
         let count_max = self.search.run_count_max.max(1) - random.budget.reserved_count;
         let budget = DrawBudget {
             count_max,

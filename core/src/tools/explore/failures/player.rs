@@ -45,7 +45,7 @@ pub(crate) enum RunRecording {
 struct BranchPoint {
     before: SimTime,
     run: Box<Simulation>,
-    /// The result of [`Check::exempt_requirements`], once a random run has needed it.
+    /// The result of [`Check::excused_requirements`], once a random run has needed it.
     excused: Option<Vec<usize>>,
 }
 
@@ -453,7 +453,8 @@ impl CheckPlayer {
         }
     }
 
-    /// Plays the draws of `queue` until it has had `count`, or until `visit` returns false.
+    /// Plays a case with the ties and timings that `queue` dictates, each time from a copy of the
+    /// run without faults. Stops once the queue has had `count` draws, or `visit` returns false.
     fn for_each_directed_run(
         &mut self,
         check: &Check,
@@ -464,6 +465,7 @@ impl CheckPlayer {
     ) {
         let states = check.draws.as_ref().map(|it| &it.states);
         if let Some(states) = states {
+            // Tell the queue which initial states are known by now, and when each is due.
             queue.due_counts = states.due_counts.clone();
         }
         // Only vary ties and timing after a fault. A run without faults keeps those of its initial
@@ -535,14 +537,15 @@ impl CheckPlayer {
     ) -> bool {
         let point = self.branch_point(check, RecipeDraw::Random, case.seed, from);
 
-        // Find out once which requirements do not count with this seed, from a run without faults.
+        // Find out once which requirements this seed misses even without faults, only because of
+        // its ties and timing. The user's own expectations are never excused.
         let excused = point.excused.get_or_insert_with(|| {
             if check.search.only_expected {
                 return Vec::new();
             }
             let mut ended = point.run.fork();
             check.finish(&mut ended, &Case::without_faults(case.seed));
-            check.exempt_requirements(&ended)
+            check.excused_requirements(&ended)
         });
 
         let (run, end) = check.finish_fork(case, &|| {

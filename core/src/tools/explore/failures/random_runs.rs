@@ -54,7 +54,7 @@ fn best_moments<'f>(
     single_faults: &'f [TimedFault],
 ) -> FlatMap<&'f Mishap, Vec<SimTime>> {
     let mut applying_counts = FlatMap::new();
-    for &at in &check.moments {
+    for &at in &check.moments.chosen {
         let applying = check.requirements.iter().filter(|it| it.applies_at(at));
         applying_counts.insert(at, applying.count());
     }
@@ -88,7 +88,7 @@ fn move_to_random_time(fault: &mut TimedFault, moments: &[SimTime], check: &Chec
     let Mishap { kind, subject } = &fault.mishap;
     let mut rng = Stream::new(seed, &format!("{} of {subject}", kind.as_str()));
     let from = moments[pick(&mut rng, moments.len())];
-    let next = check.moments.iter().find(|&&moment| moment > from);
+    let next = check.moments.chosen.iter().find(|&&moment| moment > from);
     let gap_ns = next.map_or(IDLE_PERIOD_NS, |next| next.since(from));
     let at = from + rng.below((gap_ns / MILLISECOND).max(1)) * MILLISECOND;
 
@@ -111,7 +111,7 @@ impl RandomCases {
         };
         let mut subjects = FlatMap::from([(None, set_up)]);
         for (failure, moments) in best_moments(check, single_faults) {
-            let tier = if check.unrelated.has_failure(failure) {
+            let tier = if check.unrelated.includes_failure(failure) {
                 SubjectTier::Unrelated
             } else {
                 SubjectTier::Single
@@ -137,7 +137,7 @@ impl RandomCases {
     /// Shares the random runs among the failures of `cases`, which must be in order of time. The
     /// directed runs have left `left_count` runs.
     pub(crate) fn share(&mut self, cases: &[Case], left_count: usize) {
-        // The runs of a failure belong to its latest case.
+        // The runs of a failure belong to its latest case. The key `None` is for the set-up alone.
         let mut owners = FlatMap::new();
         for case in cases.iter().filter(|case| case.faults.len() <= 1) {
             owners.insert(case.faults.first().map(|fault| &fault.mishap), case);
@@ -148,13 +148,18 @@ impl RandomCases {
             .iter()
             .map(|(failure, subject)| (failure.as_ref(), subject.tier))
             .collect();
-        // By default, a failure without a case loses its share, so that listing it takes no runs
-        // from the others.
+        // If the user has asked for a number of runs, all go to failures that have a case. By
+        // default, a failure without one loses its share, so that listing it takes no runs from the
+        // others.
         if self.budget.asked.is_some() {
             subjects.retain(|(failure, _)| owners.contains_key(failure));
         }
         // The set-up comes first, and then the zones.
-        subjects.order_by_key(|(failure, _)| failure.map(|it| it.kind.target() != Target::Zone));
+        subjects.order_by_key(|(failure, _)| match failure {
+            None => 0,
+            Some(failure) if failure.kind.target() == Target::Zone => 1,
+            Some(_) => 2,
+        });
 
         let tiers: Vec<SubjectTier> = subjects.iter().map(|&(_, tier)| tier).collect();
         let shares = self.budget.shares(&tiers, left_count);

@@ -88,6 +88,8 @@ impl SearchSpace {
         }
 
         let seed = self.scenario.seed;
+        // Each draw plays the set-up with the ties and timing of a tape. The queue gets that tape
+        // back, to derive further draws from the decisions on it.
         let mut play = |_, tape| {
             let mut branch = self.start_with_choices(seed, tape, ChoiceRecording::Off);
             if branch.has_settled {
@@ -98,8 +100,8 @@ impl SearchSpace {
             Some(std::mem::take(branch.tape()))
         };
 
-        // The number of these runs does not depend on `--runs`, which must not change the
-        // requirements.
+        // Play a sample, and go on if all draws seem within reach. The number of these runs does
+        // not depend on `--runs`, which must not change the requirements.
         let count_max = FINISH_FACTOR * self.repeat_count;
         let mut queue = DrawQueue::new(seed, "best start");
         queue.play_draws(self.repeat_count, &mut play);
@@ -118,7 +120,7 @@ impl SearchSpace {
     /// Requires a service to recover to `score`, and adds the built-in requirements that it lacks.
     fn raise_requirements(&mut self, service: &Service, score: InitialStateScore) {
         let is_single = replicas(service) == Some(1);
-        let from = self.begins_at;
+        let from = self.set_up.begins_at;
         let raised = serving_requirements(
             service.name(),
             from,

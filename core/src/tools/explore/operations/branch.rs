@@ -5,7 +5,7 @@ use super::space::SearchSpace;
 use crate::base::collections::FlatSet;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SimTime};
-use crate::run::scenario::{Action, NodeTerm, Operation, OperationKind, Step};
+use crate::run::scenario::{Action, FaultKind, NodeTerm, Operation, OperationKind, Step};
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::state::chance::{DrawPriority, Tape};
 use crate::state::facts::{digest, digest_all};
@@ -45,9 +45,9 @@ pub(crate) struct SequenceBranch {
 /// Where the failures of an operation come from.
 #[derive(Clone, Copy)]
 pub(crate) enum FaultSource<'f> {
-    /// The branch's [`Tape`] decides which failures strike. With `has_marks`, it also records
-    /// hashes of the idle cluster, so that equal states are searched once.
-    Tape { has_marks: bool },
+    /// The branch's [`Tape`] decides which failures strike. With `hashes_idle_states`, it also
+    /// records hashes of the idle cluster, so that equal states are searched once.
+    Tape { hashes_idle_states: bool },
     /// The failures of an earlier run are injected again at the same moments.
     Replayed(&'f [BranchFault]),
 }
@@ -115,7 +115,9 @@ impl SearchSpace {
         self.perform(branch, index.map(|it| &self.operations[it]), source);
     }
 
-    /// Like [`Self::advance`], but for an operation that need not be in the search's list.
+    /// Does an operation, which need not be in the search's list, and lets failures strike during
+    /// it and after it. Notes in `branch` whether the cluster has settled, has an endless restart
+    /// loop, or has refused a command.
     pub(crate) fn perform(
         &self,
         branch: &mut SequenceBranch,
@@ -123,6 +125,8 @@ impl SearchSpace {
         source: FaultSource<'_>,
     ) {
         let failed_before_count = branch.run.failed_lines().len();
+
+        // Stop watching the expectations that a `grow` or `drain` makes false on purpose.
         for claim in self.superseded_by(operation) {
             branch.run.withdraw(claim);
         }
@@ -145,7 +149,7 @@ impl SearchSpace {
             Some(operation) => busy.perform(operation),
             None => was_settled,
         };
-        has_settled &= busy.end();
+        has_settled &= busy.play_aftermath();
 
         branch.has_settled = has_settled;
         branch.is_refused = branch.run.failed_lines().len() > failed_before_count;
@@ -170,20 +174,20 @@ impl BusyBranch<'_> {
     fn perform(&mut self, operation: &Operation) -> bool {
         let space = self.space;
         let lasting_ns = space.search.lasting_ns;
-        let mut has_settled = perform(self, operation, lasting_ns, &space.patience);
+        let mut has_settled = perform(self, operation, lasting_ns, &space.set_up.patience);
 
         if operation.is_on_nodes()
             && let Some(update) = &space.afterwards
         {
             self.mark_idle_state();
-            has_settled &= perform(self, update, lasting_ns, &space.patience);
+            has_settled &= perform(self, update, lasting_ns, &space.set_up.patience);
         }
         has_settled
     }
 
     /// Ends the operation, waits until failed nodes are repaired, and lets further failures strike
     /// the idle cluster. Returns false if the cluster does not settle.
-    fn end(&mut self) -> bool {
+    fn play_aftermath(&mut self) -> bool {
         self.operation = None;
         if let Some(explorer) = self.branch.run.explorer() {
             explorer.scaled = None;
@@ -215,6 +219,7 @@ impl BusyBranch<'_> {
         let are_back = |run: &Simulation| struck.iter().all(|&node| is_back(run.swarm(), node));
         let space = self.space;
         space
+            .set_up
             .patience
             .settle(self, &|run| !run.has_tolerated_violation() && are_back(run))
     }
@@ -265,8 +270,13 @@ impl BusyBranch<'_> {
     /// as the operation.
     fn mark_idle_state(&mut self) {
         self.idle_count += 1;
-        let has_marks = matches!(self.source, FaultSource::Tape { has_marks: true });
-        if !has_marks || !self.branch.tape().wants_rest() {
+        let hashes_idle_states = matches!(
+            self.source,
+            FaultSource::Tape {
+                hashes_idle_states: true
+            }
+        );
+        if !hashes_idle_states || !self.branch.tape().wants_rest() {
             return;
         }
         let Some(state) = self.space.digest(self.branch) else {
@@ -334,10 +344,15 @@ impl BusyBranch<'_> {
         let is_free =
             |node: &Node| !self.struck.contains(&node.id) && !in_outage.contains(&node.id);
 
-        let failures = self.space.failures(swarm, &is_free);
+        let failures = possible_failures(
+            swarm,
+            self.space.search.kinds(),
+            &self.space.zones,
+            &is_free,
+        );
         let (unrelated, related) = failures
             .into_iter()
-            .partition(|failure| self.space.unrelated.has_failure(failure));
+            .partition(|failure| self.space.unrelated.includes_failure(failure));
         self.decide_among(related, DrawPriority::Usual)
             .or_else(|| self.decide_among(unrelated, DrawPriority::Last))
     }
@@ -430,62 +445,64 @@ impl BusyBranch<'_> {
     }
 }
 
-impl SearchSpace {
-    /// Returns the failures that can strike a swarm. In a directed run, only the first of
-    /// interchangeable nodes or tasks is a target. A node fails, alone or with its zone, only if
-    /// `may_fail` accepts it.
-    pub(crate) fn failures(&self, swarm: &Swarm, may_fail: &dyn Fn(&Node) -> bool) -> Vec<Mishap> {
-        let store = &swarm.kernel.store;
-        let explorer = swarm.kernel.chance.explored_by();
-        // Interchangeable targets have the same kind. Without an explorer, each has its own.
-        let node_kind = |node: NodeId| match explorer {
-            Some(explorer) => explorer.node_kind(store, node, swarm.kernel.now),
-            None => digest(node),
+/// Returns the failures of these `kinds` that can strike a swarm. If the run enumerates its ties,
+/// only the first of interchangeable nodes or tasks is a target. A node fails, alone or with one of
+/// the `zones`, only if `may_fail` accepts it.
+pub(super) fn possible_failures(
+    swarm: &Swarm,
+    kinds: &[FaultKind],
+    zones: &[String],
+    may_fail: &dyn Fn(&Node) -> bool,
+) -> Vec<Mishap> {
+    let store = &swarm.kernel.store;
+    let explorer = swarm.kernel.chance.explored_by();
+    // Interchangeable targets have the same class. Without an explorer, each has its own.
+    let node_class = |node: NodeId| match explorer {
+        Some(explorer) => explorer.node_kind(store, node, swarm.kernel.now),
+        None => digest(node),
+    };
+    let mut seen_classes = FlatSet::new();
+    let mut failures = Vec::new();
+
+    for node in live_nodes(swarm) {
+        if may_fail(node) && seen_classes.insert(node_class(node.id)) {
+            failures.extend(failures_of(kinds, Target::Node, node.hostname()));
+        }
+    }
+
+    for zone in zones {
+        let has_spared_node = store
+            .nodes()
+            .any(|node| !may_fail(node) && matches_name_or_label(node, zone));
+        if !has_spared_node {
+            failures.extend(failures_of(kinds, Target::Zone, zone));
+        }
+    }
+
+    for task in store.tasks() {
+        if !task.is_wanted() || !swarm.is_healthy(task) {
+            continue;
+        }
+        let task_class = match explorer {
+            Some(explorer) => explorer.task_kind(store, task),
+            None => digest(task.id),
         };
-        let mut seen_kinds = FlatSet::new();
-        let mut failures = Vec::new();
-
-        for node in live_nodes(swarm) {
-            if may_fail(node) && seen_kinds.insert(node_kind(node.id)) {
-                failures.extend(self.failures_of(Target::Node, node.hostname()));
-            }
+        if seen_classes.insert(digest((task_class, task.node_id.map(node_class)))) {
+            failures.extend(failures_of(kinds, Target::Task, &store.task_name(task)));
         }
-
-        for zone in &self.zones {
-            if store
-                .nodes()
-                .all(|node| may_fail(node) || !matches_name_or_label(node, zone))
-            {
-                failures.extend(self.failures_of(Target::Zone, zone));
-            }
-        }
-
-        for task in store.tasks() {
-            if !task.is_wanted() || !swarm.is_healthy(task) {
-                continue;
-            }
-            let task_kind = match explorer {
-                Some(explorer) => explorer.task_kind(store, task),
-                None => digest(task.id),
-            };
-            if seen_kinds.insert(digest((task_kind, task.node_id.map(node_kind)))) {
-                failures.extend(self.failures_of(Target::Task, &store.task_name(task)));
-            }
-        }
-        failures
     }
+    failures
+}
 
-    /// Returns a failure of each kind that the search has for a node, a zone or a task.
-    fn failures_of(&self, target: Target, subject: &str) -> impl Iterator<Item = Mishap> {
-        self.search
-            .kinds()
-            .iter()
-            .filter(move |kind| kind.target() == target)
-            .map(|&kind| Mishap {
-                kind,
-                subject: subject.to_owned(),
-            })
-    }
+/// Returns a failure of a node, a zone or a task for each of the `kinds` that suits it.
+fn failures_of(kinds: &[FaultKind], target: Target, subject: &str) -> impl Iterator<Item = Mishap> {
+    kinds
+        .iter()
+        .filter(move |kind| kind.target() == target)
+        .map(|&kind| Mishap {
+            kind,
+            subject: subject.to_owned(),
+        })
 }
 
 /// Hashes the state of the nodes and tasks. Each change of the hash is a new moment at which to try

@@ -7,6 +7,13 @@ use crate::state::model::{Availability, Node, Service, ServiceMode};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
 
+/// Whether `grow` and `drain`, which change the cluster for good, are among the derived operations.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum PermanentOperations {
+    Included,
+    Excluded,
+}
+
 /// Returns the operations that can be done to a cluster, sorted by kind. Those on a machine outside
 /// the swarm are only possible after it has joined: see [`Operation::can_follow`].
 pub(crate) fn operations(
@@ -15,14 +22,20 @@ pub(crate) fn operations(
 ) -> Result<Vec<Operation>, Diagnostics> {
     // Include the permanent operations `grow` and `drain` only if the scenario picks its operations
     // with `only`. This function serves lab sessions and strategies, not the search.
-    operations_with(swarm, scenario, scenario.operations.has_only())
+    let permanent = if scenario.operations.has_only() {
+        PermanentOperations::Included
+    } else {
+        PermanentOperations::Excluded
+    };
+    operations_with(swarm, scenario, permanent)
 }
 
-/// Returns the operations for a cluster. `grow` and `drain` are included only with `has_lasting`.
-pub(crate) fn operations_with(
+/// Returns the operations that suit a cluster and that the scenario's key `operations` selects,
+/// sorted by kind. Fails if that key names an operation whose subject does not suit it.
+pub(super) fn operations_with(
     swarm: &Swarm,
     scenario: &ParsedScenario,
-    has_lasting: bool,
+    permanent: PermanentOperations,
 ) -> Result<Vec<Operation>, Diagnostics> {
     let joins: Vec<Operation> = unjoined_machines(swarm, scenario)
         .map(Operation::join)
@@ -38,16 +51,17 @@ pub(crate) fn operations_with(
         ]);
     }
     candidates.extend(on_services(swarm, scenario));
-    if has_lasting {
+    if permanent == PermanentOperations::Included {
         candidates.extend(super::lasting::derive(swarm, scenario, &candidates));
     }
 
     // An operation on a machine that has yet to join cannot be checked against this swarm.
     let mut operations = scenario.operations.select(candidates, |operation| {
-        if operation.is_lasting() || operation.can_follow([], &joins) {
-            check(swarm, scenario, operation)
-        } else {
+        let needs_join = !operation.is_lasting() && !operation.can_follow([], &joins);
+        if needs_join {
             Ok(())
+        } else {
+            check_subject(swarm, scenario, operation)
         }
     })?;
     operations.order_by_key(|it| it.kind);
@@ -113,7 +127,7 @@ fn must_be_single(scenario: &Scenario, service: &str) -> bool {
 
 /// Checks that the node, label or service of an operation exists and suits it. The error says why
 /// it does not.
-pub(crate) fn check(
+pub(crate) fn check_subject(
     swarm: &Swarm,
     scenario: &Scenario,
     operation: &Operation,
@@ -122,6 +136,7 @@ pub(crate) fn check(
     let services = swarm.kernel.store.services();
     // Find out what the subject has to be, and which names qualify.
     let (noun, names): (_, Vec<&str>) = match operation.kind {
+        // The subject of `run` is a command line, which can be anything.
         OperationKind::Run => return Ok(()),
         OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain => {
             // A label qualifies too, although the error lists only hostnames.

@@ -34,8 +34,13 @@ pub(crate) fn derive(
     scenario: &Scenario,
     temporary: &[Operation],
 ) -> Vec<Operation> {
-    let lasting = scenario.expectations.iter().filter(|it| is_lasting(it));
-    let claims: Vec<&Claim> = lasting.map(|it| it.claim.strict()).collect();
+    // Only the expectations with `always` or `at: end` still apply after an operation.
+    let claims: Vec<&Claim> = scenario
+        .expectations
+        .iter()
+        .filter(|it| is_lasting(it))
+        .map(|it| it.claim.strict())
+        .collect();
 
     // A node is drained only if some service can do without it, and nothing needs it.
     let mut needed_nodes: FlatSet<&str> = claims.iter().copied().filter_map(named_node).collect();

@@ -4,10 +4,11 @@
 //! node was drained.
 
 // `derive` and `lasting` list the possible operations, and `perform` applies one to a `branch`,
-// which is a copy of the cluster. `space` holds the initial cluster and the requirements, which
-// `best_start` tightens. `tree` lists the runs, and uses `state` to skip known states. `lanes`
-// ranks them for the scheduler, and `random_runs` adds the random ones. `play` simulates one run
-// under each choice, `batch` drives all runs, and `runner` plays them again for the conclusion.
+// which is a copy of the cluster. `set_up` plays up to the first operation. `space` holds the
+// operations and the requirements, which `best_start` tightens. `tree` lists the runs, and uses
+// `state` to skip known states. `lanes` ranks them for the scheduler, and `random_runs` adds the
+// random ones. `play` simulates one run under each choice, `batch` drives all runs, and `runner`
+// plays them again for the conclusion.
 pub(crate) mod batch;
 pub(crate) mod best_start;
 pub(crate) mod branch;
@@ -18,6 +19,7 @@ pub(crate) mod perform;
 pub(crate) mod play;
 pub(crate) mod random_runs;
 pub(crate) mod runner;
+mod set_up;
 pub(crate) mod space;
 pub(crate) mod state;
 #[cfg(test)]
@@ -48,7 +50,7 @@ pub struct SequenceSearch {
     /// The number of runs with other choices than the default ones after which a search stops, if
     /// it cannot try every choice within `run_count_max`. None means a twentieth of that limit but
     /// at least 1,000, and four times as many with failures.
-    // It is not serialized, so that stored batches keep their IDs.
+    // This field is not serialized, so that stored batches keep their IDs.
     #[serde(skip)]
     pub sample_count_max: Option<usize>,
     /// The number of seeds. With more than one, the seeds decide ties and timing, and the search

@@ -31,10 +31,10 @@ pub(crate) fn perform(
     let mut has_settled = true;
     match operation.kind {
         OperationKind::Maintain => {
-            let turn = NodeTurn::of(swarm, &subject);
-            turn.drain(operator);
+            let maintenance = NodeTurn::of(swarm, &subject);
+            maintenance.drain(operator);
             has_settled = wait_halfway(operator, patience);
-            turn.restore(operator, at + lasting_ns);
+            maintenance.restore(operator, at + lasting_ns);
         }
         OperationKind::Drain => NodeTurn::of(swarm, &subject).drain(operator),
         OperationKind::Outage => {
@@ -57,6 +57,7 @@ pub(crate) fn perform(
         OperationKind::Run => operator.type_at(at, subject),
     }
 
+    // Keep waiting while an expectation is false within its tolerance, which it may yet exceed.
     let are_back = |run: &Simulation| lost_nodes.iter().all(|&node| is_back(run.swarm(), node));
     has_settled &= patience.settle(operator, &|run| {
         !run.has_tolerated_violation() && are_back(run)

@@ -229,7 +229,9 @@ impl SequencePlayer {
             space.advance(
                 &mut branch,
                 *operation,
-                FaultSource::Tape { has_marks: false },
+                FaultSource::Tape {
+                    hashes_idle_states: false,
+                },
             );
             self.branches.push((choices.clone(), branch));
         }
@@ -315,7 +317,7 @@ impl SearchSpace {
         let from = player.reach(self, run.seed, &run.path);
         let queue = queue.get_or_insert_with(|| Box::new(self.new_queue(run, from)));
         let source = FaultSource::Tape {
-            has_marks: run.granted_count > 1,
+            hashes_idle_states: run.granted_count > 1,
         };
         queue.play_draws(run.granted_count, &mut |_, tape| {
             let mut branch = self.fork_or_start(run.seed, from, tape);
@@ -367,7 +369,7 @@ impl SearchSpace {
                 let is_new = progress.note_end_state(branch, digest.as_ref());
                 let is_repetition = repeats_first_draw && draw_count == 0;
                 if is_new && !is_repetition {
-                    ends.push(self.end(branch, digest.as_ref()));
+                    ends.push(self.end_state(branch, digest.as_ref()));
                 }
             }
 
@@ -405,7 +407,7 @@ impl SearchSpace {
         self.requirements.is_empty() || result.broken.len() < self.requirements.len()
     }
 
-    fn end(&self, branch: &mut SequenceBranch, digest: Option<&StateDigest>) -> RunEnd {
+    fn end_state(&self, branch: &mut SequenceBranch, digest: Option<&StateDigest>) -> RunEnd {
         let script = branch.tape().script();
         let swarm = branch.run.swarm();
         let representatives = self.representatives(swarm, digest);
@@ -427,7 +429,7 @@ impl SearchSpace {
         let baseline = self.baseline_findings.as_ref()?;
         let observer = SwarmObserver::of(&branch.run).after_waiting(true);
         let mut findings = rating::beyond(baseline, observer.findings());
-        if let Some(loops) = &self.restart_loops {
+        if let Some(loops) = &self.set_up.restart_loops {
             findings.retain(|finding| !loops.explains(finding));
         }
 

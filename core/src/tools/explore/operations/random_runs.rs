@@ -105,48 +105,49 @@ fn random_fault(failure: &Mishap, operation_count: usize, rng: &mut Stream) -> B
 }
 
 impl SearchSpace {
-    /// Returns the subjects of the random runs. There are none if the user has fixed the draws.
+    /// Returns the subjects of the random runs, each with its priority if the runs are too few for
+    /// all. A search whose seeds decide ties and timing has no random runs.
     fn random_subjects(&self) -> Vec<(RandomSubject<'_>, SubjectTier)> {
-        if self.symmetry.is_none() {
+        let is_seeded = self.symmetry.is_none();
+        if is_seeded {
             return Vec::new();
         }
 
-        let mut subjects = vec![(RandomSubject::SetUp, SubjectTier::Single)];
-        let mut add = |subject, usual_tier, is_unrelated| {
-            let tier = if is_unrelated {
-                SubjectTier::Unrelated
-            } else {
-                usual_tier
-            };
-            subjects.push((subject, tier));
-        };
-
+        let mut subjects = vec![RandomSubject::SetUp];
         let depth = self.search.depth;
-        for (first, operation) in self.operations.iter().enumerate() {
+        for first in 0..self.operations.len() {
             if depth == 0 || !self.may_follow(&[], first) {
                 continue;
             }
-            let is_unrelated = self.unrelated.has_operation(operation);
-            let alone = RandomSubject::Sequence { first, length: 1 };
-            add(alone, SubjectTier::Single, is_unrelated);
+            subjects.push(RandomSubject::Sequence { first, length: 1 });
             if depth > 1 {
-                let longest = RandomSubject::Sequence {
+                subjects.push(RandomSubject::Sequence {
                     first,
                     length: depth,
-                };
-                add(longest, SubjectTier::Sequence, is_unrelated);
+                });
             }
         }
+        subjects.extend(self.first_failures.iter().map(RandomSubject::Failure));
 
-        for failure in &self.first_failures {
-            let is_unrelated = self.unrelated.has_failure(failure);
-            add(
-                RandomSubject::Failure(failure),
-                SubjectTier::Single,
-                is_unrelated,
-            );
-        }
         subjects
+            .into_iter()
+            .map(|it| (it, self.tier_of(it)))
+            .collect()
+    }
+
+    fn tier_of(&self, subject: RandomSubject<'_>) -> SubjectTier {
+        let is_unrelated = match subject {
+            RandomSubject::SetUp => false,
+            RandomSubject::Sequence { first, .. } => {
+                self.unrelated.includes_operation(&self.operations[first])
+            }
+            RandomSubject::Failure(failure) => self.unrelated.includes_failure(failure),
+        };
+        match subject {
+            _ if is_unrelated => SubjectTier::Unrelated,
+            RandomSubject::Sequence { length: 2.., .. } => SubjectTier::Sequence,
+            _ => SubjectTier::Single,
+        }
     }
 
     pub(crate) fn random_budget(&self) -> RandomBudget {
@@ -210,8 +211,8 @@ impl SearchSpace {
                 self.may_follow(operations, index)
                     && failure.is_none_or(|failure| can_coincide(&self.operations[index], failure))
             });
-            let (unrelated, related): (Vec<usize>, Vec<usize>) =
-                possible.partition(|&index| self.unrelated.has_operation(&self.operations[index]));
+            let (unrelated, related): (Vec<usize>, Vec<usize>) = possible
+                .partition(|&index| self.unrelated.includes_operation(&self.operations[index]));
 
             let candidates = if related.is_empty() {
                 unrelated

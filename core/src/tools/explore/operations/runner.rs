@@ -63,7 +63,9 @@ impl<'s> SequenceRunner<'s> {
             return self.directed_branches(
                 recipe,
                 &tape_of,
-                FaultSource::Tape { has_marks: false },
+                FaultSource::Tape {
+                    hashes_idle_states: false,
+                },
             );
         }
 
@@ -213,14 +215,13 @@ impl RecipeRunner for SequenceRunner<'_> {
         }
         self.last_repeated = Some((key, originals));
 
-        let mut repetition = Repetition {
-            broken: space.broken(&branch),
-            findings: Vec::new(),
+        let broken = space.broken(&branch);
+        let findings = if scope == RepetitionScope::Findings {
+            space.findings(&branch).unwrap_or_default()
+        } else {
+            Vec::new()
         };
-        if scope == RepetitionScope::Findings {
-            repetition.findings = space.findings(&branch).unwrap_or_default();
-        }
-        repetition
+        Repetition { broken, findings }
     }
 
     fn failing(&mut self, mut recipe: RunRecipe, requirement: usize) -> Option<RunRecipe> {

@@ -2,49 +2,31 @@
 
 use std::sync::Arc;
 
-use super::branch::{FaultSource, SequenceBranch};
+use super::SequenceSearch;
+use super::branch::{FaultSource, SequenceBranch, possible_failures};
+use super::derive::{self, PermanentOperations};
 use super::play::SequenceResult;
-use super::{SequenceSearch, derive};
+use super::set_up::{
+    SearchStart, SetUpAnalysis, SetUpPlayer, is_exempt, is_violated, untraced_options,
+};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
-use crate::base::time::{DAY, MINUTE, SimTime, format_briefly};
 use crate::node::proxy::ProxyRoutes;
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
-use crate::run::report::outcome::Outcome;
-use crate::run::report::problems::{self, Problem};
+use crate::run::report::problems;
 use crate::run::report::verdict::{AssumptionKind, Verdict, never_placed};
-use crate::run::scenario::{Claim, Count, Operation, OperationKind, ParsedScenario, When, twin};
-use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
+use crate::run::scenario::{Claim, Operation, OperationKind, ParsedScenario};
+use crate::run::simulation::{Prepared, RunOptions};
 use crate::state::chance::{Explorer, Symmetry, Tape};
-use crate::state::context::Ties;
-use crate::state::model::Availability;
 use crate::swarm::Swarm;
-use crate::tools::explore::requirements::baseline::{self, BaselineRun};
 use crate::tools::explore::requirements::fault::Mishap;
-use crate::tools::explore::requirements::moments::MomentLimits;
 use crate::tools::explore::requirements::requirement::{
-    MonitoredRequirement, Requirement, at_least, expectations, requirements, updates_finish,
+    MonitoredRequirement, Requirement, updates_finish,
 };
-use crate::tools::explore::requirements::restart_loops::RestartLoops;
 use crate::tools::explore::requirements::unrelated::Unrelated;
-use crate::tools::explore::requirements::{
-    as_written, network_waits, rating, slow_nodes, symmetry,
-};
+use crate::tools::explore::requirements::{rating, symmetry};
 use crate::tools::explore::scheduler::{draws, listing};
-use crate::tools::rehearse::{
-    ConvergenceRule, FailureDomain, PATIENCE_NS, dead_route_findings, is_zone_key, open_entrances,
-    without_reads,
-};
-
-/// How long clients keep sending requests. This is longer than any sequence.
-const TRAFFIC_NS: u64 = 365 * DAY;
-
-/// By this time, imported containers have had their first health check. Operations start no
-/// earlier, so that the check is simulated once in the set-up and not in every run.
-const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
-
-/// How long a restart loop of the set-up goes on alone before the first operation.
-const LOOP_LEAD_NS: u64 = MINUTE;
+use crate::tools::rehearse::{FailureDomain, dead_route_findings, is_zone_key, open_entrances};
 
 /// From this many replicas on, the result of scaling down can depend on which slot is on which
 /// node.
@@ -71,10 +53,7 @@ pub(crate) struct SearchSpace {
     pub(crate) user_scenario: ParsedScenario,
     /// The interchangeable nodes and slots. None if the seeds decide ties and timing.
     pub(crate) symmetry: Option<Arc<Symmetry>>,
-    /// The copy of `scenario` that each run simulates. It has the requirements as its expectations,
-    /// and no fixed end.
-    run_scenario: ParsedScenario,
-    prepared: Arc<Prepared>,
+    pub(super) set_up: SetUpPlayer,
     /// The result of [`draws::repeat_count`] for the cluster.
     pub(crate) repeat_count: usize,
     /// Whether untried ties and timings in the set-up might give a service more tasks, and so call
@@ -94,9 +73,6 @@ pub(crate) struct SearchSpace {
     pub(crate) untested: Vec<MonitoredRequirement>,
     /// Each `grow` or `drain` whose intended result contradicts expectations, with their claims.
     pub(crate) superseded: FlatMap<Operation, Vec<Claim>>,
-    pub(crate) begins_at: SimTime,
-    /// The restart loops of the set-up, if the first operation does not wait for them.
-    pub(super) restart_loops: Option<RestartLoops>,
     /// The forced update that a remedy under test adds after each operation on nodes.
     pub(crate) afterwards: Option<Operation>,
     /// The verdict on the scenario without operations.
@@ -105,173 +81,100 @@ pub(crate) struct SearchSpace {
     pub(crate) baseline_findings: Option<Vec<SwarmFinding>>,
     /// The expectations that fail the scenario as it is written.
     pub(crate) unmet: Vec<RatedFinding>,
-    pub(crate) patience: ConvergenceRule,
-}
-
-/// What a search learns from running the set-up, which is the scenario without any operation.
-struct SetUpAnalysis {
-    /// The user's scenario without its read-only steps, and with `requirements` as its
-    /// expectations.
-    scenario: ParsedScenario,
-    /// The outcome of `scenario`.
-    outcome: Outcome,
-    /// The run from which the built-in requirements are derived.
-    baseline: BaselineRun,
-    requirements: Vec<MonitoredRequirement>,
-    verdict: Verdict,
-    /// The user's expectations that already fail in the set-up.
-    unmet: Vec<RatedFinding>,
-}
-
-impl SetUpAnalysis {
-    fn run(user_scenario: &ParsedScenario, search: &SequenceSearch) -> Result<Self, Diagnostics> {
-        let mut scenario = without_reads(user_scenario);
-        if search.seed_count > 1 {
-            scenario.ties = Ties::Seeded;
-        }
-
-        let options: RunOptions = search.budget.into();
-        let baseline = BaselineRun::play(&scenario, &options, MomentLimits::default(), &[])?;
-        let mut requirements =
-            requirements(&scenario, &baseline, None, &options, search.only_expected)?;
-        // Drop the requirements on the set-up's updates. Operations start updates of their own, so
-        // `require_updates` adds new ones.
-        requirements.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
-        let (verdict, unmet) = evaluate_baseline(user_scenario, &options, &baseline, search)?;
-
-        scenario.expectations = expectations(&requirements);
-        let outcome = Outcome::run_prepared(&scenario, &Prepared::new(&scenario), &options)?;
-        Ok(Self {
-            scenario,
-            outcome,
-            baseline,
-            requirements,
-            verdict,
-            unmet,
-        })
-    }
 }
 
 impl SearchSpace {
-    /// Runs the scenario without operations, and derives the requirements and the operations from
-    /// that run.
+    /// Runs the set-up, which is the scenario without operations, and derives the requirements and
+    /// the operations from that run.
     pub(crate) fn new(
         scenario: &ParsedScenario,
         options: &RunOptions,
         search: &SequenceSearch,
     ) -> Result<Self, Diagnostics> {
         check_run_count(search)?;
-        let enumerates_choices = symmetry::enumerates_choices(scenario, options, search.seed_count);
+        let search = SequenceSearch {
+            depth: search.depth.min(SequenceSearch::DEPTH_MAX),
+            ..search.clone()
+        };
         let user_scenario = scenario.with_options(options);
-        let set_up = SetUpAnalysis::run(&user_scenario, search)?;
+        let analysis = SetUpAnalysis::run(&user_scenario, &search)?;
+        let start = SearchStart::new(&analysis, &user_scenario, search.budget);
 
-        // The operations follow the set-up, so adapt the scenario to runs that outlast it.
-        let mut extended = set_up.scenario;
-        let has_clients = !extended.traffic.is_empty();
-        extended
-            .steps
-            .retain(|step| step.at <= set_up.outcome.ended_at_ns);
-        let begins_at = first_operation_at(&extended, &set_up.requirements, &set_up.outcome);
-        prolong_traffic(&mut extended, begins_at);
-        let spare = add_spare_machine(&mut extended);
-        let requirements = set_up
-            .requirements
-            .iter()
-            .map(|it| prolonged(it, &set_up.outcome))
-            .collect();
-
-        let baseline = set_up.baseline;
-        let mut space = Self {
-            user_scenario,
-            prepared: Arc::new(Prepared::new(&extended)),
-            scenario: extended,
-            spare,
-            search: SequenceSearch {
-                depth: search.depth.min(SequenceSearch::DEPTH_MAX),
-                ..search.clone()
-            },
-            requirements,
-            begins_at,
-            baseline_verdict: set_up.verdict,
-            baseline_findings: (!search.only_expected).then_some(baseline.findings),
-            unmet: set_up.unmet,
-            is_traced: false,
-            afterwards: None,
-
-            // The other fields depend on runs of the space itself. `prepare_start` sets these.
-            run_scenario: ParsedScenario::default(),
-            patience: ConvergenceRule::default(),
-            untested: Vec::new(),
-            restart_loops: None,
-
-            // `derive_search_from` sets these, from the cluster that `prepare_start` returns.
-            operations: Vec::new(),
-            repeat_count: draws::REPEAT_COUNT,
-            zones: Vec::new(),
-            first_failures: Vec::new(),
-            unrelated: Unrelated::default(),
-            symmetry: None,
-            may_start_better: false,
-            superseded: FlatMap::new(),
+        // Find out what can happen to the initial cluster.
+        let swarm = start.branch.run.swarm();
+        let operations = operations_to_try(&start, &user_scenario)?;
+        let zones = zone_labels(swarm, &start.scenario);
+        let first_failures = match search.fault_count_max {
+            0 => Vec::new(),
+            _ => possible_failures(swarm, search.kinds(), &zones, &|_| true),
         };
 
-        let loops = RestartLoops::of(&space.scenario, &baseline.ended, baseline.outcome.end);
-        let start = space.prepare_start(set_up.requirements, &set_up.outcome, loops);
-        space.derive_search_from(&start, enumerates_choices)?;
-        space.complete_verdict(&start, has_clients);
+        // Find out what the search can postpone as unrelated, or skip as interchangeable.
+        let unrelated = if search.only_expected {
+            Unrelated::of(swarm, &start.requirements)
+        } else {
+            Unrelated::default()
+        };
+        let enumerates_choices = symmetry::enumerates_choices(scenario, options, search.seed_count);
+        let symmetry = enumerates_choices.then(|| {
+            let numbered = numbered_services(&start, &operations, &search);
+            symmetry::find(
+                &start.player.scenario,
+                numbered,
+                search.lasting_ns,
+                &unrelated,
+            )
+        });
+
+        let mut baseline_verdict = analysis.verdict;
+        baseline_verdict
+            .cut_short
+            .extend(start.player.restart_loop_note());
+
+        let mut space = Self {
+            scenario: start.scenario,
+            spare: start.spare,
+            set_up: start.player,
+            requirements: start.requirements,
+            untested: start.untested,
+            repeat_count: draws::repeat_count(&start.branch.run),
+            baseline_verdict,
+            baseline_findings: (!search.only_expected).then_some(analysis.baseline.findings),
+            unmet: analysis.unmet,
+            user_scenario,
+            search,
+            operations,
+            zones,
+            first_failures,
+            unrelated,
+            symmetry,
+            may_start_better: false,
+            superseded: FlatMap::new(),
+            is_traced: false,
+            afterwards: None,
+        };
+
+        // The remaining steps play trial runs, for which they need the space itself.
+        space.try_commands(&start.branch);
+        space.refine_requirements(&start.branch);
+        space.complete_verdict(&start.branch, &analysis.scenario);
         Ok(space)
     }
 
-    /// Decides when the operations begin, and which of the `requirements` still apply then. Returns
-    /// the cluster at that time.
-    fn prepare_start(
-        &mut self,
-        requirements: Vec<MonitoredRequirement>,
-        set_up_outcome: &Outcome,
-        loops: Option<RestartLoops>,
-    ) -> SequenceBranch {
-        self.set_expectations();
-        let start = self.start(self.scenario.seed);
-        if !start.has_settled {
-            self.patience = ConvergenceRule::of(&start.run);
+    /// Raises the built-in requirements to the best outcome of the set-up, and adds those on
+    /// updates. Sets `may_start_better` and `superseded`.
+    fn refine_requirements(&mut self, start: &SequenceBranch) {
+        if self.symmetry.is_some() && !self.search.only_expected {
+            self.require_best_start(start);
+            self.set_up.monitor(&self.requirements);
         }
-
-        self.set_aside_untested(requirements, set_up_outcome, &start);
-        self.set_expectations();
-
-        if let Some(loops) = loops
-            && !start.has_settled
-            && self.user_scenario.expectations.is_empty()
-        {
-            self.begin_during(loops);
-            return self.start(self.scenario.seed);
-        }
-        start
-    }
-
-    /// Derives the operations from the initial cluster, and then all that depends on them.
-    fn derive_search_from(
-        &mut self,
-        start: &SequenceBranch,
-        enumerates_choices: bool,
-    ) -> Result<(), Diagnostics> {
-        // Derive the operations from the user's expectations only, because the built-in ones do not
-        // say which make sense.
-        let with_user_expectations = self
-            .scenario
-            .edited(|it| it.expectations.clone_from(&self.user_scenario.expectations));
-        self.operations =
-            derive::operations_with(start.run.swarm(), &with_user_expectations, true)?;
-
-        self.try_commands(start);
-        self.survey_cluster(start, enumerates_choices);
         self.require_updates(start);
         self.find_superseded();
-        Ok(())
     }
 
     /// Adds the assumptions of the search and the findings of the set-up to the verdict.
-    fn complete_verdict(&mut self, start: &SequenceBranch, has_clients: bool) {
+    fn complete_verdict(&mut self, start: &SequenceBranch, set_up_scenario: &ParsedScenario) {
+        let has_clients = !set_up_scenario.traffic.is_empty();
         self.note_assumptions(start, has_clients);
         self.note_never_placed(start);
         if !has_clients && !self.search.only_expected {
@@ -282,23 +185,6 @@ impl SearchSpace {
         let findings = rating::rate_findings(baseline, &[], &[]).into_iter();
         self.baseline_verdict
             .set_findings("sequences", findings.chain(self.unmet.clone()));
-    }
-
-    /// Lets the operations begin soon after only `loops` are left. The run without operations has
-    /// watched them for an hour, which each run of the search would otherwise repeat.
-    fn begin_during(&mut self, loops: RestartLoops) {
-        self.begins_at = self
-            .requirements
-            .iter()
-            .map(|it| it.from)
-            .fold(loops.rests_at + LOOP_LEAD_NS, SimTime::max);
-
-        self.baseline_verdict.cut_short.push(format!(
-            "the operations begin at {}, and {}",
-            format_briefly(self.begins_at.0),
-            loops.gap()
-        ));
-        self.restart_loops = Some(loops);
     }
 
     /// Adds two assumptions to the verdict: the node labels that are not treated as zones, and the
@@ -371,112 +257,8 @@ impl SearchSpace {
             })
     }
 
-    /// Moves to `untested` the expectations that only describe the set-up. They hold as written,
-    /// but end before the last step or fail once their period is extended.
-    fn set_aside_untested(
-        &mut self,
-        requirements: Vec<MonitoredRequirement>,
-        set_up_outcome: &Outcome,
-        start: &SequenceBranch,
-    ) {
-        let last_step_at = self
-            .scenario
-            .steps
-            .last()
-            .map(|it| it.at)
-            .unwrap_or_default();
-        let broken = self.broken(start);
-
-        // Go backwards, so that a removal does not shift the remaining indexes.
-        for (index, monitored) in requirements.into_iter().enumerate().rev() {
-            let holds = set_up_outcome
-                .expectations
-                .get(index)
-                .is_some_and(|it| it.judgement.outcome == ExpectationOutcome::Holds);
-            let is_over =
-                matches!(monitored.when(), When::Always { to: Some(to), .. } if to < last_step_at);
-            if holds && (is_over || broken.contains(&index)) {
-                self.requirements.remove(index);
-                self.untested.insert(0, monitored);
-            }
-        }
-    }
-
-    fn set_expectations(&mut self) {
-        self.run_scenario = self.scenario.edited(|scenario| {
-            scenario.until = None;
-            scenario.expectations = expectations(&self.requirements);
-        });
-    }
-
-    /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any
-    /// stricter requirements.
-    fn survey_cluster(&mut self, start: &SequenceBranch, enumerates_choices: bool) {
-        let swarm = start.run.swarm();
-        self.repeat_count = draws::repeat_count(&start.run);
-        self.zones = FailureDomain::of(swarm)
-            .into_iter()
-            .filter(|domain| domain.is_part && is_zone_key(swarm, &self.scenario, &domain.key))
-            .map(|domain| domain.label)
-            .collect();
-        if self.search.fault_count_max > 0 {
-            self.first_failures = self.failures(swarm, &|_| true);
-        }
-        if self.search.only_expected {
-            self.unrelated = Unrelated::of(swarm, &self.requirements);
-        }
-        if !enumerates_choices {
-            return;
-        }
-
-        self.symmetry = Some(symmetry::find(
-            &self.run_scenario,
-            self.numbered_services(swarm),
-            self.search.lasting_ns,
-            &self.unrelated,
-        ));
-        if !self.search.only_expected {
-            self.require_best_start(start);
-            self.set_expectations();
-        }
-    }
-
-    /// Returns the services whose slot numbers matter when they are scaled down. Scaling down keeps
-    /// the lowest slot on each node, so the other numbers only matter with longer sequences or more
-    /// tasks.
-    fn numbered_services(&self, swarm: &Swarm) -> FlatSet<String> {
-        let store = &swarm.kernel.store;
-        let has_long_sequences = self.search.depth + self.search.fault_count_max > 2;
-        // A final scaling can only change which of two nodes keeps one more task. That matters only
-        // to another service, or to a requirement that is not just about a service as a whole.
-        let is_about_whole_service =
-            |claim: &Claim| matches!(claim, Claim::Service(it) if it.node.is_none());
-        let placement_matters =
-            store.service_count() > 1 || !self.claims().all(is_about_whole_service);
-
-        let mut services = FlatSet::new();
-        for operation in &self.operations {
-            if operation.kind != OperationKind::Scale {
-                continue;
-            }
-            let name = &operation.subject;
-            let service = store.service_by_name(name);
-            let mut replicas = service.and_then(|it| derive::replicas(it)).unwrap_or(0);
-            if self.search.depth > 1 && self.operations.contains(&Operation::grow(name)) {
-                replicas = replicas.saturating_add(1);
-            }
-
-            if (has_long_sequences && replicas > 1)
-                || (placement_matters && replicas >= NUMBERED_REPLICA_COUNT)
-            {
-                services.insert(name.clone());
-            }
-        }
-        services
-    }
-
     /// Whether the other sequences of the same length are skipped once every requirement is broken.
-    /// They are not if they can have further findings, or if each operation has only one outcome.
+    /// None is skipped if it can have further findings, or if each operation has only one outcome.
     pub(crate) const fn ends_early(&self) -> bool {
         self.search.only_expected && self.has_several_outcomes()
     }
@@ -536,7 +318,7 @@ impl SearchSpace {
 
     /// The cluster before the first operation, as `swarmlab run` has it with a seed.
     pub(crate) fn start(&self, seed: u64) -> SequenceBranch {
-        self.run_set_up(&self.run_scenario, &self.options(seed), None)
+        self.run_set_up(&self.set_up.scenario, &self.options(seed), None)
     }
 
     /// Like [`Self::start`], but the [`Tape`] decides ties and timing.
@@ -557,7 +339,7 @@ impl SearchSpace {
             ..self.options(seed)
         };
         self.run_set_up(
-            &self.run_scenario,
+            &self.set_up.scenario,
             &options,
             Some(Explorer::new(Arc::clone(symmetry), tape)),
         )
@@ -575,44 +357,25 @@ impl SearchSpace {
             notes_choices: recording == ChoiceRecording::On,
             ..self.options(seed)
         };
-        self.run_set_up(&self.run_scenario.edited(edit), &options, None)
+        self.run_set_up(&self.set_up.scenario.edited(edit), &options, None)
     }
 
     /// Like [`Self::start`], but on nodes so large that every task has room.
     pub(crate) fn start_on_large_nodes(&self) -> SequenceBranch {
         let mut roomy = self.clone();
-        for node in &mut roomy.run_scenario.nodes {
+        for node in &mut roomy.set_up.scenario.nodes {
             node.cpu_nano = node.cpu_nano.saturating_mul(LARGE_NODE_FACTOR);
             node.memory_bytes = node.memory_bytes.saturating_mul(LARGE_NODE_FACTOR);
         }
-        roomy.prepared = Arc::new(Prepared::new(&roomy.run_scenario));
+        roomy.set_up.prepared = Arc::new(Prepared::new(&roomy.set_up.scenario));
         roomy.start(self.scenario.seed)
     }
 
     fn options(&self, seed: u64) -> RunOptions {
         RunOptions {
-            seed: Some(seed),
-            forget_past: true,
             untraced: !self.is_traced,
-            ..self.search.budget.into()
+            ..untraced_options(seed, self.search.budget)
         }
-    }
-
-    /// Runs until the cluster is ready for the first operation. Returns whether it has settled.
-    fn wait_until_ready(&self, run: &mut Simulation) -> bool {
-        run.run_until(self.begins_at);
-
-        let limit = RunLimit::until(self.begins_at + PATIENCE_NS);
-        if self.restart_loops.is_some() {
-            // A restart loop keeps the cluster from settling, so wait only for the tasks.
-            run.run_while(limit, |run| !self.patience.has_its_tasks(run.swarm()));
-            return run.is_settled();
-        }
-
-        let halt = run.run_while(limit, |run| {
-            !run.is_settled() || run.has_tolerated_violation()
-        });
-        !halt.is_cut_short()
     }
 
     /// Runs the set-up of `scenario`, and waits until the cluster is ready for the first operation.
@@ -622,9 +385,7 @@ impl SearchSpace {
         options: &RunOptions,
         explorer: Option<Explorer>,
     ) -> SequenceBranch {
-        let run = Simulation::explored(scenario, &self.prepared, options, explorer);
-        let mut branch = SequenceBranch::new(run.expect("the scenario has been played"));
-        branch.has_settled = self.wait_until_ready(&mut branch.run);
+        let mut branch = self.set_up.play(scenario, options, explorer);
 
         // The limits of the requirements come from one run of the set-up. Ignore those that this
         // run misses only because its ties or timing differ.
@@ -655,11 +416,7 @@ impl SearchSpace {
             return false;
         }
 
-        match &self.adjusted_requirement(monitored, branch).expectation {
-            None => monitored.cost(index, run).is_some(),
-            Some(expectation) if expectation.when == When::End => !run.holds(&expectation.claim),
-            Some(_) => run.judgements()[index].outcome == ExpectationOutcome::Fails,
-        }
+        is_violated(&self.adjusted_requirement(monitored, branch), index, run)
     }
 
     /// Whether a built-in requirement is lifted: its service has lost a task on a healthy node,
@@ -670,9 +427,7 @@ impl SearchSpace {
         monitored: &MonitoredRequirement,
         branch: &SequenceBranch,
     ) -> bool {
-        if slow_nodes::exempts_requirement(&monitored.requirement, &branch.run)
-            || network_waits::exempts_requirement(&monitored.requirement, &branch.run)
-        {
+        if is_exempt(monitored, &branch.run) {
             return true;
         }
 
@@ -713,111 +468,72 @@ fn check_run_count(search: &SequenceSearch) -> Result<(), Diagnostics> {
     let seed_count = search.seed_count.min(search.run_count_max as u64);
     let run_count = seed_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
     // Each of these runs counts as a case of its own.
-    listing::admit(run_count, run_count, search.budget)?;
+    listing::check_size(run_count, run_count, search.budget)?;
     Ok(())
 }
 
-/// Returns the verdict on the user's scenario without operations, and the expectations that fail in
-/// it.
-fn evaluate_baseline(
+/// Derives the operations from the initial cluster and the user's expectations. The built-in
+/// requirements do not say which operations make sense.
+fn operations_to_try(
+    start: &SearchStart,
     user_scenario: &ParsedScenario,
-    options: &RunOptions,
-    run: &BaselineRun,
+) -> Result<Vec<Operation>, Diagnostics> {
+    let scenario = start
+        .scenario
+        .edited(|it| it.expectations.clone_from(&user_scenario.expectations));
+    derive::operations_with(
+        start.branch.run.swarm(),
+        &scenario,
+        PermanentOperations::Included,
+    )
+}
+
+/// Returns the labels whose nodes can fail together.
+fn zone_labels(swarm: &Swarm, scenario: &ParsedScenario) -> Vec<String> {
+    FailureDomain::of(swarm)
+        .into_iter()
+        .filter(|domain| domain.is_part && is_zone_key(swarm, scenario, &domain.key))
+        .map(|domain| domain.label)
+        .collect()
+}
+
+/// Returns the services whose slot numbers matter when they are scaled down. Scaling down keeps the
+/// lowest slot on each node, so the other numbers only matter with longer sequences or more tasks.
+fn numbered_services(
+    start: &SearchStart,
+    operations: &[Operation],
     search: &SequenceSearch,
-) -> Result<(Verdict, Vec<RatedFinding>), Diagnostics> {
-    let mut verdict = run.outcome.verdict.without_failures();
-    let mut problems = baseline::problems(run, search.only_expected);
-    as_written::judge(user_scenario, options, &mut problems, &mut verdict)?;
-    verdict.note_engine_bugs(user_scenario);
+) -> FlatSet<String> {
+    let store = &start.branch.run.swarm().kernel.store;
+    let has_long_sequences = search.depth + search.fault_count_max > 2;
 
-    let failed_steps = problems
+    // A final scaling can only change which of two nodes keeps one more task. That matters only to
+    // another service, or to a requirement that is not just about a service as a whole.
+    let is_about_whole_services = start
+        .requirements
         .iter()
-        .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_)));
-    verdict.add_problems(failed_steps);
-    let unmet = problems.iter().filter_map(Problem::unmet).collect();
-    Ok((verdict, unmet))
-}
+        .filter_map(MonitoredRequirement::claim)
+        .all(|claim| matches!(claim.strict(), Claim::Service(it) if it.node.is_none()));
+    let placement_matters = store.service_count() > 1 || !is_about_whole_services;
 
-/// Returns the time at which the set-up has ended, and every requirement applies.
-fn first_operation_at(
-    scenario: &ParsedScenario,
-    requirements: &[MonitoredRequirement],
-    set_up_outcome: &Outcome,
-) -> SimTime {
-    let at = requirements
+    let mut services = FlatSet::new();
+    for operation in operations
         .iter()
-        .map(|it| it.from)
-        .fold(set_up_outcome.ended_at_ns, SimTime::max);
-    let is_imported = scenario.existing.tasks.is_some();
-    if is_imported {
-        at.max(FIRST_PROBES_AT)
-    } else {
-        at
-    }
-}
-
-/// Lets clients go on during the operations if an expectation is about them, and removes them
-/// otherwise.
-fn prolong_traffic(scenario: &mut ParsedScenario, begins_at: SimTime) {
-    let mut claims = scenario.expectations.iter().map(|it| it.claim.strict());
-    if !claims.any(|it| matches!(it, Claim::Traffic(_))) {
-        scenario.traffic.clear();
-    }
-    for client in &mut scenario.traffic {
-        client.until = begins_at + TRAFFIC_NS;
-    }
-}
-
-/// Adds a machine that can join, unless the scenario has one. Returns its name.
-fn add_spare_machine(scenario: &mut ParsedScenario) -> Option<String> {
-    if scenario.nodes.iter().any(|it| !it.joined) {
-        return None;
-    }
-
-    let model = scenario
-        .nodes
-        .iter()
-        .rfind(|it| it.availability == Availability::Active)?;
-    let spare = twin(scenario, model, "new-node");
-    let name = spare.name.clone();
-    let version = scenario.engine_version(&model.name);
-    scenario.add_node(spare, version);
-    Some(name)
-}
-
-/// Drops the upper limit of a count.
-fn or_more(count: Count) -> Count {
-    match count {
-        Count::Exactly(least) => at_least(least),
-        Count::Between {
-            at_least: least, ..
-        } => at_least(least.unwrap_or(0)),
-    }
-}
-
-/// Adapts a requirement to a run that continues after the end of the scenario.
-fn prolonged(monitored: &MonitoredRequirement, baseline: &Outcome) -> MonitoredRequirement {
-    let mut monitored = monitored.clone();
-    let Some(expectation) = &mut monitored.expectation else {
-        return monitored;
-    };
-    if let When::Always { to, .. } = &mut expectation.when {
-        *to = None;
-    }
-
-    match (&monitored.requirement, &mut expectation.claim) {
-        // Allow more tasks than without operations, because a node that joins gets a task of each
-        // global service.
-        (Requirement::Recovers { service }, Claim::Service(claim)) => {
-            claim.serving = claim.serving.map(or_more);
-            let is_placed = baseline.unplaced.iter().all(|it| it.service != *service);
-            claim.pending = is_placed.then_some(Count::Exactly(0));
+        .filter(|it| it.kind == OperationKind::Scale)
+    {
+        let name = &operation.subject;
+        let service = store.service_by_name(name);
+        let mut replicas = service.and_then(|it| derive::replicas(it)).unwrap_or(0);
+        let may_grow_first = search.depth > 1 && operations.contains(&Operation::grow(name));
+        if may_grow_first {
+            replicas = replicas.saturating_add(1);
         }
-        (_, Claim::Traffic(claim)) if claim.node.is_none() => {
-            claim.sent = claim.sent.map(or_more);
-            claim.ok = claim.ok.map(or_more);
+
+        let numbers_matter = (has_long_sequences && replicas > 1)
+            || (placement_matters && replicas >= NUMBERED_REPLICA_COUNT);
+        if numbers_matter {
+            services.insert(name.clone());
         }
-        _ => {}
     }
-    monitored
+    services
 }

@@ -73,6 +73,7 @@ impl SearchSpace {
             (up_to_command, branch.faults.len(), &branch.excused),
         );
 
+        // A machine joins only once, and other operations on it are only possible afterwards.
         for &index in &branch.done {
             if self.operations[index].kind == OperationKind::Join {
                 facts.add_for_swarm("joined", index);
@@ -206,6 +207,7 @@ fn add_slot_facts(swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) 
                 facts.add_for_slot(service.id, slot, "number", number);
             }
             SlotKey::Slot(number) => facts.add_for_swarm("slot", (service.id, number)),
+            // The tasks of a global service have no numbers.
             SlotKey::Node(_) => {}
         }
     }

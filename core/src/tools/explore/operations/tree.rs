@@ -280,7 +280,10 @@ impl SequenceTree {
 
         // The new state stands for the equal ones that are further from the set-up.
         for index in equal_first.into_iter().chain(equal_other) {
-            self.states[index].is_repeat |= self.states[index].level > level;
+            let equal = &mut self.states[index];
+            if equal.level > level {
+                equal.is_repeat = true;
+            }
         }
 
         let new = self.states.len();
@@ -316,8 +319,8 @@ impl SequenceTree {
         }
     }
 
-    /// Lists a run for each distinct operation that can follow a state, and returns the indexes of
-    /// these runs.
+    /// Lists a run for each distinct operation that can follow the state at `index`, and returns
+    /// the indexes of these runs. Raises `depth` to their level.
     pub(crate) fn expand(&mut self, space: &SearchSpace, index: usize) -> Range<usize> {
         let state = &mut self.states[index];
         self.depth = self.depth.max(state.level);
@@ -353,7 +356,9 @@ impl SequenceTree {
                 operation: Some(operation),
                 state: Some(index),
                 is_unrelated: follows_unrelated
-                    || space.unrelated.has_operation(&space.operations[operation]),
+                    || space
+                        .unrelated
+                        .includes_operation(&space.operations[operation]),
                 ..TreeRun::default()
             });
         }

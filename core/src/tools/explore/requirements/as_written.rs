@@ -28,6 +28,7 @@ pub(crate) fn judge(
         note_ineffective_steps(&outcome.problems, verdict);
     }
 
+    // The run of the altered copy may have reported the same errors already.
     for problem in outcome.problems {
         let text = problem.to_string();
         let is_known = problems.iter().any(|it| it.to_string() == text);

@@ -75,6 +75,8 @@ impl BaselineRun {
     /// Runs a scenario and chooses the moments for failures: around the steps and the changes of
     /// tasks, and when the swarm has settled. With `limits.uses_current_rules`, the initial tasks
     /// of an import and the restarts of a restart loop do not count as changes.
+    ///
+    /// The `expectations` are not judged. Each of their `always` periods gets at least one moment.
     pub(crate) fn play(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -117,7 +119,7 @@ impl BaselineRun {
             between_changes.retain(|&at| at <= loops.rests_at);
         }
         let (mut chosen, dropped_moments) = limits.choose(&changes, between_changes, expectations);
-        limits.fill(&mut chosen, scenario);
+        limits.add_seconds_before_steps(&mut chosen, scenario);
         let moments = chosen
             .into_iter()
             .map(|at| FaultMoment::reach(&mut simulation, at))
@@ -126,7 +128,7 @@ impl BaselineRun {
         // Note in the verdict what the search cannot test.
         let cut_short = &mut outcome.verdict.cut_short;
         if let Some(loops) = &restart_loops {
-            cut_short.push(loops.gap());
+            cut_short.push(loops.untested_note());
         }
         cut_short.extend(unfinished_jobs(ended.swarm(), None));
 
@@ -193,6 +195,7 @@ fn moments_after_changes(
         moments.dedup();
     }
 
+    // Restart loops change tasks forever, so stop after the last change outside of them.
     if let Some(loops) = restart_loops {
         moments.retain(|&at| at <= loops.rests_at.max(served_at) + GRID_NS);
     }

@@ -83,8 +83,8 @@ impl SearchEvidence {
     }
 }
 
-/// Gives a verdict the certainty of its least certain unbroken requirement, and notes what the
-/// search has left out. If no requirement holds, `certainty` is used unchanged.
+/// Gives a verdict the certainty of its least certain unbroken requirement, and notes what has held
+/// and what the search has left out. If no requirement holds, `certainty` is used unchanged.
 pub(crate) fn assign_certainty<'r>(
     verdict: &mut Verdict,
     mut certainty: Certainty,
@@ -114,7 +114,8 @@ pub(crate) fn assign_certainty<'r>(
             CertaintyKind::Sample
         };
     }
-    verdict.set_certainty(certainty, titles_by_gap.contains_key(&CoverageGap::Choices));
+    let has_untried_choices = titles_by_gap.contains_key(&CoverageGap::Choices);
+    verdict.set_certainty(certainty, has_untried_choices);
 
     for (gap, titles) in titles_by_gap {
         verdict.cut_short.extend(gap.note(&listed(&titles)));
@@ -130,11 +131,11 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
         // Do not report success for a requirement that a finding contradicts. Some findings only
         // warn and leave it unbroken: an outage that needs a slow worker, or a route that always
         // fails.
-        if verdict
+        let is_contradicted = verdict
             .findings
             .iter()
-            .any(|it| requirement.is_violated_by(it))
-        {
+            .any(|it| requirement.is_violated_by(it));
+        if is_contradicted {
             continue;
         }
 

@@ -58,7 +58,7 @@ pub(crate) fn seconds_before(
 impl MomentLimits {
     /// Returns the moments for failures that do not follow a task change: before steps, before
     /// changes of availability, and at the start of bounded `always` periods. `ended` is the run
-    /// without failures, after its last warm-up.
+    /// without failures, after its last warm-up. Earlier versions have no such moments.
     pub(crate) fn between_changes(
         self,
         scenario: &Scenario,
@@ -128,7 +128,11 @@ impl MomentLimits {
 
     /// Adds [each second before the steps](seconds_before) to the chosen moments, if all of them
     /// fit. Only some would cost runs without covering every choice.
-    pub(crate) fn fill(self, chosen: &mut FlatSet<SimTime>, scenario: &Scenario) {
+    pub(crate) fn add_seconds_before_steps(
+        self,
+        chosen: &mut FlatSet<SimTime>,
+        scenario: &Scenario,
+    ) {
         if !self.uses_current_rules {
             return;
         }

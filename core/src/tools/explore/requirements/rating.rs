@@ -66,6 +66,7 @@ pub(crate) fn rate_findings(
     let shortages = baseline.iter().filter(|finding| finding.kind.is_shortage());
     rated.extend(shortages.map(rate_baseline_shortage));
 
+    // Add the findings that neither a violation nor a shortage has accounted for.
     for finding in observed {
         if !is_reported(&finding, &rated) && !is_covered_by_expectation(&finding, violated) {
             rated.push(rate_without_requirement(finding));

@@ -156,6 +156,7 @@ fn holding_built_in_requirements(
     prolonged.until = scenario.until.max(longest);
     prolonged.expectations = expectations(&built_in);
     let options = RunOptions {
+        // An end in the options would override the prolonged one.
         until: None,
         forget_past: true,
         untraced: true,
@@ -164,6 +165,7 @@ fn holding_built_in_requirements(
     let mut run = Simulation::start(&prolonged, &options)?;
     run.run_to_end();
 
+    // Only a violated requirement has a cost.
     Ok(built_in
         .into_iter()
         .enumerate()
@@ -478,7 +480,7 @@ impl MonitoredRequirement {
 
     /// Whether a case counts for this requirement, which it does unless a failure comes before the
     /// requirement applies.
-    pub(crate) fn is_about(&self, case: &Case) -> bool {
+    pub(crate) fn counts_case(&self, case: &Case) -> bool {
         let first = case.faults.first();
         first.is_none_or(|fault| self.from <= fault.at_ns)
     }

@@ -53,7 +53,7 @@ impl RestartLoops {
 
     /// Returns the note for the verdict that the recovery of the restarting services was not
     /// checked.
-    pub(crate) fn gap(&self) -> String {
+    pub(crate) fn untested_note(&self) -> String {
         let names: Vec<&String> = self.services.iter().collect();
         format!(
             "the recovery of {}, whose tasks keep restarting, was not checked",

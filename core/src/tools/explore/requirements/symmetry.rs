@@ -78,11 +78,13 @@ impl CommandReferences {
         };
         let line = Line::from(text.as_str());
         let client = scenario.client();
-        let mut forecast = line.forecast(client.shell(), client.files(), false, &note_scaling);
+        let has_input = false;
+        let mut forecast = line.forecast(client.shell(), client.files(), has_input, &note_scaling);
 
-        let may_name_any_node = line.script().is_err()
-            || forecast.may_call
-            || forecast.texts.iter().any(|it| it.contains(UNKNOWN));
+        // The forecast puts `UNKNOWN` for the parts of a word that only a run can tell.
+        let has_unknown_word = forecast.texts.iter().any(|it| it.contains(UNKNOWN));
+        let has_syntax_error = line.script().is_err();
+        let may_name_any_node = has_syntax_error || forecast.may_call || has_unknown_word;
         forecast.texts.push(text);
         Self {
             texts: forecast.texts,
@@ -274,7 +276,7 @@ pub(crate) fn find(
     })
 }
 
-/// Whether it matters which manager wins an election. `kinds` comes from [`node_kinds`].
+/// Whether the winner of an election makes a difference. `kinds` comes from [`node_kinds`].
 fn managers_differ(scenario: &ParsedScenario, kinds: &[(String, usize)]) -> bool {
     let mut manager_kinds = Vec::new();
     let mut may_have_tasks = false;
@@ -364,6 +366,7 @@ fn node_digest(symmetry: &Symmetry, swarm: &Swarm, node: &Node) -> u64 {
 
 /// Whether two machines differ only in name and address, once both have joined.
 fn is_like(one: &NodeSetup, other: &NodeSetup) -> bool {
+    // Name every field, so that the compiler points here when one is added.
     let NodeSetup {
         role,
         labels,

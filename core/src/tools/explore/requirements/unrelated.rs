@@ -148,7 +148,7 @@ impl Unrelated {
         }))
     }
 
-    pub(crate) fn has_failure(&self, failure: &Mishap) -> bool {
+    pub(crate) fn includes_failure(&self, failure: &Mishap) -> bool {
         match failure.kind.target() {
             Target::Task => self
                 .services
@@ -158,7 +158,7 @@ impl Unrelated {
         }
     }
 
-    pub(crate) fn has_operation(&self, operation: &Operation) -> bool {
+    pub(crate) fn includes_operation(&self, operation: &Operation) -> bool {
         let names = if operation.is_on_nodes() {
             &self.workers
         } else {

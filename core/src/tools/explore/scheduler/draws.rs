@@ -175,7 +175,7 @@ impl DrawQueue {
                 script,
             }) = self.next()
         {
-            let first_new = script.len();
+            let scripted_count = script.len();
             // Past its script, the first draw takes the first options, and later ones random ones.
             let rng = (self.count > 0).then(|| Stream::new(self.rng.next_u64(), "draw"));
             let mut tape = Tape::new(script, rng);
@@ -187,7 +187,7 @@ impl DrawQueue {
                 break;
             };
             self.log_sum += guess(&played).max(1).ilog2() as usize;
-            self.add_forks(&played, start, rank, first_new);
+            self.add_forks(&played, start, rank, scripted_count);
         }
 
         if self.open_count == 0 {

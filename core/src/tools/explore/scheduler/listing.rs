@@ -14,7 +14,11 @@ pub(crate) fn listed_count_max(budget: Budget) -> u64 {
 }
 
 /// Refuses a search that would have too many runs, or choose them from too many cases.
-pub(crate) fn admit(run_count: u64, listed_count: u64, budget: Budget) -> Result<(), Diagnostics> {
+pub(crate) fn check_size(
+    run_count: u64,
+    listed_count: u64,
+    budget: Budget,
+) -> Result<(), Diagnostics> {
     const ADVICE: &str = "ask for fewer seeds or runs";
 
     let count = listed_count.max(run_count);

@@ -61,7 +61,8 @@ impl Driver {
         driver
     }
 
-    /// Applies a step.
+    /// Applies a step, and lets the components react. The indexes of services, nodes and tasks wrap
+    /// around, and a step is skipped if there are none.
     pub fn apply(&mut self, step: &PlanStep) {
         match step {
             PlanStep::Create(spec) => {

@@ -164,7 +164,7 @@ impl Findings {
     }
 
     /// Replays the reported run that breaks the requirement with this index, and attaches its
-    /// description to the finding in the verdict.
+    /// description to the finding in the verdict. The finding then quotes the replay's effect.
     fn note_counterexample(&mut self, requirement: usize) {
         let way = self.reported_failure_set(requirement);
         let index = FailureSetIndex { requirement, way };
@@ -191,10 +191,12 @@ impl Findings {
         }
         details.attach(&mut self.verdict, violated);
 
-        // After reduction, the effect can differ from the one in the search.
+        // The replay keeps only the failures and choices that are needed, so its effect can differ
+        // from the one in the search.
         if let Some(effect) = &counterexample.cost {
             self.quote_effect(requirement, effect);
         }
+        // The verdict's list of failures repeats the texts of the findings.
         self.verdict.update_result();
     }
 

@@ -229,9 +229,12 @@ fn by_requirement(
     check: &Check,
     results: &[CaseResult],
 ) -> (Vec<Finding>, FlatMap<FailureSetIndex, FailureSetOrigin>) {
-    let mut tried: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
+    let mut cases_by_failures: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
     for case in &check.cases {
-        tried.entry(failures(case)).or_default().push(case);
+        cases_by_failures
+            .entry(failures(case))
+            .or_default()
+            .push(case);
     }
     let untested: Vec<&Requirement> = check.untested().collect();
     let tallies = tally_violations(check, results);
@@ -247,14 +250,14 @@ fn by_requirement(
         for (way, (failures, tally)) in worst_first.into_iter().enumerate() {
             let worst_result = &results[tally.worst_case];
             let origin = FailureSetOrigin::of(check, tally.worst_case, worst_result, requirement);
-            let tried_count = tried[&failures]
+            let tried_count = cases_by_failures[&failures]
                 .iter()
-                .filter(|case| monitored.is_about(case))
+                .filter(|case| monitored.counts_case(case))
                 .count();
             ways.push(Way {
                 broken: tally.count,
-                // A random run can be later than its case, and so count for a requirement that does
-                // not apply to that.
+                // A random run can fail later than its case does, and so violate a requirement
+                // for which the case itself is too early.
                 of: tried_count.max(tally.count),
                 cost: tally.cost,
                 worst: origin.start.case(),
@@ -361,7 +364,7 @@ impl CaseBatch {
 
 impl Findings {
     /// Evaluates the `results` of the cases of a check. `missing` is the number of runs that an
-    /// interruption has left unplayed.
+    /// interruption has left unplayed. Odds and remedies need further runs, and are left empty.
     pub(crate) fn new(check: Check, results: &[CaseResult], missing: usize) -> Self {
         let (promises, failure_set_origins) = by_requirement(&check, results);
         let problems = check
@@ -376,7 +379,7 @@ impl Findings {
             runs: runs_by_fault_count(&check),
             missing,
             single_count: check.single_count,
-            lasting_ns: check.lasting_ns,
+            lasting_ns: check.search.lasting_ns,
             problems,
             promises,
             certainties: Vec::new(),
@@ -387,6 +390,9 @@ impl Findings {
             failure_set_origins,
             check,
         };
+
+        // Extend the verdict on the run without faults. The certainty comes last, because it
+        // depends on the rated findings, and on whether a note has marked the verdict as aborted.
         findings.rate_violations();
         findings.note_untested_requirements(results);
         findings.note_limits_of_search(results);

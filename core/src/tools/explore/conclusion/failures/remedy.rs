@@ -106,7 +106,8 @@ impl Findings {
         let Requirement::Answered { client } = &broken.promise else {
             return None;
         };
-        let worst = broken.ways.first()?;
+        // The sets of failures are sorted by size, and then with the most failed requests first.
+        let failure_set = broken.ways.first()?;
 
         let change = self.change_for_client(client, &broken.promise)?;
         let RemedyChange::Client {
@@ -121,11 +122,12 @@ impl Findings {
 
         // If node checks alone save most of the failed requests, the client was calling a lost
         // node.
-        let failed_count =
-            self.failed_without_new_retries(&changed, &worst.worst, &broken.promise)?;
+        let failed_before = failure_set.cost.size;
+        let failed_with_checks =
+            self.failed_without_new_retries(&changed, &failure_set.worst, &broken.promise)?;
         Some(ClientRemedy {
             client: client.clone(),
-            calls_lost_nodes: check_every.is_some() && failed_count < worst.cost.size / 2,
+            calls_lost_nodes: check_every.is_some() && failed_with_checks < failed_before / 2,
             check_every_ns: check_every.map(|interval| interval.0),
             retries,
             yaml: changed.to_yaml(),

@@ -134,21 +134,7 @@ impl SearchSpace {
         let begins = operation_begins(branches, branch);
         let steps = counterexample_steps(&operations, branches, &begins);
 
-        // Write the scenario with which `swarmlab run` repeats the violation.
-        let title: Vec<String> = steps
-            .iter()
-            .map(StoryStep::what)
-            .filter(|it| !it.is_empty())
-            .collect();
-        let broken = match monitored.claim() {
-            Some(claim) => claim.message().masked(&self.scenario.mask).to_string(),
-            None => monitored.requirement.to_string(),
-        };
-        let expectation = counterexample_expectation(monitored, &operations);
-        let until = scenario_end(branch, &monitored.requirement);
-        let mut scenario = self.scenario.edited(|it| it.until = Some(until));
-        recipe.write_counterexample_into(&mut scenario, &title, expectation, &broken);
-        self.write_branch_into(&mut scenario, branch, &operations, until);
+        let scenario = self.repeating_scenario(recipe, branch, monitored, &operations, &steps);
 
         let mut counterexample = Counterexample::replayed(
             steps,
@@ -161,6 +147,33 @@ impl SearchSpace {
         counterexample.begins = begins;
         counterexample.played = operations.into_iter().cloned().collect();
         counterexample
+    }
+
+    /// Returns the scenario with which `swarmlab run` repeats the violation in `branch`.
+    fn repeating_scenario(
+        &self,
+        recipe: &RunRecipe,
+        branch: &SequenceBranch,
+        monitored: &MonitoredRequirement,
+        operations: &[&Operation],
+        steps: &[StoryStep],
+    ) -> ParsedScenario {
+        let title: Vec<String> = steps
+            .iter()
+            .map(StoryStep::what)
+            .filter(|it| !it.is_empty())
+            .collect();
+        let broken = match monitored.claim() {
+            Some(claim) => claim.message().masked(&self.scenario.mask).to_string(),
+            None => monitored.requirement.to_string(),
+        };
+        let expectation = counterexample_expectation(monitored, operations);
+        let until = scenario_end(branch, &monitored.requirement);
+
+        let mut scenario = self.scenario.edited(|it| it.until = Some(until));
+        recipe.write_counterexample_into(&mut scenario, &title, expectation, &broken);
+        self.write_branch_into(&mut scenario, branch, operations, until);
+        scenario
     }
 
     /// Adds the steps of a branch to a scenario that ends at `until`. Removes the spare node unless

@@ -57,7 +57,7 @@ impl SequenceFindings {
             details: details(finding),
         });
         let scope = if extent.has_details {
-            self.tried()
+            self.describe_search()
         } else {
             self.covered()
         };
@@ -72,6 +72,7 @@ impl SequenceFindings {
             is_interrupted: self.is_interrupted,
             problems: self.problems(),
             violations: self.counterexamples(extent),
+            // Each counterexample has its own causes and remedies.
             causes: Vec::new(),
             remedies: Vec::new(),
             scope: vec![scope],
@@ -138,7 +139,7 @@ impl SequenceFindings {
     }
 
     /// Says in full what the search has tried.
-    fn tried(&self) -> String {
+    fn describe_search(&self) -> String {
         let lasting = format_duration(self.lasting_ns);
         let mut sentences = vec![self.covered(), self.describe_operations()];
         sentences.extend(self.describe_failures());

@@ -294,6 +294,7 @@ impl SequenceBatch {
 
         let mut evidence_list = Vec::new();
         for (index, finding) in findings.requirements.iter_mut().enumerate() {
+            // A doubt is a reason why an untried run could exceed the requirement's time limit.
             let has_doubt =
                 |doubt| !is_seeded && results.iter().any(|it| it.doubts.contains(&(index, doubt)));
             let evidence = match finding.counterexample {
@@ -357,6 +358,8 @@ impl SequenceBatch {
             origins,
         };
 
+        // Extend the verdict on the set-up. The report has the notes in this order. The certainty
+        // depends on the rated findings, and on whether a gap has marked the verdict as aborted.
         self.rate_violations(&mut findings);
         self.note_gaps(&mut findings, results);
         self.note_spare_node(&mut findings);
@@ -399,7 +402,8 @@ impl SequenceBatch {
                 }
             });
 
-            let is_covered = index < space.requirements.len() && coverage.covered > 0;
+            let applies_to_operations = index < space.requirements.len();
+            let is_covered = applies_to_operations && coverage.covered > 0;
             requirements.push(SequenceFinding {
                 requirement: monitored.requirement.clone(),
                 text: monitored.requirement.title().to_string(),
@@ -547,6 +551,8 @@ impl SequenceBatch {
             ..
         } = findings;
 
+        // Runs that were stored before version 0.3 have no findings. That is a gap unless only the
+        // scenario's expectations count.
         if self.space.baseline_findings.is_some() {
             let unobserved = results.iter().filter(|it| it.findings.is_none());
             rating::note_unobserved(verdict, unobserved.count());
@@ -558,6 +564,7 @@ impl SequenceBatch {
             ));
         }
 
+        let has_unbroken = requirements.iter().any(|it| it.counterexample.is_none());
         if findings.is_interrupted {
             verdict.abort("the search was interrupted".to_owned());
         } else if !requirements.iter().any(|it| it.is_tested) {
@@ -565,9 +572,7 @@ impl SequenceBatch {
                 "nothing was tested, because {}",
                 self.why_untested()
             ));
-        } else if coverage.covered < coverage.sequences
-            && requirements.iter().any(|it| it.counterexample.is_none())
-        {
+        } else if coverage.covered < coverage.sequences && has_unbroken {
             verdict.cut_short.push(
                 "only a sample of the sequences was tested, so raise `--runs` to test more"
                     .to_owned(),

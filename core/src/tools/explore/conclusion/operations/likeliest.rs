@@ -147,6 +147,7 @@ impl<'s> CounterexampleFinder<'s> {
                 continue;
             }
 
+            // Play the run with each of its ties, timings and failures, while this returns true.
             space.each_draw(&mut self.runner.player, run, &mut |branch| {
                 let kinds = branch.faults.iter().map(|it| it.fault.mishap.kind);
                 if branch.faults.len() <= fault_count_max
