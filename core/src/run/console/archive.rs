@@ -24,7 +24,8 @@ impl Console {
         cp::read_tree(&swarm, node_id, container, path).map_err(|refusal| refusal.message)
     }
 
-    /// Writes files below a directory of a container. Those without content are directories.
+    /// Writes files below a directory of a container. A file without content is a directory. A
+    /// successful copy can be undone and saved. The error is the engine's message.
     pub fn copy_into(
         &mut self,
         node: &str,
@@ -32,18 +33,10 @@ impl Console {
         path: &str,
         files: &[(String, Option<String>)],
     ) -> Result<(), String> {
-        let mut copied = Files::default();
-        for (name, content) in files {
-            let name = absolute("/", name);
-            match content {
-                Some(content) => copied.write(name, content.as_str()),
-                None => copied.make_directory(name.trim_end_matches('/')),
-            }
-        }
         let call = ClientCall::Copy {
             container: container.to_owned(),
             path: path.to_owned(),
-            tree: copied.tree("/"),
+            tree: file_tree(files),
         };
 
         self.undoable(|console| {
@@ -54,11 +47,25 @@ impl Console {
             }
 
             // Take back the failed call, so that it does not become a step of the session.
-            console.restart_step();
+            console.take_back_command();
+            // The call prints what `docker cp` would. A real client adds this prefix itself.
             let error = output
                 .stderr
                 .trim_start_matches("Error response from daemon: ");
             Err(error.trim_end().to_owned())
         })
     }
+}
+
+/// Lists files as [`Files::tree`] does. A file without content is a directory.
+fn file_tree(files: &[(String, Option<String>)]) -> Vec<(String, Arc<str>)> {
+    let mut root = Files::default();
+    for (name, content) in files {
+        let path = absolute("/", name);
+        match content {
+            Some(content) => root.write(path, content.as_str()),
+            None => root.make_directory(path.trim_end_matches('/')),
+        }
+    }
+    root.tree("/")
 }

@@ -21,11 +21,11 @@ const NOT_FOUND: u8 = 127;
 /// The container in which lines are typed.
 #[derive(Clone, Debug)]
 pub(super) struct OpenContainer {
-    /// Its node.
+    /// The machine on which the container runs.
     node: String,
     /// The container as `docker exec` named it.
     container: String,
-    /// Its hostname.
+    /// The hostname inside of the container.
     pub(super) hostname: String,
     /// The shell with which a program starts in the container.
     initial_shell: Shell,
@@ -162,9 +162,11 @@ impl Console {
     pub(super) fn run_line_in_container(&mut self, line: &Line) -> Option<LineReply> {
         let inside = self.inside.as_ref()?;
         let forecast = inside.forecast(line);
+        let first_command = forecast.head();
 
-        match (forecast.head(), line.script()) {
-            ([name, arguments @ ..], _) if name == "exit" => {
+        match first_command {
+            [name, arguments @ ..] if name == "exit" => {
+                // The container's shell has to expand an argument, as in `exit $?`.
                 let text = if arguments.is_empty() {
                     "exit"
                 } else {
@@ -172,12 +174,17 @@ impl Console {
                 };
                 self.undoable(|console| console.leave_container(text))
             }
-            ([name, ..], _) if name == "ssh" => Some(LineReply {
+            [name, ..] if name == "ssh" => Some(LineReply {
                 text: NO_SSH.to_owned(),
                 exit_code: NOT_FOUND,
             }),
             // The console's own commands run outside of the container, but see its variables.
-            ([name, ..], Ok(script)) if is_console_command(forecast.head()) && name != "logout" => {
+            // `logout` is left to the container, or it would close the `ssh` that has led here.
+            [name, ..]
+                if is_console_command(first_command)
+                    && name != "logout"
+                    && let Ok(script) = line.script() =>
+            {
                 let mut shell = self.shell();
                 for (name, value) in inside.variables() {
                     shell.set(name, value);

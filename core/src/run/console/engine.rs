@@ -62,7 +62,7 @@ impl Console {
                 console.steps.has_changed = response.status < 400;
                 Ok((response, 0))
             });
-            return match self.steps.excess.take() {
+            return match self.steps.over_budget_note.take() {
                 Some(why) => Err(why),
                 None => answer,
             };
@@ -95,7 +95,9 @@ impl Console {
 
         ExecOutput {
             stdout: output.stdout,
-            stderr: output.stderr + &output.note + &self.steps.excess.take().unwrap_or_default(),
+            stderr: output.stderr
+                + &output.note
+                + &self.steps.over_budget_note.take().unwrap_or_default(),
             exit_code: output.exit_code,
         }
     }

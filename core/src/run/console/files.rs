@@ -43,13 +43,17 @@ impl Console {
     /// Returns the names of the files that a line would read. It is tried on copies of the
     /// machines' shells and files, each of which `prepare` may change first.
     fn dry_run(&self, line: &str, prepare: impl Fn(&mut HostShells)) -> Vec<String> {
+        // From the names provided so far, the dry run learns which folders were entered.
         let brought = self.state.brought.keys().map(|file| &file.name);
         let mut dry_run = DryRun::after(self.state.scenario.files.keys().chain(brought));
         let mut names = Vec::new();
         let mut previous_client: Option<HostShells> = None;
 
         for (_, command) in self.commands_of(line.trim().into()).unwrap_or_default() {
-            let (node, text) = self.addressed(command.text());
+            let (node, command) = match route::addressed(command.text()) {
+                Some((node, without_node)) => (node, Line::from(without_node)),
+                None => (self.state.node.clone(), command),
+            };
             // Consecutive commands at one machine see each other's changes.
             let mut client = match previous_client {
                 Some(client) if client.hostname() == node => client,
@@ -60,13 +64,6 @@ impl Console {
                 }
             };
 
-            // `text` is the command without its `@NODE`, if it has one.
-            let is_addressed = text.len() < command.text().len();
-            let command = if is_addressed {
-                Line::from(text)
-            } else {
-                command
-            };
             names.extend(dry_run.line(&command, &mut client));
             previous_client = Some(client);
         }

@@ -72,7 +72,7 @@ impl Console {
         }
 
         match reason {
-            StopReason::Arrived => Ok(()),
+            StopReason::Finished => Ok(()),
             StopReason::Interrupted => Err("Ctrl-C was pressed".to_owned()),
             StopReason::TooLong => Err("too much happens to keep up with it".to_owned()),
         }
@@ -132,7 +132,7 @@ impl ConsoleState {
         if moment > self.now() {
             self.advance(moment)
         } else {
-            StopReason::Arrived
+            StopReason::Finished
         }
     }
 
@@ -195,7 +195,7 @@ impl ConsoleState {
     /// Lets a moment of the terminal pass. False after Ctrl-C.
     fn pass_moment(&mut self, terminal: &dyn LiveTerminal) -> bool {
         let duration_ns = terminal.wait();
-        !self.interrupter.take() && self.pass(duration_ns) == StopReason::Arrived
+        !self.interrupter.take() && self.pass(duration_ns) == StopReason::Finished
     }
 
     /// Shows the output of a process until Ctrl-C. Returns the first record that was not shown.

@@ -213,7 +213,7 @@ impl Console {
     /// Runs a line.
     pub fn type_line(&mut self, line: &str) -> Answer {
         let from = self.now();
-        self.steps.excess = None;
+        self.steps.over_budget_note = None;
         self.state.ending = ending::LineEnding {
             earlier_failure_count: self.simulation().failed_lines().len(),
             ..ending::LineEnding::default()
@@ -249,23 +249,24 @@ impl Console {
         self.tips.was_silent = text.is_empty() || text.starts_with("(Ctrl-C");
     }
 
-    /// Runs the commands of a line as `;`, `&&` and `||` between them ask.
+    /// Runs the commands of a line as `;`, `&&` and `||` between them ask, and updates `$?`. The
+    /// reply has the output that no live terminal has shown.
     fn run_commands(&mut self, commands: Vec<(ListOperator, Line)>) -> LineReply {
         let mut text = String::new();
         let mut exit_code = 0;
         let mut previous_command = None;
-        let mut has_failed = false;
+        let mut was_skipped = false;
 
         for (operator, command) in commands {
             // `set -e` ignores a failure that has only made `&&` skip a command.
-            let follows_failure = std::mem::take(&mut has_failed);
-            match operator {
-                ListOperator::Then if follows_failure && self.shell().options.exits_on_error => {
-                    break;
-                }
-                ListOperator::And if exit_code != 0 => continue,
-                ListOperator::Or if exit_code == 0 => continue,
-                _ => {}
+            let follows_failure =
+                matches!(operator, ListOperator::Then) && exit_code != 0 && !was_skipped;
+            if follows_failure && self.shell().options.exits_on_error {
+                break;
+            }
+            was_skipped = skips_command(operator, exit_code);
+            if was_skipped {
+                continue;
             }
 
             // `save`, `load` and `quit` are requests that the console's caller carries out after
@@ -278,11 +279,12 @@ impl Console {
             // The output so far comes before what this command shows live.
             self.flush_to_terminal(&mut text);
 
+            // `undo` names the command that it takes back.
             self.steps.command = Some(command.text().clone());
             let reply = self.answer(&command).unwrap_or_else(LineReply::refused);
             text += &reply.text;
             // A command that has exceeded the budget ends the line.
-            if let Some(why) = self.steps.excess.take() {
+            if let Some(why) = self.steps.over_budget_note.take() {
                 text += &why;
                 self.exit_code = 1;
                 return LineReply { text, exit_code: 1 };
@@ -290,7 +292,6 @@ impl Console {
 
             exit_code = reply.exit_code;
             self.exit_code = exit_code;
-            has_failed = exit_code != 0;
             previous_command = Some(command);
         }
 
@@ -348,7 +349,7 @@ impl Console {
 
         self.steps.command = Some(format!("load {name}").into());
         self.undoable(|console| console.replace_state(state));
-        if let Some(why) = self.steps.excess.take() {
+        if let Some(why) = self.steps.over_budget_note.take() {
             return Err(why);
         }
         self.inside = None;
@@ -361,6 +362,15 @@ impl Console {
             "; `run until quiet` runs it"
         };
         Ok(format!("{title}: {step_count} steps{hint}\n"))
+    }
+}
+
+/// Whether the command after an operator is skipped, given the last exit code.
+const fn skips_command(operator: ListOperator, exit_code: u8) -> bool {
+    match operator {
+        ListOperator::Then => false,
+        ListOperator::And => exit_code != 0,
+        ListOperator::Or => exit_code == 0,
     }
 }
 

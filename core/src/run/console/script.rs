@@ -51,7 +51,8 @@ impl ScriptRun {
 }
 
 impl Console {
-    /// Runs a script at the current node until it ends.
+    /// Runs a script at the current node until it ends. What it changes in its shell is kept for
+    /// the next line at that node, and makes the line a step for `undo`.
     pub(super) fn run_script(
         &mut self,
         script: &Arc<Script>,
@@ -93,6 +94,7 @@ impl Console {
     /// aborted or interrupted ends in a later round, which collects its last output.
     fn drive_script(&mut self, run: &mut ScriptRun) {
         loop {
+            // `call_for_script` reads this to learn whether Ctrl-C has stopped its own call.
             self.state.was_interrupted = false;
             let step = self.continue_script(run);
             run.printed.extend(run.process.take_printed());
@@ -101,10 +103,12 @@ impl Console {
                 || self.simulation().moment().events > run.event_count_max;
             match step {
                 ProcessStep::Ended => return,
+                // The previous call has left a request that can only be met after the line.
                 _ if self.request.take().is_some() => {
                     let why = "`save`, `load` and `quit` have to be the last call of a line";
                     run.process.abort(why);
                 }
+                // `undoable` reports this, and takes the command back.
                 _ if self.simulation().is_over_budget() => return,
                 _ if is_too_long => {
                     let limits = format!("{CALL_COUNT_MAX} calls or {EVENTS_PER_LINE_MAX} events");
@@ -119,6 +123,7 @@ impl Console {
                 }
             }
 
+            // A line with a single call leaves Ctrl-C to that call.
             if run.call_count > 0 && self.interrupter.take() {
                 run.interrupt("^C\n".to_owned());
             }
@@ -183,7 +188,7 @@ impl Console {
     fn sleep_in_simulation(&mut self, process: &mut Process, duration_ns: u64) {
         self.steps.has_changed = true;
         match self.state.advance(self.now() + duration_ns) {
-            StopReason::Arrived => {}
+            StopReason::Finished => {}
             StopReason::Interrupted => process.interrupt(INTERRUPTED),
             StopReason::TooLong if self.simulation().is_over_budget() => {}
             StopReason::TooLong => {

@@ -139,6 +139,13 @@ impl Console {
         if standalones.any(|container| container.name == name && container.host == machine) {
             return None;
         }
+        self.task_container_tip(name, &machine)
+    }
+
+    /// Returns the tip that names the container and the node of the running task that `name` means:
+    /// by its service, its name or its ID, or by its container if that is not on `machine`.
+    fn task_container_tip(&self, name: &str, machine: &str) -> Option<Message> {
+        let swarm = self.simulation().swarm();
 
         let store = &swarm.kernel.store;
         let ids = &swarm.kernel.ids;

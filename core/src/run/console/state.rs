@@ -67,9 +67,37 @@ impl Interrupter {
 /// How a run ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum StopReason {
-    Arrived,
+    /// The run has reached its time or its condition, or has nothing left to do.
+    Finished,
+    /// The user has pressed Ctrl-C.
     Interrupted,
+    /// The run has exceeded the limits of a line, or the budget.
     TooLong,
+}
+
+/// Why the console interrupts a process.
+enum InterruptCause {
+    /// The user has pressed Ctrl-C.
+    CtrlC,
+    /// The process does not end within the limits of a line. The note is shown under its output.
+    DoesNotEnd { note: String },
+}
+
+/// The part of a process's output that a live terminal has shown.
+struct ShownLive {
+    /// The output in all earlier records was shown.
+    next_record: usize,
+    /// What was shown of a pipeline whose filters record their output only after Ctrl-C.
+    filtered: LineOutput,
+}
+
+impl ShownLive {
+    fn before_record(next_record: usize) -> Self {
+        Self {
+            next_record,
+            filtered: LineOutput::default(),
+        }
+    }
 }
 
 /// A command or a request that a machine has begun.
@@ -195,7 +223,7 @@ impl ConsoleState {
         let is_free = self.is_free || self.now() != moment;
         self.simulation.run_until(moment);
         self.is_free = is_free && input_count == self.simulation.input_count();
-        StopReason::Arrived
+        StopReason::Finished
     }
 
     /// Advances to a moment at which nothing else happens, and discards the future.
@@ -263,7 +291,7 @@ impl ConsoleState {
     ) {
         loop {
             let reason = self.advance_with(moment, on_many_records);
-            if reason == StopReason::Arrived || self.simulation.is_over_budget() {
+            if reason == StopReason::Finished || self.simulation.is_over_budget() {
                 return;
             }
         }
@@ -352,8 +380,8 @@ impl ConsoleState {
     /// terminal has shown.
     pub(super) fn await_end(&mut self, node: &str, started: StartedProcess) -> LineOutput {
         let start = self.simulation.position();
-        let output = if let Some(note) = self.wait_for(started.process) {
-            self.follow_and_interrupt(node, started, start, note)
+        let output = if let Some(cause) = self.wait_for(started.process) {
+            self.follow_and_interrupt(node, started, start, cause)
         } else {
             let mut output = LineOutput::default();
             output.read(&self.simulation, started.process, started.first_record);
@@ -364,38 +392,28 @@ impl ConsoleState {
         output
     }
 
-    /// Sends Ctrl-C to a process that has not ended, for the reason in `note`. A live terminal
-    /// first follows the process from `start` on, until the user presses the key.
+    /// Sends Ctrl-C to a process that has not ended, and returns the output that no terminal has
+    /// shown. A live terminal first follows the process from `start` on, until the user presses the
+    /// key.
     fn follow_and_interrupt(
         &mut self,
         node: &str,
         started: StartedProcess,
         start: HistoryPosition,
-        mut note: String,
+        cause: InterruptCause,
     ) -> LineOutput {
         let process = started.process;
-        let mut first_unshown_record = started.first_record;
-        let mut shown = LineOutput::default();
+        let nothing_shown = ShownLive::before_record(started.first_record);
+        let (shown, note) = match cause {
+            InterruptCause::CtrlC => (nothing_shown, PRESSED.to_owned()),
+            InterruptCause::DoesNotEnd { note } => match self.replay_live(node, started, start) {
+                // The terminal has echoed the key.
+                Some(shown) => (shown, "\n".to_owned()),
+                None => (nothing_shown, note),
+            },
+        };
 
-        // The simulation has run ahead to find that the command does not end. Rewind it and
-        // replay the command in real time, unless the user has already pressed Ctrl-C.
-        if let Some(terminal) = self.terminal()
-            && let Some(kind) = self.simulation.live_output(process)
-            && note != PRESSED
-        {
-            if self.simulation.position() != start {
-                self.simulation.rewind(start);
-            }
-            if kind == LiveOutput::Filtered {
-                shown = self.follow_filtered(&*terminal, node, started);
-            } else {
-                let is_screen = kind == LiveOutput::Screens;
-                first_unshown_record = self.follow(&*terminal, started, is_screen);
-            }
-            // The terminal has echoed the key.
-            "\n".clone_into(&mut note);
-        }
-
+        // A command such as `docker service logs -f` is meant not to end. Any other is stuck.
         let is_stuck = !self.simulation.follows_output(process);
         self.ending.was_stuck |= is_stuck;
         self.ending.was_followed |= !is_stuck;
@@ -406,9 +424,36 @@ impl ConsoleState {
             is_stuck,
             ..LineOutput::default()
         };
-        output.read(&self.simulation, process, first_unshown_record);
-        output.leave_out(&shown);
+        output.read(&self.simulation, process, shown.next_record);
+        output.leave_out(&shown.filtered);
         output
+    }
+
+    /// Shows the output of a process in real time from `start` on, until the user presses Ctrl-C.
+    /// Returns `None` if there is no live terminal, or no output that one could follow.
+    fn replay_live(
+        &mut self,
+        node: &str,
+        started: StartedProcess,
+        start: HistoryPosition,
+    ) -> Option<ShownLive> {
+        let terminal = self.terminal()?;
+        let kind = self.simulation.live_output(started.process)?;
+
+        // The simulation has run ahead to find that the process does not end.
+        if self.simulation.position() != start {
+            self.simulation.rewind(start);
+        }
+
+        if kind == LiveOutput::Filtered {
+            return Some(ShownLive {
+                next_record: started.first_record,
+                filtered: self.follow_filtered(&*terminal, node, started),
+            });
+        }
+        let is_screen = kind == LiveOutput::Screens;
+        let next_record = self.follow(&*terminal, started, is_screen);
+        Some(ShownLive::before_record(next_record))
     }
 
     /// Presses Ctrl-C at the next free moment, unless the process has returned by then.
@@ -422,8 +467,8 @@ impl ConsoleState {
     }
 
     /// Runs the simulation while a process waits. Returns `None` if the process has ended, or else
-    /// the note that says why it has to be interrupted. The note is empty if the budget is used up.
-    fn wait_for(&mut self, process: u32) -> Option<String> {
+    /// why it has to be interrupted.
+    fn wait_for(&mut self, process: u32) -> Option<InterruptCause> {
         let began = self.now();
         let mut follow_until = None;
         let halt = self.run_while(self.limit(began + RUN_NS_MAX), |run| {
@@ -446,26 +491,33 @@ impl ConsoleState {
             return None;
         }
 
+        let Some(halt) = halt else {
+            return Some(InterruptCause::CtrlC);
+        };
         let is_following = follow_until.is_some();
-        Some(self.interruption_note(halt, began, is_following))
+        let note = self.interruption_note(halt, began, is_following);
+        Some(InterruptCause::DoesNotEnd { note })
     }
 
     /// Says why a process that has waited since `began` is interrupted. May set the clock back, as
     /// [`Self::give_up`] describes.
     fn interruption_note(
         &mut self,
-        halt: Option<HaltReason>,
+        halt: HaltReason,
         began: SimTime,
         is_following: bool,
     ) -> String {
-        match halt {
-            // The user has pressed Ctrl-C.
-            None => PRESSED.to_owned(),
-            Some(_) if self.simulation.is_over_budget() => String::new(),
-            Some(halt) if halt.is_cut_short() => self.give_up(began),
-            Some(_) if is_following && self.simulation.next_at().is_some() => follow_note(),
-            Some(_) if is_following => QUIET_NOTE.to_owned(),
-            Some(_) => self.never_returns_note(),
+        if self.simulation.is_over_budget() {
+            // `Console::undoable` reports a budget that is used up.
+            String::new()
+        } else if halt.is_cut_short() {
+            self.give_up(began)
+        } else if !is_following {
+            self.never_returns_note()
+        } else if self.simulation.next_at().is_some() {
+            follow_note()
+        } else {
+            QUIET_NOTE.to_owned()
         }
     }
 
@@ -544,7 +596,7 @@ impl ConsoleState {
         match self.run_while(limit, |run| !condition(run) && !run.is_quiet()) {
             None => StopReason::Interrupted,
             Some(halt) if halt.is_cut_short() => StopReason::TooLong,
-            Some(_) => StopReason::Arrived,
+            Some(_) => StopReason::Finished,
         }
     }
 
@@ -586,7 +638,7 @@ impl ConsoleState {
     pub(super) fn report_until(&mut self, moment: SimTime) -> String {
         let (reason, mut text) = self.advance_with_final_expectations(moment);
         match reason {
-            StopReason::Arrived => {}
+            StopReason::Finished => {}
             StopReason::Interrupted => text.push_str("^C\n"),
             StopReason::TooLong if self.simulation.is_over_budget() => {}
             StopReason::TooLong => {
@@ -608,7 +660,7 @@ impl ConsoleState {
         };
 
         let (reason, mut text) = self.advance_and_report(scenario_end);
-        if reason != StopReason::Arrived {
+        if reason != StopReason::Finished {
             return (reason, text);
         }
         text += &self.final_expectations();

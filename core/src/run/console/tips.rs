@@ -38,6 +38,7 @@ pub(super) struct TipMemory {
     pub(super) machine: String,
     /// Whether the last line has printed nothing of its own.
     pub(super) was_silent: bool,
+    /// Whether the last line has failed by itself, and not because it was interrupted or stopped.
     pub(super) has_failed: bool,
     /// Whether time passes after the last line.
     pub(super) has_running_clock: bool,
@@ -81,7 +82,7 @@ impl TipMemory {
 
 impl Console {
     /// The tips for the last line: on the clock, on images, on what is not simulated, and on how to
-    /// start without a swarm.
+    /// start without a swarm. A second call for the same line returns none.
     pub fn take_tips(&mut self) -> Vec<Message> {
         let Some(typed) = self.tips.last.take() else {
             return Vec::new();

@@ -31,7 +31,7 @@ pub(super) struct UndoSteps {
     /// Whether the running command has made a change that the swarm does not count.
     pub(super) has_changed: bool,
     /// If the last command has ended over the budget: what the user is told.
-    pub(super) excess: Option<String>,
+    pub(super) over_budget_note: Option<String>,
     /// The command that is about to run, as `undo` will name it.
     pub(super) command: Option<Arc<str>>,
 }
@@ -88,7 +88,7 @@ impl Console {
         self.open_step();
         let result = act(self);
 
-        self.steps.excess = self.take_back_if_over_budget();
+        self.steps.over_budget_note = self.take_back_if_over_budget();
         self.close_step();
         result
     }
@@ -96,7 +96,7 @@ impl Console {
     /// Takes back a running command that has exceeded the budget, and returns the note about that.
     fn take_back_if_over_budget(&mut self) -> Option<String> {
         let (_, why) = self.simulation().over_budget()?;
-        self.restart_step();
+        self.take_back_command();
         self.state.ending.excess = Some(why.clone());
         self.steps.has_changed = false;
 
@@ -120,7 +120,7 @@ impl Console {
     }
 
     /// Takes back what the running command has done so far.
-    pub(super) fn restart_step(&mut self) {
+    pub(super) fn take_back_command(&mut self) {
         if let Some(before) = self.steps.open.clone() {
             self.return_to(before);
         }

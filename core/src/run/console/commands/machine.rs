@@ -19,6 +19,8 @@ use crate::shell::{BuiltPipeline, Call, Line, OptionTable, WORKING_DIRECTORY, ab
 use crate::state::context::RecordKind;
 use crate::state::message::{fault, listed};
 
+const NO_OPTIONS: OptionTable = OptionTable("");
+
 /// An operand of `scp`: an absolute path on a machine.
 struct RemotePath {
     node: String,
@@ -100,12 +102,13 @@ impl Console {
                 .tree_to_copy(&source, call)
                 .map_err(|why| format!("scp: {word}: {why}"))?;
 
-            let name = match source.path.rsplit('/').next() {
-                Some(name) if is_into_directory => name,
-                _ => ".",
+            let destination = match source.path.rsplit('/').next() {
+                Some(name) if is_into_directory => absolute(&target.path, name),
+                // The copy takes the path of the target itself.
+                _ => absolute(&target.path, "."),
             };
             for (relative_path, content) in tree {
-                after.write(absolute(&target.path, name) + &relative_path, content);
+                after.write(format!("{destination}{relative_path}"), content);
             }
         }
 
@@ -217,38 +220,45 @@ impl Console {
     /// `docker-machine ssh`, `env`, `ip` and `create`
     pub(super) fn docker_machine(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
         let arguments = call.options.operands.get(1..).unwrap_or_default();
-        // Each subcommand has its own options. `""` allows none, and `*` takes every word as an
-        // operand.
-        let table = match call.operands {
-            ["ssh", ..] => return Ok(self.ssh(arguments, call.raw)),
-            ["env", ..] => "-u|--unset",
-            ["ip", ..] => "",
-            _ => "*",
+        let parse = |table: OptionTable| {
+            table
+                .read(arguments)
+                .map_err(|error| format!("{}: {}", call.name, error.text()))
         };
-        let options = OptionTable(table)
-            .read(arguments)
-            .map_err(|error| format!("{}: {}", call.name, error.text()))?;
 
-        let text = match (call.operands, &options.operands[..]) {
-            (["env", ..], []) if options.has("-u") => "unset DOCKER_HOST\n".to_owned(),
-            (["env", _], [node]) => {
-                format!("export DOCKER_HOST=tcp://{}:2376\n", self.address_of(node)?)
+        let text = match call.operands {
+            ["ssh", ..] => return Ok(self.ssh(arguments, call.raw)),
+            ["env", ..] => {
+                let options = parse(OptionTable("-u|--unset"))?;
+                match &options.operands[..] {
+                    [] if options.has("-u") => "unset DOCKER_HOST\n".to_owned(),
+                    [node] if arguments.len() == 1 => {
+                        format!("export DOCKER_HOST=tcp://{}:2376\n", self.address_of(node)?)
+                    }
+                    _ => return Err(self.refuse_docker_machine()),
+                }
             }
-            (["create", name] | ["create", "-d" | "--driver", _, name], _)
+            ["ip", ..] => match &parse(NO_OPTIONS)?.operands[..] {
+                [node] => self.address_of(node)? + "\n",
+                _ => return Err(self.refuse_docker_machine()),
+            },
+            ["create", name] | ["create", "-d" | "--driver", _, name]
                 if self.known_node(name).is_err() =>
             {
                 self.create_machine(name)?
             }
-            (["ip", ..], [node]) => self.address_of(node)? + "\n",
-            _ => {
-                let machines = listed(&self.node_names());
-                return Err(self.unsupported(format!(
-                    "only `docker-machine ssh|env|ip NODE` and `create NEW-NAME` are simulated; \
-                     these machines exist already: {machines}"
-                )));
-            }
+            _ => return Err(self.refuse_docker_machine()),
         };
         Ok(CallOutcome::printed(text))
+    }
+
+    /// Notes that a call of `docker-machine` is not simulated, and returns the error for it.
+    fn refuse_docker_machine(&mut self) -> String {
+        let machines = listed(&self.node_names());
+        self.unsupported(format!(
+            "only `docker-machine ssh|env|ip NODE` and `create NEW-NAME` are simulated; \
+             these machines exist already: {machines}"
+        ))
     }
 
     /// `systemctl` and `service`

@@ -21,8 +21,8 @@ fn is_hostname(name: &str) -> bool {
 }
 
 impl Console {
-    /// Adds a machine with the resources and the engine of the last one. No machine may have the
-    /// name yet.
+    /// Adds a machine with the resources and the engine of the last one, and repeats the session
+    /// with it. The caller makes sure that no machine has the name yet.
     pub(super) fn create_machine(&mut self, name: &str) -> ConsoleResult {
         let source = self.source();
         if !is_hostname(name) {
@@ -42,6 +42,7 @@ impl Console {
             }
         };
 
+        // A twin is a worker outside of the swarm, with an address of its own.
         let mut machine = twin(source, model, name);
         machine.labels = Labels::default();
         let message = format!(

@@ -127,25 +127,28 @@ impl ConsoleState {
         if is_converged {
             return text + "converged\n";
         }
-        text += match reason {
-            StopReason::Arrived => "not converged, and no more events are due\n",
-            StopReason::Interrupted => "^C\n",
-            // Waiting longer is no advice for a run that has used up its budget.
-            StopReason::TooLong if self.simulation.is_over_budget() => "",
+        match reason {
+            StopReason::Finished => {
+                text += "not converged, and no more events are due\n";
+                text += &self.obstacles_to_convergence();
+            }
+            StopReason::Interrupted => text += "^C\n",
+            // `Console::undoable` reports a budget that is used up.
+            StopReason::TooLong if self.simulation.is_over_budget() => {}
             StopReason::TooLong => {
-                "not converged yet; repeat `run until converged` to wait longer\n"
+                text += "not converged yet; repeat `run until converged` to wait longer\n";
             }
-        };
+        }
+        text
+    }
 
-        // Waiting longer would not help, so say what is in the way.
-        if reason == StopReason::Arrived {
-            let stalls = self.stalls();
-            if stalls.is_empty() {
-                for problem in problems::of_unconverged(&self.simulation) {
-                    let _ = writeln!(text, "! {problem}");
-                }
+    /// Lists what is stalled or, if nothing is, the problems of the unconverged services.
+    fn obstacles_to_convergence(&self) -> String {
+        let mut text = self.stalls();
+        if text.is_empty() {
+            for problem in problems::of_unconverged(&self.simulation) {
+                let _ = writeln!(text, "! {problem}");
             }
-            text.push_str(&stalls);
         }
         text
     }
@@ -154,7 +157,7 @@ impl ConsoleState {
         let reason = self.step_until(|_| false);
         let mut text = self.take_new_events();
         match reason {
-            StopReason::Arrived => {
+            StopReason::Finished => {
                 text.push_str(&self.final_expectations());
                 text.push_str(&self.stalls());
             }
