@@ -22,7 +22,8 @@ pub(super) struct AskedOutput {
 }
 
 impl Stage {
-    /// What a command would print on a machine. None if there is no such machine.
+    /// What a command would print on a machine. None if there is no such machine. The command runs
+    /// on a copy, whose work is noted for the budget of this stage.
     pub(super) fn ask(&self, on: &str, line: &str) -> Option<AskedOutput> {
         let node = self.machines.node(self.machines.find(on)?);
         let line = Line::from(line);
@@ -33,28 +34,27 @@ impl Stage {
         copy.type_line(on, &line);
         let follows_output = copy.await_output(process, self.swarm.kernel.now);
 
-        // `error` says why the output is no valid answer. A program's failure takes precedence.
-        let mut error = copy.lines.captured_program_failure().map(|failure| {
+        let program_error = copy.lines.captured_program_failure().map(|failure| {
             let first_line = failure.stderr.lines().next();
             first_line.unwrap_or(&failure.error).to_owned()
         });
-        let output = if let Some(output) = copy.lines.take_captured_output() {
-            let has_run =
+        let (output, command_error) = if let Some(output) = copy.lines.take_captured_output() {
+            // A command that could not even start has ended with the reason.
+            let could_start =
                 line.script().is_ok() && node.is_none_or(|node| self.swarm.has_power(node));
-            if error.is_none() && !has_run {
-                error = Some(output.error.clone());
-            }
-            output
+            let error = (!could_start).then(|| output.error.clone());
+            (output, error)
         } else {
             // The command still runs, which is fine only for one like `docker service logs -f`.
-            if error.is_none() && !follows_output {
-                error = Some("the command does not end".to_owned());
-            }
-            copy.interrupt_for_output(process)
+            let error = (!follows_output).then(|| "the command does not end".to_owned());
+            (copy.interrupt_for_output(process), error)
         };
 
         self.note_query_work(&copy);
-        Some(AskedOutput { output, error })
+        Some(AskedOutput {
+            output,
+            error: program_error.or(command_error),
+        })
     }
 
     /// Runs until a command has ended, or until waiting is pointless. Returns whether the command

@@ -144,7 +144,8 @@ impl Simulation {
         Some(at)
     }
 
-    /// Says which node a real swarm favours in a tie. Returns `None` if the odds are equal.
+    /// Says which node a real swarm favours in a tie, or that this is unknown because the order of
+    /// the nodes is. Returns `None` if the odds are equal.
     ///
     /// The scheduler iterates over a Go map of the nodes, and the tied nodes that come first win. A
     /// small map has only a few iteration orders, all equally likely, so the wins can be counted.

@@ -90,11 +90,12 @@ pub(super) fn restore(
         ..restorer.observed
     });
 
-    // A task of the current spec that does not run yet is the newest of its slot.
-    let (newer, mut tasks): (Vec<_>, Vec<_>) = restorer
-        .tasks
-        .into_iter()
-        .partition(|task| task.spec.is_none() && task.state < TaskState::Running);
+    // A task of the current spec that does not run yet is the newest of its slot. The running
+    // tasks in `cluster.tasks` come before it, and after the other tasks of the snapshot.
+    let (newer, mut tasks): (Vec<_>, Vec<_>) = restorer.tasks.into_iter().partition(|task| {
+        let has_current_spec = task.spec.is_none();
+        has_current_spec && task.state < TaskState::Running
+    });
     tasks.extend(listed_tasks(context, existing, &restorer.hosts));
     tasks.extend(newer);
     tasks
@@ -156,12 +157,14 @@ fn write_service_history(
     earlier_specs: &[Arc<ServiceSpec>],
 ) {
     let now = context.now;
+    let previous_spec = imported
+        .previous_spec
+        .and_then(|index| earlier_specs.get(index));
+
     let Ok(()) = context.store.update(now, |tx| {
         tx.update_service(service.id, |stored| {
-            if let Some(previous) = imported
-                .previous_spec
-                .and_then(|index| earlier_specs.get(index))
-            {
+            if let Some(previous) = previous_spec {
+                // As after an update, the current spec gets a later version than the previous.
                 stored.previous_spec = Some(Arc::clone(previous));
                 stored.previous_spec_version = Some(Version::default());
                 stored.spec_version = service.meta.version;
@@ -329,25 +332,28 @@ impl Restorer<'_> {
         imported: &ImportedService,
         earlier_specs: &[Arc<ServiceSpec>],
     ) {
-        let mut is_unfinished = matches!(
+        let is_updating = matches!(
             imported.update,
             Some(UpdateState::Updating | UpdateState::RollbackStarted)
         );
+        let mut has_starting_task = false;
 
         for task in &imported.tasks {
             let node = task.node.as_ref().and_then(|name| self.node_named(name));
-            let needs_node = task.node.is_some() || service.spec.mode.is_of_nodes();
-            if needs_node && node.is_none() {
+            let is_global = service.spec.mode.is_of_nodes();
+            let is_node_gone = node.is_none() && (task.node.is_some() || is_global);
+            if is_node_gone {
                 continue;
             }
 
-            let is_starting = task.desired_state() <= TaskState::Complete
-                && (TaskState::Assigned..TaskState::Running).contains(&task.state);
-            is_unfinished |= is_starting && imported.failures.is_empty();
+            let is_wanted = task.desired_state() <= TaskState::Complete;
+            let is_starting = (TaskState::Assigned..TaskState::Running).contains(&task.state);
+            has_starting_task |= is_wanted && is_starting;
 
             let defaults = OldTask::new(service, task.slot, node, task.state);
             self.tasks.push(OldTask {
                 desired_state: match task.desired_state() {
+                    // For a job, the desired state of a wanted task is `Complete`.
                     TaskState::Running => defaults.desired_state,
                     desired => desired,
                 },
@@ -362,7 +368,8 @@ impl Restorer<'_> {
             });
         }
 
-        if is_unfinished {
+        // In a service whose tasks fail, a starting task is only the next attempt.
+        if is_updating || (has_starting_task && imported.failures.is_empty()) {
             self.observed.unfinished.push(service.name().to_owned());
         }
     }

@@ -61,13 +61,16 @@ impl Simulation {
     /// If the run has exceeded its [`Budget`]: when, and a message that names the limit. No event
     /// happens after that, and every command fails.
     pub fn over_budget(&self) -> Option<(SimTime, String)> {
-        let (at, message) = self.history.world().excess()?;
+        let (at, message) = self.history.world().budget_excess()?;
         Some((at, format!("{message}{}", self.budget().remedy())))
     }
 
     /// The limit that the run has exceeded, as data.
     pub(crate) fn excess(&self) -> Option<Message> {
-        self.history.world().excess().map(|(_, message)| message)
+        self.history
+            .world()
+            .budget_excess()
+            .map(|(_, message)| message)
     }
 
     pub(crate) fn is_over_budget(&self) -> bool {

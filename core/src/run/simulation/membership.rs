@@ -184,7 +184,8 @@ impl Stage {
         })
     }
 
-    /// Validates `docker swarm init` and starts the first manager.
+    /// Validates `docker swarm init` and starts the first manager. With `--force-new-cluster`, the
+    /// machine's old manager may have to stop first.
     fn begin_swarm(
         &mut self,
         machine: Machine,
@@ -195,7 +196,7 @@ impl Stage {
         {
             return Err(unavailable(ALREADY_IN_SWARM));
         }
-        if self.has_other_swarm_directory(machine) {
+        if self.has_changed_swarm_directory(machine) {
             return Err(Refusal::not_simulated(
                 "a change of /var/lib/docker/swarm under a running engine is not simulated; \
                  `systemctl restart docker` reads it",
@@ -214,9 +215,11 @@ impl Stage {
             SwarmMembership::Outside => {
                 self.prepare_new_swarm(machine, founding);
                 let node = self.become_node(machine, NodeRole::Manager, command.availability, port);
+                // The node becomes the only member of a new Raft cluster, and its leader.
                 self.swarm.found_managers(&[node]);
                 Ok(SwarmInitProgress::Started(node))
             }
+            // Only `--force-new-cluster` reaches the other arms.
             SwarmMembership::Member(node)
                 if port.is_some_and(|port| port != self.listen_port(node)) =>
             {
@@ -540,7 +543,7 @@ impl Stage {
             .at_address(host)
             .ok_or(JoinFailure::NoAnswer)?;
         let node = self.machines.node(machine);
-        self.enter_at(machine);
+        self.enter_swarm_of(machine);
 
         let is_silent =
             node.is_some_and(|node| !self.swarm.is_up(node) || self.swarm.is_frozen(node));
@@ -555,6 +558,7 @@ impl Stage {
             return Ok(node.id);
         }
 
+        // The machine can be reached, but no manager listens on that port.
         let address = &self.machines.setup(machine).address;
         Err(JoinFailure::Refused(format!(
             "rpc error: code = Unavailable desc = connection error: desc = \"transport: \

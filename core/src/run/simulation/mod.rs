@@ -422,7 +422,7 @@ impl Simulation {
             || context.client.files_at(name).exists(ENGINE_CONFIG)
             || context.hosts.descriptions.contains_key(name)
             || machine.is_some_and(|machine| {
-                !stage.has_engine(machine) || stage.has_other_swarm_directory(machine)
+                !stage.has_engine(machine) || stage.has_changed_swarm_directory(machine)
             })
     }
 

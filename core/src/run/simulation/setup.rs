@@ -66,6 +66,7 @@ pub(super) fn build_stage(
         return Err(problems);
     }
 
+    // The settings come first, because the swarm already settles while the cluster is created.
     let mut swarm = Swarm::new(settings(scenario, options));
     configure_choices(&mut swarm, scenario, options);
     swarm.kernel.chance.explore(explorer);
@@ -73,6 +74,7 @@ pub(super) fn build_stage(
     swarm.kernel.meter = Meter::new(options.budget);
     configure_hosts(&mut swarm, scenario);
 
+    // The nodes come before their managers, and those before the services that they schedule.
     let nodes = create_cluster(&mut swarm, scenario, prepared);
     configure_ties(&mut swarm, scenario, options);
     start_managers(&mut swarm, &nodes);
@@ -84,8 +86,11 @@ pub(super) fn build_stage(
         .collect();
 
     let machines = Machines::new(scenario, nodes);
-    let mut stage = Stage::new(swarm, machines, scenario, steps);
-    stage.account = BudgetUsage::new(&scenario.traffic, !options.forget_past);
+    let keeps_records = !options.forget_past;
+    let account = BudgetUsage::new(&scenario.traffic, keeps_records);
+    let mut stage = Stage::new(swarm, machines, scenario, steps, account);
+
+    // Bring the containers and the availability of tasks up to date, as after any event.
     stage.supervise();
     stage.swarm.close_moment();
     Ok(stage)
@@ -271,6 +276,7 @@ pub(super) fn description(
     setup: &NodeSetup,
     engine_versions: &BTreeMap<String, String>,
 ) -> NodeDescription {
+    // The labels of a node are the topology of its cluster volume drivers.
     let storage_plugins = setup.plugins.iter().filter(|it| it.kind == STORAGE);
     let csi_info = storage_plugins.map(|plugin| {
         let accessible_topology = Some(setup.labels.clone());

@@ -366,19 +366,13 @@ fn evaluate_request_counts(
         None => counts.ok,
     };
 
-    // The order is that of `TrafficClaim::counts`.
-    let seen = [
-        counts.sent,
-        ok,
-        counts.failed(),
-        counts.refused,
-        counts.reset,
-        counts.timed_out,
-        counts.retried,
-    ];
-    for ((what, wanted), seen) in claim.counts().into_iter().zip(seen) {
-        report.count(what, wanted, || seen);
-    }
+    report.count("sent", claim.sent, || counts.sent);
+    report.count("ok", claim.ok, || ok);
+    report.count("failed", claim.failed, || counts.failed());
+    report.count("refused", claim.refused, || counts.refused);
+    report.count("reset", claim.reset, || counts.reset);
+    report.count("timed out", claim.timed_out, || counts.timed_out);
+    report.count("retried", claim.retried, || counts.retried);
 }
 
 fn is_on(store: &Store, task: &Task, name: &str) -> bool {

@@ -105,7 +105,9 @@ impl PlacementFollower {
     /// the tasks whose containers may have changed. Also schedules the next recount of each task
     /// concerned.
     fn take_changes(&mut self, swarm: &mut Swarm, touched: Vec<TaskId>) -> Option<ChangedObjects> {
+        // `None` at the first call, which only starts the list of written objects.
         let written = swarm.kernel.changed.take_objects();
+        // The tasks whose availability may have changed.
         let recounted = swarm.take_recounted_tasks();
         let store = &swarm.kernel.store;
 
@@ -117,6 +119,7 @@ impl PlacementFollower {
         let has_same_reach = self.reach.replace(reach) == Some(reach);
         let known_changes = if has_same_reach { written } else { None };
 
+        // Even if all is counted again, `unpowered` and `due` must be right for the next call.
         self.may_power_have_changed |= known_changes.is_none();
         let switched_nodes = self.take_power_changes(swarm);
         let Some(mut changed) = known_changes else {

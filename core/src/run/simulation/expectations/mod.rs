@@ -405,7 +405,8 @@ impl Expectations {
         }
     }
 
-    /// Evaluates an expectation if its period is under way, and decides it if possible.
+    /// Evaluates an expectation if its period is under way, and decides it if possible. Once it
+    /// needs no more watching, the follower forgets its running counts.
     fn watch_one(&mut self, stage: &mut Stage, index: usize) {
         use ExpectationOutcome::{Fails, Open};
 
@@ -655,12 +656,13 @@ impl Expectations {
         }
     }
 
-    /// Decides an expectation by the current state and records the observed values.
+    /// Decides an expectation by the current state and records the observed values. For a failed
+    /// `always`, starts to count how long its claim is false.
     fn decide(&mut self, stage: &mut Stage, index: usize) {
         let now = stage.swarm.kernel.now;
         let claim = &self.list[index].claim;
         let is_traced = !stage.swarm.kernel.trace.is_off();
-        let (claim_holds, seen) = match stage.excess() {
+        let (claim_holds, seen) = match stage.budget_excess() {
             // A run that was stopped for exceeding its budget has not shown that anything holds.
             Some((_, why)) => (false, why),
             None if !is_traced && holds(stage, claim) => return self.pass_unrecorded(stage, index),
@@ -673,7 +675,15 @@ impl Expectations {
         let passes =
             self.apply_tolerance(index, now, claim_holds, stage) && !has_unmatched_selector;
         let failing_since = self.end_tolerated_violation(index).unwrap_or(now);
+        if !passes && matches!(self.list[index].when, When::Always { .. }) {
+            self.start_failing(index, failing_since);
+        }
+        self.record_judgement(stage, index, passes, seen);
+    }
 
+    /// Stores the result of an expectation with the observed values, and adds it to the trace.
+    fn record_judgement(&mut self, stage: &mut Stage, index: usize, passes: bool, seen: Message) {
+        let now = stage.swarm.kernel.now;
         let outcome = if passes {
             ExpectationOutcome::Holds
         } else {
@@ -686,9 +696,6 @@ impl Expectations {
             observed: seen.clone(),
             failing_ns: 0,
         };
-        if !passes && matches!(self.list[index].when, When::Always { .. }) {
-            self.start_failing(index, failing_since);
-        }
 
         let index = u32::try_from(index).expect("the number of expectations is limited");
         let trace = &mut stage.swarm.kernel.trace;

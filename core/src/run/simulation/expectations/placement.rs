@@ -31,17 +31,11 @@ impl PlacementTally {
         if self.lacks_subject() {
             return report.value(false, || self.missing_subject());
         }
-        if let Some(name) = &claim.together_with
-            && self.related.together_with.is_none()
-        {
-            return report.value(false, || message::no_service(name));
-        }
-        if let Some(name) = &claim.apart_from
-            && self.related.apart_from.is_none()
-        {
+        if let Some(name) = self.missing_related_service() {
             return report.value(false, || message::no_service(name));
         }
 
+        // A claim limits the load of each node, or the total of its tasks, or else each group.
         if claim.each_node.is_some() {
             load::compare(&stage.swarm, self, report);
         } else if let Some(total) = &claim.total {
@@ -55,6 +49,15 @@ impl PlacementTally {
             report.value(has_stayed, || {
                 self.first_move(stage).unwrap_or_else(message::none_moved)
             });
+        }
+    }
+
+    /// Returns the service in `together_with` or `apart_from` that does not exist, if any.
+    fn missing_related_service(&self) -> Option<&str> {
+        match (&self.claim.together_with, &self.claim.apart_from) {
+            (Some(name), _) if self.related.together_with.is_none() => Some(name),
+            (_, Some(name)) if self.related.apart_from.is_none() => Some(name),
+            _ => None,
         }
     }
 

@@ -218,6 +218,7 @@ impl PlacementTally {
         for &node in &changed.nodes {
             self.observe_node(stage, node);
         }
+        // Other constraints can make any node eligible or ineligible.
         if has_new_constraints {
             for node in store.nodes() {
                 self.observe_node(stage, node.id);
@@ -370,7 +371,8 @@ impl PlacementTally {
         }
     }
 
-    /// Returns what a task adds to the sums of its node.
+    /// Returns what a task adds to the sums of its node. A companion is a task of the service in
+    /// `together_with`, and a rival is one of the service in `apart_from`.
     fn share_of(&self, stage: &Stage, task: &Task) -> TaskShare {
         let claim = &self.claim;
         if claim.each_node.is_some() {
@@ -440,11 +442,13 @@ impl PlacementTally {
         let sums = if node.is_selected {
             node.sums
         } else {
+            // On a node that the claim does not select, only companions and rivals count.
             node.sums.of_other_services()
         };
         self.summary.total.change(how, &sums);
 
         let (Some(id), Some(index)) = (id, node.group) else {
+            // Tasks without a node, and nodes without a group, count only in the total.
             return;
         };
         how.apply(&mut self.summary.grouped_node_count, 1);

@@ -73,7 +73,7 @@ impl Stage {
     }
 
     /// When the budget was exceeded, and which part of it.
-    pub(in crate::run::simulation) fn excess(&self) -> Option<(SimTime, Message)> {
+    pub(in crate::run::simulation) fn budget_excess(&self) -> Option<(SimTime, Message)> {
         let message = excess_of(&self.swarm.kernel.meter)?;
         let stopped_at = self.account.stopped_at.unwrap_or(self.swarm.kernel.now);
         Some((stopped_at, message))
@@ -124,7 +124,7 @@ impl Stage {
     pub(super) fn charge_event(&mut self) {
         self.pay(1);
         if self.account.stopped_at.is_none()
-            && let Some((now, message)) = self.excess()
+            && let Some((now, message)) = self.budget_excess()
         {
             self.account.stopped_at = Some(now);
             self.note_fault(message);

@@ -10,14 +10,17 @@ use crate::run::simulation::ClientCall;
 impl Stage {
     /// Runs the call of a client in a new terminal. The trace shows it as the equivalent command.
     pub(super) fn serve_client(&mut self, on: &str, call: &ClientCall) {
+        // The client has sent no input to the call yet.
         let text: Arc<str> = call.to_line(std::iter::empty()).into();
         let Some((process, machine)) = self.open_terminal(on, &text) else {
+            // The machine is unknown or off, and the call has ended with that error.
             return;
         };
 
-        self.enter_at(machine);
+        self.enter_swarm_of(machine);
         self.swarm.kernel.hosts.current = self.machines.description(machine).into();
         let node = self.machines.node(machine).unwrap_or(NO_NODE);
+        let is_engine_available = self.swarm.is_up(node) && self.swarm.takes_lines(node);
 
         match call {
             // Unlike the other calls, this one does not go to the engine.
@@ -25,7 +28,7 @@ impl Stage {
                 let launch = Launch::Runs(fetch_page(node, *port, path));
                 self.continue_command(process, node, &text, launch);
             }
-            _ if !self.swarm.is_up(node) || !self.swarm.takes_lines(node) => {
+            _ if !is_engine_available => {
                 self.end_program(process, &CommandOutput::refused(NO_ENGINE));
             }
             ClientCall::Copy {
@@ -33,8 +36,10 @@ impl Stage {
                 path,
                 tree,
             } => {
+                // As in `docker cp . CONTAINER:PATH`, the tree's content goes right below the path.
                 let copied =
                     cp::write_tree(&mut self.swarm, node, container, ".", path, tree.clone());
+                // `undo` learns from this count that the call has changed something.
                 self.swarm.kernel.edit_count += 1;
                 self.end_program(process, &copied.err().unwrap_or_default());
             }
@@ -45,6 +50,7 @@ impl Stage {
                 };
                 started.process = match input {
                     Some(input) => started.process.with_input(Some(input.as_str().into())),
+                    // The client sends the input while the program runs.
                     None => started.process.with_open_input(command.config.tty),
                 };
 

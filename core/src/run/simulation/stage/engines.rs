@@ -45,7 +45,7 @@ impl Stage {
             Ok(ignored_settings) => ignored_settings,
             Err(why) => return CommandOutput::refused(why.to_string()),
         };
-        if self.has_other_swarm_directory(machine)
+        if self.has_changed_swarm_directory(machine)
             && let Err(why) = self.start_with_swarm_directory(machine)
         {
             return CommandOutput::not_simulated(why.to_string());
@@ -89,7 +89,8 @@ impl Stage {
     }
 
     /// The machine that `--host`, `--context` or their variables name. Every machine has a context
-    /// with its name, and takes connections on any port.
+    /// with its name, and takes connections on any port. The error is what the docker client prints
+    /// if it cannot connect.
     pub(in crate::run::simulation) fn engine_for(
         &self,
         client: Machine,

@@ -41,7 +41,7 @@ impl Stage {
         }
     }
 
-    /// Executes an action whose nodes are resolved.
+    /// Executes an action in which words such as `leader` have been replaced by their nodes.
     pub(super) fn carry_out(&mut self, action: &Action) {
         match action {
             Action::Run { on, line } => self.type_line(on, &line.as_str().into()),
@@ -254,7 +254,7 @@ impl Stage {
             if let Some(ignored_settings) = self.configure_engine(machine)? {
                 self.note_fault(ignored_settings);
             }
-            if self.has_other_swarm_directory(machine) {
+            if self.has_changed_swarm_directory(machine) {
                 return self.start_with_swarm_directory(machine);
             }
         }

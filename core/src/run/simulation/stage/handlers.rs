@@ -52,7 +52,8 @@ impl Stage {
             return;
         }
 
-        let plane = self.swarm.plane();
+        // A run can have several swarms. Each call is checked in that of its node.
+        let original_swarm = self.swarm.plane();
         let (forcing, others): (Vec<_>, Vec<_>) = std::mem::take(&mut self.abandoned)
             .into_iter()
             .partition(|(_, pending)| is_queued_forcing(pending));
@@ -60,7 +61,7 @@ impl Stage {
         // An abandoned call holds the lock only while the managers keep it waiting.
         for (process, pending) in others {
             self.swarm.enter_home(pending.node);
-            if pending.is_handled(self.swarm.kernel.now) && self.hangs(&pending) {
+            if pending.is_handled(self.swarm.kernel.now) && self.is_kept_waiting(&pending) {
                 self.abandoned.insert(process, pending);
             }
         }
@@ -76,7 +77,7 @@ impl Stage {
         }
 
         self.poll_queued_calls();
-        self.swarm.enter(plane);
+        self.swarm.enter(original_swarm);
     }
 
     /// Polls the calls that still have a client, and may have waited for their engine's lock.

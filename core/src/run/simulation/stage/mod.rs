@@ -116,6 +116,7 @@ impl Stage {
         machines: Machines,
         scenario: &Scenario,
         steps: Arc<[StagedStep]>,
+        account: BudgetUsage,
     ) -> Self {
         for (index, step) in scenario.steps.iter().enumerate() {
             let index = u32::try_from(index).expect("the number of steps is limited");
@@ -151,7 +152,7 @@ impl Stage {
             process_count: 0,
             lines: Lines::default(),
             step: None,
-            account: BudgetUsage::default(),
+            account,
             serving_rule: ServingRule::of(scenario),
         }
     }
@@ -361,7 +362,7 @@ impl Stage {
     /// Executes a docker command or API request on a machine.
     fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &ParsedCall) {
         self.attribute_to_command(process);
-        self.enter_at(machine);
+        self.enter_swarm_of(machine);
         if let Err(why) = self.charge_call(call) {
             return self.end_program(process, &CommandOutput::not_simulated(why));
         }
@@ -442,7 +443,8 @@ impl Stage {
                     self.end_program(process, &outcome);
                 }
             }
-            // The command has a second part, such as the removal of networks in `docker stack rm`.
+            // The command has a second part that runs now that the managers have processed the
+            // first, such as the removal of networks in `docker stack rm`.
             Launch::Runs(Execution::Then(printed, second_part)) => {
                 let (printed, waits) =
                     daemon::go_on(&mut self.swarm.kernel, node, printed, &second_part);
@@ -701,7 +703,10 @@ impl World for Stage {
         self.swarm.wait_until(moment);
     }
 
+    /// Applies an input from outside at the current time, and charges it to the budget as an event.
     fn apply(&mut self, input: Input) {
+        // Adding future steps changes nothing now. Any other input may change what clients and
+        // expectations see.
         if !matches!(input, Input::Add(_)) {
             self.swarm.traffic.note_change();
             self.expectations.invalidate_all();
@@ -709,6 +714,7 @@ impl World for Stage {
 
         match input {
             Input::Act(action) => {
+                // Names and connections in containers may now have other results.
                 self.swarm.kernel.container_news.has_network_changed = true;
                 self.act(&action);
                 self.after_step();
@@ -732,9 +738,11 @@ impl World for Stage {
             }
             Input::Interrupt { process } => {
                 self.interrupt(process);
+                // The command may have run in another swarm than the one that reports follow.
                 self.swarm.enter_followed();
             }
             Input::Add(steps) => self.add_steps(steps),
+            // Sets how the ties, delays and races from now on are decided.
             Input::Choose { list, seed } => self.swarm.kernel.choose(list, seed),
             Input::Finish => {
                 self.swarm.finish();

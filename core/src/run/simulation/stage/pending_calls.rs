@@ -43,13 +43,13 @@ pub(super) struct PendingCall {
     started_at: SimTime,
     /// The leader that has to commit its write.
     uncommitted_at: Option<MemberId>,
-    /// The node of the leader that it was forwarded to.
+    /// The node of the leader that the call was forwarded to.
     sent_to: Option<NodeId>,
-    /// When its manager next checks for a leader, if that is scheduled.
+    /// When the call's manager next checks for a leader, if that is scheduled.
     leader_poll_at: Option<SimTime>,
-    /// When it reaches the leader, if it is in transit.
+    /// When the call reaches the leader, if it is in transit.
     arrives_at: Option<SimTime>,
-    /// The engine has not taken it up yet: it is frozen, or something else comes first.
+    /// Whether the call waits for its engine, which is frozen or has to do something else first.
     pub(super) is_queued_at_engine: bool,
 }
 
@@ -197,7 +197,7 @@ impl Stage {
     }
 
     /// Whether the managers still keep a call waiting.
-    pub(super) fn hangs(&self, pending: &PendingCall) -> bool {
+    pub(super) fn is_kept_waiting(&self, pending: &PendingCall) -> bool {
         self.is_sent_to_silent_leader(pending)
             || matches!(
                 self.route(pending, RoutingAttempt::Retry),
@@ -249,13 +249,16 @@ impl Stage {
     fn route(&self, pending: &PendingCall, attempt: RoutingAttempt) -> Route {
         let context = &self.swarm.kernel;
         let raft = &context.raft;
+        // An engine that takes no calls, such as a frozen one, keeps them waiting.
         if !self.swarm.takes_lines(pending.node) {
             return Route::Wait;
         }
 
-        // An engine answers by itself if it is locked or expired, or is asked about membership.
-        if raft.awaited_key(pending.node).is_some()
-            || context.expired.contains_key(&pending.node)
+        // An engine answers by itself in these states, and if it is asked about membership.
+        let is_locked = raft.awaited_key(pending.node).is_some();
+        let has_expired_certificate = context.expired.contains_key(&pending.node);
+        if is_locked
+            || has_expired_certificate
             || self.is_handled_by_engine(pending.node, &pending.call)
         {
             return Route::Run;
@@ -405,7 +408,8 @@ impl Stage {
         }
     }
 
-    /// Checks whether one waiting call can go on, or has timed out.
+    /// Checks whether one waiting call can go on, or has timed out. Makes the swarm of its node the
+    /// current one.
     pub(super) fn poll_call(&mut self, process: u32) {
         let Some(pending) = self.pending_calls.get(&process).cloned() else {
             return;
@@ -428,12 +432,14 @@ impl Stage {
         }
         let is_in_transit = pending.arrives_at.is_some_and(|at| at > now);
         if self.is_sent_to_silent_leader(&pending) || is_in_transit {
+            // The call is on its way to a leader, so it cannot be routed to another one.
             return;
         }
 
         let route = self.route(&pending, RoutingAttempt::Retry);
         match pending.uncommitted_at {
             Some(leader) => self.poll_uncommitted(process, &pending, leader, &route),
+            // There is still no leader. The call is polled again after the next event.
             None if route == Route::Wait => {}
             None => self.forward(process, &pending, &route),
         }

@@ -5,7 +5,7 @@ use crate::run::simulation::machines::Machine;
 
 impl Stage {
     /// Enters the swarm of a machine; for one outside of any swarm, the one that reports follow.
-    pub(in crate::run::simulation) fn enter_at(&mut self, machine: Machine) {
+    pub(in crate::run::simulation) fn enter_swarm_of(&mut self, machine: Machine) {
         match self.machines.node(machine) {
             Some(node) => self.swarm.enter_home(node),
             None => self.swarm.enter_followed(),

@@ -4,7 +4,9 @@ use super::Stage;
 use crate::state::facts::{HasStateFacts, StateFacts};
 
 impl HasStateFacts for Stage {
+    /// Adds what tells this idle stage from others, so that a search can skip equal states.
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
+        // No `..`: a new field has to be added to the facts, or left out here with a reason.
         let Self {
             swarm,
             expectations,
@@ -30,7 +32,7 @@ impl HasStateFacts for Stage {
             execs: _,
             terminals: _,
             watchers: _,
-            // These are the past.
+            // These fields only record the past.
             container_shell: _,
             answers: _,
             process_count: _,

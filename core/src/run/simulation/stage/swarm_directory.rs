@@ -151,7 +151,7 @@ impl Stage {
     }
 
     /// Whether commands have changed the directory since the engine wrote it.
-    pub(in crate::run::simulation) fn has_other_swarm_directory(&self, machine: Machine) -> bool {
+    pub(in crate::run::simulation) fn has_changed_swarm_directory(&self, machine: Machine) -> bool {
         let Some(&written) = self.directories.written.get(&machine) else {
             return false;
         };
@@ -187,7 +187,7 @@ impl Stage {
         let Some(node) = self.machines.node(machine) else {
             return;
         };
-        if self.has_other_swarm_directory(machine) {
+        if self.has_changed_swarm_directory(machine) {
             return;
         }
 
@@ -228,8 +228,9 @@ impl Stage {
         }
     }
 
-    /// Starts an engine whose directory was changed. The error says why it stays off, and is also
-    /// noted as a gap of the simulation.
+    /// Starts an engine whose directory was changed: as the node of the backup in it, or else
+    /// outside of any swarm. The error says why the engine stays off, and is also noted as a gap of
+    /// the simulation.
     pub(super) fn start_with_swarm_directory(&mut self, machine: Machine) -> Result<(), Message> {
         let name = self.machines.setup(machine).name.clone();
         let backup = self.usable_backup(machine).inspect_err(|why| {
@@ -252,6 +253,7 @@ impl Stage {
             self.swarm.kernel.images.wipe(&name);
             self.swarm.wipe_host(&name);
         }
+        // The directory has been read. `restore_node` writes it anew.
         self.clear_swarm_directory(machine);
         self.expectations.invalidate_all();
 

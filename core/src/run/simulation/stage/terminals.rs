@@ -20,22 +20,22 @@ use crate::state::model::{Availability, NodeRole, Version};
 /// A program that is waiting for something.
 #[derive(Clone, Debug)]
 pub(in crate::run::simulation) struct Terminal {
-    /// The node that it runs on.
+    /// The node that the program runs on.
     pub(in crate::run::simulation) node: NodeId,
-    /// The command that it belongs to.
+    /// The command that the program belongs to.
     pub(in crate::run::simulation) line: Arc<str>,
     pub(in crate::run::simulation) started_at: SimTime,
-    /// What it waits for, the current one first.
+    /// What the program waits for, the current wait first.
     pub(in crate::run::simulation) waits: VecDeque<Wait>,
-    /// What it has printed.
+    /// What the program has printed.
     pub(in crate::run::simulation) printed: CommandOutput,
-    /// How many bytes of its standard output are already in the trace.
+    /// How many bytes of the standard output are already in the trace.
     recorded_bytes: usize,
-    /// The store version at its last check.
+    /// The store version at the last check.
     seen_version: Version,
-    /// Its next check, if one is scheduled.
+    /// The next check, if one is scheduled.
     pub(super) next_poll: Option<ScheduledPoll>,
-    /// Its result, if that is known already.
+    /// The program's result, if that is known already.
     deferred: Option<DeferredResult>,
 }
 
@@ -284,7 +284,7 @@ impl Stage {
     }
 
     /// Polls the waits of a program in order, up to the first that is not over, and schedules the
-    /// next check of that one. Returns whether all are over.
+    /// next check of that one. Collects what they print. Returns whether all are over.
     fn poll_waits(&mut self, process: u32) -> bool {
         let is_shown = self.shows_output(process);
         let Some(terminal) = self.terminals.get_mut(&process) else {
@@ -293,6 +293,7 @@ impl Stage {
 
         while let Some(wait) = terminal.waits.front_mut() {
             let progress = wait.poll(&mut self.swarm);
+            // `wake_terminals` has the program check again when this service changes.
             let watchers = self.watchers.entry(wait.service()).or_default();
             watchers.insert(process);
 
@@ -306,6 +307,7 @@ impl Stage {
             }
 
             match progress {
+                // The client polls at fixed intervals, so this time is rounded up to its next poll.
                 WaitStep::Again(at) => {
                     let at = at.map(|at| terminal.poll_time_from(at));
                     terminal.reschedule_poll(context, process, at);

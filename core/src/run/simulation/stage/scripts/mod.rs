@@ -56,13 +56,13 @@ pub(super) struct RunningScript {
     missing_files: Vec<String>,
     /// Whether the script is being executed right now.
     is_busy: bool,
-    /// Whether its innermost shell waits for standard input.
+    /// Whether the innermost shell waits for standard input.
     awaits_input: bool,
-    /// The machine whose engine it has started and waits for.
+    /// The machine whose engine the script has started and waits for.
     awaited_engine: Option<Machine>,
     /// Whether the script has called a program that may change something.
     has_written: bool,
-    /// What it has printed on the terminal, and why its last program failed.
+    /// What the script has printed on the terminal, and why its last program failed.
     printed: CommandOutput,
 }
 
@@ -81,6 +81,14 @@ struct RunningShell {
     printed: CommandOutput,
 }
 
+/// Where the innermost shell of a script has stopped running.
+struct ShellPause {
+    /// What the shell asks for, or why it cannot go on.
+    step: Result<ProcessStep, Snag>,
+    /// The container of the shell, if it runs in one.
+    container: Option<ContainerSite>,
+}
+
 /// A shell that ended in a container: the console continues there.
 #[derive(Clone, Debug)]
 pub struct ContainerShell {
@@ -90,9 +98,9 @@ pub struct ContainerShell {
     pub name: String,
     /// The final state of the shell.
     pub shell: Shell,
-    /// Whether it was started interactively (`docker exec -i`).
+    /// Whether the shell was started interactively (`docker exec -i`).
     pub is_interactive: bool,
-    /// Whether it stands for the first process of the container (`docker run -i`).
+    /// Whether the shell stands for the first process of the container (`docker run -i`).
     pub is_main: bool,
 }
 
@@ -165,7 +173,8 @@ impl Stage {
         self.resume_script(process);
     }
 
-    /// Registers a script with a copy of the machine's shell, without running it yet.
+    /// Registers a script with a copy of the machine's shell, without running it yet. Selects that
+    /// machine for the client, and gives it `/var/lib/docker/swarm` if the script may need that.
     pub(super) fn begin_script(
         &mut self,
         process: u32,
@@ -257,7 +266,7 @@ impl Stage {
 
     /// Runs a script until it has to wait or ends.
     fn resume_script(&mut self, process: u32) {
-        while let Some((step, container)) = self.advance_shell(process) {
+        while let Some(ShellPause { step, container }) = self.advance_shell(process) {
             self.attribute_to_command(process);
             let now = self.swarm.kernel.now;
             match step {
@@ -284,23 +293,27 @@ impl Stage {
         }
     }
 
-    /// Runs the innermost shell of a script until it calls a program, pauses, ends or cannot go on
-    /// (a [`Snag`]). Returns which of these happened, and the container of the shell if it runs in
-    /// one. Returns `None` if the process has no script any more.
-    fn advance_shell(
-        &mut self,
-        process: u32,
-    ) -> Option<(Result<ProcessStep, Snag>, Option<ContainerSite>)> {
-        let script = self.scripts.get(&process)?;
-        let container = script.shells.last()?.container;
-        let machine = script.machine;
+    /// Brings the files, the current swarm and the budget up to date for a shell that will run.
+    fn prepare_for_shell(&mut self, machine: Machine, container: Option<ContainerSite>) {
         self.write_swarm_directory(machine);
         match container {
             Some(site) => self.swarm.enter_home(site.node),
-            None => self.enter_at(machine),
+            None => self.enter_swarm_of(machine),
         }
+
         // Charge for the records so far, because one event can run any number of commands.
-        self.pay(0);
+        let further_steps = 0;
+        self.pay(further_steps);
+    }
+
+    /// Runs the innermost shell of a script until it calls a program, pauses, ends or cannot go on.
+    /// Passes on its output, and notes its failures for the report. Returns `None` if the process
+    /// has no script any more.
+    fn advance_shell(&mut self, process: u32) -> Option<ShellPause> {
+        let script = self.scripts.get(&process)?;
+        let container = script.shells.last()?.container;
+        let machine = script.machine;
+        self.prepare_for_shell(machine, container);
 
         let returned = self.take_result(process);
         let script = self.scripts.get_mut(&process)?;
@@ -321,6 +334,7 @@ impl Stage {
             let failure = failure.with_exit_code(shell.shell().status);
             self.lines.note_program_failure(process, failure);
         }
+        // A mistake in the script, such as an unknown option, replaces an earlier program's error.
         if shell.is_mistaken() && step.is_ok() {
             script.printed.failure = Failure::Mistake;
             script.printed.error.clear();
@@ -328,7 +342,7 @@ impl Stage {
 
         let printed = shell.take_printed();
         self.pass_on_output(process, printed);
-        Some((step, container))
+        Some(ShellPause { step, container })
     }
 
     /// Prints the output of the innermost shell, or keeps it for a caller that has redirected it.
@@ -365,6 +379,7 @@ impl Stage {
             || script.called_revision != self.swarm.revision();
         let writes = called.as_ref().is_some_and(|it| !it.is_read_only());
         if had_effect && writes {
+            // `undo` learns from this count that the command has changed something.
             self.swarm.kernel.edit_count += 1;
         }
         script.has_written |= writes;
@@ -372,6 +387,7 @@ impl Stage {
         if outcome.exit_code != 0
             && let Some(call) = called
         {
+            // A missing file counts as a mistake. Remember it, as the script may write it too late.
             if outcome.failure == Failure::Mistake {
                 let hostname = &self.machines.setup(script.machine).name;
                 let missing = call.missing_files(&self.swarm.kernel.client, hostname);
@@ -419,7 +435,8 @@ impl Stage {
         });
     }
 
-    /// Ends a command whose outermost shell has ended.
+    /// Ends a command whose outermost shell has ended, with the files that it did not find. The
+    /// machine keeps what the command has changed in its shell.
     fn finish_script(&mut self, process: u32, ended: &Process) {
         let Some(script) = self.scripts.remove(&process) else {
             return;
@@ -436,6 +453,7 @@ impl Stage {
 
         self.keep_shell_changes(&script.began_with, ended.shell());
 
+        // For a step of the scenario that changes nothing, the cause log keeps what it has printed.
         let has_only_read = !script.has_written && exit_code == 0;
         if has_only_read
             && let Some((step, _)) = self.lines.origin(process)
@@ -472,7 +490,7 @@ impl Stage {
         &mut self,
         process: u32,
         container: Option<ContainerSite>,
-        mut program: shell::Call,
+        program: shell::Call,
     ) {
         let Some(script) = self.scripts.get(&process) else {
             return;
@@ -489,6 +507,23 @@ impl Stage {
             return self.follow_reply(process, &program, reply);
         }
 
+        self.dispatch_program(process, machine, container, &text, program);
+        // A `curl` that now waits for the engine may have a timeout of its own.
+        if let Some(at) = self.curl_deadline(process) {
+            self.schedule_poll(process, at);
+        }
+    }
+
+    /// Starts `docker` or a network program such as `curl`: in the container, on the machine, or at
+    /// the engine that it addresses. `text` is the typed command that the program is a part of.
+    fn dispatch_program(
+        &mut self,
+        process: u32,
+        machine: Machine,
+        container: Option<ContainerSite>,
+        text: &Arc<str>,
+        mut program: shell::Call,
+    ) {
         // The docker client may address the engine of another machine.
         let is_client = container.is_none() && program.program == Some(shell::Outside::Docker);
         let engine = if is_client {
@@ -506,23 +541,20 @@ impl Stage {
                 if let Some(ContainerSite { id, node }) = container =>
             {
                 let execution = daemon::ask_network(&mut self.swarm, node, Some(id), &program);
-                self.continue_command(process, node, &text, Launch::Runs(execution));
+                self.continue_command(process, node, text, Launch::Runs(execution));
             }
+            // A program that does not talk to an engine starts at once.
             call @ ParsedCall::Program(_) => {
                 let node = self.machines.node(machine).unwrap_or(NO_NODE);
                 let launch = self.run_at(machine, &call);
-                self.continue_command(process, node, &text, launch);
+                self.continue_command(process, node, text, launch);
             }
             // The client refuses an invalid command before it connects to any engine.
-            call @ ParsedCall::Refused(_) => self.call(process, machine, &text, &call),
+            call @ ParsedCall::Refused(_) => self.call(process, machine, text, &call),
             call => match engine {
-                Ok(engine) => self.call(process, engine, &text, &call),
+                Ok(engine) => self.call(process, engine, text, &call),
                 Err(refusal) => self.end_program(process, &refusal),
             },
-        }
-
-        if let Some(at) = self.curl_deadline(process) {
-            self.schedule_poll(process, at);
         }
     }
 
@@ -590,7 +622,8 @@ impl Stage {
         Some(curl.finish(&mut self.swarm, asker, response, elapsed_ns))
     }
 
-    /// Starts a program in a container; the script waits for it.
+    /// Starts a program in a container. The script waits for it, unless it is detached
+    /// (`docker exec -d`).
     pub(super) fn enter_container(
         &mut self,
         process: u32,
@@ -620,6 +653,7 @@ impl Stage {
             printed: CommandOutput::default(),
         });
 
+        // For a busy script, `resume_script` is already running and picks up the new shell.
         if !script.is_busy {
             self.resume_script(process);
         }

@@ -16,11 +16,12 @@ impl Stage {
         let Some(script) = self.scripts.get_mut(&process) else {
             return;
         };
-        // The cause log notes a step as a mere reading only if none of its programs may write.
+        // A script that may have stopped or started an engine must not be reported as read-only.
         script.has_written |= may_change_engine(call);
 
         match reply {
             MachineReply::Ended(output) => {
+                // The report shows an invalid call even if the script hides it, as with `|| true`.
                 let is_invalid = matches!(output.failure, Failure::Mistake | Failure::NotSimulated);
                 if output.exit_code != 0 && is_invalid {
                     self.lines.note_program_failure(process, output.clone());
