@@ -95,14 +95,7 @@ fn entry_from_file(
         return None;
     };
 
-    match (&file.of, kind.subject()) {
-        (Some(node), ChoiceScope::Node) => names.check_node(node, tree.value_span("of"), checker),
-        (Some(_), ChoiceScope::Swarm) => {
-            let message = format!("`{name}` is about the whole swarm, so it has no `of`");
-            checker.error(Code::InvalidValue, tree.key_span("of"), message);
-        }
-        _ => {}
-    }
+    check_subject(file, kind, tree, names, checker);
     if file.nth == Some(0) {
         checker.error(Code::InvalidValue, tree.value_span("nth"), NTH_IS_ZERO);
     }
@@ -130,6 +123,26 @@ fn entry_from_file(
         is: value,
         span: tree.span(),
     })
+}
+
+/// Reports an `of` that names an unknown node, or that this kind of choice does not take.
+fn check_subject(
+    file: &ChoiceFile,
+    kind: ChoiceKind,
+    tree: NodeRef<'_>,
+    names: &DefinedNames,
+    checker: &mut Checker<'_>,
+) {
+    match (&file.of, kind.subject()) {
+        (Some(node), ChoiceScope::Node) => names.check_node(node, tree.value_span("of"), checker),
+        (Some(_), ChoiceScope::Swarm) => {
+            let name = &file.choice;
+            let message = format!("`{name}` is about the whole swarm, so it has no `of`");
+            checker.error(Code::InvalidValue, tree.key_span("of"), message);
+        }
+        // `of` is optional, and only a run knows the services and tasks.
+        _ => {}
+    }
 }
 
 /// Says why an entry must not have the `seed` that it has.

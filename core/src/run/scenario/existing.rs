@@ -40,29 +40,29 @@ impl Existing {
 pub struct Located<T> {
     /// The object.
     pub what: T,
-    /// Its position.
+    /// The object's position.
     pub span: Span,
 }
 
-/// Collects the objects with their positions and checks their data.
+/// Collects the objects with their positions and checks their data. `tree` is the YAML of the
+/// section `cluster`.
 pub(super) fn from_file(
     file: &ClusterFile,
     tree: Option<NodeRef<'_>>,
     nodes: &[NodeSetup],
     checker: &mut Checker<'_>,
 ) -> Existing {
-    let mut existing = Existing {
+    let services = with_spans(&file.services, tree, "services");
+    let tasks_tree = tree.and_then(|tree| tree.get("tasks"));
+    let tasks = running::from_file(file.tasks.as_ref(), tasks_tree, &services, nodes, checker);
+    let existing = Existing {
         networks: with_spans(&file.networks, tree, "networks"),
         configs: with_spans(&file.configs, tree, "configs"),
         secrets: with_spans(&file.secrets, tree, "secrets"),
-        services: with_spans(&file.services, tree, "services"),
-        tasks: None,
+        services,
+        tasks,
         snapshot: file.snapshot.clone(),
     };
-
-    // Tasks are resolved against the services, so they come second.
-    let tasks_tree = tree.and_then(|tree| tree.get("tasks"));
-    existing.tasks = running::from_file(file.tasks.as_ref(), tasks_tree, &existing, nodes, checker);
 
     if let Some(snapshot) = &file.snapshot
         && let Some(snapshot_tree) = tree.and_then(|tree| tree.get("snapshot"))

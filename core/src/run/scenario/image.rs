@@ -350,15 +350,22 @@ fn check_tags(name: &str, tags: &[String], tree: NodeRef<'_>, checker: &mut Chec
     }
 
     for (tag, tree) in tags.iter().zip(list.elements()) {
-        let prefix = tag.strip_suffix('*').unwrap_or(tag);
-        if !is_image_reference(&format!("{name}:{prefix}")) {
-            let message = format!("`{tag}` is not a valid tag");
-            let error = checker.error(Code::InvalidValue, tree.span(), message);
-            if let Some((_, bare_tag)) = tag.rsplit_once(':') {
-                let help = format!("write only the part after the colon, such as `{bare_tag}`");
-                error.help = Some(help);
-            }
-        }
+        check_tag(name, tag, tree, checker);
+    }
+}
+
+/// Checks one entry of `tags`, which may end with `*`.
+fn check_tag(repository: &str, tag: &str, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    let prefix = tag.strip_suffix('*').unwrap_or(tag);
+    if is_image_reference(&format!("{repository}:{prefix}")) {
+        return;
+    }
+
+    let message = format!("`{tag}` is not a valid tag");
+    let error = checker.error(Code::InvalidValue, tree.span(), message);
+    if let Some((_, bare_tag)) = tag.rsplit_once(':') {
+        let help = format!("write only the part after the colon, such as `{bare_tag}`");
+        error.help = Some(help);
     }
 }
 

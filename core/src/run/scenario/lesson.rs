@@ -430,10 +430,11 @@ fn question_to_file(ask: &Question, teaching: &Teaching, first_manager: &str) ->
     }
 }
 
-/// Converts a lesson back to its file form, without defaults.
+/// Converts a lesson back to its file form, without defaults. `teaching` has the keys for which the
+/// public [`Lesson`] has no field.
 pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
-    // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an
-    // error.
+    // `any_of` is an error unless a step lets one of its nodes fail. A scenario that was cut short
+    // may lack that step.
     let has_fault = teaching
         .failing_node(&scenario.steps, lesson.begins)
         .is_some();

@@ -159,11 +159,11 @@ pub struct Scenario {
 /// A machine at the start of the run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeSetup {
-    /// Its hostname; unique.
+    /// The hostname; unique.
     pub name: String,
-    /// Its role in the swarm, now or once it joins.
+    /// The machine's role in the swarm, now or once it joins.
     pub role: NodeRole,
-    /// Its IP address; unique.
+    /// The IP address; unique.
     pub address: String,
     /// Node labels.
     pub labels: Labels,
@@ -177,7 +177,7 @@ pub struct NodeSetup {
     pub generic: Vec<GenericResource>,
     /// Operating system and architecture.
     pub platform: Platform,
-    /// Whether it accepts tasks.
+    /// Whether the node accepts tasks.
     pub availability: Availability,
     /// Plugins in addition to the built-in ones.
     pub plugins: Vec<Plugin>,
@@ -185,9 +185,9 @@ pub struct NodeSetup {
     pub paths: Vec<String>,
     /// Ports that are in use outside of the swarm.
     pub ports_taken: Vec<u32>,
-    /// Whether it is part of the swarm from the start.
+    /// Whether the machine is part of the swarm from the start.
     pub joined: bool,
-    /// Its position in the file.
+    /// The machine's position in the file.
     pub span: Span,
 }
 
@@ -354,15 +354,7 @@ fn from_file(
     let mut names = check_nodes(&nodes, root, &mut checker);
     check_task_history_limit(file, root, &mut checker);
     let scenario = scenario_from_file(file, root, nodes, &mut names, &mut checker);
-
-    let mut teaching = match &file.lesson {
-        Some(lesson) => lesson.teaching(),
-        None => Teaching::default(),
-    };
-    if let Some(tree) = root.get("lesson") {
-        teaching.read_allowed_changes(tree, &mut checker);
-        teaching.check(&scenario, tree, &names, &mut checker);
-    }
+    let teaching = teaching_from_file(file, root, &scenario, &names, &mut checker);
 
     let operations = match (&file.operations, root.get("operations")) {
         (Some(operations), Some(tree)) => {
@@ -391,6 +383,7 @@ fn from_file(
         fixes_ties: file.ties == Some(TieRule::ByName),
         has_realistic_ties: file.ties == Some(TieRule::Realistic),
         join_order: file.cluster.join_order,
+        // No file has these two. Tools set them later.
         edits: Vec::new(),
         mask: ValueMask::default(),
         overrides,
@@ -399,6 +392,25 @@ fn from_file(
         operations,
         teaching,
     }
+}
+
+/// Reads and checks the keys of `lesson` for which [`Lesson`] has no field.
+fn teaching_from_file(
+    file: &ScenarioFile,
+    root: NodeRef<'_>,
+    scenario: &Scenario,
+    names: &check::DefinedNames,
+    checker: &mut check::Checker<'_>,
+) -> Teaching {
+    let mut teaching = match &file.lesson {
+        Some(lesson) => lesson.teaching(),
+        None => Teaching::default(),
+    };
+    if let Some(tree) = root.get("lesson") {
+        teaching.read_allowed_changes(tree, checker);
+        teaching.check(scenario, tree, names, checker);
+    }
+    teaching
 }
 
 /// Checks the nodes as a whole, and returns the names that the rest of the file may use.
@@ -436,7 +448,8 @@ fn check_task_history_limit(
     }
 }
 
-/// Converts the sections that [`Scenario`] has fields for, and adds the clients to `names`.
+/// Converts the sections that [`Scenario`] has fields for. Also adds the clients to `names`, and
+/// tells `checker` when the lesson begins.
 fn scenario_from_file(
     file: &ScenarioFile,
     root: NodeRef<'_>,
@@ -534,8 +547,10 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
     // No `..`: a new field must not be forgotten here.
     let ParsedScenario {
         fixes_ties,
+        // `tie_rule` reads this.
         has_realistic_ties: _,
         join_order,
+        // No file has these two.
         edits: _,
         mask: _,
         overrides,
@@ -571,6 +586,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         seed: (scenario.seed != SEED_DEFAULT).then_some(scenario.seed),
+        // An explicit `ties: by-name` is kept although it is the default, as it limits a search.
         ties: (scenario.ties != Ties::default() || *fixes_ties).then_some(parsed.tie_rule()),
         until: scenario.until.map(Into::into),
         cluster,

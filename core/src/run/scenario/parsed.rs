@@ -166,7 +166,10 @@ impl ParsedScenario {
     }
 
     /// Applies the settings that could not be put into the YAML tree, and reads the variants, which
-    /// build on the result.
+    /// build on the result. With `variant=NAME`, the scenario becomes that variant.
+    ///
+    /// An error in a setting is returned, since it has no place in the file. Errors in the variants
+    /// go to `diagnostics`.
     fn apply_edits_and_variants(
         &mut self,
         file: &ScenarioFile,
@@ -181,6 +184,7 @@ impl ParsedScenario {
         let chosen = later.variant.as_ref();
         let (edits_before, edits_after) = later.split_at_variant();
 
+        // A sequence lets a change name a node that only a later change adds.
         let mut sequence = EditSequence::default();
         for edit in edits_before {
             sequence.apply(edit, self)?;
@@ -252,7 +256,7 @@ impl ParsedScenario {
         copy
     }
 
-    /// Whether it is a lesson with a closed world.
+    /// Whether the scenario is a lesson with a closed world.
     pub(crate) fn is_closed(&self) -> bool {
         self.teaching.is_closed && self.lesson.is_some()
     }

@@ -7,10 +7,11 @@ use serde::de::{Deserializer, Error, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
 use super::check::Checker;
-use super::{Existing, NodeSetup};
+use super::{Existing, Located, NodeSetup};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap};
 use crate::base::diagnostic::Code;
 use crate::base::yaml::NodeRef;
+use crate::state::api;
 use crate::state::model::ServiceMode;
 
 /// A task that exists from the start.
@@ -18,11 +19,11 @@ use crate::state::model::ServiceMode;
 pub struct ExistingTask {
     /// The name of its service.
     pub service: String,
-    /// Its slot; 0 if the service has one task on each node.
+    /// The task's slot; 0 if the service has one task on each node.
     pub slot: u64,
     /// The hostname of its node.
     pub node: String,
-    /// Whether it has run to completion, as the tasks of jobs do. Otherwise it is running.
+    /// Whether the task has run to completion, as those of jobs do. Otherwise it is running.
     pub is_complete: bool,
 }
 
@@ -105,9 +106,8 @@ const fn first_slot(mode: ServiceMode) -> u64 {
     }
 }
 
-fn modes_by_service(existing: &Existing) -> FlatMap<&str, ServiceMode> {
-    existing
-        .services
+fn modes_by_service(services: &[Located<api::ServiceSpec>]) -> FlatMap<&str, ServiceMode> {
+    services
         .iter()
         .map(|service| (service.what.name.as_str(), service.what.mode.to_model()))
         .collect_tree()
@@ -118,13 +118,13 @@ fn modes_by_service(existing: &Existing) -> FlatMap<&str, ServiceMode> {
 pub(super) fn from_file(
     file: Option<&TasksFile>,
     tree: Option<NodeRef<'_>>,
-    existing: &Existing,
+    services: &[Located<api::ServiceSpec>],
     nodes: &[NodeSetup],
     checker: &mut Checker<'_>,
 ) -> Option<Vec<ExistingTask>> {
     let file = file?;
     let tree = tree?;
-    let modes = modes_by_service(existing);
+    let modes = modes_by_service(services);
     let hostnames: BTreeSet<&str> = nodes
         .iter()
         .filter(|node| node.joined)
@@ -159,7 +159,8 @@ fn tasks_of_service(
     checker: &mut Checker<'_>,
 ) -> Vec<ExistingTask> {
     let mut tasks = Vec::new();
-    let mut taken_places: BTreeSet<String> = BTreeSet::new();
+    let mut taken_nodes: BTreeSet<String> = BTreeSet::new();
+    let mut taken_slots: BTreeSet<u64> = BTreeSet::new();
     let mut next_slot = first_slot(mode);
 
     for (file, tree) in files.iter().zip(list.elements()) {
@@ -181,13 +182,12 @@ fn tasks_of_service(
 
         // The tasks of a global service have no slots: their nodes tell them apart.
         let is_global = mode.is_of_nodes();
-        let place = if is_global {
-            format!("on {}", task.node)
-        } else {
-            format!("in slot {slot}")
-        };
-        if !taken_places.insert(place.clone()) {
-            let message = format!("`{service}` has two tasks {place}");
+        if is_global && !taken_nodes.insert(task.node.clone()) {
+            let message = format!("`{service}` has two tasks on {}", task.node);
+            checker.error(Code::InvalidValue, tree.span(), message);
+        }
+        if !is_global && !taken_slots.insert(slot) {
+            let message = format!("`{service}` has two tasks in slot {slot}");
             checker.error(Code::InvalidValue, tree.span(), message);
         }
 
@@ -204,12 +204,13 @@ fn tasks_of_service(
 /// Converts the tasks back to their shortest form in the file.
 pub(super) fn to_file(existing: &Existing) -> Option<TasksFile> {
     let tasks = existing.tasks.as_ref()?;
-    let modes = modes_by_service(existing);
+    let modes = modes_by_service(&existing.services);
 
     let mut file = TasksFile::new();
     let mut next_slots: FlatMap<&str, u64> = FlatMap::new();
     for task in tasks {
         let service = task.service.as_str();
+        // A task of an unknown service is written without a slot, as one of a global service is.
         let mode = modes.get(service).copied().unwrap_or(ServiceMode::Global);
 
         // A slot is written only if it does not follow that of the task above.

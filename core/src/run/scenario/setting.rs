@@ -384,9 +384,10 @@ fn declare_image(
         .map(String::as_str)
         .chain([document.source().text()])
         .collect();
+    let (leading_key, _) = first_key(path);
     let image = match image_in_use(path, &texts) {
         Some(image) => image,
-        None if first_key(path).0 == ALL_OTHER_IMAGES => ALL_OTHER_IMAGES,
+        None if leading_key == ALL_OTHER_IMAGES => ALL_OTHER_IMAGES,
         None => return Err(unknown_image(document, path, &texts)),
     };
 

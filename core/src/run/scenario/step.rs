@@ -13,7 +13,7 @@ const RUN: &str = "run";
 /// A step of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// When it runs.
+    /// When the step runs.
     pub at: SimTime,
     /// The command or fault.
     pub action: Action,
@@ -21,7 +21,7 @@ pub struct Step {
     pub fails: bool,
     /// A note for the reader.
     pub note: Option<String>,
-    /// Its position in the file.
+    /// The step's position in the file.
     pub span: Span,
     /// The position of the command or operand, for errors found during the run.
     pub place: ScalarPlace,
@@ -54,17 +54,11 @@ pub(super) fn from_file(
 
     let trees = tree.into_iter().flat_map(NodeRef::elements);
     for (file, tree) in files.iter().zip(trees) {
-        let at = match (checker.time(file.at, tree, "at"), file.after) {
-            (Some(_), Some(_)) => {
-                let message = "a step has `at` or `after`, not both";
-                checker.error(Code::UnclearMoment, tree.key_span("after"), message);
-                continue;
-            }
-            (Some(at), None) => at,
-            (None, Some(after)) => previous_at + after.0,
-            (None, None) => previous_at,
+        let Some(at) = step_time(file, tree, previous_at, checker) else {
+            continue;
         };
 
+        // The code `StepOrder` makes this a mere warning, of which one is enough.
         if at < previous_at && !has_order_warning {
             let message =
                 format!("this step comes before the one above it, which is at {previous_at}");
@@ -73,7 +67,9 @@ pub(super) fn from_file(
         }
         previous_at = at;
 
-        if let Some((action, key)) = action_from_file(file, tree, names, checker) {
+        if let Some(entry) = single_action_entry(file, tree, checker)
+            && let Some(action) = action_from_entry(&entry, file, tree, names, checker)
+        {
             steps.push(Step {
                 at,
                 action,
@@ -81,7 +77,7 @@ pub(super) fn from_file(
                 note: file.note.clone(),
                 span: tree.span(),
                 place: tree
-                    .get(key)
+                    .get(entry.key)
                     .and_then(NodeRef::scalar_place)
                     .unwrap_or_default(),
             });
@@ -92,7 +88,28 @@ pub(super) fn from_file(
     steps
 }
 
-/// Converts the section `calls` to steps at the start of the run.
+/// Returns when a step runs: by default with the step above it. Reports a step that has both `at`
+/// and `after`, and returns `None` for it.
+fn step_time(
+    file: &StepFile,
+    tree: NodeRef<'_>,
+    previous_at: SimTime,
+    checker: &mut Checker<'_>,
+) -> Option<SimTime> {
+    match (checker.time(file.at, tree, "at"), file.after) {
+        (Some(_), Some(_)) => {
+            let message = "a step has `at` or `after`, not both";
+            checker.error(Code::UnclearMoment, tree.key_span("after"), message);
+            None
+        }
+        (Some(at), None) => Some(at),
+        (None, Some(after)) => Some(previous_at + after.0),
+        (None, None) => Some(previous_at),
+    }
+}
+
+/// Converts the section `calls` to steps at the start of the run, one for each service that calls
+/// anything.
 pub(super) fn calls_from_file(
     calls: &BTreeMap<String, Vec<String>>,
     tree: Option<NodeRef<'_>>,
@@ -104,6 +121,7 @@ pub(super) fn calls_from_file(
     // The map is sorted by name. Only the tree has the order of the file, and the spans.
     for (key, list) in tree.into_iter().flat_map(NodeRef::entries) {
         let Some((service, upstreams)) = key.text().and_then(|it| calls.get_key_value(it)) else {
+            // The entry could not be decoded.
             continue;
         };
         if upstreams.is_empty() {
@@ -192,14 +210,16 @@ fn single_action_entry<'f>(
     Some(first)
 }
 
-/// Returns the action of a step, and the key under which it is written.
-fn action_from_file(
+/// Converts the entry with the action of a step, and checks the nodes that it names. Returns `None`
+/// after reporting an empty or invalid value.
+fn action_from_entry(
+    entry: &ActionEntry<'_>,
     file: &StepFile,
     tree: NodeRef<'_>,
     names: &DefinedNames,
     checker: &mut Checker<'_>,
-) -> Option<(Action, &'static str)> {
-    let ActionEntry { key, verb, value } = single_action_entry(file, tree, checker)?;
+) -> Option<Action> {
+    let ActionEntry { key, verb, value } = *entry;
 
     let span = tree.value_span(key);
     if value.trim().is_empty() {
@@ -214,7 +234,7 @@ fn action_from_file(
         }
         let on = file.on.as_ref().unwrap_or(&names.first_manager).clone();
         let line = value.to_owned();
-        return Some((Action::Run { on, line }, key));
+        return Some(Action::Run { on, line });
     };
 
     check_no_command_keys(file, key, tree, checker);
@@ -225,7 +245,7 @@ fn action_from_file(
             for word in action.node_words() {
                 names.check_nodes(&word, span, checker);
             }
-            Some((action, key))
+            Some(action)
         }
         Err(message) => {
             checker.error(Code::InvalidValue, span, message);

@@ -164,6 +164,7 @@ fn client_from_file(
         from,
         until: until?,
         check_every: file.check_every,
+        // With no connection kept open, each request opens its own.
         keep_alive: file.keep_alive.unwrap_or(0),
         timeout: file.timeout.unwrap_or(TIMEOUT),
         retries: file.retries.unwrap_or(0),
@@ -310,6 +311,7 @@ fn service_target(
     Some(TrafficTarget::Name {
         service: service.to_owned(),
         on: on.to_owned(),
+        // By default, the client caches the resolved name for no time.
         remembers: file.remembers_name.unwrap_or(Duration(0)),
     })
 }
@@ -339,6 +341,7 @@ fn port_target(
         return None;
     };
 
+    // An empty list stands for all nodes.
     let mut nodes = file.nodes.clone();
     for name in &nodes {
         names.check_node(name, tree.value_span("nodes"), checker);
@@ -356,8 +359,19 @@ fn port_target(
 /// Converts a client back to its file form, without defaults.
 pub(super) fn to_file(client: &ClientSetup, run_until: Option<SimTime>) -> ClientFile {
     let unless_default = |value: Duration, default: Duration| (value != default).then_some(value);
+    let address = match &client.target {
+        TrafficTarget::Port { port, .. } => port.to_string(),
+        TrafficTarget::Name { service, .. } => service.clone(),
+    };
+    let to = if client.protocol == PortProtocol::Udp {
+        address + "/udp"
+    } else {
+        address
+    };
+
     let mut file = ClientFile {
         name: Some(client.name.clone()),
+        to: Some(to),
         host: Some(client.host.clone()).filter(|it| !it.is_empty()),
         path: Some(client.path.clone()).filter(|it| it != "/"),
         rate: Some(client.rate),
@@ -375,25 +389,11 @@ pub(super) fn to_file(client: &ClientSetup, run_until: Option<SimTime>) -> Clien
     };
 
     match &client.target {
-        TrafficTarget::Port { port, nodes } => {
-            file.to = Some(port.to_string());
-            file.nodes.clone_from(nodes);
-        }
-        TrafficTarget::Name {
-            service,
-            on,
-            remembers,
-        } => {
-            file.to = Some(service.clone());
+        TrafficTarget::Port { nodes, .. } => file.nodes.clone_from(nodes),
+        TrafficTarget::Name { on, remembers, .. } => {
             file.on = Some(on.clone());
             file.remembers_name = unless_default(*remembers, Duration(0));
         }
-    }
-
-    if client.protocol == PortProtocol::Udp
-        && let Some(to) = &mut file.to
-    {
-        to.push_str("/udp");
     }
     file
 }

@@ -165,6 +165,7 @@ impl ParsedScenario {
 /// cannot be made is reported at its place.
 ///
 /// Each variant begins with `inherited`: the changes of machines that the story lacks.
+/// `chosen` is the variant that `variant=NAME` selects, whose changes later settings can replace.
 pub(super) fn from_file(
     files: &[VariantFile],
     tree: NodeRef<'_>,
@@ -256,6 +257,7 @@ impl VariantEditReader<'_> {
         scenario: &mut ParsedScenario,
         diagnostics: &mut Diagnostics,
     ) -> Vec<ScenarioEdit> {
+        // The inherited changes wait until a change of this variant adds their machine.
         let mut sequence = EditSequence::postponing(self.inherited);
         let mut edits = self.inherited.to_vec();
         let mut edit_spans = vec![tree.head_span(); edits.len()];
@@ -267,6 +269,7 @@ impl VariantEditReader<'_> {
                     edits.push(edit);
                     edit_spans.push(entry.span());
                 }
+                // A later setting replaces this change.
                 Ok(None) => {}
                 Err(error) => {
                     diagnostics.push(error.at(entry.span()));

@@ -254,6 +254,7 @@ pub(super) fn from_file(
             Some(NodesFile::List(list)) => machines.add_all(list, tree, Some(role)),
         }
     }
+    // The list `nodes` implies no role.
     machines.add_all(&file.nodes, tree.and_then(|tree| tree.get("nodes")), None);
 
     let mut nodes = machines.nodes;
@@ -367,7 +368,8 @@ fn check_key_conflicts(
     }
 }
 
-/// Creates a node without its name, to be copied for each machine of a group.
+/// Creates a node without its name, to be copied for each machine of a group. Reports the invalid
+/// values of its entry.
 fn unnamed_node(
     file: &NodeFile,
     role: NodeRole,

@@ -106,6 +106,7 @@ fn join_to_last(parts: &mut [LinePart], operator: &str, next: LinePart) -> Resul
 fn parse_part(pipeline: &Line) -> Result<LinePart, EditError> {
     let words = pipeline.plain_words().unwrap_or_default();
     let Some((name, operands)) = words.split_first() else {
+        // With variables, pipes or the like, the part has no plain words and can only be a command.
         return parse_command(pipeline).map(LinePart::Edit);
     };
 

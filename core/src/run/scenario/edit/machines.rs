@@ -155,11 +155,7 @@ impl ParsedScenario {
                 address,
                 ..template.clone()
             };
-            if let Some((zone, size)) = zone_sizes.iter_mut().min_by_key(|(_, size)| **size) {
-                node.labels.retain(|key, _| !is_zone_name(key));
-                node.labels.extend(zone.iter().cloned());
-                *size += 1;
-            }
+            move_to_smallest_zone(&mut node, &mut zone_sizes);
             self.add_node(node, version.clone());
         }
         Ok(())
@@ -306,10 +302,12 @@ impl ParsedScenario {
     }
 
     /// Maps each word that may name a machine to where the scenario mentions it, such as "a step".
+    /// Of several mentions, the last one is kept.
     fn named_machines(&self) -> FlatMap<String, &'static str> {
         let mut named = FlatMap::new();
         let mut add_words = |text: &str, part| {
             let words = text.split(|it: char| !it.is_alphanumeric() && !"._-".contains(it));
+            // The whole text counts too, because a machine's name may contain such separators.
             named.extend(words.chain([text]).map(|it| (it.to_owned(), part)));
         };
 
@@ -351,6 +349,15 @@ impl ParsedScenario {
             add_words(&choice.to_string(), "a choice");
         }
         named
+    }
+}
+
+/// Gives a new machine the labels of the smallest zone, if there are zones, and counts it there.
+fn move_to_smallest_zone(node: &mut NodeSetup, zone_sizes: &mut FlatMap<ZoneLabels, usize>) {
+    if let Some((zone, size)) = zone_sizes.iter_mut().min_by_key(|(_, size)| **size) {
+        node.labels.retain(|key, _| !is_zone_name(key));
+        node.labels.extend(zone.iter().cloned());
+        *size += 1;
     }
 }
 

@@ -269,7 +269,7 @@ impl ScenarioEdit {
         matches!(self.kind, EditKind::Path)
     }
 
-    /// Whether it sets the same thing as an earlier change, which then has no effect.
+    /// Whether this change sets the same thing as an earlier one, which then has no effect.
     pub(crate) fn overrules(&self, earlier: &Self) -> bool {
         match (&self.kind, &earlier.kind) {
             (EditKind::Count(a, MachineCount::Total(_)), EditKind::Count(b, _)) => a == b,
@@ -292,12 +292,12 @@ impl ScenarioEdit {
         Self::parse(setting).ok()?.filter(Self::needs_clients)
     }
 
-    /// Whether it is about the clients, which an experiment may still have to add.
+    /// Whether the change is about the clients, which an experiment may still have to add.
     pub(crate) const fn needs_clients(&self) -> bool {
         matches!(self.kind, EditKind::Traffic { .. })
     }
 
-    /// The role whose total it sets.
+    /// The role whose total number of machines the change sets.
     pub(crate) const fn total_of(&self) -> Option<NodeRole> {
         match self.kind {
             EditKind::Count(role, MachineCount::Total(_)) => Some(role),
@@ -341,7 +341,7 @@ impl EditKind {
         Ok(Some(kind))
     }
 
-    /// Whether it adds a step even without a time.
+    /// Whether the change adds a step even without a time.
     const fn is_event(&self) -> bool {
         matches!(
             self,
@@ -355,7 +355,7 @@ impl EditKind {
         )
     }
 
-    /// Whether it can be made in the middle of a run.
+    /// Whether the change can be made in the middle of a run.
     const fn can_wait(&self) -> bool {
         match self {
             Self::Spec(edit) => edit.from_start.update_flags.is_some(),
@@ -363,7 +363,7 @@ impl EditKind {
         }
     }
 
-    /// Whether it can be taken back, so that it takes a period such as `@30s..2m`.
+    /// Whether the change can be taken back, so that it takes a period such as `@30s..2m`.
     fn can_end(&self) -> bool {
         match self {
             Self::Fault(action) => events::inverse(action).is_some(),

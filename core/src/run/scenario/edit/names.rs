@@ -220,6 +220,7 @@ impl ParsedScenario {
         let mut names: Vec<(AwaitedKind, &str)> = Vec::new();
         match &edit.kind {
             EditKind::Update(service) => names.push((AwaitedKind::Service, service)),
+            // With a moment, the change becomes a `docker service update` of an existing service.
             EditKind::Spec(spec) if edit.moment.is_some() => {
                 names.push((AwaitedKind::Service, &spec.from_start.service));
                 if let Some((kind, name)) = &spec.object {
@@ -250,6 +251,7 @@ impl ParsedScenario {
                     kind != AwaitedKind::NodeOrId || self.nodes.iter().all(|it| it.name != name)
                 });
             }
+            // The other changes name only nodes, or add no step that needs an object.
             _ => {}
         }
         names

@@ -61,6 +61,7 @@ fn expand_key<'k>(key: &'k str, value: &str) -> Result<Vec<(&'k str, String)>, E
         |names: &[&'k str]| Ok(names.iter().map(|it| (*it, value.to_owned())).collect());
 
     match (key, value) {
+        // A check that passes once the container's process listens.
         ("health-check", "on") => Ok(vec![
             ("health-cmd", SpecEdit::LISTENS.to_owned()),
             ("health-interval", "1s".to_owned()),
@@ -78,6 +79,7 @@ fn expand_key<'k>(key: &'k str, value: &str) -> Result<Vec<(&'k str, String)>, E
         ("constraint", _) if !value.contains("==") && !value.contains("!=") => {
             invalid_value("`node.labels.zone==a` or the like")
         }
+        // These two keys apply to rollbacks as well as to updates.
         ("update-order", _) => with_given_value(&[key, "rollback-order"]),
         ("update-parallelism", _) => with_given_value(&[key, "rollback-parallelism"]),
         _ => with_given_value(&[key]),

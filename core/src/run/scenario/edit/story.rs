@@ -1,6 +1,7 @@
 //! Makes a change: to the services, the clients or the steps of a scenario.
 
 use super::events::may_call;
+use super::line::TimedEdit;
 use super::service::ServiceEdit;
 use super::{EditError, EditKind, EditMoment, ScenarioEdit};
 use crate::base::time::{SimTime, format_duration};
@@ -19,6 +20,7 @@ impl ParsedScenario {
     /// Makes a change, without checking that the nodes which it names exist. Also records the names
     /// that the run has to confirm.
     pub(crate) fn change_unchecked(&mut self, edit: &ScenarioEdit) -> Result<(), EditError> {
+        // A change may say `web` for the service `shop_web` of a stack.
         let edit = &self.with_full_name(edit.clone())?;
         let awaited = self.awaited_names(edit);
         self.overrides.awaited.extend(awaited);
@@ -39,21 +41,29 @@ impl ParsedScenario {
             EditKind::Reboot(nodes) => self.add_for_each(nodes, moment, Self::add_reboot)?,
             EditKind::Drain(nodes) => self.add_for_each(nodes, moment, Self::add_drain)?,
             EditKind::Activate(nodes) => self.add_for_each(nodes, moment, Self::add_activation)?,
-            EditKind::Line(parts) => {
-                let start = self.time_of(moment)?;
-                for part in parts {
-                    self.change_unchecked(&ScenarioEdit {
-                        setting: edit.setting.clone(),
-                        kind: part.kind.clone(),
-                        moment: Some(EditMoment::At(start + part.offset_ns)),
-                    })?;
-                }
-            }
+            EditKind::Line(parts) => self.change_by_parts(edit, parts)?,
             EditKind::Update(service) => self.add_update(moment, "--force", service)?,
             EditKind::Skip(at) => self.skip(*at)?,
             EditKind::SlowImage { delay_ns } => self.overrides.start_delay_ns = *delay_ns,
             EditKind::Traffic { factor } => self.multiply_traffic(*factor)?,
             EditKind::Spec(spec_edit) => self.change_service(spec_edit, moment)?,
+        }
+        Ok(())
+    }
+
+    /// Makes each part of a line as a change of its own, at its offset from the line's moment.
+    fn change_by_parts(
+        &mut self,
+        line: &ScenarioEdit,
+        parts: &[TimedEdit],
+    ) -> Result<(), EditError> {
+        let start = self.time_of(line.moment)?;
+        for part in parts {
+            self.change_unchecked(&ScenarioEdit {
+                setting: line.setting.clone(),
+                kind: part.kind.clone(),
+                moment: Some(EditMoment::At(start + part.offset_ns)),
+            })?;
         }
         Ok(())
     }

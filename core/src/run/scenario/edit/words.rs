@@ -8,8 +8,8 @@ impl ScenarioEdit {
         self.kind.is_event() || self.moment.is_some()
     }
 
-    /// Returns a clause such as `the swarm has 3 or 5 managers`. `values` is its own value, or a
-    /// list of alternatives.
+    /// Returns a clause such as `the swarm has 3 or 5 managers`. `values` is the value of this
+    /// change, or a list of alternatives such as `3 or 5`.
     pub(crate) fn clause(&self, values: &str) -> String {
         let name = &self.setting.name;
         let is_single = values == self.setting.value;

@@ -250,6 +250,7 @@ impl<'de> Deserialize<'de> for Selector {
                 Ok(Selector::parse(text))
             }
 
+            // YAML reads an unquoted name such as `1` or `true` as a number or a boolean.
             fn visit_u64<E: de::Error>(self, name: u64) -> Result<Selector, E> {
                 Ok(name.to_string().into())
             }

@@ -233,7 +233,7 @@ pub(in crate::run::scenario) fn entry_from_file(
     // Report the errors of both the time and the claim before giving up.
     let when = reader.when();
     let subject = reader.subject()?;
-    reader.check_claim(subject);
+    reader.check_claim(subject.key());
     let strict_claim = reader.claim(subject);
     let when = when?;
     let claim = reader.apply_tolerance(strict_claim);
@@ -247,10 +247,43 @@ pub(in crate::run::scenario) fn entry_from_file(
         goal: file.goal.clone().unwrap_or_default(),
         span: tree.span(),
         place: tree
-            .get(subject)
+            .get(subject.key())
             .and_then(NodeRef::scalar_place)
             .unwrap_or_default(),
     })
+}
+
+/// What an expectation is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ClaimSubject {
+    Service,
+    Task,
+    Output,
+    Traffic,
+    Page,
+    Quorum,
+    Node,
+}
+
+impl ClaimSubject {
+    /// The key that names the subject in a file.
+    const fn key(self) -> &'static str {
+        match self {
+            Self::Service => "service",
+            Self::Task => "task",
+            Self::Output => "output_of",
+            Self::Traffic => "traffic",
+            Self::Page => "page",
+            Self::Quorum => "quorum",
+            Self::Node => "node",
+        }
+    }
+
+    /// Whether the key of `other` may stand beside this subject. Only `node` may, where it is no
+    /// second subject but says where the tasks are.
+    fn allows(self, other: Self) -> bool {
+        other == Self::Node && matches!(self, Self::Service | Self::Task | Self::Traffic)
+    }
 }
 
 /// The state while one expectation is converted.
@@ -322,7 +355,7 @@ fn predicates_of(subject: &'static str) -> Vec<&'static str> {
 }
 
 /// Takes keys with whether each is given, and returns the given ones.
-fn given_keys(keys: &[(&'static str, bool)]) -> impl Iterator<Item = &'static str> {
+fn given_keys<K: Copy>(keys: &[(K, bool)]) -> impl Iterator<Item = K> {
     keys.iter()
         .filter(|(_, is_given)| *is_given)
         .map(|(key, _)| *key)
@@ -477,7 +510,8 @@ impl ExpectationReader<'_, '_> {
         }
     }
 
-    /// Reports ranges that match no number, or every number.
+    /// Reports ranges that match no number, or every number. A range whose bounds were dropped as
+    /// invalid has its error already.
     fn check_ranges(&mut self) {
         let file = self.file;
         let counts = [
@@ -526,15 +560,17 @@ impl ExpectationReader<'_, '_> {
         claim.tolerating(tolerance.0)
     }
 
-    /// Builds the claim from the keys that apply to its subject.
-    fn claim(&mut self, subject: &str) -> Claim {
+    /// Builds the claim from the keys that apply to its subject, whose own key is known to be
+    /// given. Reports an unknown state, and keys of placement that conflict.
+    fn claim(&mut self, subject: ClaimSubject) -> Claim {
         let file = self.file;
         let on = file.on.as_ref().unwrap_or(&self.names.first_manager);
         let node = self.single_name("node");
 
         match subject {
-            "service" if let Some(claim) = self.placement() => Claim::Placement(claim),
-            "service" => Claim::Service(ServiceClaim {
+            // Selectors and keys such as `per` need the more general claim about placement.
+            ClaimSubject::Service if let Some(claim) = self.placement() => Claim::Placement(claim),
+            ClaimSubject::Service => Claim::Service(ServiceClaim {
                 service: self.single_name("service").unwrap_or_default(),
                 node,
                 running: file.running,
@@ -547,29 +583,30 @@ impl ExpectationReader<'_, '_> {
                 mounts: file.mounts.clone().unwrap_or_default(),
                 reserves: file.reserves.unwrap_or_default(),
             }),
-            "quorum" => Claim::Quorum(file.quorum == Some(true)),
-            "page" => Claim::Page(PageClaim {
+            ClaimSubject::Quorum => Claim::Quorum(file.quorum == Some(true)),
+            ClaimSubject::Page => Claim::Page(PageClaim {
                 address: file.page.clone().unwrap_or_default(),
                 on: on.clone(),
                 contains: file.contains.clone(),
                 lacks: file.lacks.clone(),
                 equals: file.equals.clone(),
             }),
-            "task" => Claim::Task(TaskClaim {
+            ClaimSubject::Task => Claim::Task(TaskClaim {
                 task: file.task.clone().unwrap_or_default(),
                 state: self.state(TaskState::ALL, TaskState::as_str),
                 node,
                 error: file.error.clone(),
             }),
-            "node" if let Some(claim) = self.node_limits() => Claim::Placement(claim),
-            "node" => Claim::Node(NodeClaim {
+            // A selector of nodes and `max_reserved` need a claim about placement too.
+            ClaimSubject::Node if let Some(claim) = self.node_limits() => Claim::Placement(claim),
+            ClaimSubject::Node => Claim::Node(NodeClaim {
                 node: node.unwrap_or_default(),
                 tasks: file.tasks,
                 state: self.state(NodeState::ALL, NodeState::as_str),
                 availability: file.availability,
                 role: file.role.clone(),
             }),
-            "traffic" => Claim::Traffic(TrafficClaim {
+            ClaimSubject::Traffic => Claim::Traffic(TrafficClaim {
                 client: file.traffic.clone().unwrap_or_default(),
                 node,
                 sent: file.sent,
@@ -583,8 +620,7 @@ impl ExpectationReader<'_, '_> {
                 p95: file.p95,
                 p99: file.p99,
             }),
-            // The only other subject is `output_of`.
-            _ => Claim::Output(OutputClaim {
+            ClaimSubject::Output => Claim::Output(OutputClaim {
                 line: file.output_of.clone().unwrap_or_default(),
                 on: on.clone(),
                 contains: file.contains.clone(),
@@ -595,32 +631,35 @@ impl ExpectationReader<'_, '_> {
         }
     }
 
-    /// Returns the key that says what to check. Reports an expectation with none, or several.
-    fn subject(&mut self) -> Option<&'static str> {
+    /// Returns what to check. Reports an expectation with no subject, or several.
+    fn subject(&mut self) -> Option<ClaimSubject> {
         let file = self.file;
+        // `node` comes last, so that it is the subject only if there is no other.
         let subjects = [
-            ("service", file.service.is_some()),
-            ("task", file.task.is_some()),
-            ("output_of", file.output_of.is_some()),
-            ("traffic", file.traffic.is_some()),
-            ("page", file.page.is_some()),
-            ("quorum", file.quorum.is_some()),
-            ("node", file.node.is_some()),
+            (ClaimSubject::Service, file.service.is_some()),
+            (ClaimSubject::Task, file.task.is_some()),
+            (ClaimSubject::Output, file.output_of.is_some()),
+            (ClaimSubject::Traffic, file.traffic.is_some()),
+            (ClaimSubject::Page, file.page.is_some()),
+            (ClaimSubject::Quorum, file.quorum.is_some()),
+            (ClaimSubject::Node, file.node.is_some()),
         ];
-        let mut keys = given_keys(&subjects);
+        let mut given = given_keys(&subjects);
 
-        let Some(subject) = keys.next() else {
+        let Some(subject) = given.next() else {
             let message = "this expectation does not say what to check";
-            let subject_keys = subjects.map(|(key, _)| key);
+            let subject_keys = subjects.map(|(subject, _)| subject.key());
             self.report_missing(Code::EmptyExpectation, message, &subject_keys);
             return None;
         };
 
-        // Beside these subjects, `node` is no second subject, but says where the tasks are.
-        let takes_node = matches!(subject, "service" | "task" | "traffic");
-        if let Some(other) = keys.find(|&key| key != "node" || !takes_node) {
-            let message = format!("this expectation checks both `{subject}` and `{other}`");
-            let span = self.tree.key_span(other);
+        if let Some(other) = given.find(|&other| !subject.allows(other)) {
+            let message = format!(
+                "this expectation checks both `{}` and `{}`",
+                subject.key(),
+                other.key()
+            );
+            let span = self.tree.key_span(other.key());
             self.checker
                 .error_with_help(Code::KeyConflict, span, message, SPLIT_HELP);
             return None;

@@ -96,6 +96,7 @@ impl ExpectationReader<'_, '_> {
                 SelectorTerm::Pattern(pattern) if key == "node" => {
                     self.names.check_node_pattern(pattern, span, checker);
                 }
+                // Services and labels may come from steps, so only the run can check them.
                 _ => {}
             }
         }
