@@ -225,7 +225,7 @@ impl Check {
         let budget = DrawBudget {
             count_max,
             sample_count: count_max,
-            played_count: 0,
+            undeferred_count: 0,
         };
         let unplayed = cases.iter().map(|case| CaseLane {
             case: case.clone(),

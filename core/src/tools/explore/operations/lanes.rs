@@ -18,7 +18,7 @@ use crate::tools::explore::scheduler::rounds::{
 const SAMPLE_COUNT_MIN: usize = 10 * REPEAT_COUNT;
 /// By default, a sample with failures has this many times the runs.
 const FAULT_SAMPLE_FACTOR: usize = 1 << RANK_STEP;
-/// [`DrawBudget::played_count`] for each repetition that measures odds.
+/// [`DrawBudget::undeferred_count`] for each repetition that measures odds.
 const PLAYED_PER_REPEAT: usize = 10;
 /// A state that the default choices reach is admitted this many rounds before its rank.
 const FIRST_STATE_LEAD: u32 = 3 * RANK_STEP;
@@ -49,7 +49,7 @@ impl SearchSpace {
         DrawBudget {
             count_max,
             sample_count: sample_count.clamp(1, count_max),
-            played_count: PLAYED_PER_REPEAT * self.repeat_count,
+            undeferred_count: PLAYED_PER_REPEAT * self.repeat_count,
         }
     }
 }

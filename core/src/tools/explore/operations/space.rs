@@ -53,6 +53,7 @@ pub(crate) struct SearchSpace {
     pub(crate) user_scenario: ParsedScenario,
     /// The interchangeable nodes and slots. None if the seeds decide ties and timing.
     pub(crate) symmetry: Option<Arc<Symmetry>>,
+    /// Plays the scenario up to the first operation.
     pub(super) set_up: SetUpPlayer,
     /// The result of [`draws::repeat_count`] for the cluster.
     pub(crate) repeat_count: usize,
@@ -97,6 +98,8 @@ impl SearchSpace {
             ..search.clone()
         };
         let user_scenario = scenario.with_options(options);
+
+        // Play the set-up as it is written, and then prolonged up to the first operation.
         let analysis = SetUpAnalysis::run(&user_scenario, &search)?;
         let start = SearchStart::new(&analysis, &user_scenario, search.budget);
 

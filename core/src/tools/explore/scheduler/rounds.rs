@@ -84,7 +84,7 @@ pub(crate) struct DrawBudget {
     /// The search stops here, unless it can try every choice within `count_max`.
     pub(crate) sample_count: usize,
     /// Up to here, the scheduler has the last level played even if the search cannot finish.
-    pub(crate) played_count: usize,
+    pub(crate) undeferred_count: usize,
 }
 
 /// The draws that a lane is to get in the current round.
@@ -326,7 +326,8 @@ impl RunScheduler {
         self.exceeds_sample = !outlook.is_covered || expects_to_finish;
 
         // A search that is too large to finish leaves the draws of its last level to the batch.
-        let is_too_large = estimate > FINISH_COUNT_MAX && wanted_count > self.budget.played_count;
+        let is_too_large =
+            estimate > FINISH_COUNT_MAX && wanted_count > self.budget.undeferred_count;
         self.is_deferring |= level == self.last_level && level > 0 && is_too_large;
         true
     }

@@ -362,6 +362,114 @@ impl CaseBatch {
     }
 }
 
+/// Adds the violated requirements and the worst findings of the runs to the verdict.
+fn rate_violations(
+    verdict: &mut Verdict,
+    check: &Check,
+    requirements: &[Finding],
+    origins: &[FindingOrigin],
+) {
+    let mut violated = Vec::new();
+    for (monitored, finding) in check.requirements.iter().zip(requirements) {
+        if let Some(worst) = finding.ways.iter().max_by_key(|way| way.cost.size) {
+            violated.push((monitored, worst.cost.clone()));
+        }
+    }
+
+    let baseline = check.baseline_findings.as_deref().unwrap_or_default();
+    let reported: Vec<_> = origins.iter().map(|it| &it.reported).collect();
+    let rated = rating::rate_findings(baseline, &reported, &violated);
+    check.judge(verdict, rated);
+}
+
+/// Notes in the verdict which runs were not observed and which requirements were not tested.
+fn note_untested_requirements(
+    verdict: &mut Verdict,
+    check: &Check,
+    requirements: &[Finding],
+    results: &[CaseResult],
+    missing: usize,
+) {
+    let is_interrupted = missing > 0;
+
+    if check.baseline_findings.is_some() {
+        let unobserved = results.iter().filter(|it| it.findings.is_none());
+        rating::note_unobserved(verdict, unobserved.count());
+    }
+
+    for (monitored, finding) in check.requirements.iter().zip(requirements) {
+        if !finding.is_tested {
+            check.note_untested(verdict, monitored, is_interrupted);
+        }
+    }
+    if requirements.is_empty() {
+        let why = why_no_requirement(check.search.only_expected);
+        verdict
+            .cut_short
+            .push(format!("there is no requirement to check, because {why}"));
+    }
+}
+
+/// Notes in the verdict which runs the search has left out, and what it has assumed. Marks the
+/// verdict as aborted if the search was interrupted.
+fn note_limits_of_search(
+    verdict: &mut Verdict,
+    check: &Check,
+    runs: &[usize],
+    results: &[CaseResult],
+    missing: usize,
+) {
+    let is_interrupted = missing > 0;
+
+    // `runs` is indexed by the number of faults. After an interruption, a higher `--runs` would
+    // be the wrong advice.
+    if let Some(&tried) = runs.get(1)
+        && tried < check.single_count
+        && !is_interrupted
+    {
+        verdict.cut_short.push(format!(
+            "only {tried} of {} single failures were tried, so raise `--runs` to try more",
+            check.single_count
+        ));
+    }
+
+    let mut draws = results.iter().flat_map(|result| &result.draws);
+    if draws.any(|it| it.has_bystander) {
+        verdict.assume_in_general(AssumptionKind::Straggler);
+    }
+    if is_interrupted {
+        verdict.abort(format!(
+            "the search was interrupted with {missing} runs left"
+        ));
+    }
+}
+
+/// Returns what the runs have shown of each requirement.
+fn evidence_by_requirement(
+    check: &Check,
+    requirements: &[Finding],
+    results: &[CaseResult],
+    missing: usize,
+) -> Vec<SearchEvidence> {
+    let mut evidence = Vec::new();
+    for (index, finding) in requirements.iter().enumerate() {
+        evidence.push(match finding.broken {
+            0 if finding.is_tested && missing == 0 => check.evidence(index, results),
+            0 => SearchEvidence::Undecided,
+            _ => SearchEvidence::Broken,
+        });
+    }
+    evidence
+}
+
+fn tally_draws(results: &[CaseResult]) -> DrawTally {
+    let mut tally = DrawTally::default();
+    for result in results {
+        tally.add(result);
+    }
+    tally
+}
+
 impl Findings {
     /// Evaluates the `results` of the cases of a check. `missing` is the number of runs that an
     /// interruption has left unplayed. Odds and remedies need further runs, and are left empty.
@@ -373,124 +481,38 @@ impl Findings {
             .filter(|problem| !promises.iter().any(|it| it.reports(problem)))
             .cloned()
             .collect();
+        let runs = runs_by_fault_count(&check);
+        let origins = worst_findings(&check, results);
+        let evidence = evidence_by_requirement(&check, &promises, results, missing);
 
-        let mut findings = Self {
+        // Extend the verdict on the run without faults. The certainty comes last, because it
+        // depends on the rated findings, and on whether a note has marked the verdict as aborted.
+        let mut verdict = check.baseline_verdict.clone();
+        rate_violations(&mut verdict, &check, &promises, &origins);
+        note_untested_requirements(&mut verdict, &check, &promises, results, missing);
+        note_limits_of_search(&mut verdict, &check, &runs, results, missing);
+        coverage::assign_certainty(
+            &mut verdict,
+            check.certainty(tally_draws(results)),
+            promises.iter().map(|it| &it.promise).zip(&evidence),
+        );
+
+        Self {
             schema_version: SCHEMA_VERSION,
-            runs: runs_by_fault_count(&check),
+            runs,
             missing,
             single_count: check.single_count,
             lasting_ns: check.search.lasting_ns,
             problems,
             promises,
-            certainties: Vec::new(),
+            certainties: evidence.iter().map(SearchEvidence::certainty).collect(),
             odds: Vec::new(),
             remedies: Vec::new(),
-            verdict: check.baseline_verdict.clone(),
-            origins: worst_findings(&check, results),
-            failure_set_origins,
+            verdict,
             check,
-        };
-
-        // Extend the verdict on the run without faults. The certainty comes last, because it
-        // depends on the rated findings, and on whether a note has marked the verdict as aborted.
-        findings.rate_violations();
-        findings.note_untested_requirements(results);
-        findings.note_limits_of_search(results);
-        findings.assign_certainty(results);
-        findings
-    }
-
-    /// Adds the violated requirements and the worst findings of the runs to the verdict.
-    fn rate_violations(&mut self) {
-        let mut violated = Vec::new();
-        for (monitored, finding) in self.check.requirements.iter().zip(&self.promises) {
-            if let Some(worst) = finding.ways.iter().max_by_key(|way| way.cost.size) {
-                violated.push((monitored, worst.cost.clone()));
-            }
+            origins,
+            failure_set_origins,
         }
-
-        let baseline = self.check.baseline_findings.as_deref().unwrap_or_default();
-        let reported: Vec<_> = self.origins.iter().map(|it| &it.reported).collect();
-        let rated = rating::rate_findings(baseline, &reported, &violated);
-        self.check.judge(&mut self.verdict, rated);
-    }
-
-    /// Notes in the verdict which runs were not observed and which requirements were not tested.
-    fn note_untested_requirements(&mut self, results: &[CaseResult]) {
-        let check = &self.check;
-        let verdict = &mut self.verdict;
-        let is_interrupted = self.missing > 0;
-
-        if check.baseline_findings.is_some() {
-            let unobserved = results.iter().filter(|it| it.findings.is_none());
-            rating::note_unobserved(verdict, unobserved.count());
-        }
-
-        for (monitored, finding) in check.requirements.iter().zip(&self.promises) {
-            if !finding.is_tested {
-                check.note_untested(verdict, monitored, is_interrupted);
-            }
-        }
-        if self.promises.is_empty() {
-            let why = why_no_requirement(check.search.only_expected);
-            verdict
-                .cut_short
-                .push(format!("there is no requirement to check, because {why}"));
-        }
-    }
-
-    /// Notes in the verdict which runs the search has left out, and what it has assumed. Marks the
-    /// verdict as aborted if the search was interrupted.
-    fn note_limits_of_search(&mut self, results: &[CaseResult]) {
-        let check = &self.check;
-        let verdict = &mut self.verdict;
-        let is_interrupted = self.missing > 0;
-
-        // `runs` is indexed by the number of faults. After an interruption, a higher `--runs` would
-        // be the wrong advice.
-        if let Some(&tried) = self.runs.get(1)
-            && tried < check.single_count
-            && !is_interrupted
-        {
-            verdict.cut_short.push(format!(
-                "only {tried} of {} single failures were tried, so raise `--runs` to try more",
-                check.single_count
-            ));
-        }
-
-        let mut draws = results.iter().flat_map(|result| &result.draws);
-        if draws.any(|it| it.has_bystander) {
-            verdict.assume_in_general(AssumptionKind::Straggler);
-        }
-        if is_interrupted {
-            verdict.abort(format!(
-                "the search was interrupted with {} runs left",
-                self.missing
-            ));
-        }
-    }
-
-    /// Sets the certainty of each requirement, and the overall certainty of the verdict.
-    fn assign_certainty(&mut self, results: &[CaseResult]) {
-        let mut evidence = Vec::new();
-        for (index, finding) in self.promises.iter().enumerate() {
-            evidence.push(match finding.broken {
-                0 if finding.is_tested && self.missing == 0 => self.check.evidence(index, results),
-                0 => SearchEvidence::Undecided,
-                _ => SearchEvidence::Broken,
-            });
-        }
-        self.certainties = evidence.iter().map(SearchEvidence::certainty).collect();
-
-        let mut tally = DrawTally::default();
-        for result in results {
-            tally.add(result);
-        }
-        coverage::assign_certainty(
-            &mut self.verdict,
-            self.check.certainty(tally),
-            self.promises.iter().map(|it| &it.promise).zip(&evidence),
-        );
     }
 
     /// Plays the runs with the worst findings again, and gives those findings their chains of

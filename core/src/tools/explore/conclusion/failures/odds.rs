@@ -234,7 +234,9 @@ impl Findings {
         // cannot go back.
         effects.order_by_key(|&effect| self.failure_set(effect).worst.first_at());
 
-        let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
+        // A repetition counts however mild its violation is.
+        let least_cost = None;
+        let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), least_cost);
         for effect in effects {
             let Some(origin) = self.failure_set_origins.get_mut(&effect) else {
                 continue;
