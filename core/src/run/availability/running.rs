@@ -81,7 +81,7 @@ impl fmt::Display for Availability {
     /// Writes a line such as `web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest
     /// 2 of 3, first at 11.500s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let duration = |ns: u64| format_duration(ns / MILLISECOND * MILLISECOND);
+        let in_whole_ms = |ns: u64| format_duration(ns / MILLISECOND * MILLISECOND);
         write!(f, "{}: ", self.service)?;
         let Some(lowest) = self.lowest else {
             return f.write_str(if self.has_served {
@@ -91,9 +91,9 @@ impl fmt::Display for Availability {
             });
         };
 
-        write!(f, "short of tasks for {}", duration(self.short_ns))?;
+        write!(f, "short of tasks for {}", in_whole_ms(self.short_ns))?;
         if self.short_count > 1 {
-            let longest = duration(self.longest_ns);
+            let longest = in_whole_ms(self.longest_ns);
             write!(
                 f,
                 " in {} periods (the longest {longest})",
@@ -105,8 +105,9 @@ impl fmt::Display for Availability {
         }
 
         write!(f, "; lowest {} of {}", lowest.running, lowest.of)?;
-        if lowest.for_ns != self.short_ns {
-            write!(f, " for {}", duration(lowest.for_ns))?;
+        let was_always_lowest = lowest.for_ns == self.short_ns;
+        if !was_always_lowest {
+            write!(f, " for {}", in_whole_ms(lowest.for_ns))?;
         }
         let first = if self.short_count > 1 { "first " } else { "" };
         write!(f, ", {first}at {}", lowest.at_ns)

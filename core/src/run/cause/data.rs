@@ -108,14 +108,15 @@ impl<'s> SwarmCauseIndex<'s> {
         }
     }
 
-    /// Returns a data loss if the `successor` of a task no longer has `mount` or runs on
-    /// another node.
+    /// Returns a data loss if the `successor` of a task has run without `mount`, or on another
+    /// node. Data that was destroyed before is left to [`Self::destroyed_data`].
     fn data_left_behind(
         &self,
         life: &TaskLifecycle<'s>,
         successor: &TaskLifecycle<'s>,
         mount: &Mount,
     ) -> Option<DataLoss<'s>> {
+        let successor_ran_at = successor.ran_at()?;
         let was_already_destroyed = self
             .destroyed_data(life, mount)
             .is_some_and(|loss| loss.at <= successor.created_at);
@@ -128,8 +129,9 @@ impl<'s> SwarmCauseIndex<'s> {
         let old_node = self.hostname(life.node);
         let new_node = self.hostname(successor.node);
         let new_mounts = &successor.task.spec.container.mounts;
+        let is_unmounted = new_mounts.iter().all(|it| it.source != *source);
 
-        let (message, triggers) = if new_mounts.iter().all(|it| it.source != *source) {
+        let (message, triggers) = if is_unmounted {
             let triggers = self.last_update(successor, successor.created_at);
             (message::data_unmounted(name, source), triggers)
         } else if new_node != old_node {
@@ -149,7 +151,7 @@ impl<'s> SwarmCauseIndex<'s> {
 
         Some(DataLoss {
             fate: DataFate::LeftBehind,
-            at: successor.ran_at()?,
+            at: successor_ran_at,
             message,
             triggers,
         })

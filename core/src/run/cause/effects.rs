@@ -17,7 +17,7 @@ use crate::state::message::{
     CommandLine, Message, cause as message, experiment, service as advice,
 };
 use crate::state::model::Service;
-use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent};
+use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent, StepOrigin};
 use crate::swarm::local_data::has_local_data;
 use crate::swarm::{Degradation, DegradedPeriod, Swarm};
 
@@ -32,6 +32,38 @@ pub(crate) enum ServiceSymptom {
     UpdateStuck,
     UpdatePaused,
     RolledBack,
+}
+
+/// A command that no engine or no leader has answered.
+struct FailedCommandEntry<'s> {
+    command: &'s str,
+    /// The step that typed the command.
+    step: StepOrigin,
+    node: NodeId,
+    failed_at: SimTime,
+    /// Whether the engine of `node` has answered, but reached no leader.
+    lacks_leader: bool,
+}
+
+impl<'s> FailedCommandEntry<'s> {
+    /// Returns `None` for an entry of the cause log that is about something else.
+    fn new(at: SimTime, entry: &'s CauseEntry) -> Option<Self> {
+        match *entry {
+            CauseEntry::Refused {
+                ref command,
+                step,
+                node,
+                lacks_leader,
+            } => Some(Self {
+                command: command.as_str(),
+                step,
+                node,
+                failed_at: at,
+                lacks_leader,
+            }),
+            _ => None,
+        }
+    }
 }
 
 /// Builds the chains of causes for the problems of a run from `since` on. It indexes the cause log
@@ -65,7 +97,8 @@ impl<'s> CauseFinder<'s> {
     }
 
     /// Returns the chains of causes of the outages and other problems that began at or after
-    /// `since`, in order of time.
+    /// `since`, in order of time. `symptoms` has, by service name, what the uptime of `services`
+    /// cannot show: that an update has failed, or that missing tasks are not merely starting.
     pub(crate) fn chains(
         &self,
         services: &[ServiceUptime],
@@ -199,9 +232,9 @@ impl<'s> CauseFinder<'s> {
         period: UnderReplicatedPeriod,
         sentence: Message,
     ) -> Option<CauseChain> {
-        let (triggers, parts) = self.cause_index(period.until)?.explain_period(period);
-        let chain = self.chain(effect, service, period.from, sentence, triggers);
-        Some(chain.lasting(period.until, period.is_over, parts))
+        let explanation = self.cause_index(period.until)?.explain_period(period);
+        let chain = self.chain(effect, service, period.from, sentence, explanation.triggers);
+        Some(chain.lasting(period.until, period.is_over, explanation.waits))
     }
 
     fn explain_late_start(&self, service: &ServiceUptime, is_lacking: bool) -> Option<CauseChain> {
@@ -343,27 +376,25 @@ impl<'s> CauseFinder<'s> {
         let past = self.cause_index(until)?;
         let gap = past.leader_gaps.iter().find(|it| it.time.contains(&from))?;
 
-        let mut waits = WaitList::new(past, from, until);
-        if is_over {
-            waits.await_node(past.last_repaired_manager(gap, until), until);
-            waits.wait_until(until, message::until_majority());
-        }
+        let mut triggers = past.why_no_leader(gap, from);
+        triggers.extend(past.locked_or_expired_managers(gap, until));
 
         let lasting = rounded(until.since(from));
         let reachable = quorum.left() as u64;
         let total = quorum.total as u64;
         let needed = quorum.majority() as u64;
-        let sentence = if is_over {
-            message::quorum_was_lost(lasting, reachable, total, needed)
-        } else {
-            message::quorum_is_lost(lasting, reachable, total, needed)
-        };
+        if is_over {
+            let sentence = message::quorum_was_lost(lasting, reachable, total, needed);
+            let chain = self.chain(EffectKind::Quorum, SWARM, from, sentence, triggers);
+            return Some(chain.lasting(until, is_over, past.waits_for_quorum(gap, from, until)));
+        }
 
-        let triggers = [past.why_no_leader(gap, from), past.failed_boots(gap, until)].concat();
-        let chain = self.chain(EffectKind::Quorum, SWARM, from, sentence, triggers);
+        let sentence = message::quorum_is_lost(lasting, reachable, total, needed);
         Some(CauseChain {
-            final_effect: (!is_over).then(|| message::quorum_stays_lost(reachable, total, needed)),
-            ..chain.lasting(until, is_over, waits.parts)
+            lasting_ns: until.since(from),
+            // The duration only says when the run has ended, so offer a wording without it too.
+            final_effect: Some(message::quorum_stays_lost(reachable, total, needed)),
+            ..self.chain(EffectKind::Quorum, SWARM, from, sentence, triggers)
         })
     }
 
@@ -371,39 +402,37 @@ impl<'s> CauseFinder<'s> {
     /// down or there was no leader.
     fn explain_failed_commands(&self) -> Vec<CauseChain> {
         let mut seen = FlatSet::new();
-        let chains = self.swarm.causes.entries().filter_map(|&(at, ref entry)| {
-            let &CauseEntry::Refused {
-                ref command,
-                step,
-                node,
-                lacks_leader,
-            } = entry
-            else {
-                return None;
-            };
-            let past = self.cause_index(at)?;
-            if !seen.insert((step, command)) {
-                return None;
-            }
+        self.swarm
+            .causes
+            .entries()
+            .filter_map(|(at, entry)| FailedCommandEntry::new(*at, entry))
+            .filter(|failure| seen.insert((failure.step, failure.command)))
+            .filter_map(|failure| self.explain_failed_command(&failure))
+            .collect()
+    }
 
-            let command = &self.swarm.kernel.mask.text(command);
-            let line = CommandLine::typed(&within_sentence(command));
-            let host = past.hostname(Some(node));
-            let typed_at = rounded(step.at.as_nanos());
-            let (sentence, triggers) = if lacks_leader {
-                let sentence = message::command_without_leader(line, host, typed_at);
-                (sentence, past.why_no_leader_answered(node, step.at, at))
-            } else {
-                let sentence = message::command_lost(line, host, typed_at);
-                (sentence, past.why_no_engine_answered(node, at))
-            };
+    /// Returns `None` if the cause log does not cover the time of the failure.
+    fn explain_failed_command(&self, failure: &FailedCommandEntry<'_>) -> Option<CauseChain> {
+        let past = self.cause_index(failure.failed_at)?;
+        let node = failure.node;
+        let typed_at = failure.step.at;
 
-            Some(CauseChain {
-                is_over: true,
-                ..self.chain(EffectKind::Command, command, step.at, sentence, triggers)
-            })
-        });
-        chains.collect()
+        let command = &self.swarm.kernel.mask.text(failure.command);
+        let line = CommandLine::typed(&within_sentence(command));
+        let host = past.hostname(Some(node));
+        let time = rounded(typed_at.as_nanos());
+        let (sentence, triggers) = if failure.lacks_leader {
+            let triggers = past.why_no_leader_answered(node, typed_at, failure.failed_at);
+            (message::command_without_leader(line, host, time), triggers)
+        } else {
+            let triggers = past.why_no_engine_answered(node, failure.failed_at);
+            (message::command_lost(line, host, time), triggers)
+        };
+
+        Some(CauseChain {
+            is_over: true,
+            ..self.chain(EffectKind::Command, command, typed_at, sentence, triggers)
+        })
     }
 
     /// Merges the causing events for display, and masks hidden values in the task errors that they
@@ -416,7 +445,8 @@ impl<'s> CauseFinder<'s> {
         shown
     }
 
-    /// Builds the chain of a problem that has no duration yet, and is not over.
+    /// Builds the chain "`sentence`, because `triggers`" for a problem that is not over.
+    /// [`CauseChain::lasting`] adds a duration and the waits, if the problem has them.
     fn chain(
         &self,
         effect: EffectKind,
@@ -428,10 +458,7 @@ impl<'s> CauseFinder<'s> {
         let blames_node = triggers.iter().any(Trigger::is_about_node);
         let blames_update = triggers.iter().any(Trigger::is_spec_change);
         let blames_one_node = blames_one_node(&triggers);
-        let remedy = triggers.iter().find_map(|trigger| match trigger.kind {
-            TriggerKind::Displaced(job) => Some(advice::release_reservations(job)),
-            _ => None,
-        });
+        let remedy = triggers.iter().find_map(remedy_for_trigger);
 
         let triggers = self.reported_triggers(triggers);
         let reason = reason(&triggers);
@@ -455,6 +482,15 @@ impl<'s> CauseFinder<'s> {
             triggers,
             parts: Vec::new(),
         }
+    }
+}
+
+/// Returns the remedy for a cause that has its own. Only one does: the engine bug that rejects a
+/// task to make room for the completed tasks of a job.
+fn remedy_for_trigger(trigger: &Trigger<'_>) -> Option<Message> {
+    match trigger.kind {
+        TriggerKind::Displaced(job) => Some(advice::release_reservations(job)),
+        _ => None,
     }
 }
 
@@ -513,6 +549,19 @@ impl<'s> SwarmCauseIndex<'s> {
         }
     }
 
+    /// Divides a past loss of the quorum into the waits for the last manager and for a majority.
+    fn waits_for_quorum(
+        &self,
+        gap: &LeaderGap<'s>,
+        from: SimTime,
+        until: SimTime,
+    ) -> Vec<CausePart> {
+        let mut waits = WaitList::new(self, from, until);
+        waits.await_node(self.last_repaired_manager(gap, until), until);
+        waits.wait_until(until, message::until_majority());
+        waits.parts
+    }
+
     /// Returns the manager that was the last to return, up to `by`, of those that lost the quorum.
     fn last_repaired_manager(&self, gap: &LeaderGap<'s>, by: SimTime) -> Option<NodeId> {
         let repaired_at = |node| {
@@ -540,7 +589,10 @@ impl<'s> SwarmCauseIndex<'s> {
             .iter()
             .rfind(|gap| gap.time.start <= refused_at && typed_at <= gap.time.end);
         let mut triggers = gap.map_or_else(Vec::new, |gap| self.why_no_leader(gap, refused_at));
-        triggers.extend(self.silence(Some(node), refused_at).map(Trigger::from));
+        triggers.extend(
+            self.silencing_setback(Some(node), refused_at)
+                .map(Trigger::from),
+        );
         triggers
     }
 

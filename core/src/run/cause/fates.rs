@@ -189,9 +189,10 @@ impl SwarmCauseIndex<'_> {
 
         // The managers may still count on the old task, whether or not its container runs.
         let old_task = slot.old.and_then(|it| store.task(it.task.id));
-        let is_old_alive = old_task.is_some_and(|it| self.swarm.is_alive(it));
+        let old_container_runs = old_task.is_some_and(|it| self.swarm.is_alive(it));
         if let Some(task) = slot.old.and_then(|it| self.wanted_task(it)) {
-            return if is_old_alive || task.status.state < TaskState::Running {
+            let is_starting = task.status.state < TaskState::Running;
+            return if old_container_runs || is_starting {
                 TaskFate::Kept
             } else {
                 TaskFate::StoppedUnnoticed
@@ -220,7 +221,7 @@ impl SwarmCauseIndex<'_> {
             None if current.status.state == TaskState::New => TaskFate::Unallocated,
             None => TaskFate::Pending,
             Some(_) if !is_placed => TaskFate::AwaitsReplacement,
-            Some(_) if is_old_alive => TaskFate::Duplicated,
+            Some(_) if old_container_runs => TaskFate::Duplicated,
             Some(old) if self.was_only_cut_off(old) => TaskFate::ReplacedWhileCutOff,
             Some(_) => TaskFate::Replaced,
         }
@@ -234,7 +235,8 @@ impl SwarmCauseIndex<'_> {
         };
 
         let mut silences = self.setbacks(life.node).iter().filter(|it| it.silences());
-        self.silence(life.node, at).is_some() && silences.all(|it| it.kind == NodeSetback::CutOff)
+        self.silencing_setback(life.node, at).is_some()
+            && silences.all(|it| it.kind == NodeSetback::CutOff)
     }
 
     /// Returns a task as it is now, if the managers still count on it.
@@ -307,7 +309,7 @@ impl SwarmCauseIndex<'_> {
             return Some(NodeFate::Removed);
         }
 
-        let silence = self.silence(Some(node.id), context.now);
+        let silence = self.silencing_setback(Some(node.id), context.now);
         if node.status.state == NodeState::Down {
             let has_left = silence.is_some_and(|it| it.kind == NodeSetback::Left);
             return Some(if has_left {
@@ -316,24 +318,33 @@ impl SwarmCauseIndex<'_> {
                 NodeFate::Down
             });
         }
-        if let Some(silence) = silence {
-            return match leader_of(self.swarm) {
-                None => Some(NodeFate::DownWithoutLeader),
-                // The side of a partition that has the leader is not out of reach.
-                Some(_) if silence.kind == NodeSetback::CutOff => None,
-                Some(_) => Some(NodeFate::DownUnnoticed),
-            };
-        }
 
-        // The node is in reach now, but may have been away earlier.
-        let history = self.nodes.get(&node.id)?;
-        if history.marks.iter().any(|mark| mark.is_down) {
+        let Some(silence) = silence else {
+            return self.return_fate(node.id);
+        };
+        match leader_of(self.swarm) {
+            None => Some(NodeFate::DownWithoutLeader),
+            // The side of a partition that has the leader is not out of reach.
+            Some(_) if silence.kind == NodeSetback::CutOff => None,
+            Some(_) => Some(NodeFate::DownUnnoticed),
+        }
+    }
+
+    /// For a node that is in reach now, returns whether the managers have noticed an earlier
+    /// absence. Returns `None` if there was none.
+    fn return_fate(&self, node: NodeId) -> Option<NodeFate> {
+        let history = self.nodes.get(&node)?;
+        let was_marked_down = history.marks.iter().any(|mark| mark.is_down);
+        if was_marked_down {
             return Some(NodeFate::Back);
         }
-        let mut setbacks = history.setbacks.iter();
-        setbacks
-            .any(|it| it.silences() && it.kind != NodeSetback::NewCluster)
-            .then_some(NodeFate::BackUnnoticed)
+
+        // `--force-new-cluster` silences a node for only an instant.
+        let was_out_of_reach = history
+            .setbacks
+            .iter()
+            .any(|it| it.silences() && it.kind != NodeSetback::NewCluster);
+        was_out_of_reach.then_some(NodeFate::BackUnnoticed)
     }
 }
 

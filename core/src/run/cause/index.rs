@@ -22,7 +22,29 @@ pub(crate) struct SetbackPeriod<'s> {
     pub(crate) time: Range<SimTime>,
 }
 
-impl SetbackPeriod<'_> {
+impl<'s> SetbackPeriod<'s> {
+    /// Begins a period at `at`, which lasts until a repair ends it.
+    fn new(node: &'s Node, kind: NodeSetback, step: Option<StepOrigin>, at: SimTime) -> Self {
+        // No repair follows a new cluster, so it lasts for only an instant.
+        let end = if kind == NodeSetback::NewCluster {
+            at + 1
+        } else {
+            SimTime::MAX
+        };
+        Self {
+            node,
+            kind,
+            step,
+            time: at..end,
+        }
+    }
+
+    /// Whether this is a fault of the network, which `heal` ends on all nodes at once.
+    const fn is_network_fault(&self) -> bool {
+        use NodeSetback::{CutOff, DataBlocked, GossipBlocked};
+        matches!(self.kind, CutOff | DataBlocked | GossipBlocked)
+    }
+
     /// Returns whether this failure or command keeps the node from talking to the managers.
     pub(crate) const fn silences(&self) -> bool {
         use NodeSetback::{Changed, DataBlocked, Drained, GossipBlocked, Paused};
@@ -273,127 +295,20 @@ impl<'s> SwarmCauseIndex<'s> {
     pub(crate) fn new(swarm: &'s Swarm) -> Self {
         let periods = swarm.degraded_periods();
         let services = periods.availability.services();
-        let mut index = Self {
+        Self {
             swarm,
-            nodes: FlatMap::new(),
-            services: FlatMap::new(),
-            leader_gaps: Vec::new(),
+            nodes: index_nodes(swarm),
+            services: index_services(swarm),
+            leader_gaps: leader_gaps(swarm),
             names: services.map(|(id, it)| (id, it.name.clone())).collect(),
-        };
-
-        let mut tasks = FlatMap::<TaskId, TaskLifecycle<'s>>::new();
-        let mut leader = None;
-        for &(at, ref entry) in swarm.causes.entries() {
-            match *entry {
-                CauseEntry::TaskCreated(ref task) => {
-                    tasks.insert(task.id, TaskLifecycle::new(task, at));
-                }
-                CauseEntry::Task(id, ref event) => {
-                    if let Some(life) = tasks.get_mut(&id) {
-                        life.record(at, event);
-                    }
-                }
-                CauseEntry::Leader(None) => index.leader_gaps.push(LeaderGap {
-                    time: at..SimTime::MAX,
-                    last_leader: leader.take(),
-                    quorum_losses: Vec::new(),
-                }),
-                CauseEntry::Leader(new_leader) => {
-                    leader = new_leader;
-                    index.end_leader_gap(at);
-                }
-                CauseEntry::QuorumLost(ref managers) => {
-                    if let Some(gap) = index.leader_gaps.last_mut() {
-                        gap.quorum_losses.push((at, managers));
-                    }
-                }
-                _ => index.note_change(at, entry),
-            }
-        }
-
-        for life in tasks.into_values() {
-            index.add_to_slot(life);
-        }
-        index
-    }
-
-    /// Ends the last period without a leader, unless it has already ended.
-    fn end_leader_gap(&mut self, at: SimTime) {
-        if let Some(gap) = self.leader_gaps.last_mut() {
-            gap.time.end = gap.time.end.min(at);
         }
     }
 
-    /// Files a task as the newest of its slot. A task without a service is left out.
-    fn add_to_slot(&mut self, life: TaskLifecycle<'s>) {
-        if let Some(service) = life.task.service_id {
-            let slots = &mut self.services.entry(service).or_default().slots;
-            slots.entry(life.task.slot_key()).or_default().push(life);
-        }
-    }
-
-    /// Files an entry of the cause log under the nodes or the service that it concerns.
-    fn note_change(&mut self, at: SimTime, entry: &'s CauseEntry) {
-        match *entry {
-            CauseEntry::Setback {
-                ref node,
-                kind,
-                step,
-            } => {
-                // No repair follows a new cluster, so it lasts for only an instant.
-                let end = if kind == NodeSetback::NewCluster {
-                    at + 1
-                } else {
-                    SimTime::MAX
-                };
-                self.node_mut(node.id).setbacks.push(SetbackPeriod {
-                    node,
-                    kind,
-                    step,
-                    time: at..end,
-                });
-            }
-            CauseEntry::Repair(node, repair) => {
-                self.node_mut(node)
-                    .repair(at, &|setback| setback.is_ended_by(repair));
-            }
-            CauseEntry::Healed => {
-                use NodeSetback::{CutOff, DataBlocked, GossipBlocked};
-                for node in self.nodes.values_mut() {
-                    node.repair(at, &|setback| {
-                        matches!(setback.kind, CutOff | DataBlocked | GossipBlocked)
-                    });
-                }
-            }
-            CauseEntry::Marked { node, is_down } => {
-                self.node_mut(node)
-                    .marks
-                    .push(NodeStatusMark { at, is_down });
-            }
-            CauseEntry::SessionLost { node, manager } => {
-                self.node_mut(node).lost_sessions.push((at, manager));
-            }
-            CauseEntry::Spec {
-                service,
-                event,
-                ref before,
-                step,
-            } => {
-                let change = PastSpecChange {
-                    at,
-                    event,
-                    before,
-                    step,
-                };
-                self.services.entry(service).or_default().specs.push(change);
-            }
-            // `new` files the entries about tasks and leaders. The others are not indexed.
-            _ => {}
-        }
-    }
-
-    fn node_mut(&mut self, node: NodeId) -> &mut NodeCauseIndex<'s> {
-        self.nodes.entry(node).or_default()
+    /// Returns the period without a leader that has not ended, if there is one.
+    pub(super) fn ongoing_leader_gap(&self) -> Option<&LeaderGap<'s>> {
+        self.leader_gaps
+            .last()
+            .filter(|gap| gap.time.end == SimTime::MAX)
     }
 
     /// Returns the tasks that have run in each slot of a service, and of earlier services with its
@@ -427,7 +342,11 @@ impl<'s> SwarmCauseIndex<'s> {
 
     /// Returns the oldest failure or command that keeps a node from talking to the managers at the
     /// time `at`.
-    pub(crate) fn silence(&self, node: Option<NodeId>, at: SimTime) -> Option<&SetbackPeriod<'s>> {
+    pub(crate) fn silencing_setback(
+        &self,
+        node: Option<NodeId>,
+        at: SimTime,
+    ) -> Option<&SetbackPeriod<'s>> {
         self.setbacks(node)
             .iter()
             .find(|it| it.silences() && it.time.contains(&at))
@@ -470,8 +389,120 @@ impl<'s> SwarmCauseIndex<'s> {
     }
 }
 
+/// Files the entries of the cause log that are about nodes under those nodes.
+fn index_nodes(swarm: &Swarm) -> FlatMap<NodeId, NodeCauseIndex<'_>> {
+    let mut nodes = FlatMap::<NodeId, NodeCauseIndex<'_>>::new();
+    for &(at, ref entry) in swarm.causes.entries() {
+        match *entry {
+            CauseEntry::Setback {
+                ref node,
+                kind,
+                step,
+            } => {
+                let history = nodes.entry(node.id).or_default();
+                history
+                    .setbacks
+                    .push(SetbackPeriod::new(node, kind, step, at));
+            }
+            CauseEntry::Repair(node, repair) => {
+                let history = nodes.entry(node).or_default();
+                history.end_setbacks(at, &|setback| setback.is_ended_by(repair));
+            }
+            CauseEntry::Healed => {
+                for history in nodes.values_mut() {
+                    history.end_setbacks(at, &|setback| setback.is_network_fault());
+                }
+            }
+
+            CauseEntry::Marked { node, is_down } => {
+                let history = nodes.entry(node).or_default();
+                history.marks.push(NodeStatusMark { at, is_down });
+            }
+            CauseEntry::SessionLost { node, manager } => {
+                let history = nodes.entry(node).or_default();
+                history.lost_sessions.push((at, manager));
+            }
+            _ => {}
+        }
+    }
+    nodes
+}
+
+/// Files the spec changes and the tasks in the cause log under their services. A task without a
+/// service is left out.
+fn index_services(swarm: &Swarm) -> FlatMap<ServiceId, ServiceCauseIndex<'_>> {
+    let mut services = FlatMap::<ServiceId, ServiceCauseIndex<'_>>::new();
+    let mut tasks = FlatMap::<TaskId, TaskLifecycle<'_>>::new();
+    for &(at, ref entry) in swarm.causes.entries() {
+        match *entry {
+            CauseEntry::Spec {
+                service,
+                event,
+                ref before,
+                step,
+            } => {
+                let change = PastSpecChange {
+                    at,
+                    event,
+                    before,
+                    step,
+                };
+                services.entry(service).or_default().specs.push(change);
+            }
+            CauseEntry::TaskCreated(ref task) => {
+                tasks.insert(task.id, TaskLifecycle::new(task, at));
+            }
+            CauseEntry::Task(id, ref event) => {
+                if let Some(life) = tasks.get_mut(&id) {
+                    life.record(at, event);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    // The map is ordered by ID, so each slot gets its oldest task first.
+    for life in tasks.into_values() {
+        if let Some(service) = life.task.service_id {
+            let slots = &mut services.entry(service).or_default().slots;
+            slots.entry(life.task.slot_key()).or_default().push(life);
+        }
+    }
+    services
+}
+
+/// Reads the periods without a leader from the cause log, oldest first.
+fn leader_gaps(swarm: &Swarm) -> Vec<LeaderGap<'_>> {
+    let mut gaps: Vec<LeaderGap<'_>> = Vec::new();
+    let mut leader = None;
+    for &(at, ref entry) in swarm.causes.entries() {
+        match *entry {
+            CauseEntry::Leader(None) => gaps.push(LeaderGap {
+                time: at..SimTime::MAX,
+                last_leader: leader.take(),
+                quorum_losses: Vec::new(),
+            }),
+            CauseEntry::Leader(new_leader) => {
+                leader = new_leader;
+                // The last gap keeps its end if one leader directly follows another.
+                if let Some(gap) = gaps.last_mut() {
+                    gap.time.end = gap.time.end.min(at);
+                }
+            }
+            CauseEntry::QuorumLost(ref managers) => {
+                if let Some(gap) = gaps.last_mut() {
+                    gap.quorum_losses.push((at, managers));
+                }
+            }
+            _ => {}
+        }
+    }
+    gaps
+}
+
 impl NodeCauseIndex<'_> {
-    fn repair(&mut self, at: SimTime, is_ended: &dyn Fn(&SetbackPeriod<'_>) -> bool) {
+    /// Ends the selected setbacks at `at`, unless they have ended before.
+    fn end_setbacks(&mut self, at: SimTime, is_ended: &dyn Fn(&SetbackPeriod<'_>) -> bool) {
         for setback in self.setbacks.iter_mut().filter(|it| is_ended(it)) {
             setback.time.end = setback.time.end.min(at);
         }

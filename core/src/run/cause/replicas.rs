@@ -21,6 +21,13 @@ pub(super) struct UnderReplicatedPeriod {
     pub(super) available: u64,
 }
 
+/// Why a service was under-replicated, and what it waited for meanwhile.
+#[derive(Default)]
+pub(super) struct PeriodExplanation<'s> {
+    pub(super) triggers: Vec<Trigger<'s>>,
+    pub(super) waits: Vec<CausePart>,
+}
+
 /// A slot without an available task at the start of a period.
 struct EmptySlot<'p, 's> {
     /// The slot's tasks up to the end of the period. They begin with the last that was available,
@@ -43,12 +50,12 @@ impl<'p, 's> EmptySlot<'p, 's> {
         let mut first = 0;
         let mut loss = None;
         for (index, life) in tasks.iter().enumerate() {
-            let change = life.last_availability_change(period.from);
-            let is_available = change.is_some_and(|it| it.obstacle.is_none());
-            if is_available {
+            if life.is_available_at(period.from) {
                 return None;
             }
 
+            // The task is unavailable, so this is when it was lost, if it has ever been available.
+            let change = life.last_availability_change(period.from);
             let was_retired_earlier =
                 is_retired(life, period) && change.is_none_or(|it| it.at < period.from);
             if was_retired_earlier {
@@ -88,6 +95,11 @@ impl<'p, 's> EmptySlot<'p, 's> {
     fn is_slot_of(&self, life: &TaskLifecycle<'s>) -> bool {
         self.tasks[0].task.slot_key() == life.task.slot_key()
     }
+}
+
+/// Returns the slot that was the last to lose its task, or the first of several such slots.
+fn last_lost<'e, 'p, 's>(slots: &'e [EmptySlot<'p, 's>]) -> Option<&'e EmptySlot<'p, 's>> {
+    slots.iter().rev().max_by_key(|slot| slot.lost_at())
 }
 
 /// Whether a task was shut down before the period and needs no successor, so that the earlier
@@ -169,12 +181,9 @@ type ExplainedPendings = FlatSet<(SimTime, Option<NodeId>)>;
 
 impl<'s> SwarmCauseIndex<'s> {
     /// Returns the events that caused a period, and the waits that it consisted of.
-    pub(super) fn explain_period(
-        &self,
-        period: UnderReplicatedPeriod,
-    ) -> (Vec<Trigger<'s>>, Vec<CausePart>) {
+    pub(super) fn explain_period(&self, period: UnderReplicatedPeriod) -> PeriodExplanation<'s> {
         let Some(service) = self.services.get(&period.service) else {
-            return (Vec::new(), Vec::new());
+            return PeriodExplanation::default();
         };
         let mut empty_slots: Vec<_> = service
             .slots
@@ -192,26 +201,31 @@ impl<'s> SwarmCauseIndex<'s> {
                 .find_map(|tasks| RecoveredSlot::new(tasks, period.until))
         {
             waits.await_tasks(recovered.recent_tasks(period));
-            waits.end_with(
+            waits.end_with_available_task(
                 recovered.life,
                 recovered.started_at,
                 recovered.last_obstacle,
             );
             recovered.drop_unrelated(&mut empty_slots, period);
-        } else if let Some(slot) = empty_slots.iter().rev().max_by_key(|it| it.lost_at())
+        } else if let Some(slot) = last_lost(&empty_slots)
             && let Some(newest) = slot.tasks.last()
         {
             waits.await_tasks(slot.tasks);
             if period.is_over {
+                // No task came back, so the period has ended because fewer were desired.
                 waits.end_without_task(newest);
             } else {
-                waits.leave_open(newest);
+                waits.end_with_ongoing_wait(newest);
             }
         }
 
         let mut triggers = self.why_empty(&empty_slots, period);
+        // What has prolonged a wait, such as the loss of the leader, is a cause too.
         triggers.extend(waits.triggers);
-        (triggers, waits.parts)
+        PeriodExplanation {
+            triggers,
+            waits: waits.parts,
+        }
     }
 
     /// Returns the events that emptied the slots, and those that kept them empty.
@@ -241,7 +255,8 @@ impl<'s> SwarmCauseIndex<'s> {
                     continue;
                 }
                 slot_triggers.extend(self.why_pending(life, period, &mut explained));
-                self.add_why_attempt_failed(life, period, &mut slot_triggers);
+                slot_triggers.extend(self.why_unreachable(life, period.until));
+                slot_triggers.extend(self.why_attempt_failed(life, period, &slot_triggers));
             }
 
             slot_triggers.retain(|trigger| trigger.at <= slot.matters_until);
@@ -261,7 +276,7 @@ impl<'s> SwarmCauseIndex<'s> {
     ) -> Vec<Trigger<'s>> {
         let first = &slot.tasks[0];
         let mut triggers = match slot.loss {
-            Some((at, obstacle)) => self.why_lost(first, at, obstacle),
+            Some((at, obstacle)) => self.why_unavailable(first, at, obstacle),
             // Blame a scale-up only if some tasks are available, since a new replica cannot be why
             // the others are down.
             None if period.available > 0 => {
@@ -326,32 +341,43 @@ impl<'s> SwarmCauseIndex<'s> {
         delays.map(Trigger::from).collect()
     }
 
-    /// Adds to the `triggers` of a slot why a task has not filled it: the task was unreachable, has
-    /// ended, or is on a silent node.
-    fn add_why_attempt_failed(
+    /// Returns what has kept clients from a task that was ready to answer, up to `by`.
+    fn why_unreachable(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Vec<Trigger<'s>> {
+        let mut triggers = Vec::new();
+        for &(at, event) in &life.events {
+            if let TaskEvent::Unreachable(obstacle) = *event
+                && at <= by
+            {
+                triggers.extend(self.why_unavailable(life, at, obstacle));
+            }
+        }
+        triggers
+    }
+
+    /// Returns what has silenced the node of a task that is still starting there at `at`.
+    fn why_still_starting(&self, life: &TaskLifecycle<'s>, at: SimTime) -> Option<Trigger<'s>> {
+        let is_assigned = life
+            .assigned_at()
+            .is_some_and(|assigned_at| assigned_at <= at);
+        if !is_assigned || life.has_been_available(at) {
+            return None;
+        }
+        self.silencing_setback(life.node, at).map(Trigger::from)
+    }
+
+    /// Returns why a task has not filled its slot: it has ended, or is on a silent node.
+    /// `slot_triggers` are the causes that have been found for the slot so far.
+    fn why_attempt_failed(
         &self,
         life: &TaskLifecycle<'s>,
         period: UnderReplicatedPeriod,
-        triggers: &mut Vec<Trigger<'s>>,
-    ) {
-        for &(at, event) in &life.events {
-            if let TaskEvent::Unreachable(obstacle) = *event
-                && at <= period.until
-            {
-                triggers.extend(self.why_lost(life, at, obstacle));
-            }
-        }
-
+        slot_triggers: &[Trigger<'s>],
+    ) -> Vec<Trigger<'s>> {
         let Some(terminated_at) = life.terminated_at().filter(|at| *at <= period.until) else {
-            let is_still_starting = !life.has_been_available(period.until)
-                && life.assigned_at().is_some_and(|at| at <= period.until);
-            if is_still_starting {
-                triggers.extend(self.silence(life.node, period.until).map(Trigger::from));
-            }
-            return;
+            return Vec::from_iter(self.why_still_starting(life, period.until));
         };
 
-        let has_earlier_failure = triggers.iter().any(Trigger::is_failure);
+        let has_earlier_failure = slot_triggers.iter().any(Trigger::is_failure);
         let is_blamed = |trigger: &Trigger<'s>| match trigger.kind {
             // Do not blame a stalled agent if the container had started, since it became available
             // without the agent.
@@ -363,7 +389,10 @@ impl<'s> SwarmCauseIndex<'s> {
             // Name only the first of the failures in a slot.
             _ => !(has_earlier_failure && trigger.is_failure()),
         };
-        triggers.extend(self.why_terminated(life).into_iter().filter(is_blamed));
+
+        let mut triggers = self.why_terminated(life);
+        triggers.retain(is_blamed);
+        triggers
     }
 
     /// Returns the event that moved a replica off a node on which it would have survived the outage

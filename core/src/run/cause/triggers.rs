@@ -94,8 +94,8 @@ impl<'s> From<&SetbackPeriod<'s>> for Trigger<'s> {
 }
 
 impl<'s> SwarmCauseIndex<'s> {
-    /// Returns why a task ceased to be available at a moment.
-    pub(crate) fn why_lost(
+    /// Returns the events behind the `obstacle` that has made a task unavailable at `at`.
+    pub(crate) fn why_unavailable(
         &self,
         life: &TaskLifecycle<'s>,
         at: SimTime,
@@ -104,37 +104,41 @@ impl<'s> SwarmCauseIndex<'s> {
         use NodeSetback as Kind;
 
         let node_setback = |kinds: &[Kind]| Vec::from_iter(self.setback_at(life.node, at, kinds));
-        let failure = match obstacle {
-            TaskObstacle::NodeOff => return node_setback(&[Kind::PowerLost]),
-            TaskObstacle::CutOff => return node_setback(&[Kind::CutOff]),
-            TaskObstacle::OffMesh => {
-                return node_setback(&[
-                    Kind::DataBlocked,
-                    Kind::GossipBlocked,
-                    Kind::Frozen,
-                    Kind::EngineKilled,
-                ]);
-            }
+        // Blame the task's own failure only if nothing else has stopped it.
+        let stop_or_failure = |failure: TriggerKind<'s>| {
+            self.why_stopped(life, at)
+                .unwrap_or_else(|| self.why_failed(life, at, failure))
+        };
+
+        match obstacle {
+            TaskObstacle::NodeOff => node_setback(&[Kind::PowerLost]),
+            TaskObstacle::CutOff => node_setback(&[Kind::CutOff]),
+            // The other nodes cannot reach the task, or have dropped it from their load balancers.
+            TaskObstacle::OffMesh => node_setback(&[
+                Kind::DataBlocked,
+                Kind::GossipBlocked,
+                Kind::Frozen,
+                Kind::EngineKilled,
+            ]),
             TaskObstacle::Paused => {
                 let pause =
                     self.last_container_fault(life, at, |it| it == ContainerSetback::Paused);
-                return Vec::from_iter(pause);
+                Vec::from_iter(pause)
             }
-            TaskObstacle::Exited(code) => Some(TriggerKind::Exited(code)),
-            TaskObstacle::Unhealthy => Some(TriggerKind::Unhealthy),
-            _ => None,
-        };
-
-        // Blame the task's own failure only if nothing else has stopped it.
-        self.why_stopped(life, at)
-            .or_else(|| failure.map(|kind| self.why_failed(life, at, kind)))
-            .unwrap_or_default()
+            TaskObstacle::Exited(code) => stop_or_failure(TriggerKind::Exited(code)),
+            TaskObstacle::Unhealthy => stop_or_failure(TriggerKind::Unhealthy),
+            TaskObstacle::NoProcess
+            | TaskObstacle::AwaitsHealth
+            | TaskObstacle::WarmingUp
+            | TaskObstacle::WrongPort
+            | TaskObstacle::Stopping => self.why_stopped(life, at).unwrap_or_default(),
+        }
     }
 
     /// Returns why a task ended or was shut down, whether or not it had been available.
     pub(crate) fn why_terminated(&self, life: &TaskLifecycle<'s>) -> Vec<Trigger<'s>> {
         let Some(at) = life.terminated_at() else {
-            let silence = self.silence(life.node, self.swarm.kernel.now);
+            let silence = self.silencing_setback(life.node, self.swarm.kernel.now);
             return Vec::from_iter(silence.map(Trigger::from));
         };
 
@@ -278,8 +282,14 @@ impl<'s> SwarmCauseIndex<'s> {
         };
 
         // Blame what has silenced either end of the session, and each loss of the leader since.
-        triggers.extend(self.silence(life.node, lost_at).map(Trigger::from));
-        triggers.extend(self.silence(Some(manager), lost_at).map(Trigger::from));
+        triggers.extend(
+            self.silencing_setback(life.node, lost_at)
+                .map(Trigger::from),
+        );
+        triggers.extend(
+            self.silencing_setback(Some(manager), lost_at)
+                .map(Trigger::from),
+        );
         for gap in &self.leader_gaps {
             if lost_at <= gap.time.end && gap.time.start <= at {
                 triggers.extend(self.why_no_leader(gap, at));
@@ -400,18 +410,22 @@ impl<'s> SwarmCauseIndex<'s> {
         let silent_managers = losses.flat_map(|&(at, managers)| {
             managers
                 .iter()
-                .filter_map(move |&manager| self.silence(Some(manager), at))
+                .filter_map(move |&manager| self.silencing_setback(Some(manager), at))
         });
         silent_managers
-            .chain(self.silence(gap.last_leader, gap.time.start))
+            .chain(self.silencing_setback(gap.last_leader, gap.time.start))
             .map(Into::into)
-            .chain(self.failed_boots(gap, by))
+            .chain(self.locked_or_expired_managers(gap, by))
             .collect()
     }
 
     /// Returns why managers could not restore a lost quorum although their engines had restarted
     /// before `by`: they were locked, or their certificates had expired.
-    pub(crate) fn failed_boots(&self, gap: &LeaderGap<'s>, by: SimTime) -> Vec<Trigger<'s>> {
+    pub(crate) fn locked_or_expired_managers(
+        &self,
+        gap: &LeaderGap<'s>,
+        by: SimTime,
+    ) -> Vec<Trigger<'s>> {
         let losses = gap.quorum_losses.iter().filter(|(at, _)| *at <= by);
         let managers = losses.flat_map(|(_, managers)| *managers);
         let setbacks = managers.flat_map(|&it| self.setbacks(Some(it)));
@@ -424,7 +438,7 @@ impl<'s> SwarmCauseIndex<'s> {
 
     /// Returns the failure that made the managers mark a node as down, if the node is down at `at`.
     fn why_down(&self, node: Option<NodeId>, at: SimTime) -> Option<&SetbackPeriod<'s>> {
-        self.silence(node, self.down_since(node, at)?)
+        self.silencing_setback(node, self.down_since(node, at)?)
     }
 
     /// Returns the change of labels or role that made a node unsuitable for `spec`, if it is still

@@ -152,7 +152,11 @@ impl<'p, 's> WaitList<'p, 's> {
             return;
         };
 
-        if let Some(loss) = self.past.silence(life.node, at).map(Trigger::from) {
+        if let Some(loss) = self
+            .past
+            .silencing_setback(life.node, at)
+            .map(Trigger::from)
+        {
             self.wait_until(loss.at, message::until_event(loss.message()));
         }
         self.await_leader(at);
@@ -214,7 +218,7 @@ impl<'p, 's> WaitList<'p, 's> {
     fn await_only_node(&mut self, life: &TaskLifecycle<'s>) {
         if let Some(error) = life.longest_error()
             && let Some(assigned_at) = life.assigned_at()
-            && let Some(setback) = self.past.silence(life.node, self.reached)
+            && let Some(setback) = self.past.silencing_setback(life.node, self.reached)
             && setback.time.end <= assigned_at
         {
             let name = &self.past.task_name(life);
@@ -239,6 +243,7 @@ impl<'p, 's> WaitList<'p, 's> {
             return message::until_stopped(name);
         }
 
+        // The restart delay is that of the task that is being replaced.
         let policy = old.unwrap_or(life).task.spec.restart.unwrap_or_default();
         if is_just_before(life.created_at + policy.delay_ns) {
             return message::until_restart_delay();
@@ -250,6 +255,7 @@ impl<'p, 's> WaitList<'p, 's> {
             return message::until_marked_down(self.past.hostname(old_node));
         }
 
+        // The managers wait only a limited time for the old task to stop.
         let was_old_still_running = old.is_some_and(|it| it.ran_at().is_some())
             && old_ended_at.is_none_or(|ended_at| released_at < ended_at);
         if was_old_still_running {
@@ -289,7 +295,7 @@ impl<'p, 's> WaitList<'p, 's> {
     }
 
     /// Finishes the list of waits for a period that ended because the task `life` became available.
-    pub(super) fn end_with(
+    pub(super) fn end_with_available_task(
         &mut self,
         life: &TaskLifecycle<'s>,
         started_at: SimTime,
@@ -335,7 +341,7 @@ impl<'p, 's> WaitList<'p, 's> {
 
     /// Finishes the list for an ongoing period with what the newest task of the slot is waiting for
     /// now.
-    pub(super) fn leave_open(&mut self, life: &TaskLifecycle<'s>) {
+    pub(super) fn end_with_ongoing_wait(&mut self, life: &TaskLifecycle<'s>) {
         if let Some(container) = self.past.swarm.container(life.task.id)
             && let Some(started_at) = container.started_at
         {
@@ -364,11 +370,7 @@ impl<'p, 's> WaitList<'p, 's> {
             return message::pending(name, &task.status.err);
         }
 
-        let ongoing_gap = past
-            .leader_gaps
-            .last()
-            .filter(|gap| gap.time.end == SimTime::MAX);
-        match (past.swarm.obstacle(task), ongoing_gap) {
+        match (past.swarm.obstacle(task), past.ongoing_leader_gap()) {
             (Some(TaskObstacle::AwaitsHealth), _) => message::not_healthy(name),
             (Some(TaskObstacle::WarmingUp), _) => message::not_listening(name),
             (Some(TaskObstacle::WrongPort), _) => {
@@ -377,12 +379,14 @@ impl<'p, 's> WaitList<'p, 's> {
             }
             (Some(TaskObstacle::Paused), _) => {
                 self.triggers
-                    .extend(past.why_lost(life, self.until, TaskObstacle::Paused));
+                    .extend(past.why_unavailable(life, self.until, TaskObstacle::Paused));
                 message::still_paused(name)
             }
             (Some(TaskObstacle::OffMesh), _) | (Some(TaskObstacle::CutOff), None) => {
                 message::unreachable(name, node)
             }
+
+            // For the other obstacles, blame a missing leader first.
             (_, Some(gap)) => {
                 self.triggers.extend(past.why_no_leader(gap, self.until));
                 message::no_leader()
@@ -390,6 +394,7 @@ impl<'p, 's> WaitList<'p, 's> {
             (Some(TaskObstacle::NoProcess), None) if life.ran_at().is_none() => {
                 message::not_started(name)
             }
+            // The task is lost, but the managers still count on it.
             (_, None) => message::not_noticed(name, node),
         }
     }

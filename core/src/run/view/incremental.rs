@@ -27,10 +27,17 @@ pub struct News {
 #[derive(Clone, Debug, Default)]
 pub struct IncrementalView {
     nodes: Vec<NodeViewInputs>,
-    /// The view without its nodes, and the state that it was made from.
-    surroundings: Option<(ViewCacheKey, View)>,
+    /// The last view without its nodes. `None` before the first one.
+    surroundings: Option<ShownSurroundings>,
     /// The last rows of the tasks, and the version of the store that they were made from.
     tasks: Option<(Version, Vec<u32>)>,
+}
+
+/// A view without its nodes, and the state that it was made from.
+#[derive(Clone, Debug)]
+struct ShownSurroundings {
+    key: ViewCacheKey,
+    view: View,
 }
 
 /// The inputs of a [`View`] other than its nodes. If neither they nor the nodes have changed, the
@@ -69,17 +76,20 @@ impl IncrementalView {
         let changed_nodes = self.replace_nodes(nodes, is_whole);
 
         let key = ViewCacheKey::new(simulation, scenario);
-        if changed_nodes.is_empty()
-            && let Some((last_key, _)) = &self.surroundings
-            && *last_key == key
-        {
+        let last = self.surroundings.as_ref();
+        if changed_nodes.is_empty() && last.is_some_and(|it| it.key == key) {
             return None;
         }
 
-        // The store also changes in ways that the view does not show.
+        // The store also changes in ways that the view does not show. Remember the new key even
+        // then, so that the next call need not build the view again.
         let current = view::view_without_nodes(simulation, scenario);
-        let last = self.surroundings.replace((key, current.clone()));
-        if changed_nodes.is_empty() && last.is_some_and(|(_, last_view)| last_view == current) {
+        let looks_the_same = changed_nodes.is_empty() && last.is_some_and(|it| it.view == current);
+        self.surroundings = Some(ShownSurroundings {
+            key,
+            view: current.clone(),
+        });
+        if looks_the_same {
             return None;
         }
 

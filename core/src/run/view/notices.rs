@@ -185,44 +185,56 @@ fn recovery_advice(swarm: &Swarm, id: NodeId) -> Message {
 /// Returns a notice if a worker is down, drained or paused, or has stopped while the managers still
 /// list it as ready.
 fn worker_notice(swarm: &Swarm, node: &Node) -> Option<Notice> {
-    let name = node.hostname();
     let is_silent = !swarm.is_up(node.id) || swarm.is_frozen(node.id);
+    match node.status.state {
+        NodeState::Down => Some(down_notice(swarm, node)),
+        NodeState::Ready if is_silent => {
+            let message = cluster::node_silent(node.hostname());
+            Some(Notice::new(message, Some(recovery_advice(swarm, node.id))))
+        }
+        _ => Some(Notice {
+            // An operator has asked for the drain or the pause, but not for a stopped engine.
+            is_wanted: !is_silent,
+            ..availability_notice(swarm, node)?
+        }),
+    }
+}
+
+/// Returns the notice about a node that the managers have marked as down.
+fn down_notice(swarm: &Swarm, node: &Node) -> Notice {
+    // The tasks of a node that is down keep the last state that it has reported.
+    let mut tasks = swarm.kernel.store.tasks_of_node(node.id);
+    let had_tasks = tasks.any(|it| it.status.state <= TaskState::Running);
+
+    let recover = recovery_advice(swarm, node.id);
+    if had_tasks {
+        let remedy = cluster::tasks_stay_away(recover);
+        Notice::new(cluster::node_down(node.hostname()), Some(remedy))
+    } else {
+        Notice::new(cluster::empty_node_down(node.hostname()), Some(recover))
+    }
+}
+
+/// Returns a notice if a node is drained or paused. The remedy is to activate it, unless the quorum
+/// has to be restored first.
+fn availability_notice(swarm: &Swarm, node: &Node) -> Option<Notice> {
+    let name = node.hostname();
     let activate = || {
         let node = stalls::node_reference(swarm, node);
         let line = CommandLine::with("docker node update --availability active", &node);
         cluster::activate_node(line)
     };
-    // The tasks of a node that is down keep the last state that it has reported.
-    let had_tasks = || {
-        let mut tasks = swarm.kernel.store.tasks_of_node(node.id);
-        tasks.any(|it| it.status.state <= TaskState::Running)
-    };
 
-    let (message, remedy) = match (node.status.state, node.spec.availability) {
-        (NodeState::Down, _) if !had_tasks() => (
-            cluster::empty_node_down(name),
-            recovery_advice(swarm, node.id),
-        ),
-        (NodeState::Down, _) => (
-            cluster::node_down(name),
-            cluster::tasks_stay_away(recovery_advice(swarm, node.id)),
-        ),
-        (NodeState::Ready, _) if is_silent => {
-            (cluster::node_silent(name), recovery_advice(swarm, node.id))
-        }
-        (_, Availability::Drain) => (
+    let (message, remedy) = match node.spec.availability {
+        Availability::Active => return None,
+        Availability::Drain => (
             cluster::node_drained(name),
-            stalls::possible_remedy(swarm, cluster::tasks_stay_away(activate())),
+            cluster::tasks_stay_away(activate()),
         ),
-        (_, Availability::Pause) => (
-            cluster::node_paused(name),
-            stalls::possible_remedy(swarm, activate()),
-        ),
-        _ => return None,
+        Availability::Pause => (cluster::node_paused(name), activate()),
     };
-
-    Some(Notice {
-        is_wanted: !is_silent && node.status.state != NodeState::Down,
-        ..Notice::new(message, Some(remedy))
-    })
+    Some(Notice::new(
+        message,
+        Some(stalls::possible_remedy(swarm, remedy)),
+    ))
 }

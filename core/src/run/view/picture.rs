@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use super::NodeView;
+use super::{NodeView, NodeViewInputs};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::escape;
 use crate::base::ids::{NodeId, TaskId};
@@ -13,7 +13,7 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime, format_duration};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::run::view;
-use crate::state::model::{Task, TaskState};
+use crate::state::model::{Availability, NodeState, Task, TaskState};
 use crate::state::store::Store;
 
 /// For how long an ended task is still drawn.
@@ -83,21 +83,14 @@ fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String 
     // Round the time down to whole milliseconds, which are easier to read.
     let at = format_duration(simulation.moment().time.as_nanos() / MILLISECOND * MILLISECOND);
     draw_heading(&mut body, title, &at, width);
-
-    let mut top = TIME_BASELINE + GAP;
-    for row in cards.chunks(columns) {
-        for (column, card) in row.iter().enumerate() {
-            card.draw(&mut body, MARGIN + column * (CARD_WIDTH + GAP), top);
-        }
-        top += row.iter().map(Card::height).max().unwrap_or(0) + GAP;
-    }
+    let legend_top = draw_grid(&mut body, cards, columns, TIME_BASELINE + GAP);
 
     let styles: FlatSet<TaskStyle> = cards
         .iter()
         .flat_map(|card| &card.tasks)
         .map(|task| task.style)
         .collect();
-    let height = draw_legend(&mut body, &styles, width, top) + MARGIN;
+    let height = draw_legend(&mut body, &styles, width, legend_top) + MARGIN;
 
     let label = escape::html(title);
     format!(
@@ -106,6 +99,17 @@ fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String 
          font-family=\"system-ui, 'DejaVu Sans', sans-serif\" font-size=\"12.5\" fill=\"{INK}\">\n\
          <rect width=\"100%\" height=\"100%\" fill=\"#fcfcfa\"/>\n{body}</svg>\n"
     )
+}
+
+/// Draws the cards in rows from `top` down, and returns the y coordinate for what follows them.
+fn draw_grid(out: &mut String, cards: &[Card], columns: usize, mut top: usize) -> usize {
+    for row in cards.chunks(columns) {
+        for (column, card) in row.iter().enumerate() {
+            card.draw(out, MARGIN + column * (CARD_WIDTH + GAP), top);
+        }
+        top += row.iter().map(Card::height).max().unwrap_or(0) + GAP;
+    }
+    top
 }
 
 fn draw_heading(out: &mut String, title: &str, time: &str, width: usize) {
@@ -171,6 +175,15 @@ impl DrawnTask {
         drawn
     }
 
+    /// Highlights the task, and shows `change` before its state, or instead of `running`.
+    fn mark_as(&mut self, change: &str) {
+        self.is_changed = true;
+        self.state = match self.style {
+            TaskStyle::Running => change.to_owned(),
+            _ => format!("{change}, {}", self.state),
+        };
+    }
+
     /// Draws the task as a row of a card, whose content lies between `left` and `right`.
     fn draw(&self, out: &mut String, left: usize, right: usize, top: usize) {
         if self.is_changed {
@@ -209,68 +222,84 @@ fn cards(simulation: &Simulation) -> Vec<Card> {
     let store = &simulation.swarm().kernel.store;
     let now = simulation.moment().time;
 
-    let mut cards = Vec::new();
-    for inputs in view::node_view_inputs(simulation) {
-        let node = inputs.view();
-        let tasks = store
-            .tasks_of_node(NodeId(node.id))
-            .filter(|task| is_shown(task, now))
-            .map(|task| DrawnTask::on_node(store, task, &node))
-            .collect();
-        cards.push(Card::for_node(node, tasks));
-    }
+    view::node_view_inputs(simulation)
+        .iter()
+        .map(|inputs| Card::for_node(store, inputs, now))
+        .chain(Card::for_waiting_tasks(store, now))
+        .collect()
+}
 
-    let waiting: Vec<DrawnTask> = store
-        .tasks()
-        .filter(|task| task.node_id.is_none() && task.desired_state <= TaskState::Running)
-        .filter(|task| is_shown(task, now))
-        .map(|task| DrawnTask::new(store, task))
-        .collect();
-    if !waiting.is_empty() {
-        cards.push(Card {
-            node: None,
-            name: "Waiting for a node".to_owned(),
-            role: String::new(),
-            state: String::new(),
-            colour: TaskStyle::Waiting.colour(),
-            tasks: waiting,
-        });
+/// Names the state of a machine that is not working as a node, whatever the managers know of it.
+/// Returns the words and their colour.
+const fn machine_state(node: &NodeView) -> Option<(&'static str, &'static str)> {
+    if node.has_left {
+        Some(("left", MUTED))
+    } else if node.is_booting {
+        Some(("starting", MUTED))
+    } else if !node.has_power {
+        Some(("no power", BAD))
+    } else if !node.is_up {
+        Some(("no engine", BAD))
+    } else {
+        None
     }
-    cards
 }
 
 impl Card {
     /// Creates the card of a node. Of several states that apply, it shows only the first below.
-    fn for_node(node: NodeView, tasks: Vec<DrawnTask>) -> Self {
-        let (state, colour) = if node.has_left {
-            ("left".to_owned(), MUTED)
-        } else if node.is_booting {
-            ("starting".to_owned(), MUTED)
-        } else if !node.has_power {
-            ("no power".to_owned(), BAD)
-        } else if !node.is_up {
-            ("no engine".to_owned(), BAD)
-        } else if node.state != "ready" {
-            (node.state, BAD)
-        } else if node.availability == "drain" {
-            (node.availability, BROWN)
-        } else if node.availability == "pause" {
-            (node.availability, VIOLET)
-        } else {
-            (node.state, GOOD)
+    fn for_node(store: &Store, inputs: &NodeViewInputs, now: SimTime) -> Self {
+        let node = &inputs.node;
+        let shown = inputs.view();
+        let tasks = store
+            .tasks_of_node(node.id)
+            .filter(|task| is_shown(task, now))
+            .map(|task| DrawnTask::on_node(store, task, &shown))
+            .collect();
+
+        let (state, colour) = match machine_state(&shown) {
+            Some((state, colour)) => (state.to_owned(), colour),
+            None if node.status.state != NodeState::Ready => (shown.state, BAD),
+            None => match node.spec.availability {
+                Availability::Drain => (shown.availability, BROWN),
+                Availability::Pause => (shown.availability, VIOLET),
+                Availability::Active => (shown.state, GOOD),
+            },
         };
 
         Self {
-            node: Some(NodeId(node.id)),
-            name: node.name,
-            role: match node.manager {
-                Some(status) if status == "leader" => "manager, leader".to_owned(),
-                _ => node.role,
+            node: Some(node.id),
+            name: shown.name,
+            role: if inputs.is_leader() {
+                "manager, leader".to_owned()
+            } else {
+                shown.role
             },
             state,
             colour,
             tasks,
         }
+    }
+
+    /// Creates the card of the tasks that wait for a node, if there are any.
+    fn for_waiting_tasks(store: &Store, now: SimTime) -> Option<Self> {
+        let tasks: Vec<DrawnTask> = store
+            .tasks()
+            .filter(|task| task.node_id.is_none() && task.desired_state <= TaskState::Running)
+            .filter(|task| is_shown(task, now))
+            .map(|task| DrawnTask::new(store, task))
+            .collect();
+        if tasks.is_empty() {
+            return None;
+        }
+
+        Some(Self {
+            node: None,
+            name: "Waiting for a node".to_owned(),
+            role: String::new(),
+            state: String::new(),
+            colour: TaskStyle::Waiting.colour(),
+            tasks,
+        })
     }
 
     /// Marks the tasks that are new or replaced since `before`, adds those that are gone, and puts
@@ -285,15 +314,11 @@ impl Card {
             if before.task(task.id).is_some() {
                 continue;
             }
-            let change = match gone.remove(&task.name) {
-                Some(_) => "replaced",
-                None => "new",
-            };
-            task.is_changed = true;
-            task.state = match task.style {
-                TaskStyle::Running => change.to_owned(),
-                _ => format!("{change}, {}", task.state),
-            };
+            // A task and its replacement on the same node share one row.
+            match gone.remove(&task.name) {
+                Some(_) => task.mark_as("replaced"),
+                None => task.mark_as("new"),
+            }
         }
 
         for (name, id) in gone {

@@ -174,11 +174,7 @@ fn placement_reasons(at_ns: u64, decision: &TaskDecision, service: &str) -> Plac
     let explanation = &decision.explanation;
     let message = decision.reason.message.clone();
 
-    // The matrix has a column for each filter that applies, in the order in which they run.
-    let reports = explanation.matrix.iter().flat_map(|report| &report.filters);
-    let mut filters: Vec<_> = reports.map(|report| report.filter).collect();
-    filters.order();
-    filters.dedup();
+    let filters = applied_filters(&explanation.matrix);
     let filter_messages: Vec<Message> = filters.iter().map(|filter| filter.title()).collect();
 
     let matrix = explanation
@@ -201,6 +197,16 @@ fn placement_reasons(at_ns: u64, decision: &TaskDecision, service: &str) -> Plac
         filters: texts(&filter_messages),
         filter_messages,
     }
+}
+
+/// Returns the filters that were applied to any node, which are the columns of the matrix. Sorting
+/// puts them in the order in which they run.
+fn applied_filters(nodes: &[NodeReport]) -> Vec<FilterKind> {
+    let reports = nodes.iter().flat_map(|node| &node.filters);
+    let mut filters: Vec<_> = reports.map(|report| report.filter).collect();
+    filters.order();
+    filters.dedup();
+    filters
 }
 
 impl WhyNode {

@@ -180,17 +180,7 @@ fn client_view(
         TrafficTarget::Port { port, .. } => (port.to_string(), None),
         TrafficTarget::Name { service, on, .. } => (service.clone(), Some(on.clone())),
     };
-
-    let is_updated = is_updated(simulation.swarm(), client);
-    let failures: Vec<RequestFailure> = interval
-        .into_iter()
-        .flat_map(|interval| &interval.causes)
-        .map(|&(cause, count)| RequestFailure {
-            cause,
-            count,
-            is_updated,
-        })
-        .collect();
+    let failures = interval.map_or_else(Vec::new, |it| failures_in(simulation, client, it));
 
     Requests {
         client: client.name.clone(),
@@ -213,6 +203,25 @@ fn client_view(
     }
 }
 
+/// Returns the failed requests of a client in one second, by cause.
+fn failures_in(
+    simulation: &Simulation,
+    client: &ClientSetup,
+    interval: &Interval,
+) -> Vec<RequestFailure> {
+    // The remedy depends on whether an update has replaced tasks of the client's target.
+    let is_updated = is_updated(simulation.swarm(), client);
+    interval
+        .causes
+        .iter()
+        .map(|&(cause, count)| RequestFailure {
+            cause,
+            count,
+            is_updated,
+        })
+        .collect()
+}
+
 /// Whether a node is up and connected, so that requests that enter at it can be answered.
 fn is_reachable(simulation: &Simulation, node: NodeId) -> bool {
     let swarm = simulation.swarm();
@@ -225,19 +234,23 @@ fn is_reachable(simulation: &Simulation, node: NodeId) -> bool {
 fn ways(interval: &Interval, is_reachable: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     let Interval {
         counts,
-        nodes,
-        tasks,
+        nodes: requests_by_node,
+        tasks: answers_by_task,
         ..
     } = interval;
-    if nodes.len().saturating_mul(tasks.len()) > PATH_COUNT_MAX {
+    if requests_by_node.len().saturating_mul(answers_by_task.len()) > PATH_COUNT_MAX {
         return Vec::new();
     }
 
-    let (reachable, unreachable): (Vec<_>, Vec<_>) =
-        nodes.iter().partition(|(node, _)| is_reachable(*node));
+    let (reachable, unreachable): (Vec<_>, Vec<_>) = requests_by_node
+        .iter()
+        .partition(|(node, _)| is_reachable(*node));
+    let mut answers: Vec<(TaskId, u64)> = answers_by_task
+        .iter()
+        .map(|&(task, _node, count)| (task, count))
+        .collect();
     let entered: u64 = reachable.iter().map(|(_, count)| count).sum();
-    let answered: u64 = tasks.iter().map(|(.., count)| count).sum();
-    let mut answers: Vec<(TaskId, u64)> = tasks.iter().map(|&(id, _, count)| (id, count)).collect();
+    let answered: u64 = answers.iter().map(|(_, count)| count).sum();
 
     let mut ways = Vec::new();
     let mut unanswered = Vec::new();

@@ -287,19 +287,17 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
     let mut raft = raft(&swarm.kernel);
 
     // A machine that leaves and rejoins has several nodes with one hostname. IDs tell them apart.
-    let has_left =
-        |node: &Node| !swarm.is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id);
     let left_hostnames: Vec<&str> = swarm
         .kernel
         .store
         .nodes()
-        .filter(|node| has_left(node))
+        .filter(|node| has_left(simulation, node))
         .map(|node| node.hostname())
         .collect();
 
     let nodes = swarm.kernel.store.nodes().map(|node| NodeViewInputs {
         is_booting: swarm.agent(node.id).is_some_and(Agent::is_booting),
-        has_left: has_left(node),
+        has_left: has_left(simulation, node),
         id_text: left_hostnames
             .contains(&node.hostname())
             .then(|| swarm.kernel.ids.text(node.id)),
@@ -314,6 +312,12 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
         free: free_resources(swarm, node),
     });
     nodes.collect()
+}
+
+/// Whether the machine of a node has left the swarm: no engine runs as that node, and the machine
+/// now is another node, or none.
+fn has_left(simulation: &Simulation, node: &Node) -> bool {
+    !simulation.swarm().is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id)
 }
 
 /// Returns the tasks of a node that the managers see as running although their containers have
@@ -371,6 +375,10 @@ fn free_resources(swarm: &Swarm, node: &Node) -> Option<ShownResources> {
 }
 
 impl NodeViewInputs {
+    pub(super) fn is_leader(&self) -> bool {
+        self.manager == Some(ManagerStatus::Leader)
+    }
+
     pub(super) fn view(&self) -> NodeView {
         let node = &self.node;
         let total = total_resources(node).unwrap_or_default();

@@ -23,6 +23,7 @@ pub use update::{TaskVersion, UpdateSight, UpdateWait, UpdateWaitKind};
 use serde::Serialize;
 
 use crate::base::time::SimTime;
+use crate::node::agent::Reception;
 use crate::run::simulation::Simulation;
 use crate::state::message::Message;
 use crate::state::model::{PortConfig, PortProtocol, Task, TaskState};
@@ -78,86 +79,98 @@ pub struct Mechanism {
 pub fn of(simulation: &Simulation) -> Mechanism {
     let swarm = simulation.swarm();
     let store = &swarm.kernel.store;
-    let is_small =
-        store.task_count() <= TASK_COUNT_MAX && store.nodes().nth(NODE_COUNT_MAX).is_none();
-    let lacks_updates = store.task_count() > UPDATE_TASK_COUNT_MAX;
+    let has_few_nodes = store.nodes().nth(NODE_COUNT_MAX).is_none();
+    let shows_details = has_few_nodes && store.task_count() <= TASK_COUNT_MAX;
+    let shows_updates = store.task_count() <= UPDATE_TASK_COUNT_MAX;
 
-    let mut mechanism = Mechanism {
-        lacks_details: !is_small,
-        lacks_updates,
-        updates: Vec::new(),
-        quorum: quorum::sight(swarm),
-        request: request::sight(swarm),
-        refusing: Vec::new(),
-        networks: Vec::new(),
-        volumes: Vec::new(),
-        standalones: Vec::new(),
-        changes_at_ns: None,
-        situation: Vec::new(),
-        timers: Vec::new(),
-    };
-
-    // The larger the swarm, the more parts stay empty.
-    if !lacks_updates {
-        mechanism.updates = store
+    let quorum = quorum::sight(swarm);
+    let timers = empty_unless(shows_updates, || situation::timers(swarm, quorum.as_ref()));
+    let updates = empty_unless(shows_updates, || {
+        store
             .services()
-            .filter_map(|service| update::sight(swarm, service, is_small))
-            .collect();
-        mechanism.situation = situation::sentences(swarm);
-        mechanism.timers = situation::timers(swarm, mechanism.quorum.as_ref());
-    }
+            .filter_map(|service| update::sight(swarm, service, shows_details))
+            .collect()
+    });
+    let listening = empty_unless(shows_details, || ListeningOutlook::new(swarm));
 
-    if is_small {
-        for task in store.tasks() {
-            mechanism.note_reception(swarm, task);
-        }
-        mechanism.networks = hosts::networks(swarm);
-        mechanism.volumes = hosts::volumes(swarm);
-        mechanism.standalones = hosts::standalones(swarm);
+    Mechanism {
+        updates,
+        quorum,
+        request: request::sight(swarm),
+        refusing: listening.refusing,
+        networks: empty_unless(shows_details, || hosts::networks(swarm)),
+        volumes: empty_unless(shows_details, || hosts::volumes(swarm)),
+        standalones: empty_unless(shows_details, || hosts::standalones(swarm)),
+        lacks_details: !shows_details,
+        lacks_updates: !shows_updates,
+        changes_at_ns: listening.changes_at.map(SimTime::as_nanos),
+        situation: empty_unless(shows_updates, || situation::sentences(swarm)),
+        timers,
     }
-    mechanism
 }
 
-impl Mechanism {
-    /// Adds a running task to `refusing` if it accepts no connections. Moves `changes_at_ns`
-    /// earlier if the task starts or stops listening before that.
-    fn note_reception(&mut self, swarm: &Swarm, task: &Task) {
-        let is_running = task.status.state == TaskState::Running
-            && task.desired_state <= TaskState::Running
-            && swarm.is_alive(task);
-        if !is_running {
-            return;
-        }
+/// Computes a part of the view only if the swarm is small enough for it to be shown.
+fn empty_unless<T: Default>(is_shown: bool, compute: impl FnOnce() -> T) -> T {
+    if is_shown { compute() } else { T::default() }
+}
 
+/// Which running tasks accept no connections, and until when that holds.
+#[derive(Default)]
+struct ListeningOutlook {
+    /// The numbers of those tasks.
+    refusing: Vec<u32>,
+    /// The next time at which any running task starts or stops listening.
+    changes_at: Option<SimTime>,
+}
+
+impl ListeningOutlook {
+    fn new(swarm: &Swarm) -> Self {
         let cluster = swarm.cluster();
-        let Some(container) = cluster.container_of(task) else {
-            return;
-        };
-        let image = image_of(&swarm.kernel.settings, &task.spec);
-        let Some(reception) = container.reception(image.map(|image| &image.serving)) else {
-            return;
-        };
-
+        // `SimTime::MAX` stands for never.
         let is_ahead = |at: &SimTime| swarm.kernel.now < *at && *at < SimTime::MAX;
-        self.changes_at_ns = [reception.listens_at, reception.closes_at]
-            .into_iter()
-            .filter(is_ahead)
-            .map(SimTime::as_nanos)
-            .chain(self.changes_at_ns)
-            .min();
 
-        // A task without published ports need not be a server, so it only counts as refusing if it
-        // is going to listen later.
-        let mut ports = published_tcp_ports(task).peekable();
-        let refuses = if ports.peek().is_some() {
-            !ports.any(|port| cluster.accepts(task.id, port.target_port))
-        } else {
-            is_ahead(&reception.listens_at)
-        };
-        if refuses {
-            self.refusing.push(task.id.0);
+        let mut refusing = Vec::new();
+        let mut changes_at = None;
+        for task in swarm.kernel.store.tasks() {
+            let Some(times) = listening_times(swarm, task) else {
+                continue;
+            };
+            let upcoming = [times.listens_at, times.closes_at]
+                .into_iter()
+                .filter(is_ahead);
+            changes_at = upcoming.chain(changes_at).min();
+
+            // A task without published ports need not be a server, so it only counts as refusing if
+            // it is going to listen later.
+            let mut ports = published_tcp_ports(task).peekable();
+            let refuses = if ports.peek().is_some() {
+                !ports.any(|port| cluster.accepts(task.id, port.target_port))
+            } else {
+                is_ahead(&times.listens_at)
+            };
+            if refuses {
+                refusing.push(task.id.0);
+            }
+        }
+        Self {
+            refusing,
+            changes_at,
         }
     }
+}
+
+/// Returns when the process of a task starts and stops listening, if the task runs and should run.
+fn listening_times(swarm: &Swarm, task: &Task) -> Option<Reception> {
+    let is_running = task.status.state == TaskState::Running
+        && task.desired_state <= TaskState::Running
+        && swarm.is_alive(task);
+    if !is_running {
+        return None;
+    }
+
+    let container = swarm.cluster().container_of(task)?;
+    let image = image_of(&swarm.kernel.settings, &task.spec);
+    container.reception(image.map(|image| &image.serving))
 }
 
 fn published_tcp_ports(task: &Task) -> impl Iterator<Item = &PortConfig> {

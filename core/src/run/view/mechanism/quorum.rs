@@ -93,12 +93,9 @@ pub(super) fn sight(swarm: &Swarm) -> Option<QuorumSight> {
     }
 
     let needed = raft.voters().count() / 2 + 1;
+    // A seat is a Raft member together with its node and its process.
     let seats: Vec<&Seat> = raft.voters().filter_map(|id| raft.seat_of(id)).collect();
-    let leader = raft
-        .leader()
-        .filter(|&id| raft.has_majority(id))
-        .and_then(|id| raft.seat_of(id))
-        .filter(|seat| is_running(seat));
+    let leader = effective_leader(raft);
 
     // Without a leader, count from the running manager that reaches the most.
     let in_touch = match leader {
@@ -127,6 +124,12 @@ pub(super) fn sight(swarm: &Swarm) -> Option<QuorumSight> {
         term,
         voters: seats.iter().map(|seat| voter_sight(raft, seat)).collect(),
     })
+}
+
+/// Returns the leader, unless it has lost its majority or its process does not run.
+fn effective_leader(raft: &Group) -> Option<&Seat> {
+    let leader = raft.leader().filter(|&id| raft.has_majority(id))?;
+    raft.seat_of(leader).filter(|seat| is_running(seat))
 }
 
 fn is_running(seat: &Seat) -> bool {

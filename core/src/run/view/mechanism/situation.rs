@@ -33,19 +33,26 @@ pub struct RunningTimer {
 /// containers. If there are none, returns one sentence about all services.
 pub(super) fn sentences(swarm: &Swarm) -> Vec<Message> {
     let store = &swarm.kernel.store;
-    let mut services: Vec<_> = store
+    let services: Vec<_> = store
         .services()
         .filter(|service| !service.spec.mode.is_job())
         .map(|service| NarratedCounts::of(swarm, service))
         .collect();
-    let service_count = services.len();
-    match services.as_slice() {
-        [] if swarm.kernel.raft.is_empty() => return Vec::new(),
-        [] => return vec![message::no_service(store.nodes().count() as u64)],
-        [only] => return vec![only.sentence(swarm)],
-        _ => {}
-    }
 
+    let has_managers = !swarm.kernel.raft.is_empty();
+    match services.as_slice() {
+        [] if has_managers => vec![message::no_service(store.nodes().count() as u64)],
+        // There is no swarm to describe.
+        [] => Vec::new(),
+        [only] => vec![only.sentence(swarm)],
+        _ => sentences_about_several(swarm, services),
+    }
+}
+
+/// Describes the services that are worst off and counts further under-replicated ones, or says that
+/// all of them run.
+fn sentences_about_several(swarm: &Swarm, mut services: Vec<NarratedCounts<'_>>) -> Vec<Message> {
+    let service_count = services.len();
     services.retain(|it| it.is_under_replicated() || it.dead > 0);
     if services.is_empty() {
         return vec![message::all_running(service_count as u64)];
@@ -166,6 +173,7 @@ fn queued_timer(
         // Without a leader that can write, show only boot timers. The others belong to the leader
         // and would change nothing.
         _ if !swarm.can_act() => return None,
+        // The heartbeat timeout, after which the leader marks another node as down.
         Event::NodeSilent { node } if leader != Some(node) => {
             let silent = store
                 .node(node)

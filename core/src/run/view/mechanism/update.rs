@@ -92,25 +92,23 @@ pub(super) fn sight(swarm: &Swarm, service: &Service, is_detailed: bool) -> Opti
     }
     let is_rollback = matches!(state, RollbackStarted | RollbackPaused);
 
-    // A running updater has its own copy of the config.
-    let work = swarm.updates(service).and_then(|it| it.work(service.id));
-    let config = match &work {
-        Some(work) => work.config,
+    // The leader's updater, while one runs, has its own copy of the config.
+    let updater = swarm.updates(service).and_then(|it| it.work(service.id));
+    let config = match &updater {
+        Some(updater) => updater.config,
         None if is_rollback => service.spec.rollback.unwrap_or_default(),
         None => service.spec.update.unwrap_or_default(),
     };
 
-    let store = &swarm.kernel.store;
-    let awaited: Vec<&Task> = work
-        .iter()
-        .flat_map(|work| &work.tasks)
-        .filter_map(|&id| Some(&**store.task(id)?))
-        .collect();
+    let awaited = updater
+        .as_ref()
+        .map_or_else(Vec::new, |it| awaited_tasks(swarm, it));
     let task_waits = awaited.iter().map(|task| UpdateWait {
         kind: wait_for(swarm, service, task),
-        task: Some(store.task_name(task)),
+        task: Some(swarm.kernel.store.task_name(task)),
         until_ns: None,
     });
+    let timer_waits = updater.iter().flat_map(timers);
 
     let progress = SlotProgress::count(swarm, service);
     Some(UpdateSight {
@@ -126,8 +124,19 @@ pub(super) fn sight(swarm: &Swarm, service: &Service, is_detailed: bool) -> Opti
         } else {
             Vec::new()
         },
-        waits: task_waits.chain(work.iter().flat_map(timers)).collect(),
+        waits: task_waits.chain(timer_waits).collect(),
     })
+}
+
+/// Returns the new tasks of the current batch, except those that have been deleted.
+fn awaited_tasks<'s>(swarm: &'s Swarm, updater: &UpdaterWork) -> Vec<&'s Task> {
+    let store = &swarm.kernel.store;
+    updater
+        .tasks
+        .iter()
+        .filter_map(|&id| store.task(id))
+        .map(|task| &**task)
+        .collect()
 }
 
 #[derive(Default)]

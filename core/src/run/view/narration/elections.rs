@@ -72,16 +72,12 @@ impl<'s> PastCampaign<'s> {
                     voter,
                     is_granted,
                 } => {
-                    let campaign = campaigns
-                        .iter_mut()
-                        .rfind(|it| it.candidate == candidate && it.term == term);
-                    if let Some(campaign) = campaign {
-                        campaign.votes.push(PastVote {
-                            at,
-                            voter,
-                            is_granted,
-                        });
-                    }
+                    let vote = PastVote {
+                        at,
+                        voter,
+                        is_granted,
+                    };
+                    Self::note_vote(&mut campaigns, candidate, term, vote);
                 }
                 CauseEntry::Leader(Some(leader)) => {
                     Self::note_victory(&mut campaigns, leader, at);
@@ -91,6 +87,16 @@ impl<'s> PastCampaign<'s> {
             }
         }
         campaigns
+    }
+
+    /// Adds a vote to the campaign that has asked for it, which need not be the candidate's last.
+    fn note_vote(campaigns: &mut [Self], candidate: NodeId, term: u64, vote: PastVote) {
+        let campaign = campaigns
+            .iter_mut()
+            .rfind(|it| it.candidate == candidate && it.term == term);
+        if let Some(campaign) = campaign {
+            campaign.votes.push(vote);
+        }
     }
 
     /// Marks the last campaign of a new leader as won, if it has a majority. It may have none,

@@ -192,10 +192,16 @@ fn service_update_kind(old: &Service, new: &Service) -> Option<NarratedKind<'sta
 }
 
 impl<'s> SwarmCauseIndex<'s> {
-    /// Returns the event to narrate for a cause log entry about a node, a service or the managers,
-    /// if there is one.
+    /// Returns the event to narrate for a cause log entry about a node, a service, the managers or
+    /// a refused command, if there is one.
     fn event_of_entry(&self, at: SimTime, entry: &'s CauseEntry) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
+
+        // At time zero, all other entries only set up the scenario's initial swarm.
+        let is_intervention = matches!(entry, CauseEntry::Setback { .. } | CauseEntry::Spec { .. });
+        if at == SimTime::ZERO && !is_intervention {
+            return None;
+        }
 
         let event = |kind, node| self.node_event(at, kind, node);
         Some(match *entry {
@@ -216,10 +222,6 @@ impl<'s> SwarmCauseIndex<'s> {
                 NarratedEvent::new(at, kind, self.service_name(Some(service)))
             }
 
-            // Do not narrate the other entries at time zero, which only set up the scenario's
-            // initial swarm.
-            _ if at == SimTime::ZERO => return None,
-
             CauseEntry::Repair(node, NodeRepair::EngineStarted) => {
                 event(Kind::EngineStarted, Some(node))
             }
@@ -230,7 +232,7 @@ impl<'s> SwarmCauseIndex<'s> {
                 node,
                 is_down: true,
             } => NarratedEvent {
-                causes: Vec::from_iter(self.silence(Some(node), at).map(Trigger::from)),
+                causes: Vec::from_iter(self.silencing_setback(Some(node), at).map(Trigger::from)),
                 ..event(Kind::Trigger(TriggerKind::MarkedDown), Some(node))
             },
             CauseEntry::Marked { node, .. } if self.was_down_just_before(node, at) => {
@@ -251,6 +253,7 @@ impl<'s> SwarmCauseIndex<'s> {
                 let shown = within_sentence(&self.swarm.kernel.mask.text(command));
                 NarratedEvent::new(at, Kind::Refused(command, step.at), &shown).on_node(Some(node))
             }
+            // Tasks, campaigns and updates have their own sources in `list`.
             _ => return None,
         })
     }
@@ -270,7 +273,7 @@ impl<'s> SwarmCauseIndex<'s> {
     }
 
     /// Whether the new leader in `entry` is worth a mention, even if it leads without a campaign.
-    /// It is not if it has founded the swarm, or is replaced at once.
+    /// A leader that has founded the swarm, or is replaced at once, is not.
     fn is_leader_narrated(&self, at: SimTime, entry: &CauseEntry) -> bool {
         let mut leader_changes = self
             .swarm
@@ -331,7 +334,7 @@ impl<'s> SwarmCauseIndex<'s> {
             let is_looping = round_count >= ROUND_COUNT_MAX;
 
             for &(at, event) in &life.events {
-                if is_looping && !matches!(event, TaskEvent::Struck(..) | TaskEvent::Unwanted(_)) {
+                if is_looping && !is_fault_or_shutdown(event) {
                     continue;
                 }
                 let Some(kind) = kind_of(life, at, event, predecessor.is_some()) else {
@@ -370,6 +373,11 @@ fn replaces(new: &TaskLifecycle<'_>, old: &TaskLifecycle<'_>) -> bool {
         && old.shutdown_reason() != Some(ShutdownReason::ScaledDown)
 }
 
+/// Whether a fault has hit the task's container, or the managers have decided to shut it down.
+const fn is_fault_or_shutdown(event: &TaskEvent) -> bool {
+    matches!(event, TaskEvent::Struck(..) | TaskEvent::Unwanted(_))
+}
+
 /// Whether the sentence about a task's event names its node.
 const fn names_node(kind: NarratedKind<'_>) -> bool {
     use NarratedKind::{Assigned, Replaced, ReportedLate, Started};
@@ -387,6 +395,8 @@ fn kind_of<'s>(
     use NarratedKind as Kind;
 
     let is_first_unplaced = || life.unplaced().is_some_and(|(first_at, _)| first_at == at);
+    let was_already_shut_down = || life.terminated_at().is_some_and(|first_at| first_at < at);
+
     Some(match event {
         TaskEvent::Assigned(_) => Kind::Assigned,
         TaskEvent::Running if is_replacement => Kind::Replaced,
@@ -402,7 +412,7 @@ fn kind_of<'s>(
         TaskEvent::Struck(kind, _) => Kind::Trigger(TriggerKind::Container(*kind)),
         TaskEvent::Unwanted(ShutdownReason::NodeDown) => Kind::GivenUp,
         TaskEvent::Unwanted(_) => Kind::ToldToStop,
-        TaskEvent::Ended(TaskState::Failed, _) if life.terminated_at()? < at => Kind::ReportedLate,
+        TaskEvent::Ended(TaskState::Failed, _) if was_already_shut_down() => Kind::ReportedLate,
         TaskEvent::Ended(TaskState::Failed | TaskState::Rejected, error) => {
             Kind::Trigger(TriggerKind::Failed(error.as_str()))
         }

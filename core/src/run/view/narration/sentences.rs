@@ -28,9 +28,17 @@ pub(super) struct StopWriter<'w, 's> {
     pub(super) campaigns: &'w [PastCampaign<'s>],
 }
 
+/// The full sentences of a stop, with the numbers of the nodes and tasks that they are about.
+#[derive(Default)]
+struct StopDetails {
+    sentences: Vec<Message>,
+    nodes: Vec<u32>,
+    tasks: Vec<u32>,
+}
+
 impl<'s> StopWriter<'_, 's> {
     /// Merges events into one stop. There must be at least one, and they must be sorted by time.
-    /// They are left sorted by importance.
+    /// The events are left sorted by importance.
     pub(super) fn write_stop(&self, events: &mut [NarratedEvent<'s>]) -> NarratorStop {
         let from_ns = events[0].at;
         let at_ns = events[events.len() - 1].at;
@@ -39,6 +47,9 @@ impl<'s> StopWriter<'_, 's> {
         sort_by_importance(events);
         let groups = group_by_kind(events);
         let tallies = self.tallies(events, from_ns, at_ns);
+        let details = self.details(&groups, from_ns);
+
+        // A stop that shows the scheduler at work explains the placement of its first task.
         let explained_task = match scene {
             Some(StopScene::Placement) => events
                 .iter()
@@ -48,19 +59,17 @@ impl<'s> StopWriter<'_, 's> {
         };
 
         let mask = &self.past.swarm.kernel.mask;
-        let mut stop = NarratorStop {
+        NarratorStop {
             from_ns,
             at_ns,
             headline: self.headline(&groups, &tallies).masked(mask),
-            details: Vec::new(),
-            nodes: Vec::new(),
-            tasks: Vec::new(),
+            details: details.sentences,
+            nodes: details.nodes,
+            tasks: details.tasks,
             scene,
             explained_task: explained_task.map(|id| id.0),
             tallies,
-        };
-        self.add_details(&mut stop, &groups);
-        stop
+        }
     }
 
     /// Returns the votes of each candidate that the events of a stop are about.
@@ -94,17 +103,18 @@ impl<'s> StopWriter<'_, 's> {
             .collect()
     }
 
-    /// Adds a sentence for each of the first groups, with the nodes and tasks that it is about.
-    fn add_details(&self, stop: &mut NarratorStop, groups: &[&[NarratedEvent<'s>]]) {
+    /// Writes a sentence for each of the first groups of the stop that begins at `from`.
+    fn details(&self, groups: &[&[NarratedEvent<'s>]], from: SimTime) -> StopDetails {
         let mask = &self.past.swarm.kernel.mask;
         // Add at most one "because" clause to a stop, and none if it has a chain of causes, which
         // already gives a reason.
         let mut has_reason = groups.iter().any(|it| matches!(it[0].kind, Kind::Chain(_)));
 
+        let mut details = StopDetails::default();
         for group in groups.iter().take(SENTENCE_COUNT_MAX) {
             let mut sentence = self.sentence(group);
             let causes: Vec<_> = group.iter().flat_map(|it| it.causes.clone()).collect();
-            let has_earlier_cause = causes.iter().any(|it| it.at < stop.from_ns);
+            let has_earlier_cause = causes.iter().any(|it| it.at < from);
             if !has_reason
                 && has_earlier_cause
                 && let Some(reason) = reason(&merged(causes))
@@ -112,13 +122,14 @@ impl<'s> StopWriter<'_, 's> {
                 sentence = cause::because(sentence, reason);
                 has_reason = true;
             }
-            stop.details.push(sentence.masked(mask));
+            details.sentences.push(sentence.masked(mask));
 
             let nodes: FlatSet<NodeId> = group.iter().filter_map(|it| it.node).collect();
             let tasks = group.iter().filter_map(|it| it.task);
-            stop.nodes.extend(nodes.iter().map(|id| id.0));
-            stop.tasks.extend(tasks.map(|id| id.0));
+            details.nodes.extend(nodes.iter().map(|id| id.0));
+            details.tasks.extend(tasks.map(|id| id.0));
         }
+        details
     }
 
     /// Returns the clause of the most important events, joined with that of the next if the
