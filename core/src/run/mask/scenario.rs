@@ -253,7 +253,7 @@ impl KnownValues {
         self.add_command(&container.command, &container.args);
         let mut texts = [&container.command[..], &container.args].concat();
         if let Some(check) = &container.healthcheck {
-            self.add_patterns(&check.test);
+            self.add_credentials_in(&check.test);
             texts.extend_from_slice(&check.test);
         }
 
@@ -364,7 +364,7 @@ impl KnownValues {
     /// Engine API, from an argument, a file or its input.
     fn add_other_call(&mut self, call: &Call, client: &HostShells) {
         self.add_unparsed(&call.words.join(" "));
-        self.add_patterns(&call.words);
+        self.add_credentials_in(&call.words);
 
         for word in &call.words {
             // curl reads a body from its input with `-d @-`, and from a file with `-d @PATH`.
@@ -401,7 +401,7 @@ impl KnownValues {
     /// Adds the values of an option that takes plain text, whose meaning only its name tells.
     fn add_text_option(&mut self, option: &str, texts: &[String], client: &HostShells) {
         if FREE_OPTIONS.contains(&option) {
-            self.add_patterns(texts);
+            self.add_credentials_in(texts);
         }
         for text in texts {
             match option {

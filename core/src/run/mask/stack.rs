@@ -115,7 +115,11 @@ impl KnownValues {
         for text in unparsed_files {
             self.add_unparsed(&text);
         }
-        let services = self.add_stack_names(stack, files, &texts);
+        let services = service_names(stack, &texts);
+        self.add_stack_names(stack, files, &texts);
+        for service in &services {
+            self.keep(service);
+        }
 
         let words = self.add_texts(&texts, stack);
         self.add_commands(&texts);
@@ -174,14 +178,8 @@ impl KnownValues {
         }
     }
 
-    /// Keeps the names of a stack, its files, its unset variables and its objects visible. Returns
-    /// the names that its services have in the swarm, sorted.
-    fn add_stack_names(
-        &mut self,
-        stack: &str,
-        files: &[String],
-        texts: &[StackText],
-    ) -> Vec<String> {
+    /// Keeps the names of a stack, its files, its unset variables and its objects visible.
+    fn add_stack_names(&mut self, stack: &str, files: &[String], texts: &[StackText]) {
         self.add_name(stack);
         for path in files {
             self.show_path(path);
@@ -190,24 +188,13 @@ impl KnownValues {
             self.keep(name);
         }
 
-        let mut services = Vec::new();
         for text in texts {
             if let [section, name, ..] = text.path.as_slice()
                 && !is_extension(section)
             {
                 self.add_name(compose::scoped(stack, name));
-                if section == "services" {
-                    services.push(compose::scoped(stack, name));
-                }
             }
         }
-
-        services.order();
-        services.dedup();
-        for name in &services {
-            self.keep(name);
-        }
-        services
     }
 
     /// Hides the words in the old commands and labels of a service that the new stack files lack,
@@ -243,7 +230,8 @@ impl KnownValues {
         let mut entrypoints = FlatMap::new();
         let mut commands = Vec::new();
 
-        for list in texts.chunk_by(|a, b| a.list.is_some() && a.list == b.list) {
+        let is_same_list = |a: &StackText, b: &StackText| a.list.is_some() && a.list == b.list;
+        for list in texts.chunk_by(is_same_list) {
             let path = &list[0].path;
             let Some((key, owner)) = path.split_last() else {
                 continue;
@@ -255,7 +243,7 @@ impl KnownValues {
             }
 
             let words: Vec<String> = list.iter().flat_map(StackText::words).collect();
-            self.add_patterns(&words);
+            self.add_credentials_in(&words);
             if key == "entrypoint" {
                 // As in docker, a later file replaces the entrypoint.
                 entrypoints.insert(owner, words);
@@ -264,6 +252,8 @@ impl KnownValues {
             }
         }
 
+        // Search each command again after its entrypoint, which may have the option whose value is
+        // in the command.
         for (owner, words) in commands {
             if let Some(entrypoint) = entrypoints.get(owner) {
                 self.add_command(entrypoint, &words);
@@ -320,6 +310,22 @@ impl KnownValues {
             _ => self.add_environment(entry),
         }
     }
+}
+
+/// Returns the names that the services of a stack have in the swarm, sorted.
+fn service_names(stack: &str, texts: &[StackText]) -> Vec<String> {
+    let mut names = Vec::new();
+    for text in texts {
+        if let [section, name, ..] = text.path.as_slice()
+            && section == "services"
+        {
+            names.push(compose::scoped(stack, name));
+        }
+    }
+
+    names.order();
+    names.dedup();
+    names
 }
 
 fn is_extension(key: &str) -> bool {

@@ -34,7 +34,7 @@ impl KnownValues {
             self.add_inline_entries(line);
             self.add_assignments(content);
             self.add_piped_secrets(content);
-            self.add_patterns(&[content.to_owned()]);
+            self.add_credentials_in(&[content.to_owned()]);
         }
 
         self.add_lists(text);
@@ -58,7 +58,7 @@ impl KnownValues {
         for after_bracket in text.split('[').skip(1) {
             let list = after_bracket.split(']').next().unwrap_or_default();
             let words: Vec<String> = list.split(',').map(unquoted).collect();
-            self.add_patterns(&words);
+            self.add_credentials_in(&words);
         }
 
         // Lists with an item on each line. Any other line ends such a list.
@@ -70,7 +70,7 @@ impl KnownValues {
             let words: Vec<String> = list.iter().flatten().map(|item| unquoted(item)).collect();
             // A list without an option, such as that of the steps, is not one command.
             if words.iter().any(|word| word.starts_with('-')) {
-                self.add_patterns(&words);
+                self.add_credentials_in(&words);
             }
         }
     }
@@ -89,7 +89,7 @@ impl KnownValues {
             let entrypoint = words_under(&value, &["Command", "Entrypoint"]);
             let arguments = words_under(&value, &["Args", "Cmd"]);
             self.add_command(&entrypoint, &arguments);
-            self.add_patterns(&words_under(&value, &["Test"]));
+            self.add_credentials_in(&words_under(&value, &["Test"]));
 
             match value {
                 Value::Array(items) => unvisited.extend(items),
@@ -210,6 +210,7 @@ fn flow_entries(text: &str) -> Vec<&str> {
     for (at, letter) in inner.char_indices() {
         match letter {
             _ if open_quote == Some(letter) => open_quote = None,
+            // Brackets and commas mean nothing inside quotes.
             _ if open_quote.is_some() => {}
             '"' | '\'' => open_quote = Some(letter),
             '[' | '{' => nesting += 1,
@@ -226,7 +227,8 @@ fn flow_entries(text: &str) -> Vec<&str> {
         }
     }
 
-    // The text ends while a bracket or a quote is still open.
+    // The text ends while a bracket or a quote is still open. A bracket at its very end was
+    // probably meant to close the list, so it is no part of the value.
     let last = &inner[entry_start..];
     if !last.is_empty() {
         entries.push(last.strip_suffix([']', '}']).unwrap_or(last));

@@ -163,7 +163,7 @@ impl KnownValues {
     pub(super) fn add(&mut self, source: ValueSource, name: &str, value: &str) {
         self.add_with_context(source, name, "", value, "");
         if source.is_variable() {
-            self.add_patterns(&[value.to_owned()]);
+            self.add_credentials_in(&[value.to_owned()]);
         }
     }
 
@@ -222,7 +222,7 @@ impl KnownValues {
     }
 
     /// Adds what looks like a credential in the words of a command.
-    pub(super) fn add_patterns(&mut self, words: &[String]) {
+    pub(super) fn add_credentials_in(&mut self, words: &[String]) {
         let (line, places) = credentials::places_in(words);
         for place in places {
             self.add_credential(&line[..place.start], &line[place]);
@@ -232,7 +232,7 @@ impl KnownValues {
     /// Adds what looks like a credential in a container's command. An option may be in the
     /// entrypoint and its value among the arguments, and only the entrypoint may name the program.
     pub(super) fn add_command(&mut self, entrypoint: &[String], arguments: &[String]) {
-        self.add_patterns(&[entrypoint, arguments].concat());
+        self.add_credentials_in(&[entrypoint, arguments].concat());
     }
 
     /// Adds the credentials in a label or an option of a driver.
@@ -240,7 +240,7 @@ impl KnownValues {
         if credentials::is_named_password(key, value) {
             self.add_credential(&format!("{key}="), value);
         }
-        self.add_patterns(&[value.to_owned()]);
+        self.add_credentials_in(&[value.to_owned()]);
     }
 
     /// Keeps the hosts and paths of a route visible.
@@ -278,7 +278,8 @@ impl KnownValue {
             needles.add_between(&self.before, &self.value, &self.after, &placeholder);
         }
 
-        // Hide it after its option or its name, if the search everywhere will miss it.
+        // Hide it after its option or its name, if the search everywhere will miss it. That search
+        // also spares the texts in `KnownValues::kept`.
         let is_missed = is_ordinary || value.len() < SEARCHED_BYTES_MIN || needles.is_kept(value);
         if is_missed {
             self.hide_after_name(needles, &placeholder, is_sensitive);

@@ -178,7 +178,7 @@ fn triggered_bugs(context: &Context) -> Vec<(EngineBug, &str)> {
 pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
     let existing = &scenario.existing;
     let engines = SwarmEngines::at_start_of(scenario);
-    let encrypted: Vec<String> = existing
+    let encrypted_networks: Vec<String> = existing
         .networks
         .iter()
         .map(|network| network.what.to_model())
@@ -191,27 +191,31 @@ pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
         .map(|service| service.what.to_model())
         .collect();
 
-    let exposures = EngineBug::ALL.iter().map(|&bug| {
-        let services = specs.iter().filter(|it| is_exposed_to(it, bug, &encrypted));
-        BugExposure {
+    let mut exposures = Vec::new();
+    for &bug in EngineBug::ALL {
+        let versions = engines.versions_with(bug);
+        let services: Vec<String> = specs
+            .iter()
+            .filter(|spec| is_exposed_to(spec, bug, &encrypted_networks))
+            .map(|spec| spec.annotations.name.clone())
+            .collect();
+        if versions.is_empty() || services.is_empty() {
+            continue;
+        }
+
+        exposures.push(BugExposure {
             bug: bug.as_str().to_owned(),
             what: format!("{}, if {}", bug.what(), bug.when()),
-            versions: engines
-                .versions_with(bug)
-                .iter()
-                .map(ToString::to_string)
-                .collect(),
-            services: services.map(|it| it.annotations.name.clone()).collect(),
+            versions: versions.iter().map(ToString::to_string).collect(),
+            services,
             is_modelled: bug.is_modelled(),
-        }
-    });
+        });
+    }
     exposures
-        .filter(|exposure| !exposure.versions.is_empty() && !exposure.services.is_empty())
-        .collect()
 }
 
 /// Whether a service uses the feature that `bug` affects.
-fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
+fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted_networks: &[String]) -> bool {
     let task = &spec.task;
     let has_vip = spec
         .endpoint
@@ -232,6 +236,7 @@ fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bo
         | EngineBug::GossipSyncWaits
         | EngineBug::RejoinLosesNames => false,
         EngineBug::PortChangeLosesTasks => is_published,
+        // A program with access to the socket may be a client of an old API.
         EngineBug::OldClientRefused => task
             .container
             .mounts
@@ -242,9 +247,10 @@ fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bo
         }
         EngineBug::GracePeriodDrops => has_vip && (is_published || !task.networks.is_empty()),
         EngineBug::SpreadHangsScheduler => !task.placement.preferences.is_empty(),
+        // The crash needs an update that leaves out the placement which the service had.
         EngineBug::MissingPlacementCrash => task.placement != Placement::default(),
         EngineBug::EncryptedMixedEngines | EngineBug::EncryptedCustomPort => {
-            uses_any(spec, encrypted)
+            uses_any(spec, encrypted_networks)
         }
     }
 }

@@ -29,6 +29,7 @@ impl Document {
                     texts.extend(chart.lines.iter_mut().map(|it| &mut it.name));
                 }
                 DocumentPart::Picture { svg, caption } => {
+                    // Mask only the texts of the SVG, so that its markup stays intact.
                     *svg = mask.drawing(svg);
                     texts.push(caption);
                 }

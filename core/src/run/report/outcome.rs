@@ -146,15 +146,17 @@ impl Outcome {
         mut watch: AvailabilityWatch,
         mut on_record: impl FnMut(&Record),
     ) -> Result<(Self, Simulation), Diagnostics> {
+        // The simulation keeps each record only until the loop below takes it.
         let options = RunOptions {
             forget_past: true,
             hand_over_records: true,
             ..options.clone()
         };
         let mut simulation = Simulation::prepared(scenario, prepared, &options)?;
+        // From `loops_until` on, the run ends if only endless restart loops are left.
         let mut cutoff = options.loops_until.map(LoopCutoff::new);
 
-        loop {
+        let end = loop {
             let end = match &mut cutoff {
                 Some(cutoff) => cutoff.run_events(&mut simulation, EVENTS_PER_FLUSH),
                 None => simulation.run_events(EVENTS_PER_FLUSH),
@@ -163,14 +165,15 @@ impl Outcome {
                 watch.see(&record);
                 on_record(&record);
             }
-
             if let Some(end) = end {
-                let services = watch.services(simulation.moment().time);
-                let traffic = traffic::sums(&simulation);
-                let outcome = Self::of(scenario, &simulation, end, services, traffic);
-                return Ok((outcome, simulation));
+                break end;
             }
-        }
+        };
+
+        let services = watch.services(simulation.moment().time);
+        let traffic = traffic::sums(&simulation);
+        let outcome = Self::of(scenario, &simulation, end, services, traffic);
+        Ok((outcome, simulation))
     }
 
     /// The result of a simulation that has ended. The caller provides `services` and `traffic`,

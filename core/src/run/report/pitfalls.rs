@@ -47,6 +47,17 @@ pub(super) fn is_own_predecessor(service: &Service) -> bool {
     service.previous_spec.as_ref() == Some(&service.spec)
 }
 
+/// Whether the last update of a service is a rollback, finished or not.
+fn has_begun_rollback(service: &Service) -> bool {
+    use UpdateState::{RollbackCompleted, RollbackPaused, RollbackStarted};
+
+    let state = service.update_status.as_ref().map(|status| status.state);
+    matches!(
+        state,
+        Some(RollbackStarted | RollbackPaused | RollbackCompleted)
+    )
+}
+
 /// Whether the tasks of a service's current spec fail. That is not so if each slot has failed at
 /// most once and runs again, as after a loss of power.
 pub(super) fn keeps_failing(swarm: &Swarm, service: &Service) -> bool {
@@ -251,24 +262,14 @@ impl<'s> PitfallFinder<'s> {
             return None;
         }
 
-        let status = self.service.update_status.as_ref();
-        let is_rolled_back = matches!(
-            status.map(|status| status.state),
-            Some(
-                UpdateState::RollbackStarted
-                    | UpdateState::RollbackPaused
-                    | UpdateState::RollbackCompleted
-            )
-        );
-        if !is_rolled_back && !keeps_failing(self.swarm, self.service) {
-            return None;
-        }
-
         let image = &self.service.spec.task.container.image;
-        let message = if is_rolled_back {
+        let message = if has_begun_rollback(self.service) {
             message::rolled_back_to_same_version(image)
-        } else {
+        } else if keeps_failing(self.swarm, self.service) {
             message::rollback_changes_nothing(image)
+        } else {
+            // The service works, so it needs no rollback.
+            return None;
         };
 
         Some(Pitfall {

@@ -12,6 +12,7 @@ use super::finding::{FindingKind, RatedFinding, SwarmFinding};
 use super::outcome::Expected;
 use super::stalls;
 use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::mask::ValueMask;
 use crate::base::time::MILLISECOND;
 use crate::base::units::Duration;
 use crate::docker::cli::Failure;
@@ -26,6 +27,9 @@ use crate::state::message::{
 };
 use crate::state::model::{Service, SlotKey, Task, TaskName, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
+
+/// The `command` of a [`FailedLine`] that nobody has typed, because a container has run it.
+const CONTAINER_COMMAND: &str = "";
 
 /// Something that went wrong in a run and may fail it, such as a failed command or an unmet
 /// expectation.
@@ -251,7 +255,9 @@ impl FailedLine {
         let command = self.command.trim_end();
         match in_file(self.line) {
             Some(line) => message::command(u64::from(line), command, &self.error),
-            None if command.is_empty() => message::container_command(&self.on, &self.error),
+            None if command == CONTAINER_COMMAND => {
+                message::container_command(&self.on, &self.error)
+            }
             None => message::typed_command(&self.on, command, &self.error),
         }
     }
@@ -360,38 +366,36 @@ pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
 /// Returns a problem for each container command and each engine start that could not be simulated
 /// to its end.
 pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
+    let gaps = simulation.swarm().kernel.gaps.iter();
+    gaps.filter_map(|gap| failed_line_of_gap(&gap, simulation.mask()))
+        .map(Problem::Line)
+        .collect()
+}
+
+/// Returns the command that has failed because of a gap in what is simulated. Returns `None` if the
+/// run has bridged the gap with an assumption.
+fn failed_line_of_gap(gap: &NotedGap<'_>, mask: &ValueMask) -> Option<FailedLine> {
     const HINT: &str =
         "say what the command does: `images.NAME.exits`, or `images.NAME.port` if it keeps running";
 
-    let gaps = simulation.swarm().kernel.gaps.iter();
-    let problems = gaps.filter_map(|gap| {
-        let NotedGap {
-            kind,
-            subject,
-            first_at: at_ns,
-            details,
-        } = gap;
-        let (command, hint) = match kind {
-            // `FailedLine::message` takes an empty command for that of a container.
-            GapKind::NotSimulated | GapKind::Limit => ("", Some(HINT.to_owned())),
-            GapKind::Engine => ("dockerd", None),
-            _ => return None,
-        };
-        Some(Problem::Line(FailedLine {
-            line: None,
-            column: None,
-            at_ns,
-            on: subject.to_owned(),
-            command: command.to_owned(),
-            exit_code: None,
-            failure: Some(Failure::NotSimulated),
-            error: simulation.mask().text(&details.join("; ")).into_owned(),
-            message: String::new(),
-            hint,
-            missing_files: Vec::new(),
-        }))
-    });
-    problems.collect()
+    let (command, hint) = match gap.kind {
+        GapKind::NotSimulated | GapKind::Limit => (CONTAINER_COMMAND, Some(HINT.to_owned())),
+        GapKind::Engine => ("dockerd", None),
+        _ => return None,
+    };
+    Some(FailedLine {
+        line: None,
+        column: None,
+        at_ns: gap.first_at,
+        on: gap.subject.to_owned(),
+        command: command.to_owned(),
+        exit_code: None,
+        failure: Some(Failure::NotSimulated),
+        error: mask.text(&gap.details.join("; ")).into_owned(),
+        message: String::new(),
+        hint,
+        missing_files: Vec::new(),
+    })
 }
 
 /// The reason for a task that the managers count as running, although it is not.
@@ -551,7 +555,8 @@ impl<'s> ProblemFinder<'s> {
             .map(String::from)
     }
 
-    /// The restart loops, grouped by final state and error.
+    /// The restart loops, grouped by final state and error. A job has none, because its tasks are
+    /// meant to end.
     fn restart_loops(&self) -> Vec<RestartLoop> {
         let mut loops: Vec<RestartLoop> = Vec::new();
         if self.service.spec.mode.is_job() {
@@ -611,13 +616,14 @@ impl<'s> ProblemFinder<'s> {
             .collect();
 
         let last_ended = *ended.first()?;
-        let is_replaced = newest.is_wanted() || last_ended.id != newest.id;
-        if ended.len() < LOOP_COUNT_MIN || !is_replaced {
+        let is_given_up = last_ended.id == newest.id && !newest.is_wanted();
+        if ended.len() < LOOP_COUNT_MIN || is_given_up {
             return None;
         }
 
         let first_end_at = ended.last()?.status.timestamp;
         let last_end_at = last_ended.status.timestamp;
+        const { assert!(LOOP_COUNT_MIN >= 2, "an interval needs two ends") };
         let interval_ns = last_end_at.since(first_end_at) / (ended.len() as u64 - 1);
 
         // The restart loop is over if no task has ended for more than twice the average interval.

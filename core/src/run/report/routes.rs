@@ -13,7 +13,7 @@ use crate::base::mask::ValueMask;
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::base::units::Duration;
 use crate::node::traffic::ClientSetup;
-use crate::state::context::{GapKind, NotedGap};
+use crate::state::context::GapKind;
 use crate::state::message::{Message, traffic as message};
 use crate::state::request_stats::{Cause, UpstreamFault};
 use crate::swarm::Swarm;
@@ -26,6 +26,9 @@ const NOT_FOUND: u16 = 404;
 /// proxy would only see at its next refresh, because the run may end before that.
 pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
     let context = &swarm.kernel;
+
+    // The run has noted what the proxies have read so far. Add what they would read now to a copy
+    // of those notes, which limits the number of details.
     let mut gaps = context.gaps.clone();
     let tasks_per_proxy = 1;
     for proxy in swarm.proxies.views(swarm.cluster(), tasks_per_proxy) {
@@ -39,19 +42,11 @@ pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
     }
 
     let mut assumptions = FlatSet::new();
-    for NotedGap {
-        kind,
-        subject,
-        details,
-        ..
-    } in gaps.iter()
-    {
-        if kind != GapKind::Route {
-            continue;
-        }
-        for detail in details {
-            let detail = masked(&context.mask.text(detail), TextKind::Setting);
-            assumptions.insert(format!("{subject} ({detail})"));
+    for gap in gaps.iter().filter(|gap| gap.kind == GapKind::Route) {
+        for detail in gap.details {
+            let without_known_values = context.mask.text(detail);
+            let without_credentials = masked(&without_known_values, TextKind::Setting);
+            assumptions.insert(format!("{} ({without_credentials})", gap.subject));
         }
     }
     assumptions

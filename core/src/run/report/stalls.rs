@@ -23,6 +23,7 @@ use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::run::cause::life::restart_policy;
 use crate::run::simulation::Simulation;
+use crate::state::constraint::Constraint;
 use crate::state::message::{CommandLine, Message, UpdateKind, reason, service};
 use crate::state::model::{
     Availability, Network, Node, NodeState, Service, ServiceMode, SlotKey, Task, TaskState,
@@ -161,8 +162,7 @@ pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
         finder.find_unplaced(&[]);
         finder.find_unfinished_job();
     } else {
-        let awaited = finder.find_updates();
-        finder.find_unplaced(&awaited);
+        finder.find_updates_and_unplaced();
         finder.find_not_restarted();
     }
 
@@ -293,20 +293,30 @@ impl<'s> StallFinder<'s> {
         tasks.iter().map(|task| self.name(task)).collect()
     }
 
-    /// Reports updates that cannot continue or that stopped early. Returns the tasks that an update
-    /// in progress waits for.
-    fn find_updates(&mut self) -> Vec<TaskId> {
-        let Some(updates) = self.swarm.updates(self.service) else {
-            return Vec::new();
+    /// Reports an update that cannot continue or that stopped early, and then the tasks that fit on
+    /// no node.
+    fn find_updates_and_unplaced(&mut self) {
+        let Some(update_supervisor) = self.swarm.updates(self.service) else {
+            // Only a leader knows whether an update is in progress.
+            self.find_unplaced(&[]);
+            return;
         };
-        let Some(awaited) = updates.awaited(self.service.id) else {
+
+        if let Some(awaited) = update_supervisor.awaited(self.service.id) {
+            self.find_stuck_update(&awaited);
+            self.find_unplaced(&awaited);
+        } else {
             self.find_stopped_update();
-            return Vec::new();
-        };
+            self.find_unplaced(&[]);
+        }
+    }
+
+    /// Reports an update in progress whose `awaited` tasks were removed or have lost their nodes.
+    fn find_stuck_update(&mut self, awaited: &[TaskId]) {
+        let update = self.update_kind();
 
         let exists = |id: &TaskId| self.tasks.iter().any(|task| task.id == *id);
         if !awaited.iter().all(exists) {
-            let update = self.update_kind();
             self.report(
                 StallKind::Update,
                 service::update_waits_for_removed_task(update),
@@ -314,13 +324,12 @@ impl<'s> StallFinder<'s> {
             );
         }
 
-        for &id in &awaited {
+        for &id in awaited {
             let task = self.tasks.iter().copied().find(|task| task.id == id);
             if let Some(task) = task
                 && task.status.state < TaskState::Running
                 && let Some(hostname) = self.lost_node(task)
             {
-                let update = self.update_kind();
                 self.report(
                     StallKind::Update,
                     service::update_waits_for_lost_node(update, &self.name(task), hostname),
@@ -328,7 +337,6 @@ impl<'s> StallFinder<'s> {
                 );
             }
         }
-        awaited
     }
 
     fn update_state(&self) -> Option<UpdateState> {
@@ -512,24 +520,17 @@ impl<'s> StallFinder<'s> {
         let subnets: Vec<&str> = network.ipam.iter().map(|ipam| &*ipam.subnet).collect();
         let subnets = subnets.join(", ");
 
-        let (message, remedy) = if network.spec.ingress {
+        let message = if network.spec.ingress {
             let node_count = self.swarm.kernel.store.nodes().count() as u64;
-            let remove = CommandLine::with("echo y | docker network rm", network_name);
-            let create =
-                format!("docker network create -d overlay --ingress --subnet {LARGE_SUBNET}");
-            (
-                service::ingress_full(&task_names, network_name, &subnets, node_count),
-                service::enlarge_ingress(remove, CommandLine::with(&create, network_name)),
-            )
+            service::ingress_full(&task_names, network_name, &subnets, node_count)
         } else {
-            let create = format!("docker network create -d overlay --subnet {OTHER_LARGE_SUBNET}");
-            let create = CommandLine::with(&create, &format!("{network_name}-large"));
-            (
-                service::network_full(&task_names, network_name, &subnets),
-                service::enlarge_network(create),
-            )
+            service::network_full(&task_names, network_name, &subnets)
         };
-        self.report(StallKind::NoAddress, message, remedy);
+        self.report(
+            StallKind::NoAddress,
+            message,
+            larger_network_advice(network),
+        );
     }
 
     /// Reports tasks that fit on no node, grouped by the scheduler's error. `awaited` are the tasks
@@ -624,36 +625,36 @@ impl<'s> StallFinder<'s> {
     /// 0 is reported too, because it does not show that the end was intended: a container that is
     /// stopped as unhealthy can exit with 0.
     fn find_not_restarted(&mut self) {
-        if self
-            .tasks
-            .iter()
-            .all(|task| task.desired_state != TaskState::Shutdown)
-        {
+        let is_shut_down = |task: &&Task| task.desired_state == TaskState::Shutdown;
+        // Return early for speed, before the constraints are parsed.
+        if !self.tasks.iter().any(is_shut_down) {
             return;
         }
-
-        // A global service only lacks a task on a node that is still eligible.
         let constraints = parse_constraints(&self.service.spec.task.placement.constraints);
-        let may_run = |task: &Task| {
-            let node = self.node(task);
-            self.service.spec.mode != ServiceMode::Global
-                || node.is_some_and(|node| {
-                    node.status.state != NodeState::Down
-                        && node.spec.availability == Availability::Active
-                        && node_meets(&constraints, node, &self.swarm.kernel.ids)
-                })
-        };
 
         // Report at most as many slots as replicas are missing, because a slot that was removed by
         // scaling down can look like one that the restart policy gave up.
         let given_up: Vec<&Task> = self
             .last_tasks()
             .into_iter()
-            .filter(|task| task.desired_state == TaskState::Shutdown)
-            .filter(|task| self.is_given_up(task) && may_run(task))
+            .filter(is_shut_down)
+            .filter(|task| self.is_given_up(task) && self.needs_replacement(task, &constraints))
             .take(self.missing_replica_count().unwrap_or(usize::MAX))
             .collect();
         self.report_not_restarted(&given_up);
+    }
+
+    /// Whether the service lacks a task in place of one that was shut down. A global service only
+    /// does if the task's node is still eligible.
+    fn needs_replacement(&self, task: &Task, constraints: &[Constraint]) -> bool {
+        if self.service.spec.mode != ServiceMode::Global {
+            return true;
+        }
+        self.node(task).is_some_and(|node| {
+            node.status.state != NodeState::Down
+                && node.spec.availability == Availability::Active
+                && node_meets(constraints, node, &self.swarm.kernel.ids)
+        })
     }
 
     /// Returns how many replicas have no task that should run, if the service is replicated.
@@ -717,6 +718,19 @@ impl<'s> StallFinder<'s> {
                 .collect();
             self.report_not_restarted(&failed);
         }
+    }
+}
+
+/// Advises replacing a full network by one with a larger subnet.
+fn larger_network_advice(network: &Network) -> Message {
+    let name = network.name();
+    if network.spec.ingress {
+        let remove = CommandLine::with("echo y | docker network rm", name);
+        let create = format!("docker network create -d overlay --ingress --subnet {LARGE_SUBNET}");
+        service::enlarge_ingress(remove, CommandLine::with(&create, name))
+    } else {
+        let create = format!("docker network create -d overlay --subnet {OTHER_LARGE_SUBNET}");
+        service::enlarge_network(CommandLine::with(&create, &format!("{name}-large")))
     }
 }
 

@@ -80,9 +80,10 @@ pub(crate) fn whole_event(scenario: &ParsedScenario, steps: &[&Step]) -> String 
 /// Describes steps in one clause, with the action of the last and the nodes of all. `steps` must
 /// not be empty. A command is shortened to `length_max`.
 fn describe(scenario: &ParsedScenario, steps: &[&Step], length_max: usize) -> String {
-    let mut words: Vec<String> = steps.iter().flat_map(|it| it.action.node_words()).collect();
-    words.dedup();
-    let nodes = NodePhrase::new(scenario, &words);
+    let mut node_selectors: Vec<String> =
+        steps.iter().flat_map(|it| it.action.node_words()).collect();
+    node_selectors.dedup();
+    let nodes = NodePhrase::new(scenario, &node_selectors);
     let nodes_do = |singular, plural| format!("{nodes} {}", nodes.verb(singular, plural));
 
     match &steps[steps.len() - 1].action {

@@ -86,6 +86,7 @@ fn cut<T>(entries: &mut Vec<T>, count_max: usize, new_entry: impl FnOnce(String)
     }
 }
 
+/// Writes the whole document, whatever its size.
 fn render(document: &Document) -> String {
     let mut text = format!("## {}\n\n", escaped(&document.title));
     let _ = writeln!(
@@ -95,8 +96,7 @@ fn render(document: &Document) -> String {
         escaped(&document.headline)
     );
 
-    // Leave out SVG pictures, because GitHub removes them from comments.
-    for part in document.written_parts() {
+    for part in document.parts_without_pictures() {
         text.push('\n');
         match part {
             DocumentPart::Heading(heading) => {
@@ -117,6 +117,7 @@ fn render(document: &Document) -> String {
                 let lines: Vec<String> = chart.lines().map(str::to_owned).collect();
                 write_fenced(&mut text, "text", &lines);
             }
+            // GitHub removes SVG pictures from comments.
             DocumentPart::Picture { .. } => {}
         }
     }
@@ -199,26 +200,19 @@ fn escaped(text: &str) -> String {
                 escaped.push(letter);
                 escaped.push('\u{2060}');
             }
-            '\\' | '`' | '*' | '[' | ']' | '|' | '~' | '$' => {
-                escaped.push('\\');
-                escaped.push(letter);
-            }
+            '\\' | '`' | '*' | '[' | ']' | '|' | '~' | '$' => escaped.extend(['\\', letter]),
             // Escape an underscore only at the start of a word. Inside one, as in many service
             // names, it is not markup.
             '_' if !previous.is_alphanumeric() => escaped.push_str("\\_"),
             // Escape these characters at the start of a line, where they could begin a list or
             // underline a heading.
-            '-' | '+' | '=' if escaped.is_empty() => {
-                escaped.push('\\');
-                escaped.push(letter);
-            }
+            '-' | '+' | '=' if escaped.is_empty() => escaped.extend(['\\', letter]),
             // After a number at the start of a line, these characters would begin an ordered list.
             '.' | ')'
                 if letters.peek().is_none_or(|next| next.is_whitespace())
                     && escaped.bytes().all(|it| it.is_ascii_digit()) =>
             {
-                escaped.push('\\');
-                escaped.push(letter);
+                escaped.extend(['\\', letter]);
             }
             _ => escaped.push(letter),
         }

@@ -208,7 +208,7 @@ impl Document {
 
     /// Returns the parts for text formats: all except pictures and the headings directly above
     /// them.
-    fn written_parts(&self) -> impl Iterator<Item = &DocumentPart> {
+    fn parts_without_pictures(&self) -> impl Iterator<Item = &DocumentPart> {
         let parts = self.parts.iter().enumerate();
         parts.filter_map(|(index, part)| match (part, self.parts.get(index + 1)) {
             (DocumentPart::Picture { .. }, _)

@@ -18,7 +18,12 @@ const LABEL_WIDTH: usize = 9;
 pub fn text(document: &Document, width: usize) -> String {
     let mut text = String::new();
     wrap(&mut text, &document.title, "", "", width);
-    write_parts(&mut text, &mut document.written_parts(), "  ", width);
+    write_parts(
+        &mut text,
+        &mut document.parts_without_pictures(),
+        "  ",
+        width,
+    );
 
     if !document.headline.is_empty() {
         text.push('\n');
@@ -36,8 +41,9 @@ pub(crate) fn write_parts(
     width: usize,
 ) {
     for part in parts {
-        // Put a blank line before each part, except right after a heading.
-        if !text.ends_with(":\n") {
+        // A line that ends in a colon, as a heading does, stays with the part that it introduces.
+        let is_introduced = text.ends_with(":\n");
+        if !is_introduced {
             text.push('\n');
         }
 
@@ -58,6 +64,7 @@ pub(crate) fn write_parts(
                 }
             }
             DocumentPart::Chart(chart) => text.push_str(&chart.text(width)),
+            // A terminal cannot show SVG.
             DocumentPart::Picture { .. } => {}
         }
     }

@@ -40,6 +40,7 @@ impl AddedDowntime {
     /// Finds the outages from `since` on that waiting for a network has prolonged: directly, by the
     /// service's own tasks, or indirectly, by a service that it may depend on.
     pub(crate) fn new(swarm: &Swarm, since: SimTime) -> Self {
+        // Without any wait, spare the work of reading the history of every service.
         if swarm.kernel.incidents.network_waits().next().is_none() {
             return Self {
                 outages: Vec::new(),
@@ -66,8 +67,9 @@ impl AddedDowntime {
             indirect.extend(causes.filter_map(|cause| cause.passed_on(*service, outage)));
         }
 
-        direct.append(&mut indirect);
-        Self { outages: direct }
+        Self {
+            outages: direct.into_iter().chain(indirect).collect(),
+        }
     }
 
     /// Returns how much shorter an outage would have been without the waits.

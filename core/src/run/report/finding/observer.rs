@@ -7,6 +7,7 @@ use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::run::availability::uptime::ServiceOutage;
+use crate::run::cause::SWARM;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause, check, cluster, finding as message};
 use crate::state::model::{Service, UpdateOrder};
@@ -120,9 +121,8 @@ impl<'s> SwarmObserver<'s> {
         let periods = swarm.degraded_periods();
         let mut findings = Vec::new();
 
-        // A lost quorum belongs to no service.
         for period in periods.of_quorum() {
-            findings.extend(self.of_degraded_period("", period));
+            findings.extend(self.of_degraded_period(SWARM, period));
         }
         for (service, period) in periods.of_services() {
             findings.extend(self.of_degraded_period(service, period));
@@ -195,28 +195,22 @@ impl<'s> SwarmObserver<'s> {
             _ => None,
         };
 
-        let with_remedy = |finding: SwarmFinding| SwarmFinding {
-            remedy: remedy.clone(),
-            ..finding
-        };
         let cannot_recover = shortage.is_some() || is_unresponsive;
-
         let mut findings = Vec::new();
         for outage in &ServiceOutage::between(history, self.since, swarm.kernel.now) {
             if outage.until_ns.is_none() && cannot_recover {
-                findings.push(with_remedy(SwarmFinding::permanent_outage(name, outage)));
-                continue;
-            }
-
-            // The part of the outage that waiting for a network has added is a finding of its own.
-            let network_wait_ns = added.added_ns(id, outage);
-            if network_wait_ns > 0 {
-                findings.push(SwarmFinding::network_wait(name, outage, network_wait_ns));
-            }
-            let is_only_network_wait = network_wait_ns > 0 && network_wait_ns == outage.lasting_ns;
-            if !is_only_network_wait {
-                let finding = SwarmFinding::temporary_outage(name, outage, network_wait_ns);
-                findings.push(with_remedy(finding));
+                findings.push(SwarmFinding {
+                    remedy: remedy.clone(),
+                    ..SwarmFinding::permanent_outage(name, outage)
+                });
+            } else {
+                let network_wait_ns = added.added_ns(id, outage);
+                findings.extend(temporary_outage_findings(
+                    name,
+                    outage,
+                    network_wait_ns,
+                    remedy.as_ref(),
+                ));
             }
         }
         findings
@@ -235,7 +229,7 @@ impl<'s> SwarmObserver<'s> {
 
     /// Returns the finding for a period with duplicate tasks or without a quorum, unless the period
     /// is over and has taken none of the observed time.
-    fn of_degraded_period(&self, service: &str, period: &DegradedPeriod) -> Option<SwarmFinding> {
+    fn of_degraded_period(&self, subject: &str, period: &DegradedPeriod) -> Option<SwarmFinding> {
         let lasting_ns = period.lasting_ns(self.since, self.simulation.swarm().kernel.now);
         let is_over = period.until.is_some();
         if lasting_ns == 0 && is_over {
@@ -246,39 +240,44 @@ impl<'s> SwarmObserver<'s> {
             lasting_ns,
             from: period.from.max(self.since),
             is_over,
-            ..self.of_degradation(service, &period.kind, Duration(briefly(lasting_ns)))
+            ..self.of_degradation(subject, &period.kind, Duration(briefly(lasting_ns)))
         })
     }
 
-    /// Chooses the kind, the message and the remedy of the finding for a degradation.
+    /// Returns the finding for a degradation of `subject`, which is a service or the swarm. The
+    /// finding has the generic remedy and the highest severity of its kind, unless they are set
+    /// here.
     fn of_degradation(
         &self,
-        service: &str,
+        subject: &str,
         degradation: &Degradation,
         lasting: Duration,
     ) -> SwarmFinding {
         match degradation {
             Degradation::Twice { is_unreachable } => {
-                let message = message::runs_twice(service, lasting);
+                let message = message::runs_twice(subject, lasting);
                 SwarmFinding {
+                    // The managers cannot stop a container on a node that they do not reach, so
+                    // the storage has to lock the second one out.
                     remedy: is_unreachable.then(check::refuse_second),
-                    ..SwarmFinding::new(FindingKind::RunsTwice, service, message)
+                    ..SwarmFinding::new(FindingKind::RunsTwice, subject, message)
                 }
             }
+            // A start-first update asks for two containers.
             Degradation::Overlap => {
-                let message = message::overlap(service, lasting);
+                let message = message::overlap(subject, lasting);
                 SwarmFinding {
                     remedy: None,
                     severity: FindingSeverity::Low,
-                    ..SwarmFinding::new(FindingKind::RunsTwice, service, message)
+                    ..SwarmFinding::new(FindingKind::RunsTwice, subject, message)
                 }
             }
             Degradation::TwoWriters(storage) => {
                 let message =
-                    message::two_writers(service, storage, lasting).masked(self.simulation.mask());
-                let mut finding = SwarmFinding::new(FindingKind::TwoWriters, service, message);
+                    message::two_writers(subject, storage, lasting).masked(self.simulation.mask());
+                let mut finding = SwarmFinding::new(FindingKind::TwoWriters, subject, message);
                 // Without start-first, the order of updates is not what needs to change.
-                if self.update_order(service) == UpdateOrder::StopFirst {
+                if self.update_order(subject) == UpdateOrder::StopFirst {
                     finding.remedy = Some(message::lock_storage());
                 }
                 finding
@@ -291,7 +290,7 @@ impl<'s> SwarmObserver<'s> {
                 let message = message::quorum_lost(lasting, down, quorum.left() as u64, total);
                 SwarmFinding {
                     remedy: Some(quorum_remedy(total)),
-                    ..SwarmFinding::new(FindingKind::Quorum, service, message)
+                    ..SwarmFinding::new(FindingKind::Quorum, subject, message)
                 }
             }
         }
@@ -360,6 +359,26 @@ impl SwarmFinding {
             ..Self::new(FindingKind::Outage, service, outage.with_place(message))
         }
     }
+}
+
+/// Returns up to two findings for an outage that has ended or may still end: one for the time that
+/// waiting for a network has added, and one with `remedy` for the rest.
+fn temporary_outage_findings(
+    service: &str,
+    outage: &ServiceOutage,
+    network_wait_ns: u64,
+    remedy: Option<&Message>,
+) -> impl Iterator<Item = SwarmFinding> {
+    let has_network_wait = network_wait_ns > 0;
+    let is_only_network_wait = has_network_wait && network_wait_ns == outage.lasting_ns;
+
+    let wait =
+        has_network_wait.then(|| SwarmFinding::network_wait(service, outage, network_wait_ns));
+    let remainder = (!is_only_network_wait).then(|| SwarmFinding {
+        remedy: remedy.cloned(),
+        ..SwarmFinding::temporary_outage(service, outage, network_wait_ns)
+    });
+    wait.into_iter().chain(remainder)
 }
 
 /// Returns the kind of the problem that keeps a service under-replicated, if it has one.

@@ -205,20 +205,27 @@ impl SwarmObserver<'_> {
         } else {
             FindingKind::Short
         };
-        let mut reasons = Vec::new();
-        if !is_only_unplaced {
-            reasons.extend(self.last_error(service));
-        }
-        let mut problem = diagnosis.problem(kind, SHORTAGE, reasons);
-        problem.is_unplaced = is_only_unplaced;
+        // An earlier failure is beside the point if the missing tasks only lack a node.
+        let last_error = if is_only_unplaced {
+            None
+        } else {
+            self.last_error(service)
+        };
+        let problem = ServiceProblem {
+            is_unplaced: is_only_unplaced,
+            ..diagnosis.problem(kind, SHORTAGE, Vec::from_iter(last_error))
+        };
 
         // Blame a late first health check only if no error or stall explains the shortage.
         if problem.why.is_none()
             && let Some(wait_ns) = self.health_wait_ns(service)
         {
-            problem.why = Some(finding::awaits_health(Duration(wait_ns)));
-            problem.remedy = Some(finding::add_start_period());
-            problem.awaits_health = true;
+            return Some(ServiceProblem {
+                why: Some(finding::awaits_health(Duration(wait_ns))),
+                remedy: Some(finding::add_start_period()),
+                awaits_health: true,
+                ..problem
+            });
         }
         Some(problem)
     }

@@ -161,9 +161,13 @@ impl Fold {
         dropped.count += 1;
         dropped.last_at = line.at;
 
-        let Repeat::Counted(what) = repeat else {
-            return;
-        };
+        if let Repeat::Counted(what) = repeat {
+            self.count_event(what, line.kind, tasks);
+        }
+    }
+
+    /// Counts an event for the summary, once for each of the tasks that have had it.
+    fn count_event(&mut self, what: Message, kind: EntryKind, tasks: Vec<String>) {
         // A line without tasks, such as one about failed requests, counts once.
         let times = tasks.len().max(1) as u64;
         match self.counts.iter_mut().find(|count| count.what == what) {
@@ -173,7 +177,7 @@ impl Fold {
             }
             None => self.counts.push(FoldedCount {
                 what,
-                kind: line.kind,
+                kind,
                 tasks: tasks.into_iter().collect(),
                 times,
             }),

@@ -365,7 +365,8 @@ impl<'s> TimelineBuilder<'s> {
         self.finish()
     }
 
-    /// Adds the lines for one record of the trace, with hidden values masked.
+    /// Advances to one record of the trace, and adds its lines with hidden values masked. The notes
+    /// of the steps that have begun since the previous record come first.
     fn add_record(&mut self, record: &Record) {
         let record = &*record.masked(&self.mask);
         let at = record.at;
@@ -384,9 +385,12 @@ impl<'s> TimelineBuilder<'s> {
                 host,
                 line,
             } => {
-                let host = host.as_deref().unwrap_or("?");
-                let node = node.map_or(host, |node| self.names.node(node));
-                let text = format!("{node}$ {}", shortened(line.trim()));
+                let hostname = match node {
+                    Some(node) => self.names.node(*node),
+                    // The command was typed on a machine that is no node of the swarm.
+                    None => host.as_deref().unwrap_or("?"),
+                };
+                let text = format!("{hostname}$ {}", shortened(line.trim()));
                 self.print(*process, EntryKind::Command, text);
             }
             RecordKind::Output {
@@ -401,6 +405,7 @@ impl<'s> TimelineBuilder<'s> {
                 };
                 self.print(*process, kind, text.trim_end().to_owned());
             }
+            // As in a terminal, success gets no line.
             RecordKind::Exit { code: 0, .. } => {}
             RecordKind::Exit { process, code } => {
                 self.print(*process, EntryKind::Error, format!("exit code {code}"));

@@ -91,6 +91,13 @@ struct OpeningList {
     hidden_count: usize,
 }
 
+/// The open questions of a short report.
+struct ClosingQuestions {
+    lines: Vec<String>,
+    /// The number of questions that only the whole report has.
+    hidden_count: usize,
+}
+
 impl Verdict {
     /// Inserts the worst findings at the start of a document that has been through
     /// [`Self::append_to`].
@@ -281,7 +288,8 @@ impl Verdict {
         let mut shown_fixes = FlatSet::new();
         let mut hidden_count = 0;
 
-        for (rank, group) in self.ranked().iter().enumerate() {
+        let groups_of_similar_findings = self.ranked();
+        for (rank, group) in groups_of_similar_findings.iter().enumerate() {
             let worst = group[0];
             let is_explained = match length {
                 ReportLength::Full => worst.is_explained_in_full(),
@@ -353,6 +361,7 @@ impl Verdict {
             .map(|finding| finding.service())
             .collect();
 
+        // One failing finding takes the others of its service along, so no service is named twice.
         let (failing, mut warnings): (Vec<&RatedFinding>, Vec<&RatedFinding>) = open
             .iter()
             .partition(|finding| failing_services.contains(&finding.service()));
@@ -391,43 +400,50 @@ impl Verdict {
     /// Returns the closing notes of the short report: open questions, unusual assumptions, and a
     /// line that counts what only `--all` shows.
     fn closing_notes(&self, hidden_finding_count: usize) -> Vec<ListItem> {
+        let questions = self.closing_questions();
+
         let mut lines = Vec::new();
         if let Some(snapshot) = self.snapshot {
             lines.push(format!("{snapshot}."));
         }
-
-        // Skip the note that only a sample of placements and timings was tested, because the
-        // headline says so.
-        let sample_note = self.certainty.and_then(Certainty::sample_note);
-        let mut questions = self
-            .cut_short
-            .iter()
-            .filter(|question| Some(question.as_str()) != sample_note);
-        let shown_count = if self.is_aborted {
-            usize::MAX
-        } else {
-            OPEN_QUESTION_COUNT_MAX
-        };
-        for question in questions.by_ref().take(shown_count) {
-            lines.push(format!("Not known: {question}"));
-        }
-
-        if let Some(race) = self.races.first() {
-            lines.push(format!("Decided by a race: {race}"));
-        }
+        lines.extend(questions.lines);
         // A search that passes has its assumptions at the start of its report.
         if !self.is_passed_search() {
             lines.extend(self.unusual_assumptions());
         }
-
-        let hidden_race_count = self.races.len().saturating_sub(1);
-        let hidden_question_count = questions.count() + self.unfollowed.len() + hidden_race_count;
-        lines.push(self.full_report_hint(hidden_finding_count, hidden_question_count));
+        lines.push(self.full_report_hint(hidden_finding_count, questions.hidden_count));
         lines.into_iter().map(ListItem::new).collect()
+    }
+
+    /// Spells out the first open questions and the first deciding race. The others are counted, as
+    /// are the scenario's `choices` that the run could not follow.
+    fn closing_questions(&self) -> ClosingQuestions {
+        // Skip the note that only a sample of placements and timings was tested, because the
+        // headline says so.
+        let sample_note = self.certainty.and_then(Certainty::sample_note);
+        let mut lines: Vec<String> = self
+            .cut_short
+            .iter()
+            .filter(|question| Some(question.as_str()) != sample_note)
+            .map(|question| format!("Not known: {question}"))
+            .collect();
+        let total_count = lines.len() + self.races.len() + self.unfollowed.len();
+
+        if !self.is_aborted {
+            lines.truncate(OPEN_QUESTION_COUNT_MAX);
+        }
+        if let Some(race) = self.races.first() {
+            lines.push(format!("Decided by a race: {race}"));
+        }
+        ClosingQuestions {
+            hidden_count: total_count - lines.len(),
+            lines,
+        }
     }
 
     /// Returns the line that counts what only `--all` shows.
     fn full_report_hint(&self, minor_finding_count: usize, open_question_count: usize) -> String {
+        // The generated cluster opens the report, and the unusual assumptions are spelled out.
         let routine = self.assumed.iter().filter(|assumption| {
             !assumption.is(AssumptionKind::Cluster) && !self.is_unusual(assumption)
         });
@@ -548,11 +564,11 @@ fn code_line_count(items: &[ListItem]) -> usize {
 fn single_point_text(findings: &[&RatedFinding]) -> Option<String> {
     let services = service_names(findings, |_| true);
     let names = named(&services);
-    let mut sentences = vec![match services.len() {
+    let opening = match services.len() {
         0 => return None,
         1 => format!("{names} is a single point of failure. It is down when its node fails."),
         _ => format!("{names} are single points of failure. Each is down when its node fails."),
-    }];
+    };
 
     let affected_by = |kind: FindingKind| {
         let affected = service_names(findings, |finding| finding.kind == kind);
@@ -563,6 +579,7 @@ fn single_point_text(findings: &[&RatedFinding]) -> Option<String> {
         }
     };
 
+    let mut sentences = vec![opening];
     if let Some(names) = affected_by(FindingKind::UpdateGap) {
         sentences.push(format!("Each update of {names} drops requests."));
     }

@@ -174,8 +174,10 @@ impl Verdict {
 
     /// Lists all findings at the start of the document, and replaces its failing and warning test
     /// cases by the findings. Also counts the findings in the headline, and resets the document's
-    /// rating.
+    /// rating to at most a warning. [`Self::append_to`] then raises it if the verdict fails.
     pub(super) fn show_gate(&self, document: &mut Document) {
+        // The worst come first. An expectation that only repeats a built-in requirement comes after
+        // that requirement, so that it is the one that is dropped below.
         let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
         findings.order_by_key(|it| (Reverse(it.rating()), it.repeats.is_some()));
 

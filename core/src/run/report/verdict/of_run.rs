@@ -16,7 +16,7 @@ use crate::swarm::Swarm;
 
 impl Verdict {
     /// Returns the verdict on a simulation, with its limits and assumptions. Each problem in
-    /// `failures` fails it.
+    /// `failures` fails it, and so does a run that has reached no result.
     pub(crate) fn of<'p>(
         simulation: &Simulation,
         failures: impl IntoIterator<Item = &'p Problem>,
@@ -25,27 +25,17 @@ impl Verdict {
         let context = &swarm.kernel;
         let mut verdict = Self {
             races: races::deciding(context),
+            snapshot: context.observed.taken.map(|taken| SnapshotDate {
+                unix_s: taken.unix_s,
+                is_exact: taken.is_exact,
+            }),
             ..Self::empty()
         };
         verdict.add_problems(failures);
-        verdict.note_snapshot(context);
+        verdict.note_open_questions(simulation);
 
-        if let Some((at, why)) = simulation.over_budget() {
-            verdict.abort(format!("what happens after {at}: {why}"));
-        }
-        for why in context.untried_changes() {
-            verdict.abort(why);
-        }
-        verdict.cut_short.extend(context.idle_removals());
-
-        let variants = context.unplayed_variants.iter().cloned();
-        verdict.assume(AssumptionKind::Variants, variants);
-        let system_files = context
-            .client
-            .changed_paths()
-            .filter(|path| is_inert_system_file(path));
-        verdict.assume(AssumptionKind::SystemFile, system_files.map(str::to_owned));
-
+        verdict.note_snapshot_assumptions(context);
+        verdict.note_ignored_input(context);
         verdict.note_service_assumptions(swarm);
         verdict.note_gaps(swarm);
         verdict.assume(
@@ -53,6 +43,34 @@ impl Verdict {
             engine_bugs::assumed_absent(context),
         );
         verdict
+    }
+
+    /// Adds what the run has not found out. Aborts the verdict if the run has used up its budget,
+    /// or if a change that a what-if asks for could not be made.
+    fn note_open_questions(&mut self, simulation: &Simulation) {
+        let context = &simulation.swarm().kernel;
+        if let Some((at, why)) = simulation.over_budget() {
+            self.abort(format!("what happens after {at}: {why}"));
+        }
+        for why in context.untried_changes() {
+            self.abort(why);
+        }
+
+        // A change that removes an item which its service has never had only gets a note.
+        self.cut_short.extend(context.idle_removals());
+    }
+
+    /// Adds assumptions for the input that has had no effect: the scenario's variants, and changes
+    /// to system files that the simulator does not read.
+    fn note_ignored_input(&mut self, context: &Context) {
+        let variants = context.unplayed_variants.iter().cloned();
+        self.assume(AssumptionKind::Variants, variants);
+
+        let system_files = context
+            .client
+            .changed_paths()
+            .filter(|path| is_inert_system_file(path));
+        self.assume(AssumptionKind::SystemFile, system_files.map(str::to_owned));
     }
 
     /// Adds the assumptions about the images and the spread preferences of the services.
@@ -115,13 +133,10 @@ impl Verdict {
         self.engine_bugs = engine_bugs::exposures(scenario);
     }
 
-    /// Adds the date of an imported snapshot, and assumptions for what the snapshot does not show.
-    fn note_snapshot(&mut self, context: &Context) {
+    /// Adds assumptions for an imported snapshot: what the import could not keep, the kinds of
+    /// objects that the engine did not show, and the services that were still changing or failing.
+    fn note_snapshot_assumptions(&mut self, context: &Context) {
         let observed = &context.observed;
-        self.snapshot = observed.taken.map(|taken| SnapshotDate {
-            unix_s: taken.unix_s,
-            is_exact: taken.is_exact,
-        });
         self.assume(AssumptionKind::LeftOut, observed.left_out.iter().cloned());
 
         // The swarm's settings come from `docker info`, whose absence has its own assumption.

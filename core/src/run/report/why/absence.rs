@@ -109,7 +109,7 @@ impl<'s> AbsenceFinder<'s> {
     }
 
     /// Returns why a global service has no task on a node that passes the filters.
-    pub(super) fn of_global(&self, service: &Service, node: &Node) -> String {
+    pub(super) fn why_no_global_task(&self, service: &Service, node: &Node) -> String {
         let store = &self.swarm.kernel.store;
         let tasks = store.tasks_of_slot(service.id, SlotKey::Node(node.id));
         match tasks.max_by_key(|it| it.id) {

@@ -86,6 +86,19 @@ impl Distribution {
         None
     }
 
+    /// Returns a group for each node, whatever the spreads are.
+    pub(super) fn node_groups(&self) -> Vec<LoadGroup<'_>> {
+        self.divide(&Vec::from_iter(&self.loads), self.spreads.len())
+    }
+
+    /// Returns the nodes that have at least one task.
+    pub(super) fn used_nodes(&self) -> impl Iterator<Item = &Node> {
+        self.loads
+            .iter()
+            .filter(|load| load.task_count > 0)
+            .map(|load| &*load.node)
+    }
+
     /// Groups nodes by the spread with the index `level`. After the last spread, each node is a
     /// group of its own.
     fn divide<'d>(&self, loads: &[&'d NodeLoad], level: usize) -> Vec<LoadGroup<'d>> {

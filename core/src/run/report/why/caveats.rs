@@ -29,7 +29,7 @@ pub fn unplayed_parts(run: &Simulation) -> Vec<String> {
 }
 
 /// Says why the tasks that the managers count on some nodes may not be running.
-pub(super) fn outdated_view<'n>(
+pub(super) fn why_counts_may_be_stale<'n>(
     swarm: &Swarm,
     nodes: impl Iterator<Item = &'n Node>,
 ) -> Vec<String> {

@@ -452,7 +452,8 @@ fn set_node(nodes: &mut BTreeMap<NodeId, Arc<Node>>, delta: &Delta<Node>) {
     };
 }
 
-/// Classifies a change of a node. Returns `None` if it cannot affect placement.
+/// Classifies a change of a node by the first difference below. Returns `None` if the change cannot
+/// affect placement.
 fn node_event(delta: &Delta<Node>) -> Option<PlacementEventKind> {
     use PlacementEventKind as Kind;
 

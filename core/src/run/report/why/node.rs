@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::ABSENCE_COUNT_MAX;
 use super::absence::{AbsenceFinder, TaskAbsence, unavailability};
-use super::caveats::outdated_view;
+use super::caveats::why_counts_may_be_stale;
 use super::history::counted_node;
 use super::summary::PlacementHistory;
 use crate::base::collections::{BTreeMap, StableSort as _};
@@ -73,7 +73,7 @@ impl NodeExplanation {
             summary: summarize(node, &services),
             services,
             services_without: services_without(run, node),
-            caveats: outdated_view(run.swarm(), has_tasks.then_some(node).into_iter()),
+            caveats: why_counts_may_be_stale(run.swarm(), has_tasks.then_some(node).into_iter()),
         }
     }
 }
@@ -204,7 +204,7 @@ fn services_without(run: &Simulation, node: &Node) -> Vec<TaskAbsence> {
         let can_take_task = obstacle.is_none();
         let why = match obstacle {
             Some(obstacle) => obstacle,
-            None if service.spec.mode.is_of_nodes() => finder.of_global(service, node),
+            None if service.spec.mode.is_of_nodes() => finder.why_no_global_task(service, node),
             // `why_elsewhere` takes a replay, and the text shows only the first reasons.
             None if absences.len() >= ABSENCE_COUNT_MAX => {
                 "no task was placed here, or none has stayed".to_owned()
@@ -232,10 +232,19 @@ fn why_elsewhere(
     let placed = store
         .tasks_of_service(service.id)
         .filter(|it| counted_node(it).is_some());
-    let Some(task) = placed.max_by_key(|it| it.id) else {
-        return "the service has no task on any node".to_owned();
-    };
+    match placed.max_by_key(|it| it.id) {
+        Some(newest) => why_placed_elsewhere(run, newest, node, replay),
+        None => "the service has no task on any node".to_owned(),
+    }
+}
 
+/// Replays the scheduler's decision about a placed task, and says why `node` did not get it.
+fn why_placed_elsewhere(
+    run: &Simulation,
+    task: &Task,
+    node: &Node,
+    replay: &mut DecisionReplay,
+) -> String {
     let Some(at) = run.assigned_at(task.id) else {
         return "the tasks were imported on other nodes, and their history is not known".to_owned();
     };
@@ -244,12 +253,12 @@ fn why_elsewhere(
             .to_owned();
     };
 
+    let why_not_here = decision.against(node.hostname());
     format!(
-        "tasks stay where they were placed. At {}, {} goes to {}, because {}",
+        "tasks stay where they were placed. At {}, {} goes to {}, because {why_not_here}",
         format_briefly(at.0),
-        store.task_name(task),
+        run.swarm().kernel.store.task_name(task),
         decision.explanation.hostname().unwrap_or_default(),
-        decision.against(node.hostname())
     )
 }
 

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::WIDTH;
 use super::absence::{AbsenceFinder, TaskAbsence};
-use super::caveats::outdated_view;
+use super::caveats::why_counts_may_be_stale;
 use super::history::{Episode, PlacementEventKind};
 use super::summary::PlacementHistory;
 use crate::base::collections::{BTreeSet, StableSort as _};
@@ -87,6 +87,7 @@ pub struct NodeTaskCount {
 }
 
 impl ServiceExplanation {
+    /// Explains the current placement of a service. Fails if the run keeps no records.
     pub(super) fn new(run: &Simulation, service: &Service) -> Result<Self, String> {
         let swarm = run.swarm();
         let now = run.moment().time;
@@ -97,11 +98,9 @@ impl ServiceExplanation {
             )
         })?;
 
-        let loads = &history.last().after.loads;
-        let used_nodes = loads
-            .iter()
-            .filter(|load| load.task_count > 0)
-            .map(|load| &*load.node);
+        let placement = &history.last().after;
+
+        // A pitfall is surprising behaviour, and nothing that is stuck.
         let mut stalls = stalls::of_service(swarm, service);
         stalls.retain(|it| it.kind != StallKind::Pitfall);
 
@@ -113,7 +112,7 @@ impl ServiceExplanation {
             events: events(run, &history),
             nodes_without: nodes_without(swarm, service, &history),
             notes: swarm.idle_spreads(service),
-            caveats: outdated_view(swarm, used_nodes),
+            caveats: why_counts_may_be_stale(swarm, placement.used_nodes()),
             stalls,
         })
     }
@@ -143,23 +142,25 @@ impl ServiceExplanation {
         let shows_range = grouping != CountGrouping::Node;
         let has_pending = self.events.iter().any(|it| it.pending > 0);
 
-        let mut titles: Vec<&str> = columns
-            .iter()
-            .map(|&title| if title.is_empty() { "no label" } else { title })
-            .collect();
+        // The time and the event have no titles. A leading `#` marks a column of numbers.
+        let mut titles = vec!["#".to_owned(), String::new()];
+        for &column in &columns {
+            // The nodes that lack the spread label form the group with the empty name.
+            let title = if column.is_empty() {
+                "no label"
+            } else {
+                column
+            };
+            titles.push(format!("#{title}"));
+        }
         if shows_range {
-            titles.push("per node");
+            titles.push("#per node".to_owned());
         }
         if has_pending {
-            titles.push("pending");
+            titles.push("#pending".to_owned());
         }
-
-        // The columns for the time and the event have no titles. `#` marks a column of numbers.
-        let mut table = Table::new(&["#", ""]);
-        let holds_numbers = true;
-        for title in titles {
-            table.columns.push((title.to_owned(), holds_numbers));
-        }
+        let titles: Vec<&str> = titles.iter().map(String::as_str).collect();
+        let mut table = Table::new(&titles);
 
         for event in &self.events {
             let mut row = vec![format_briefly(event.at_ns.0), event.what.clone()];
@@ -325,12 +326,7 @@ fn nodes_without(
     history: &PlacementHistory<'_>,
 ) -> Vec<TaskAbsence> {
     let placement = &history.last().after;
-    let used: BTreeSet<_> = placement
-        .loads
-        .iter()
-        .filter(|load| load.task_count > 0)
-        .map(|load| load.node.id)
-        .collect();
+    let used: BTreeSet<_> = placement.used_nodes().map(|node| node.id).collect();
     let mut nodes: Vec<&Node> = swarm.kernel.store.nodes().map(|it| &**it).collect();
     nodes.retain(|it| !used.contains(&it.id));
     nodes.order_by(|a, b| natural(a.hostname(), b.hostname()));
@@ -343,7 +339,7 @@ fn nodes_without(
         let can_take_task = obstacle.is_none();
         let why = match obstacle {
             Some(obstacle) => obstacle,
-            None if service.spec.mode.is_of_nodes() => finder.of_global(service, node),
+            None if service.spec.mode.is_of_nodes() => finder.why_no_global_task(service, node),
             None => history
                 .last_departure(node.id)
                 .unwrap_or_else(|| why_unused.to_owned()),

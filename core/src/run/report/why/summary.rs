@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::balance::{Distribution, Imbalance, NodeLoad};
+use super::balance::{Distribution, Imbalance, LoadGroup, NodeLoad};
 use super::history::{self, AssignedTask, Episode, PlacementEventKind as Kind};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{IdTexts, NodeId};
@@ -111,11 +111,9 @@ impl<'r> PlacementHistory<'r> {
                 extremes(placement, imbalance)
             ),
             None if last.service.spec.mode.is_job() => {
-                let ended = self.episodes.iter().flat_map(|it| &it.departed);
-                let completed = ended.filter(|it| it.status.state == TaskState::Complete);
                 format!(
                     "{name} is a job that has completed {}, and now has {}",
-                    counted(completed.count(), "task"),
+                    counted(self.completed_task_count(), "task"),
                     locations(placement)
                 )
             }
@@ -128,6 +126,7 @@ impl<'r> PlacementHistory<'r> {
                     locations(placement)
                 )
             }
+            // A single task is neither even nor uneven.
             None if placement.task_count() < 2 => {
                 format!("{name} has {} {since}", locations(placement))
             }
@@ -142,6 +141,14 @@ impl<'r> PlacementHistory<'r> {
             let _ = write!(sentence, ", with {} pending", placement.pending_count);
         }
         sentence + "."
+    }
+
+    fn completed_task_count(&self) -> usize {
+        self.episodes
+            .iter()
+            .flat_map(|episode| &episode.departed)
+            .filter(|task| task.status.state == TaskState::Complete)
+            .count()
     }
 
     /// Says why an event had the effect that it had.
@@ -226,19 +233,14 @@ fn why_removed(episode: &Episode) -> String {
     )
 }
 
-/// Explains the last task that went to the fullest group instead of the emptiest.
+/// Explains an imbalance by the last task that went to the fullest group instead of the emptiest.
+/// If the episode has placed none there, says why nothing has evened the groups out.
 fn why_uneven(
     episode: &Episode,
     imbalance: &Imbalance<'_>,
     replay: &mut DecisionReplay,
 ) -> Option<String> {
-    let fullest = &imbalance.fullest.loads;
-    let is_in_fullest = |assigned: &&AssignedTask| {
-        fullest
-            .iter()
-            .any(|load| Some(load.node.id) == assigned.task.node_id)
-    };
-    let Some(assigned) = episode.assigned.iter().rfind(is_in_fullest) else {
+    let Some(assigned) = episode.last_assigned_to(&imbalance.fullest) else {
         let has_lost_tasks = episode.departed.len() > episode.assigned.len();
         let why = if has_lost_tasks {
             "Not every task was replaced."
@@ -252,17 +254,24 @@ fn why_uneven(
         return Some(UNKNOWN_REASON.to_owned());
     };
 
-    // Compare with a node of the emptiest group, preferably one that the decision has as a rival.
-    let eligible = imbalance.emptiest.loads.iter().filter(|it| it.is_eligible);
-    let rival = eligible
-        .map(|load| load.node.hostname())
-        .min_by_key(|hostname| decision.rival(hostname).is_none())?;
+    // Compare with a node of the emptiest group, preferably one for which the decision has recorded
+    // why it lost.
+    let mut hostnames = imbalance
+        .emptiest
+        .loads
+        .iter()
+        .filter(|load| load.is_eligible)
+        .map(|load| load.node.hostname());
+    let rival = hostnames
+        .clone()
+        .find(|hostname| decision.rival(hostname).is_some())
+        .or_else(|| hostnames.next())?;
+    let why_not_rival = decision.against(rival);
 
     let mut note = format!(
-        "{} goes to {}, because {}.",
+        "{} goes to {}, because {why_not_rival}.",
         assigned.task.name_in(Some(&episode.service), None),
         decision.explanation.hostname()?,
-        decision.against(rival)
     );
     if let Some(remedy) = &decision.reason.remedy {
         let _ = write!(note, " To prevent that, {remedy}.");
@@ -410,6 +419,14 @@ impl Episode {
         }
     }
 
+    /// Returns the last task that this episode has placed on a node of `group`.
+    fn last_assigned_to(&self, group: &LoadGroup<'_>) -> Option<&AssignedTask> {
+        self.assigned.iter().rfind(|assigned| {
+            let node = assigned.task.node_id;
+            group.loads.iter().any(|load| Some(load.node.id) == node)
+        })
+    }
+
     fn lacks_tasks(&self) -> bool {
         if self.after.pending_count > 0 {
             return true;
@@ -447,7 +464,7 @@ impl Episode {
     }
 }
 
-/// Returns the two ends of an imbalance, as in `4 tasks on worker2 and 0 on worker1`.
+/// Returns the two ends of an imbalance, as in `4 of its 6 tasks on worker2 and 0 on worker1`.
 fn extremes(placement: &Distribution, imbalance: &Imbalance<'_>) -> String {
     let Imbalance {
         level,
@@ -470,12 +487,10 @@ fn extremes(placement: &Distribution, imbalance: &Imbalance<'_>) -> String {
         emptiest.name
     );
 
-    if let Some(parent) = placement.spreads[..*level].last() {
-        let _ = write!(
-            text,
-            ", within {}",
-            parent.group(parent.value(&fullest.loads[0].node))
-        );
+    // Both ends lie in one group of the level above, so any of their nodes has its label value.
+    if let Some(outer_spread) = placement.spreads[..*level].last() {
+        let label_value = outer_spread.value(&fullest.loads[0].node);
+        let _ = write!(text, ", within {}", outer_spread.group(label_value));
     }
     text
 }
@@ -497,16 +512,12 @@ fn evenness(placement: &Distribution) -> String {
 
 /// Says where the tasks are, as in `2 tasks on worker1, 1 on worker2`.
 fn locations(placement: &Distribution) -> String {
-    let by_node = Distribution {
-        spreads: Vec::new(),
-        ..placement.clone()
-    };
     let mut groups = placement.top_groups();
     // Nodes say more than the groups of a spread preference if there is only one group or task.
     let is_by_node =
         placement.spreads.is_empty() || groups.len() == 1 || placement.task_count() == 1;
     if is_by_node {
-        groups = by_node.top_groups();
+        groups = placement.node_groups();
     }
     groups.retain(|it| it.task_count() > 0);
 

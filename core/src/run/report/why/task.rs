@@ -224,7 +224,7 @@ fn missing_global_task(simulation: &Simulation, name: &str) -> Option<String> {
     let finder = AbsenceFinder::new(simulation.swarm());
     let why = finder
         .obstacle(service, node)
-        .unwrap_or_else(|| finder.of_global(service, node));
+        .unwrap_or_else(|| finder.why_no_global_task(service, node));
     Some(format!(
         "{} has no task on {}, because {why}.",
         service.name(),
