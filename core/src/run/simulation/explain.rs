@@ -23,9 +23,9 @@ use crate::swarm::local_data::has_local_data;
 pub struct Subject {
     /// The task.
     pub task: TaskId,
-    /// Its name, such as `web.3`.
+    /// The task's name, such as `web.3`.
     pub name: String,
-    /// Its ID.
+    /// The task's ID.
     pub id: String,
 }
 

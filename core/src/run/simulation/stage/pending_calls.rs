@@ -234,7 +234,7 @@ impl Stage {
 
         let uses_slow_link = context.network.is_slow(pending.node, leader)
             && context.raft.member_on(pending.node).is_some()
-            && pending.call.needs() != Needs::Nothing;
+            && pending.call.needs_at(context, pending.node) != Needs::Nothing;
         if !uses_slow_link {
             return LeaderLatency::NONE;
         }
@@ -264,7 +264,7 @@ impl Stage {
             return Route::Run;
         }
 
-        let needs = pending.call.needs();
+        let needs = pending.call.needs_at(context, pending.node);
         let member = match raft.member_on(pending.node) {
             Some(member) if needs != Needs::Nothing => member,
             // No leader is involved if the node is no manager, or the call needs none.
