@@ -590,7 +590,7 @@ impl<'p> ContextReader<'p> {
         let awaits_join =
             call.is_swarm("join") || self.later.iter().any(|it| it.call.is_swarm("join"));
 
-        // Machines are not missed while the page has a join to come, or has removed one on purpose.
+        // A machine is not missing yet if a join is to come, and may have been removed on purpose.
         let needs_nodes = match call.path[..] {
             ["service", "create" | "scale"] | ["stack", "deploy"] => true,
             ["node", _] => !self.has_left,

@@ -591,13 +591,14 @@ impl PageStep {
 
         let is_new_placeholder = !block.earlier_values.contains_key(&piece.text);
         let forced_value = match &choices[..] {
-            [only] if had_one_choice && !only.is_invented => &only.value,
+            [only] if is_new_placeholder && had_one_choice && !only.is_invented => &only.value,
             _ => return,
         };
+
         let sharing = earlier.iter().find(|other| {
             other.value == forced_value.as_str() && are_distinct(other.placeholder, &piece.text)
         });
-        if is_new_placeholder && let Some(other) = sharing {
+        if let Some(other) = sharing {
             let warning = page::shared_value(other.placeholder, &piece.text, other.value);
             self.warnings.push(warning);
         }
