@@ -27,6 +27,7 @@ pub fn json_schema() -> Value {
     })
 }
 
+/// Returns the schemas of the types listed here and of all types that they contain, by name.
 fn definitions() -> Map<String, Value> {
     let mut generator = SchemaSettings::draft2020_12().into_generator();
     generator.subschema_for::<incremental::News>();
@@ -63,7 +64,9 @@ fn definitions() -> Map<String, Value> {
     generator.subschema_for::<mechanism::ControlLoop>();
     generator.subschema_for::<project::ReportView>();
     generator.subschema_for::<project::StackMistake>();
-    generator.take_definitions(true)
+
+    let apply_transforms = true;
+    generator.take_definitions(apply_transforms)
 }
 
 fn messages() -> Value {

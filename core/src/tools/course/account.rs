@@ -72,6 +72,7 @@ impl TaskWave {
                 "{count} task{s} fail{verb_s} on {nodes}",
                 "{nodes}에서 태스크 {count}개 실패"
             ),
+            // `reported_state` gives no other state than `Shutdown`.
             _ => say!(
                 language,
                 "{count} task{s} stop{verb_s} on {nodes}",
@@ -375,16 +376,15 @@ impl<'r> EventSummaryWriter<'r> {
         ))
     }
 
-    /// Describes a pause, a rollback or a forced update, followed by the changes to the spec.
-    /// Returns `None` if there is nothing of these to tell.
-    fn describe_service_update(&self, old: &Service, new: &Service) -> Option<String> {
+    /// Describes a pause, a rollback or a forced update, if one has happened.
+    fn describe_update_event(&self, old: &Service, new: &Service) -> Option<String> {
         let language = self.language;
         let name = new.name();
         let old_state = old.update_status.as_ref().map(|status| status.state);
         let new_state = new.update_status.as_ref().map(|status| status.state);
         let entered_state = new_state.filter(|&state| Some(state) != old_state);
 
-        let update_event = match entered_state {
+        match entered_state {
             Some(UpdateState::Paused) => Some(say!(
                 language,
                 "The update of `{name}` pauses.",
@@ -399,13 +399,20 @@ impl<'r> EventSummaryWriter<'r> {
                 "`{name}` 서비스를 강제로 업데이트합니다."
             )),
             _ => None,
-        };
+        }
+    }
 
+    /// Describes what has happened to the update of a service, and then the changes to its spec.
+    /// Returns `None` if there is nothing of these to tell.
+    fn describe_service_update(&self, old: &Service, new: &Service) -> Option<String> {
+        let name = new.name();
+        let update_event = self.describe_update_event(old, new);
         let changed = changes(
             &properties::of_service(self.context, &old.spec),
             &properties::of_service(self.context, &new.spec),
         );
         let spec_change = self.describe_properties(LessonObjectKind::Service, name, &changed);
+
         match (update_event, spec_change) {
             (Some(event), Some(change)) => Some(format!("{event} {change}")),
             (event, change) => event.or(change),
@@ -495,6 +502,7 @@ fn describe_property(change: &PropertyChange, language: &str) -> String {
 
 /// Describes a failure in the learner's language. Rare kinds keep the English text of the trace.
 fn describe_fault(fault: &Message, language: &str) -> String {
+    // The first argument of each message below is the node or the task that is hit.
     let name = fault
         .args()
         .next()

@@ -10,7 +10,7 @@ use crate::base::units::Duration;
 use crate::node::agent::{Listening, early_stop, health_command, is_installed, resolve};
 use crate::node::proxy::ProxyRoutes;
 use crate::shell;
-use crate::state::context::{Context, GapKind, NotedGap};
+use crate::state::context::{Context, GapKind};
 use crate::state::model::{Service, ServiceMode, Task, TaskSpec, TaskState, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
@@ -36,8 +36,10 @@ pub(super) fn explain_service(swarm: &Swarm, service: &Service, language: &str) 
 
     // A task whose health check never passes stays `starting`, until the check stops it.
     let ended = lasting_failure(context, service);
-    let may_be_health_check = ended.is_none_or(|task| was_unhealthy(swarm, task))
-        && current_tasks(context, service).all(|task| task.status.state != TaskState::Running);
+    let has_no_running_task =
+        || current_tasks(context, service).all(|task| task.status.state != TaskState::Running);
+    let may_be_health_check =
+        ended.is_none_or(|task| was_unhealthy(swarm, task)) && has_no_running_task();
     if may_be_health_check
         && let Some(reason) = explain_health_check(context, name, &service.spec.task, language)
     {
@@ -87,14 +89,27 @@ fn was_unhealthy(swarm: &Swarm, task: &Task) -> bool {
     stop.is_some() || task.status.err.contains("unhealthy")
 }
 
+/// Returns whether the registry lacks the image of a task, even for a client that has logged in.
+fn is_image_missing(context: &Context, spec: &TaskSpec) -> bool {
+    let has_login = true;
+    resolve(context, &spec.container.reference(), has_login).is_err()
+}
+
+/// Returns the port on which the process of a task listens, if its spec and image show that.
+pub(super) fn listening_port(context: &Context, spec: &TaskSpec) -> Option<u32> {
+    let running_container = None;
+    let Listening::On(port) = Listening::of(&context.settings, spec, running_container) else {
+        return None;
+    };
+    Some(port)
+}
+
 /// Explains why a task of the service `name` has ended, by the most specific reason that fits.
 fn explain_ended_task(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
     let context = &swarm.kernel;
     let container = &task.spec.container;
 
-    if task.status.state == TaskState::Rejected
-        && resolve(context, &container.reference(), true).is_err()
-    {
+    if task.status.state == TaskState::Rejected && is_image_missing(context, &task.spec) {
         let image = container.image.trim_end_matches(":latest");
         return say!(
             language,
@@ -169,7 +184,8 @@ fn explain_health_check(
     let words = first_health_command(spec)?;
     let program = words.first()?;
 
-    if is_installed(context, spec, program) == Some(false) {
+    let is_known_to_be_missing = is_installed(context, spec, program) == Some(false);
+    if is_known_to_be_missing {
         return Some(say!(
             language,
             "The health check runs `{program}`, and the image of `{name}` has no such program.",
@@ -179,7 +195,7 @@ fn explain_health_check(
     }
 
     if let Some(asked) = asked_port(&words)
-        && let Listening::On(port) = Listening::of(&context.settings, spec, None)
+        && let Some(port) = listening_port(context, spec)
         && asked != port
     {
         return Some(say!(
@@ -189,6 +205,7 @@ fn explain_health_check(
         ));
     }
 
+    // The check may use up its retries, and stop each container, before the warm-up is over.
     let stop = early_stop(&context.settings, spec)?;
     let timeout = Duration(stop.stopped_after_ns);
     let warm_up = Duration(stop.ready_after_ns?);
@@ -228,9 +245,7 @@ fn asked_port(words: &[String]) -> Option<u32> {
 }
 
 fn explain_ports(context: &Context, service: &Service, language: &str) -> Option<String> {
-    let Listening::On(port) = Listening::of(&context.settings, &service.spec.task, None) else {
-        return None;
-    };
+    let port = listening_port(context, &service.spec.task)?;
     let ports = &service.endpoint.as_ref()?.ports;
     let wrong = ports.iter().find(|it| it.target_port != port)?;
 
@@ -281,6 +296,8 @@ fn explain_early_requests(swarm: &Swarm, service: &Service, language: &str) -> O
         .tasks_of_service(service.id)
         .max_by_key(|task| task.id)?;
     let container = swarm.container(newest.id)?;
+
+    // A container gets requests once it is healthy, or at once if it has no health check.
     let delay = Duration(container.serves_from()?.since(container.started_at?));
     if delay >= warm_up {
         return None;
@@ -329,36 +346,33 @@ fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Optio
     let command = custom_command(context, &service.spec.task);
     let check = health_command(&service.spec.task).map(|words| words.join(" "));
 
+    let mentions = |text: Option<&str>, detail: &str| text.is_some_and(|it| it.contains(detail));
+    let applies = |kind: GapKind, is_recent: bool, detail: &str| match kind {
+        GapKind::HealthCheck | GapKind::Port => check
+            .as_ref()
+            .is_some_and(|text| is_recent || text.contains(detail)),
+        GapKind::Server | GapKind::Internet | GapKind::NotSimulated | GapKind::Limit => command
+            .as_ref()
+            .is_some_and(|text| is_recent || text.contains(detail)),
+        // There is no text to search for a template. A gap that names none counts at any time.
+        GapKind::Template => is_recent || detail.is_empty(),
+        // The simulator also guesses about programs that `docker exec` runs. Count only the
+        // guesses about something that the service's command or health check mentions.
+        GapKind::Program | GapKind::Absent | GapKind::Answer => {
+            mentions(command.as_deref(), detail) || mentions(check.as_deref(), detail)
+        }
+        GapKind::Engine | GapKind::Route | GapKind::DeployOrder => false,
+    };
+
     let mut gaps = context
         .gaps
         .iter()
         .filter(|gap| gap.subject == service.name());
     gaps.find_map(|gap| {
-        let NotedGap {
-            kind,
-            first_at: noted_at,
-            details,
-            ..
-        } = gap;
-        let spec_text = match kind {
-            GapKind::HealthCheck | GapKind::Port => check.as_deref()?,
-            GapKind::Server | GapKind::Internet | GapKind::NotSimulated | GapKind::Limit => {
-                command.as_deref()?
-            }
-            // There is no text to search for a template, so only the time of the gap decides.
-            GapKind::Template => "",
-            // The simulator also guesses about programs that `docker exec` runs. Count only the
-            // guesses about something that the service's command or health check mentions.
-            GapKind::Program | GapKind::Absent | GapKind::Answer => {
-                let is_named =
-                    |detail: &&String| command.iter().chain(&check).any(|it| it.contains(*detail));
-                return details.iter().find(is_named).cloned();
-            }
-            GapKind::Engine | GapKind::Route | GapKind::DeployOrder => return None,
-        };
-        details
+        let is_recent = gap.first_at >= spec_since;
+        gap.details
             .iter()
-            .find(|detail| noted_at >= spec_since || spec_text.contains(*detail))
+            .find(|detail| applies(gap.kind, is_recent, detail))
             .cloned()
     })
 }

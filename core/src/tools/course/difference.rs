@@ -10,7 +10,22 @@ use crate::state::registry::familiar;
 /// The values that the run observed, such as task counts, when it evaluated a goal.
 struct SeenValues<'j>(&'j [Message]);
 
-impl SeenValues<'_> {
+impl<'j> SeenValues<'j> {
+    fn of(judgement: &'j Judgement) -> Self {
+        Self(match judgement.observed.arg("values") {
+            Some(Argument::Messages(values)) => values,
+            _ => &[],
+        })
+    }
+
+    fn lacks_service(&self) -> bool {
+        self.has("expect.no_service")
+    }
+
+    fn is_outside_of_swarm(&self) -> bool {
+        self.has("expect.no_node") || self.text("role").as_deref() == Some("none")
+    }
+
     fn has(&self, code: &str) -> bool {
         self.0.iter().any(|it| it.code() == code)
     }
@@ -36,7 +51,7 @@ impl SeenValues<'_> {
     }
 
     /// Returns a sentence for each property in `wanted` whose observed value is none of the wanted
-    /// ones.
+    /// ones. A property without wanted values is not a part of the goal.
     fn mismatches(
         &self,
         name: &str,
@@ -64,13 +79,13 @@ impl SeenValues<'_> {
 }
 
 /// Describes how a finished run missed a goal. The list is empty if the observed values would not
-/// help a learner. `present` is the learner's current time, if the learner can still type and the
-/// swarm changes after that time.
+/// help a learner. What happens after `forecast_from` is worded as a forecast, because the learner
+/// can still prevent it.
 pub(super) fn describe(
     goal: &Expectation,
     judgement: &Judgement,
     run: &Simulation,
-    present: Option<SimTime>,
+    forecast_from: Option<SimTime>,
     language: &str,
 ) -> Vec<String> {
     let mut sentences = describe_claim(&goal.claim, judgement, run, language);
@@ -85,8 +100,8 @@ pub(super) fn describe(
         let at = moment(at);
         *first = say!(language, "At {at}: {first}", "{at} 시점: {first}");
     }
-    if let Some(present) = present
-        && judgement.at.is_none_or(|at| at > present)
+    if let Some(now) = forecast_from
+        && judgement.at.is_none_or(|at| at > now)
     {
         *first = say!(
             language,
@@ -104,17 +119,15 @@ fn describe_claim(
     run: &Simulation,
     language: &str,
 ) -> Vec<String> {
-    let seen = SeenValues(match judgement.observed.arg("values") {
-        Some(Argument::Messages(values)) => values,
-        _ => &[],
-    });
+    let seen = SeenValues::of(judgement);
+    // A claim with a tolerance is described as the claim that it wraps.
     let claim = match claim {
         Claim::Tolerant(tolerant) => &tolerant.claim,
         claim => claim,
     };
 
     match claim {
-        Claim::Service(claim) if seen.has("expect.no_service") => {
+        Claim::Service(claim) if seen.lacks_service() => {
             describe_missing_service(&claim.service, run, language)
         }
         Claim::Service(claim) => describe_service(claim, &seen, language),
@@ -196,19 +209,23 @@ fn describe_missing_service(name: &str, run: &Simulation, language: &str) -> Vec
         ));
     }
 
-    // The learner may have started a container instead of a service.
-    let mut containers = swarm.standalones().iter();
-    let running = containers.find(|it| !it.was_task() && it.container.runs_at(swarm.kernel.now));
-    if let Some(container) = running {
-        let name = &container.name;
-        let host = &container.host;
-        sentences.push(say!(
-            language,
-            "Your container `{name}` belongs to `{host}` alone: the swarm does not manage it.",
-            "`{name}` 컨테이너는 `{host}` 서버에만 속하고, 스웜이 관리하지 않습니다."
-        ));
-    }
+    sentences.extend(describe_standalone_container(run, language));
     sentences
+}
+
+/// Points out a running container that the learner may have started instead of a service.
+fn describe_standalone_container(run: &Simulation, language: &str) -> Option<String> {
+    let swarm = run.swarm();
+    let mut containers = swarm.standalones().iter();
+    let running = containers.find(|it| !it.was_task() && it.container.runs_at(swarm.kernel.now))?;
+
+    let name = &running.name;
+    let host = &running.host;
+    Some(say!(
+        language,
+        "Your container `{name}` belongs to `{host}` alone: the swarm does not manage it.",
+        "`{name}` 컨테이너는 `{host}` 서버에만 속하고, 스웜이 관리하지 않습니다."
+    ))
 }
 
 fn texts(value: Option<impl ToString>) -> Vec<String> {
@@ -335,7 +352,7 @@ fn describe_node(claim: &NodeClaim, seen: &SeenValues<'_>, language: &str) -> Ve
         .map(|role| role.as_str().to_owned())
         .collect::<Vec<_>>();
 
-    if seen.has("expect.no_node") || seen.text("role").as_deref() == Some("none") {
+    if seen.is_outside_of_swarm() {
         return vec![say!(
             language,
             "`{name}` is not in the swarm.",

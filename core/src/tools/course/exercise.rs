@@ -163,10 +163,10 @@ impl Exercise {
             return false;
         }
 
+        // Compare the objects at the start of the lesson with those that the learner has now.
         let present = LessonInventory::of(simulation, &self.scenario);
-        let breaches = played
-            .before
-            .breaches(&present, &self.scenario.teaching.free);
+        let allowed_changes = &self.scenario.teaching.free;
+        let breaches = played.before.breaches(&present, allowed_changes);
         breaches.iter().any(ForbiddenChange::is_destructive)
     }
 

@@ -138,6 +138,7 @@ impl LessonInventory {
             inventory.add(Config, &config.annotations.name, content(&config.data));
         }
 
+        // Only the files that the lesson provides count, as they are on its first manager.
         let files = context.client.files_at(scenario.first_manager());
         for name in scenario.files.keys() {
             if let Some(text) = files.read(&absolute(WORKING_DIRECTORY, name)) {

@@ -43,6 +43,18 @@ pub(super) enum LessonTrace {
     Off,
 }
 
+impl LessonTrace {
+    /// Returns the options for a run that cannot be rewound, and has records only if they are kept.
+    fn run_options(self, budget: Budget) -> RunOptions {
+        RunOptions {
+            forget_past: true,
+            untraced: self == Self::Off,
+            hand_over_records: self == Self::Kept,
+            ..budget.into()
+        }
+    }
+}
+
 /// What a learner has done.
 #[derive(Clone, Debug)]
 pub(super) struct LearnerWork {
@@ -444,12 +456,7 @@ impl<'e> LessonGrader<'e> {
     ) -> Result<PlayedLesson, String> {
         let lesson = &self.exercise.scenario;
         let scenario = self.scenario_with(steps, work);
-        let options = RunOptions {
-            forget_past: true,
-            untraced: trace == LessonTrace::Off,
-            hand_over_records: trace == LessonTrace::Kept,
-            ..self.budget.into()
-        };
+        let options = trace.run_options(self.budget);
         let mut run = Simulation::start(&scenario, &options).map_err(|it| it.to_string())?;
 
         // Record the objects as the learner found them.
@@ -458,9 +465,11 @@ impl<'e> LessonGrader<'e> {
         }
         let before = LessonInventory::of(&run, lesson);
 
-        // Note what is certain at the learner's current time.
+        // Note what is certain at the learner's current time. What happens later is only a
+        // forecast for a learner who can still type.
         run.run_until(work.now.max(run.moment().time));
         let is_still_changing = !run.is_settled() || scenario.last_step_at() > work.now;
+        let forecast_from = (is_still_changing && work.is_live).then_some(work.now);
         let exceeded_limits: Vec<bool> = scenario
             .expectations
             .iter()
@@ -482,7 +491,7 @@ impl<'e> LessonGrader<'e> {
             .collect();
         Ok(PlayedLesson {
             states,
-            present: (is_still_changing && work.is_live).then_some(work.now),
+            forecast_from,
             before,
             after: LessonInventory::of(&run, lesson),
             run,

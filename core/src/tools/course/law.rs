@@ -163,17 +163,24 @@ impl AnswerGenerator<'_> {
         if mistake.is_empty() {
             return;
         }
-        let mistake_after = |first: &[String]| [first, &mistake].concat();
 
         let begins = self.lesson.begins;
         let halfway = SimTime(begins.as_nanos().midpoint(self.ends.as_nanos()));
         for moment in [halfway, self.ends] {
-            self.add(AnswerKind::LateMistake, mistake_after(&[run_until(moment)]));
+            let mut lines = vec![run_until(moment)];
+            lines.extend_from_slice(&mistake);
+            self.add(AnswerKind::LateMistake, lines);
         }
+        self.add_evasions_of_failures(&mistake);
+    }
 
-        // Try the typical mistake a second before the lesson's failure, and again after reverting
-        // the failure.
+    /// For each failure that the lesson begins with, adds the `mistake` a second before it, and
+    /// again after reverting it.
+    fn add_evasions_of_failures(&mut self, mistake: &[String]) {
+        let mistake_after = |first: &[String]| [first, mistake].concat();
+        let begins = self.lesson.begins;
         let steps = &self.exercise.scenario.steps;
+
         for step in steps.iter().filter(|step| step.at < begins) {
             let Some(failure) = step.action.verb() else {
                 continue;
@@ -183,6 +190,7 @@ impl AnswerGenerator<'_> {
             self.add(AnswerKind::TimeTravel, mistake_after(&[rewind]));
 
             if let Some(inverse) = failure.inverse {
+                // The command that reverts a failure may take fewer nodes than the failure.
                 let mut nodes = step.action.nodes();
                 nodes.truncate(inverse.operand.node_count());
                 let repair = format!("{} {}", inverse.word(), nodes.join(" "));

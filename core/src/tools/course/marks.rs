@@ -191,16 +191,16 @@ pub fn mark_by_revision(
 /// that cannot be graded gets a mark with the reason. `observe` sees the finished runs.
 fn mark_with_observer(
     name: &str,
-    session: &str,
+    yaml: &str,
     lessons: &[Exercise],
     language: &str,
     budget: Budget,
     observe: &mut dyn FnMut(&Simulation),
 ) -> MarkedSession {
-    if session.len() as u64 > session_bytes_max(budget) {
+    if yaml.len() as u64 > session_bytes_max(budget) {
         return Mark::too_large(name, budget).into();
     }
-    let session = match ParsedScenario::parse(session) {
+    let session = match ParsedScenario::parse(yaml) {
         Ok((session, _)) => Exercise::from(session),
         Err(mistakes) => return Mark::unmarked(name, format!("not a session: {mistakes}")).into(),
     };
@@ -229,6 +229,7 @@ fn mark_with_observer(
     };
 
     let help = session.scenario.teaching.help;
+    // `MarkedSession::compare` finds copied sessions by what was typed, and when.
     let (typed_actions, typed_times) = work
         .typed
         .into_iter()

@@ -262,7 +262,10 @@ pub(crate) fn prediction(scenario: &ParsedScenario, ask: &Question) -> ParsedSce
 }
 
 /// The texts of a lesson, each with its name.
-fn texts(Exercise { scenario }: &Exercise, lesson: &Lesson) -> Vec<(String, Translated)> {
+fn texts(exercise: &Exercise, lesson: &Lesson) -> Vec<(String, Translated)> {
+    let scenario = &exercise.scenario;
+
+    // The title of the scenario is the English one, and the lesson has its translations.
     let mut title = lesson.title.clone();
     if let Some(english) = &scenario.title {
         title.0.insert("en".to_owned(), english.clone());

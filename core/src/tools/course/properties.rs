@@ -85,6 +85,7 @@ pub(super) fn of_node(node: &Node) -> Properties {
     ]
 }
 
+/// Returns the properties of a service, with those of its containers and its tasks.
 pub(super) fn of_service(context: &Context, spec: &ServiceSpec) -> Properties {
     let replicas = match spec.mode {
         ServiceMode::Replicated { replicas }
@@ -136,22 +137,21 @@ fn ports(spec: &ServiceSpec) -> Vec<String> {
     values
 }
 
+/// Returns the image that the tag `image` of a task stands for, if that is another one, as after
+/// `docker tag` and `docker push`.
+fn retagged_image(context: &Context, task: &TaskSpec, image: &str) -> Option<String> {
+    let origin = match context.images.pushed(image) {
+        Some(pushed) => familiar(&pushed.origin),
+        None => familiar(task.container.origin()),
+    };
+    (origin != image).then_some(origin)
+}
+
 fn of_container(context: &Context, task: &TaskSpec) -> Properties {
     let container = &task.container;
     let runtime = &container.runtime;
-
-    // A tag can stand for another image, as after `docker tag` and `docker push`. The property
-    // `build` names that image, and is empty otherwise.
     let image = familiar(&container.image);
-    let origin = match context.images.pushed(&image) {
-        Some(pushed) => familiar(&pushed.origin),
-        None => familiar(container.origin()),
-    };
-    let build = if origin == image {
-        Vec::new()
-    } else {
-        vec![origin]
-    };
+    let build = Vec::from_iter(retagged_image(context, task, &image));
 
     let mounts = container.mounts.iter().map(|mount| {
         let mode = if mount.read_only { ":ro" } else { "" };

@@ -21,7 +21,7 @@ pub(super) struct PlayedLesson {
     pub(super) run: Simulation,
     /// The learner's current time, if the learner can still type and the swarm goes on changing
     /// after that time.
-    pub(super) present: Option<SimTime>,
+    pub(super) forecast_from: Option<SimTime>,
     /// The state of each expectation.
     pub(super) states: Vec<GoalState>,
     /// The objects of the cluster when the learner began.
@@ -135,6 +135,7 @@ impl PlayedLesson {
             return Vec::new();
         }
 
+        // To name the difference now would ask the learner to spoil an earlier goal.
         if state == GoalState::Open
             && let Some((node, until)) = self.earlier_stage(lesson, goal)
         {
@@ -149,7 +150,7 @@ impl PlayedLesson {
         }
 
         let mut sentences =
-            difference::describe(goal, judgement, &self.run, self.present, language);
+            difference::describe(goal, judgement, &self.run, self.forecast_from, language);
         sentences.extend(self.causes(&goal.claim, language));
         sentences
     }
@@ -172,8 +173,7 @@ impl PlayedLesson {
     }
 
     /// If `goal` is for the end, and a goal that is reached wants the same node to be otherwise
-    /// until a moment that is still to come, returns the node and that moment. To name the
-    /// difference now would ask the learner to spoil it.
+    /// until a moment that is still to come, returns the node and that moment.
     fn earlier_stage<'l>(
         &self,
         lesson: &'l ParsedScenario,
@@ -182,7 +182,7 @@ impl PlayedLesson {
         let (When::End, Claim::Node(final_claim)) = (goal.when, &goal.claim) else {
             return None;
         };
-        let present = self.present?;
+        let present = self.forecast_from?;
 
         for (earlier, &state) in lesson.expectations.iter().zip(&self.states) {
             if state == GoalState::Reached

@@ -1,8 +1,9 @@
 //! Generates wrong answers that a lesson with `closed: true` has to reject: the solution, then a
 //! harmful command.
 
+use super::diagnosis::listening_port;
 use super::properties::custom_command;
-use crate::node::agent::{Listening, health_command};
+use crate::node::agent::health_command;
 use crate::run::console::Console;
 use crate::run::scenario::{AnswerKind, EXISTS, LessonObjectKind, ParsedScenario};
 use crate::shell::quoted;
@@ -19,7 +20,7 @@ const WRONG_PORT: u32 = 9999;
 const SWARM_NAME: &str = "";
 
 /// Returns harmful commands for a session that has solved a lesson and waited for its end, each
-/// with the kind of wrong answer that it makes.
+/// with the kind of wrong answer that it makes. There are none if no manager is up to run them.
 pub(super) fn harmful_commands(
     lesson: &ParsedScenario,
     solved: &Console,
@@ -131,7 +132,7 @@ fn harmful_updates(
 
     if health_command(spec).is_some() {
         update(AnswerKind::BrokenCheck, "--health-cmd 'crul -f localhost'");
-        if Listening::of(&context.settings, spec, None) != Listening::On(WRONG_PORT) {
+        if listening_port(context, spec) != Some(WRONG_PORT) {
             let options = format!("--health-cmd 'curl -f localhost:{WRONG_PORT}'");
             update(AnswerKind::BrokenCheck, &options);
         }

@@ -136,7 +136,7 @@ fn entries(context: &Context) -> Vec<ListEntry> {
         let labels = InspectedList {
             kind: LABEL,
             line: inspect("node", LABELS, node.hostname()),
-            texts: pairs(&node.spec.annotations.labels),
+            texts: user_labels(&node.spec.annotations.labels),
         };
         entries.extend(labels.into_entries(Some(node.hostname())));
     }
@@ -176,21 +176,21 @@ fn service_lists(context: &Context, service: &Service) -> [InspectedList; 5] {
         InspectedList {
             kind: LABEL,
             line: inspect("service", LABELS, name),
-            texts: pairs(&service.spec.annotations.labels),
+            texts: user_labels(&service.spec.annotations.labels),
         },
         InspectedList {
             kind: "variable",
-            line: inspect_container_list(name, "Env", ""),
+            line: inspect_container_list(name, "Env", "."),
             texts: task.container.env.clone(),
         },
         InspectedList {
             kind: "secret",
-            line: inspect_container_list(name, "Secrets", "SecretName"),
+            line: inspect_container_list(name, "Secrets", ".SecretName"),
             texts: sources(&task.container.runtime.secrets),
         },
         InspectedList {
             kind: "config",
-            line: inspect_container_list(name, "Configs", "ConfigName"),
+            line: inspect_container_list(name, "Configs", ".ConfigName"),
             texts: sources(&task.container.runtime.configs),
         },
         InspectedList {
@@ -202,12 +202,12 @@ fn service_lists(context: &Context, service: &Service) -> [InspectedList; 5] {
 }
 
 /// Returns the command that prints a `field` of each entry in a `list` of a service's container
-/// spec. An empty `field` prints the entry itself.
+/// spec. `field` is written as in a Go template, where `.` is the entry itself.
 fn inspect_container_list(service: &str, list: &str, field: &str) -> String {
     let template = [
         "{{range .Spec.TaskTemplate.ContainerSpec.",
         list,
-        "}}[{{.",
+        "}}[{{",
         field,
         "}}]{{end}}",
     ];
@@ -232,7 +232,7 @@ fn inspect(kind: &str, template: &str, name: &str) -> String {
 }
 
 /// Returns the labels as `KEY=VALUE`, except for the labels that `docker stack deploy` adds.
-fn pairs(labels: &Labels) -> Vec<String> {
+fn user_labels(labels: &Labels) -> Vec<String> {
     labels
         .iter()
         .filter(|(key, _)| ![LABEL_NAMESPACE, LABEL_IMAGE].contains(&key.as_str()))

@@ -54,6 +54,8 @@ fn claims(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
     let mut claims = Vec::new();
     for service in solved.services() {
         claims.extend(service_claims(solved, service).map(Claim::Service));
+
+        // Each published port may answer a request from the first manager.
         let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
         claims.extend(ports.map(|port| {
             Claim::Page(PageClaim {
@@ -129,6 +131,7 @@ fn service_claims(store: &Store, service: &Service) -> impl Iterator<Item = Serv
         },
     ];
 
+    // A claim about something that the service lacks, such as mounts, is still empty.
     claims
         .into_iter()
         .filter(|claim| claim.counts_tasks() || claim.has_properties())

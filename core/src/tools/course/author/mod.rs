@@ -174,39 +174,40 @@ fn translated(text: &str) -> Translated {
 /// it. Any selection of them can therefore be reached, but not by merely waiting.
 /// There are none if the session cannot be replayed as a scenario.
 fn find_reachable_goals(console: &Console, begins: SimTime) -> Vec<GoalFact> {
+    compare_runs(console, begins).unwrap_or_default()
+}
+
+/// Finds the goals of [`find_reachable_goals`]. Returns `None` if a run cannot start.
+fn compare_runs(console: &Console, begins: SimTime) -> Option<Vec<GoalFact>> {
     let (without_solution, _solution) = unsolved(console, begins);
-    let mut scenarios = [solved(console), without_solution];
+    let with_solution = solved(console);
 
     // The candidates come from the end states with and without the solution.
-    let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
-        return Vec::new();
-    };
     let candidates = facts::candidate_goals(
         console.source(),
-        &with.swarm().kernel,
-        &without.swarm().kernel,
+        &play(&with_solution)?.swarm().kernel,
+        &play(&without_solution)?.swarm().kernel,
     );
 
-    // Run both scenarios again, with each candidate as an expectation.
-    for scenario in &mut scenarios {
-        scenario.expectations = candidates
-            .iter()
-            .map(|fact| at_end(fact.claim.clone(), ""))
-            .collect();
-    }
-    let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
-        return Vec::new();
-    };
-
-    let holds = |run: &Simulation, index: usize| {
-        run.judgements()[index].outcome == ExpectationOutcome::Holds
-    };
-    candidates
+    let holds_with = holding_at_end(with_solution, &candidates)?;
+    let holds_without = holding_at_end(without_solution, &candidates)?;
+    let reachable = candidates
         .into_iter()
         .enumerate()
-        .filter(|&(index, _)| holds(&with, index) && !holds(&without, index))
-        .map(|(_, fact)| fact)
-        .collect()
+        .filter(|&(index, _)| holds_with[index] && !holds_without[index])
+        .map(|(_, fact)| fact);
+    Some(reachable.collect())
+}
+
+/// Runs a scenario, and returns for each goal whether it holds at the end.
+fn holding_at_end(mut scenario: ParsedScenario, goals: &[GoalFact]) -> Option<Vec<bool>> {
+    scenario.expectations = goals
+        .iter()
+        .map(|fact| at_end(fact.claim.clone(), ""))
+        .collect();
+    let run = play(&scenario)?;
+    let holds = |index: usize| run.judgements()[index].outcome == ExpectationOutcome::Holds;
+    Some((0..goals.len()).map(holds).collect())
 }
 
 /// Runs a scenario to its end. Returns `None` if it cannot start.
