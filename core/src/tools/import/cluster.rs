@@ -92,9 +92,9 @@ fn finish_scenario(
         reader.leave_out(part, "volumes that no task uses are left out");
     }
     if scenario.existing.has_guessed_placement() {
-        task::order_by_need(&mut scenario.existing);
+        task::order_most_constrained_first(&mut scenario.existing);
         if let Some(service) = parts(InspectedKind::Service).next() {
-            reader.warn_of_guess(service);
+            reader.warn_of_guessed_placement(service);
         }
     }
 
@@ -105,6 +105,7 @@ fn finish_scenario(
         return None;
     }
 
+    // The snapshot says what it lacks: the output of `docker info`, and what was left out.
     if parts(InspectedKind::Info).next().is_none() {
         snapshot
             .unread
@@ -187,6 +188,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
                 self.reader.warn(part, message);
             }
 
+            // An empty address stands for one that is not known.
             if !setup.address.is_empty() && !addresses.insert(setup.address.clone()) {
                 let message = format!("the address {} is that of another node", setup.address);
                 self.reader.leave_out(part, message);
@@ -393,9 +395,15 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
                 .get(service.id.as_str())
                 .map_or(&[][..], Vec::as_slice);
             let shows_defaults = !inputs_without_defaults.contains(&service.part.input);
-            let mut history =
-                task::read(self.reader, &mut service, inputs, &self.ids, shows_defaults);
+            let mut history = task::read_and_complete_service(
+                self.reader,
+                &mut service,
+                inputs,
+                &self.ids,
+                shows_defaults,
+            );
 
+            // Select the current tasks last, because that moves the others to `service.past`.
             task::mark_expired(&service, &mut history, now);
             service.past.failures = failure::find(&service, &history, now);
             tags.record_images(&service, &history);
@@ -412,7 +420,9 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
                 .push(without_span(service.spec));
         }
 
+        // The snapshot gets the newest digest of each image tag.
         tags.put_into(&mut self.snapshot);
+
         current_tasks.order_by(|a, b| a.service.cmp(&b.service));
         // `None` says that the inputs list no tasks at all, so that the placement is guessed.
         self.scenario.existing.tasks = (!tasks.is_empty()).then_some(current_tasks);

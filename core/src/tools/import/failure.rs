@@ -184,24 +184,32 @@ fn failure_from_evidence<'t>(
         }
     }
 
-    // If the spec works somewhere, only repeated failures on the other nodes count.
-    let mut failing_nodes = FlatSet::new();
-    if !working_nodes.is_empty() {
-        failing_slots.retain(|failures| failures.len() > 1);
-        failing_nodes = failing_slots
-            .iter()
-            .flatten()
-            .filter_map(|failure| failure.read.task.node.as_ref())
-            .filter(|node| !working_nodes.contains(node))
-            .collect();
-        if failing_nodes.is_empty() {
-            return None;
-        }
+    if working_nodes.is_empty() {
+        let everywhere = Vec::new();
+        return Some(latest_failure(&failing_slots)?.to_failure(spec_index, everywhere));
     }
 
-    let failures = failing_slots.iter().flatten();
-    let latest = failures.max_by_key(|failure| failure.read.changed_at)?;
-    Some(latest.to_failure(spec_index, failing_nodes.into_iter().cloned().collect()))
+    // The spec works somewhere, so only repeated failures on the other nodes count.
+    failing_slots.retain(|failures| failures.len() > 1);
+    let failing_nodes: FlatSet<&String> = failing_slots
+        .iter()
+        .flatten()
+        .filter_map(|failure| failure.read.task.node.as_ref())
+        .filter(|node| !working_nodes.contains(node))
+        .collect();
+    if failing_nodes.is_empty() {
+        return None;
+    }
+
+    let nodes = failing_nodes.into_iter().cloned().collect();
+    Some(latest_failure(&failing_slots)?.to_failure(spec_index, nodes))
+}
+
+fn latest_failure<'s, 't>(slots: &'s [Vec<ShortLivedTask<'t>>]) -> Option<&'s ShortLivedTask<'t>> {
+    slots
+        .iter()
+        .flatten()
+        .max_by_key(|failure| failure.read.changed_at)
 }
 
 impl ShortLivedTask<'_> {

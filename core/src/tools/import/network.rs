@@ -62,6 +62,7 @@ pub(super) fn read(
     let mut network: api::Network = reader.decode(part, ExtraKeys::ReportExcept(IGNORED_KEYS))?;
     let was_read = ids.has_network_named(&head.name);
     ids.networks.insert(head.id, head.name.clone());
+
     let mut ranges = network.ipam.config.iter();
     let is_default_ingress =
         head.ingress && !has_custom_pools && ranges.all(|range| range.subnet == INGRESS_SUBNET);
@@ -69,6 +70,7 @@ pub(super) fn read(
         return None;
     }
 
+    // Drop what docker fills in when it creates the network, and then what is not simulated.
     network.options.remove(VXLAN_IDS);
     network.ipam.driver.clear();
     drop_ipv6_ranges(reader, part, &head.name, &mut network);
@@ -115,8 +117,9 @@ fn replace_unknown_driver(
     network.options.clear();
 }
 
-/// Reads a network that only a task's attachment shows. This also resolves the IDs of the
-/// swarm-scoped counterparts of `host` and `bridge`, which docker does not list.
+/// Reads a network that only a task's attachment shows, unless every swarm has it. Adds its ID to
+/// `ids` in either case. That resolves the swarm-scoped counterparts of `host` and `bridge`, which
+/// docker does not list.
 pub(super) fn read_attached(
     reader: &mut InspectReader<'_>,
     part: &InputPart,

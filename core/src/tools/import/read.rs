@@ -163,7 +163,7 @@ impl<'a> InspectReader<'a> {
         let text = self.sources[input].text();
         let part = |range| InputPart { input, range };
         let mut values = Vec::new();
-        let mut skipped: Option<Range<usize>> = None;
+        let mut first_skipped_line: Option<Range<usize>> = None;
 
         let mut at = 0;
         loop {
@@ -176,7 +176,7 @@ impl<'a> InspectReader<'a> {
                 .find('\n')
                 .map_or(text.len(), |end| start + end);
             if !is_output(&text[start..], &text[start..line_end]) {
-                skipped.get_or_insert(start..line_end);
+                first_skipped_line.get_or_insert(start..line_end);
                 at = line_end;
                 continue;
             }
@@ -184,22 +184,34 @@ impl<'a> InspectReader<'a> {
             let mut stream =
                 serde_json::Deserializer::from_str(&text[start..]).into_iter::<IgnoredAny>();
             if let Some(Err(error)) = stream.next() {
-                let place = start + byte_of(&text[start..], error.line(), error.column());
-                let why = error.to_string();
-                let why = why.split(" at line ").next().unwrap_or(&why);
-                self.refuse(&part(place..place), &format!("this is not JSON: {why}"));
+                self.refuse_syntax(input, start, &error);
                 return values;
             }
             at = start + stream.byte_offset();
             values.push(start..at);
         }
 
-        match skipped {
+        match first_skipped_line {
             Some(range) if values.is_empty() => self.refuse(&part(range), "this is not JSON"),
             Some(range) => self.warn(&part(range), "this is not JSON and is skipped"),
             None => {}
         }
         values
+    }
+
+    /// Reports a syntax error in the JSON value that begins at the byte `start` of an input.
+    fn refuse_syntax(&mut self, input: usize, start: usize, error: &serde_json::Error) {
+        let text = self.sources[input].text();
+        let at = start + byte_of(&text[start..], error.line(), error.column());
+        let place = InputPart {
+            input,
+            range: at..at,
+        };
+
+        // The message ends with a line and a column that count from `start`, which would mislead.
+        let message = error.to_string();
+        let why = message.split(" at line ").next().unwrap_or(&message);
+        self.refuse(&place, &format!("this is not JSON: {why}"));
     }
 
     /// The text of a part.
@@ -249,7 +261,7 @@ impl<'a> InspectReader<'a> {
     }
 
     /// Reports that no input says where the tasks of the services run.
-    pub(super) fn warn_of_guess(&mut self, service: &InputPart) {
+    pub(super) fn warn_of_guessed_placement(&mut self, service: &InputPart) {
         let span = self.sources[service.input].span(highlight(service));
         let message = "no file has the tasks of the services: where they run is a guess";
         let help = "add the output of docker inspect $(docker node ps -q $(docker node ls -q))";
@@ -289,9 +301,8 @@ impl<'a> InspectReader<'a> {
         part: &InputPart,
         extra_keys: ExtraKeys<'_>,
     ) -> Option<T> {
-        let text = self.text(part);
         let mut diagnostics = Diagnostics::new();
-        let escapes = Escapes::rewrite(text);
+        let escapes = Escapes::rewrite(self.text(part));
         let (value, unknown) = match YamlDocument::parse(&escapes.text) {
             Ok(mut document) => document.decode_known(&mut diagnostics),
             Err(problems) => {
@@ -300,6 +311,7 @@ impl<'a> InspectReader<'a> {
             }
         };
 
+        // The parser's places are in the rewritten text of the part, and not in the whole input.
         for diagnostic in &*diagnostics {
             let range = within(part, &escapes.original(&diagnostic.span.range())).range;
             self.diagnostics[part.input].push(Diagnostic {
@@ -308,9 +320,21 @@ impl<'a> InspectReader<'a> {
             });
         }
 
-        let ExtraKeys::ReportExcept(ignored_keys) = extra_keys else {
-            return value;
-        };
+        if let ExtraKeys::ReportExcept(ignored_keys) = extra_keys {
+            self.leave_out_keys(part, &escapes, unknown, ignored_keys);
+        }
+        value
+    }
+
+    /// Reports the `unknown` keys of a part as left out, unless they are unset or ignored.
+    fn leave_out_keys(
+        &mut self,
+        part: &InputPart,
+        escapes: &Escapes<'_>,
+        unknown: Vec<UnknownKey>,
+        ignored_keys: &[&str],
+    ) {
+        let text = self.text(part);
         for UnknownKey { path, key, span } in unknown {
             let key_range = escapes.original(&span.range());
             let is_ignored = path.is_empty() && ignored_keys.contains(&key.as_str());
@@ -321,7 +345,6 @@ impl<'a> InspectReader<'a> {
             let place = within(part, &key_range);
             self.leave_out(&place, format!("`{path}{dot}{key}` is left out"));
         }
-        value
     }
 
     /// The diagnostics of each input.
@@ -387,6 +410,7 @@ impl<'a> Escapes<'a> {
                 // Skip the escaped character, which may be a backslash.
                 None => at = (at + 2).min(text.len()),
             }
+            // Valid JSON escapes only ASCII. Anything else must not make the next slice panic.
             if !text.is_char_boundary(at) {
                 break;
             }
@@ -541,7 +565,8 @@ fn skip_string(bytes: &mut impl Iterator<Item = (usize, u8)>) {
     }
 }
 
-/// Detects the kind of an object by its keys.
+/// Detects the kind of an object by its keys. A secret comes last, because it has no key of its
+/// own: docker shows it like a config without `Data`.
 fn detect_kind(text: &str) -> Option<InspectedKind> {
     if !text.starts_with('{') {
         return None;

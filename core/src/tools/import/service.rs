@@ -118,6 +118,9 @@ pub(super) fn read(
     let previous = read_previous_spec(reader, part, ids);
     let status = head.update_status.unwrap_or_default();
     let updated_at = WallTime::parse(&head.updated_at);
+
+    // A service without a previous spec was never changed. `UpdatedAt` is only the second choice,
+    // because it also moves when the status of an update does.
     let spec_changed_at = if previous.is_some() {
         WallTime::parse(&status.started_at).or(updated_at)
     } else {
@@ -424,7 +427,7 @@ impl ServiceRead {
     }
 
     /// Adds the service's `PreviousSpec` to its earlier specs.
-    pub(super) fn keep_previous(&mut self) {
+    pub(super) fn add_previous_to_earlier_specs(&mut self) {
         if let Some(previous) = self.previous_spec() {
             self.past.previous_spec = Some(self.intern_earlier(previous));
         }

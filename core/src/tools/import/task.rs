@@ -1,5 +1,7 @@
 //! Tasks: where the services run, and what has become of earlier attempts.
 
+use std::rc::Rc;
+
 use serde::Deserialize;
 
 use super::read::{InputPart, InspectReader};
@@ -157,6 +159,15 @@ impl TaskRead {
         }
     }
 
+    /// Returns whether the task is still meant to run or to complete.
+    fn is_wanted(&self) -> bool {
+        self.task.desired_state() <= TaskState::Complete
+    }
+
+    const fn has_current_spec(&self) -> bool {
+        self.task.spec.is_none()
+    }
+
     /// Returns the task's slot, and also its node if the service is global (`is_of_nodes`).
     pub(super) fn slot_key(&self, is_of_nodes: bool) -> (u64, Option<&String>) {
         if is_of_nodes {
@@ -205,10 +216,30 @@ fn tasks_to_import<'t>(service: &ServiceRead, inputs: &[&'t InputTask]) -> Vec<&
     inputs
 }
 
+/// Returns the normalized spec of each task, or `None` for one that has no readable spec.
+fn decode_specs(
+    reader: &mut InspectReader<'_>,
+    inputs: &[&InputTask],
+    ids: &Ids,
+) -> Vec<Option<Rc<TaskSpec>>> {
+    // Decode each distinct spec only once, because most tasks share theirs and decoding is slow.
+    let mut by_text: FlatMap<&str, Option<Rc<TaskSpec>>> = FlatMap::new();
+    let specs = inputs.iter().map(|input| {
+        let part = reader.member(&input.part, "Spec")?;
+        let spec = by_text.entry(reader.text(&part)).or_insert_with(|| {
+            let mut spec: TaskSpec = reader.try_decode(&part, "the spec of a task")?;
+            service::normalize_task(&mut spec, ids);
+            Some(Rc::new(spec))
+        });
+        spec.clone()
+    });
+    specs.collect()
+}
+
 /// Reads the tasks of a service, oldest first. For a job, only the last run counts. If the
 /// service's spec has defaults filled in (`shows_defaults`), the specs of the tasks are first used
 /// to remove them. Earlier specs that the tasks have are added to `service`.
-pub(super) fn read(
+pub(super) fn read_and_complete_service(
     reader: &mut InspectReader<'_>,
     service: &mut ServiceRead,
     inputs: &[&InputTask],
@@ -217,31 +248,18 @@ pub(super) fn read(
 ) -> Vec<TaskRead> {
     let mode = service.spec.mode.to_model();
     let inputs = tasks_to_import(service, inputs);
+    let specs = decode_specs(reader, &inputs, ids);
 
-    // Decode each distinct spec only once, because most tasks share theirs and decoding is slow.
-    let mut specs: FlatMap<&str, Option<TaskSpec>> = FlatMap::new();
-    let mut spec_texts = Vec::new();
-    for input in &inputs {
-        let part = reader.member(&input.part, "Spec");
-        let text = part.as_ref().map_or("", |it| reader.text(it));
-        specs.entry(text).or_insert_with(|| {
-            let mut spec = reader.try_decode(&part?, "the spec of a task")?;
-            service::normalize_task(&mut spec, ids);
-            Some(spec)
-        });
-        spec_texts.push(text);
-    }
-    let spec_of = |text: &str| specs.get(text)?.as_ref();
-
+    // Restore the spec that the client has sent first, because earlier specs are patches of it.
     if shows_defaults {
-        service.remove_defaults(spec_texts.iter().rev().filter_map(|text| spec_of(text)));
+        service.remove_defaults(specs.iter().rev().flatten().map(Rc::as_ref));
     } else {
         service.detect_spec_as_sent();
     }
-    service.keep_previous();
+    service.add_previous_to_earlier_specs();
 
     let mut tasks = Vec::new();
-    for (input, spec_text) in inputs.into_iter().zip(spec_texts) {
+    for (input, spec) in inputs.into_iter().zip(specs) {
         let head = &input.head;
         let node = ids.nodes.get(&head.node);
         if node.is_none() && !head.node.is_empty() && !head.has_ended() {
@@ -253,9 +271,9 @@ pub(super) fn read(
             continue;
         }
 
-        let spec =
-            spec_of(spec_text).and_then(|spec| service.intern_task_spec(spec, input.created_at));
-        tasks.push(TaskRead::new(input, node.cloned(), spec));
+        let earlier_spec_index =
+            spec.and_then(|spec| service.intern_task_spec(&spec, input.created_at));
+        tasks.push(TaskRead::new(input, node.cloned(), earlier_spec_index));
     }
     tasks
 }
@@ -271,6 +289,7 @@ struct LatestAttempt {
 /// Marks the tasks that no longer count towards `max_attempts`, because they ended before the
 /// window of the restart policy, or before a change of the service reset the count.
 pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: WallTime) {
+    // For both `max_attempts` and `window`, zero means that there is no limit.
     let policy = service.spec.task_template.restart_policy.as_ref();
     let Some(policy) = policy.filter(|it| it.max_attempts > 0) else {
         return;
@@ -282,7 +301,7 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
     for read in tasks.iter_mut().rev() {
         let (slot, node) = read.slot_key(is_global);
         let key = (slot, node.cloned());
-        let is_wanted = read.task.desired_state() <= TaskState::Complete;
+        let is_wanted = read.is_wanted();
         let Some(latest) = latest_by_slot.get(&key) else {
             let latest = LatestAttempt {
                 is_wanted,
@@ -293,6 +312,7 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
             continue;
         };
 
+        // A slot that was given up is judged as of its last failure.
         let window_end = if latest.is_wanted {
             now
         } else {
@@ -304,8 +324,8 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
             && service
                 .spec_changed_at
                 .is_some_and(|at| read.changed_at < at && at < latest.created_at);
-        let has_current_spec = read.task.spec.is_none();
-        read.task.expired = !is_wanted && has_current_spec && (is_before_window || is_before_reset);
+        read.task.expired =
+            !is_wanted && read.has_current_spec() && (is_before_window || is_before_reset);
     }
 }
 
@@ -320,13 +340,13 @@ pub(super) fn select_current_tasks(
     for read in tasks.into_iter().rev() {
         let (slot, node) = read.slot_key(mode.is_of_nodes());
         let key = (slot, node.cloned());
-        let task = read.task;
 
-        let is_complete = mode.is_job() && task.state == TaskState::Complete;
-        let is_current = (task.state == TaskState::Running || is_complete)
-            && task.desired_state() <= TaskState::Complete
-            && task.spec.is_none()
+        let is_complete = mode.is_job() && read.task.state == TaskState::Complete;
+        let is_current = (read.task.state == TaskState::Running || is_complete)
+            && read.is_wanted()
+            && read.has_current_spec()
             && !current.contains_key(&key);
+        let task = read.task;
         if is_current && let Some(node) = &task.node {
             let existing = ExistingTask {
                 service: service.spec.name.clone(),
@@ -340,6 +360,7 @@ pub(super) fn select_current_tasks(
         }
     }
 
+    // The loop went from new to old, but the history is stored oldest first.
     service.past.tasks.reverse();
     current.into_values().collect()
 }
@@ -347,7 +368,7 @@ pub(super) fn select_current_tasks(
 /// Sorts the services so that the ones that fit on few nodes are scheduled first. Without imported
 /// tasks, the scheduler has to guess the placement, and could otherwise fill these nodes with other
 /// services.
-pub(super) fn order_by_need(existing: &mut Existing) {
+pub(super) fn order_most_constrained_first(existing: &mut Existing) {
     existing.services.order_by_key(|service| {
         let task = &service.what.task_template;
         let placement = task.placement.as_ref();

@@ -53,6 +53,7 @@ impl ImportView {
             nodes: summary.managers + summary.workers,
             services: summary.services,
             tasks: summary.tasks,
+            // Redaction keeps the names of variables, but their values are no passwords any more.
             passwords: if redact {
                 Vec::new()
             } else {

@@ -58,21 +58,23 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         ..Scenario::default()
     };
 
-    let versions = scenario
-        .engine_versions
-        .iter()
-        .filter_map(|(node, version)| {
-            // Drop the suffix that a Linux distribution adds to the version.
-            let number = version
-                .split(|c: char| c != '.' && !c.is_ascii_digit())
-                .next()?;
-            Some((redactor.word("node", node), number.to_owned()))
-        });
+    let versions = scenario.engine_versions.iter().map(|(node, version)| {
+        (
+            redactor.word("node", node),
+            version_number(version).to_owned(),
+        )
+    });
     ParsedScenario {
         scenario: redacted,
         engine_versions: versions.collect_tree(),
         ..ParsedScenario::default()
     }
+}
+
+/// Returns an engine's version without the suffix that a Linux distribution adds to it.
+fn version_number(version: &str) -> &str {
+    let mut parts = version.split(|it: char| it != '.' && !it.is_ascii_digit());
+    parts.next().unwrap_or_default()
 }
 
 fn each<T>(objects: &[Located<T>], mut redact: impl FnMut(&T) -> T) -> Vec<Located<T>> {
@@ -307,14 +309,8 @@ impl Redactor {
         self.unless_known("value", word, known::PLATFORMS)
     }
 
-    /// Redacts the node at `index`, and records its new address for the services that name it.
-    fn node(&mut self, index: usize, node: &NodeSetup) -> NodeSetup {
-        let address = default_address(index);
-        self.addresses.insert(node.address.clone(), address.clone());
-        let name = self.word("node", &node.name);
-        let labels = self.labels(&node.labels);
-        let engine_labels = self.labels(&node.engine_labels);
-
+    /// Redacts the generic resources of a node, and sorts them by their new kinds.
+    fn generic_resources(&mut self, node: &NodeSetup) -> Vec<GenericResource> {
         let generic = node.generic.iter().map(|resource| match resource {
             GenericResource::Discrete { kind, value } => GenericResource::Discrete {
                 kind: self.resource(kind),
@@ -327,6 +323,19 @@ impl Redactor {
         });
         let mut generic: Vec<GenericResource> = generic.collect();
         generic.order_by(|a, b| a.kind().cmp(b.kind()));
+        generic
+    }
+
+    /// Redacts the node at `index`, and records its new address for the services that name it.
+    fn node(&mut self, index: usize, node: &NodeSetup) -> NodeSetup {
+        let address = default_address(index);
+        self.addresses.insert(node.address.clone(), address.clone());
+
+        // Replacements are numbered as they are made, so this order shows in the result.
+        let name = self.word("node", &node.name);
+        let labels = self.labels(&node.labels);
+        let engine_labels = self.labels(&node.engine_labels);
+        let generic = self.generic_resources(node);
 
         let plugins = node.plugins.iter().map(|plugin| Plugin {
             // The kind reveals nothing, because the import keeps only docker's own kinds of

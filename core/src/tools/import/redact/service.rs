@@ -1,5 +1,8 @@
 //! Redacts a service. Settings that change nothing in a simulation are left out: capabilities,
 //! privileges, sysctls, ulimits, and the options of logs, DNS, bind mounts and tmpfs.
+//!
+//! [`Redactor::word`] replaces a text by the given kind and a number, such as `user1`.
+//! [`Redactor::scoped`] does so for both parts of a name in a stack, as in `stack1_secret2`.
 
 use super::{Redactor, known};
 use crate::state::api::{
@@ -132,6 +135,22 @@ impl Redactor {
         format!("{} {operator} {value}", self.property(key))
     }
 
+    /// Redacts the value in `NAME=VALUE`, and keeps the name.
+    fn variable(&mut self, variable: &str) -> String {
+        match variable.split_once('=') {
+            Some((name, value)) => format!("{name}={}", self.word("value", value)),
+            None => variable.to_owned(),
+        }
+    }
+
+    /// Redacts a line `ADDRESS NAME` for `/etc/hosts`.
+    fn hosts_line(&mut self, line: &str) -> String {
+        let (address, name) = line.split_once(' ').unwrap_or((line, ""));
+        format!("{} {}", self.address(address), self.word("host", name))
+    }
+
+    /// Redacts the texts of a container, and copies its switches and numbers. An unusual stop
+    /// signal is dropped.
     fn container(&mut self, container: &ContainerSpec) -> ContainerSpec {
         let signal = &container.stop_signal;
         let is_common_signal =
@@ -143,10 +162,7 @@ impl Redactor {
             command: self.words("word", &container.command),
             args: self.words("word", &container.args),
             hostname: self.hostname(&container.hostname),
-            env: map(&container.env, |variable| match variable.split_once('=') {
-                Some((name, value)) => format!("{name}={}", self.word("value", value)),
-                None => variable.clone(),
-            }),
+            env: map(&container.env, |it| self.variable(it)),
             dir: self.path(&container.dir),
             user: self.word("user", &container.user),
             groups: self.words("group", &container.groups),
@@ -155,10 +171,7 @@ impl Redactor {
                 .as_ref()
                 .map(|it| self.health_check(it)),
             mounts: map(&container.mounts, |it| self.mount(it)),
-            hosts: map(&container.hosts, |line| {
-                let (address, name) = line.split_once(' ').unwrap_or((line, ""));
-                format!("{} {}", self.address(address), self.word("host", name))
-            }),
+            hosts: map(&container.hosts, |it| self.hosts_line(it)),
             dns_config: container.dns_config.as_ref().map(|dns| Dns {
                 nameservers: map(&dns.nameservers, |it| self.address(it)),
                 search: self.words("domain", &dns.search),
@@ -225,6 +238,8 @@ impl Redactor {
         }
     }
 
+    /// Redacts a mount. Of the options of a bind mount, keeps only whether a missing source is
+    /// created, since that decides if a task can start.
     fn mount(&mut self, mount: &Mount) -> Mount {
         let creates_mountpoint = mount
             .bind_options

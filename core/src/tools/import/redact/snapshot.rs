@@ -103,6 +103,7 @@ impl Redactor {
             .iter()
             .map(|patch| match patch.applied_to(spec) {
                 Ok(earlier) => SpecPatch::between(&current, &self.service(&earlier)),
+                // An empty patch keeps the indices by which tasks refer to the other specs.
                 Err(_) => SpecPatch::default(),
             })
             .collect();
