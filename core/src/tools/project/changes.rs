@@ -165,15 +165,7 @@ impl StackReview<'_> {
             }
         }
 
-        // Offer the needed number of workers as a remedy without another test, because `size` has
-        // already tested it.
-        let grown = needed_workers.map(|count| Advice {
-            what: format!("run {count} workers"),
-            ..Advice::default()
-        });
-        sizing
-            .verdict
-            .note_trial(&|it| it.kind == FindingKind::TooSmall, grown.as_ref(), &[]);
+        advise_needed_workers(sizing);
     }
 
     /// Returns a line for each of the worst findings that the stacks have while nothing fails.
@@ -201,6 +193,7 @@ impl StackReview<'_> {
     /// Tests remedies for a command other than `check`. `rerun` repeats the command with a change,
     /// and returns the verdict and the cluster. Returns the IDs of the findings that have a remedy,
     /// each with its change, and notes the accepted and the rejected changes in `verdict`.
+    /// `before` is the swarm that shows where the data of the volumes is.
     pub(super) fn test_remedies(
         &self,
         verdict: &mut Verdict,
@@ -217,15 +210,17 @@ impl StackReview<'_> {
                 before,
                 verdict,
             };
+            // A plan's findings get the remedies for an update, and all others those for a failure.
             let need = RemedyNeed {
                 has_failure: !self.is_of_deployment,
                 has_update: self.is_of_deployment,
                 ..RemedyNeed::of(&finding)
             };
 
-            let trials = cluster.try_changes(&need, &mut |change, probe| {
+            // `check_cluster` rejects a change by what it finds in the changed cluster.
+            let trials = cluster.try_changes(&need, &mut |change, check_cluster| {
                 let (verdict, settled) = rerun(change).ok_or(TrialFailure::Rejected)?;
-                probe(&settled)?;
+                check_cluster(&settled)?;
                 Ok(verdict)
             });
 
@@ -251,6 +246,18 @@ fn options_to_repeat(maintenance: &Maintenance) -> MaintenanceOptions {
             _ => Order::Best,
         },
     }
+}
+
+/// Offers the needed number of workers as the remedy for a cluster that is too small. That takes no
+/// further test, because `size` has tested it.
+fn advise_needed_workers(sizing: &mut Sizing) {
+    let grown = sizing.workers.map(|count| Advice {
+        what: format!("run {count} workers"),
+        ..Advice::default()
+    });
+    sizing
+        .verdict
+        .note_trial(&|it| it.kind == FindingKind::TooSmall, grown.as_ref(), &[]);
 }
 
 /// Adds to the remedy of a finding that the cluster needs `count` workers with it.

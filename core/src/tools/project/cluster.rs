@@ -78,7 +78,7 @@ impl StackProject {
         }
 
         self.made_up = Some(describe_nodes(&cluster.nodes));
-        self.is_sound = nodes.is_none();
+        self.has_fitted_node_count = nodes.is_none();
         Ok(cluster)
     }
 
@@ -117,9 +117,9 @@ impl StackProject {
             return None;
         }
 
-        // A sound cluster gets as many nodes as the edited services need.
+        // A fitted cluster gets as many nodes as the edited services need.
         let count = |role| u32::try_from(role_count(&scenario.nodes, role)).ok();
-        let counts = if self.is_sound {
+        let counts = if self.has_fitted_node_count {
             None
         } else {
             Some((count(NodeRole::Manager)?, count(NodeRole::Worker)?))

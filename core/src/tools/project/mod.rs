@@ -92,7 +92,7 @@ pub struct StackProject {
     /// The nodes of the generated cluster.
     generated_nodes: Vec<NodeSetup>,
     /// Whether the cluster was generated to fit the stacks, without node counts from the user.
-    is_sound: bool,
+    has_fitted_node_count: bool,
 }
 
 impl StackProject {
@@ -357,12 +357,7 @@ impl StackProject {
         if let Some(path) = &self.dot_env
             && let Some(assumption) = verdict.assumed.iter_mut().find(|it| it.is_of_variables())
         {
-            let path = match path.strip_prefix(&self.folder) {
-                Some(inside) if inside.starts_with('/') => quoted(&format!(".{inside}")),
-                _ => quoted(path),
-            };
-            assumption.remedy =
-                format!("`docker stack deploy` does not read .env: run `set -a; . {path}` first");
+            assumption.remedy = self.advice_to_source(path);
         }
 
         let dollars = self.all_stacks().flat_map(|it| &it.files).flat_map(|file| {
@@ -370,6 +365,16 @@ impl StackProject {
             lines.map(|line| format!("{}:{line}", self.relative(file)))
         });
         verdict.assume(AssumptionKind::Dollar, dollars);
+    }
+
+    /// Returns the advice to export the variables of the `.env` file at `path`.
+    fn advice_to_source(&self, path: &str) -> String {
+        // Keep a leading `./`, because the shell's `.` looks for a bare name in `PATH`.
+        let path = match path.strip_prefix(&self.folder) {
+            Some(inside) if inside.starts_with('/') => quoted(&format!(".{inside}")),
+            _ => quoted(path),
+        };
+        format!("`docker stack deploy` does not read .env: run `set -a; . {path}` first")
     }
 
     fn assume_about_files(&self, verdict: &mut Verdict) {

@@ -87,13 +87,13 @@ impl StackProject {
 
         for plan in &mut plans {
             plan.relative_to(&self.folder);
-            if self.is_sound {
+            if self.has_fitted_node_count {
                 plan.risks
                     .retain(|risk| !OF_CLUSTER.contains(&risk.kind.finding()));
             }
             plan.verdict
                 .add_findings(review.large_machines(&|stack| stack == plan.stack));
-            review.mark(&mut plan.verdict);
+            review.relate_to_files(&mut plan.verdict);
             mark_old_findings(plan);
         }
         (plans, review)

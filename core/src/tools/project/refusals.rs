@@ -185,6 +185,7 @@ pub(super) fn placeholder(name: &str, prefix: &str, texts: &[StackText], number:
 /// duration, a size or a path. Returns `None` if the plain placeholder `word` will do. `number`
 /// counts the placeholders, so that each gets another port.
 fn typed_placeholder(name: &str, text: &StackText, word: &str, number: usize) -> Option<String> {
+    // The unset variable has expanded to nothing, so the two halves are the text around it.
     let place = &text.variables.iter().find(|it| it.name == name)?.range;
     let (before, after) = text.expanded.split_at_checked(place.start)?;
 
@@ -210,6 +211,7 @@ fn typed_placeholder(name: &str, text: &StackText, word: &str, number: usize) ->
         "delay" | "interval" | "monitor" | "start_period" | "stop_grace_period" | "timeout"
         | "window" => "30s".to_owned(),
         "memory" => "256M".to_owned(),
+        // The variable begins the source or the target of a mount.
         "volumes" | "device" if before.is_empty() || before.ends_with(':') => {
             format!("/srv/{word}")
         }

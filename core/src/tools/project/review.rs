@@ -54,6 +54,7 @@ pub enum ReportSubject<'r> {
 pub struct StackReview<'p> {
     pub(super) project: &'p StackProject,
     pub(super) simulation: Simulation,
+    /// The published ports and the routes of proxies through which clients reach the services.
     entrances: Vec<Entrance>,
     /// The assumptions of the project, cached because computing them parses all its files.
     assumed: Vec<Assumption>,
@@ -80,7 +81,7 @@ impl StackProject {
     ) -> Result<(Sizing, StackReview<'_>), sizing::Error> {
         let (mut sizing, simulation) = sizing::size_and_deploy(cluster, &self.stacks, lose)?;
         let review = StackReview::new(self, simulation.fork());
-        review.mark(&mut sizing.verdict);
+        review.relate_to_files(&mut sizing.verdict);
         Ok((sizing, review))
     }
 
@@ -162,7 +163,7 @@ impl<'p> StackReview<'p> {
     /// and relates all findings to lines of the stack files.
     pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
         verdict.add_findings(self.spec_findings(scenario));
-        self.mark(verdict);
+        self.relate_to_files(verdict);
 
         // Without stack files or imported services, do not play down findings that follow from a
         // single replica. Such a scenario was written to show that risk.
@@ -211,7 +212,7 @@ impl<'p> StackReview<'p> {
     /// Gives each finding its line in the stack files, and marks those that are obvious or
     /// intended. Drops findings that only stem from a generated cluster or a limit of the
     /// simulator, and adds the project's assumptions and refusals.
-    pub(super) fn mark(&self, verdict: &mut Verdict) {
+    pub(super) fn relate_to_files(&self, verdict: &mut Verdict) {
         self.drop_artificial_findings(verdict);
         for finding in &mut verdict.findings {
             self.mark_finding(finding);
@@ -242,7 +243,7 @@ impl<'p> StackReview<'p> {
     fn drop_artificial_findings(&self, verdict: &mut Verdict) {
         let stems_from_setup = |finding: &RatedFinding| match finding.kind {
             FindingKind::Exits => self.lacks_env_file(&finding.subject.name),
-            kind => self.project.is_sound && OF_CLUSTER.contains(&kind),
+            kind => self.project.has_fitted_node_count && OF_CLUSTER.contains(&kind),
         };
         verdict
             .findings
@@ -517,6 +518,7 @@ impl<'p> StackReview<'p> {
         subject: ReportSubject<'_>,
     ) -> (Document, Document) {
         let verdict = match subject {
+            // A refused deployment has nothing to shorten.
             ReportSubject::Plan(plan) if plan.refusal.is_some() => {
                 self.prepend_refusals(&mut document);
                 return (document.clone(), document);
@@ -529,6 +531,7 @@ impl<'p> StackReview<'p> {
         self.note_refusals_in_headline(&mut document);
         self.place_test_cases(&mut document);
 
+        // The short report asks for tight parts if it needs a more compact form.
         let kept_parts = |is_tight| match subject {
             ReportSubject::Plan(plan) => plan::folded_parts(plan, is_tight),
             ReportSubject::Size(sizing) => sizing::folded_parts(sizing),
@@ -613,7 +616,8 @@ fn adapt_remedy(finding: &mut RatedFinding, service: &Service) {
     }
 }
 
-/// The keys of a service that a kind of finding is about.
+/// Returns the path of keys below a service that a kind of finding is about. An empty path stands
+/// for the service itself.
 const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
     use FindingKind as Kind;
     match kind {

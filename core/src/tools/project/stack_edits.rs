@@ -63,7 +63,8 @@ impl StackReview<'_> {
         let (leaf_path, leaf) = last_leaf(&keys);
         path.extend(leaf_path);
 
-        let file = self.file_to_edit(&written_service.stack.files, &path[1..])?;
+        let below_services = &path[1..];
+        let file = self.file_to_edit(&written_service.stack.files, below_services)?;
         let shared_files = &self.project.shared_files;
         if shared_files.endangers_data(file, &written_service.name) {
             return None;
@@ -77,6 +78,7 @@ impl StackReview<'_> {
                 SpecEdit::Repair(SpecRepair::Constraint { new, .. }),
             ) => {
                 let index = writer.item_index(&path, &|item| item == old)?;
+                // Without a new constraint the list is empty, which only removes the old one.
                 writer.push(&path, &json!(new.as_slice()), Some(index));
             }
             (
@@ -239,6 +241,15 @@ impl EditWriter<'_> {
         }
     }
 
+    /// Returns whether the value at a path comes from an anchor, and so stands above its service.
+    fn comes_from_anchor(&self, path: &[&str]) -> bool {
+        let service_path = &path[..path.len().min(SERVICE_DEPTH)];
+        match (self.outline.key(path), self.outline.key(service_path)) {
+            (Some(key), Some(service)) => key.value_line < service.line,
+            _ => false,
+        }
+    }
+
     /// Adds an edit that writes `value` below a path, in the style that the file has there.
     /// `removed` is the index of a list item that the value replaces.
     fn push(&mut self, path: &[&str], value: &Value, removed: Option<usize>) {
@@ -256,13 +267,7 @@ impl EditWriter<'_> {
             serde_yaml::to_string(value).unwrap_or_default()
         };
 
-        // A value that stands above its service comes from an anchor.
-        let service = self.outline.key(&path[..path.len().min(SERVICE_DEPTH)]);
-        let is_shared = match (&key, service) {
-            (Some(key), Some(service)) => key.value_line < service.line,
-            _ => false,
-        };
-
+        let is_shared = self.comes_from_anchor(path);
         self.edits.push(StackEdit {
             file: self.file.clone(),
             path: path.iter().map(|&it| it.to_owned()).collect(),

@@ -12,7 +12,7 @@ use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{FailedLine, RunLimit, RunOptions, Simulation};
 use crate::shell::{absolute, directory, quoted};
-use crate::state::message::finding as message;
+use crate::state::message::{Message, finding as message};
 use crate::tools::plan::{self, Deployment, PlanOptions, WATCH_NS};
 use crate::tools::project::StackProject;
 use crate::tools::project::cluster::cluster_for;
@@ -55,6 +55,7 @@ impl LoneStack {
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .collect();
 
+        // Of the variables without a value, only the unset ones get a placeholder.
         let mut incomplete = compose::stack_texts(&whole.client, &stack.files).texts;
         incomplete.retain(|it| it.empty_variables().next().is_some());
         let unset: FlatSet<&String> = incomplete.iter().flat_map(StackText::unset).collect();
@@ -176,24 +177,25 @@ impl LoneStack {
             let message = message::for_lack_of(message::not_checked(&text), &unset);
             let finding = SwarmFinding {
                 remedy: None,
-                ..SwarmFinding::new(FindingKind::NotChecked, "", message)
+                ..finding_of_stack(FindingKind::NotChecked, message)
             };
             return RatedFinding::from(finding).failing(false).at(Some(place));
         }
 
-        let mut finding = if failed_line.failure == Some(Failure::NotSimulated) {
-            SwarmFinding::new(FindingKind::NotChecked, "", message::not_checked(&text))
+        let is_mistake = failed_line.failure != Some(Failure::NotSimulated);
+        let mut finding = if is_mistake {
+            finding_of_stack(FindingKind::Refused, message::refused(&text))
         } else {
-            SwarmFinding::new(FindingKind::Refused, "", message::refused(&text))
+            finding_of_stack(FindingKind::NotChecked, message::not_checked(&text))
         };
 
+        // Without an error in the files, the swarm has refused the stack.
         let help = match error {
             Some(error) => error.help.map(|help| options.mask.text(&help).into_owned()),
             None => failed_line.hint,
         };
         finding.remedy = help.map(|help| message::hint(&self.project.relative(&help)));
 
-        let is_mistake = finding.kind == FindingKind::Refused;
         RatedFinding::from(finding)
             .failing(is_mistake)
             .at(Some(place))
@@ -271,7 +273,7 @@ impl LoneStack {
     fn missing_config(&self, path: &str, place: FileLocation) -> RatedFinding {
         let path = self.project.relative(path);
         let error = format!("open {path}: no such file or directory");
-        let mut finding = SwarmFinding::new(FindingKind::Refused, "", message::refused(&error));
+        let mut finding = finding_of_stack(FindingKind::Refused, message::refused(&error));
         finding.remedy = Some(message::create_config());
         RatedFinding::from(finding).failing(true).at(Some(place))
     }
@@ -281,7 +283,7 @@ impl LoneStack {
     fn deploy(&self, options: &LintOptions) -> Result<LintSwarm, Box<RatedFinding>> {
         let swarm = LintSwarm::deploy(&[self], options).map_err(|why| {
             let message = message::not_checked(&options.mask.text(&why));
-            let finding = SwarmFinding::new(FindingKind::NotChecked, "", message);
+            let finding = finding_of_stack(FindingKind::NotChecked, message);
             let place = self.place(&self.deployment().files[0], 1);
             Box::new(RatedFinding::from(finding).at(Some(place)))
         })?;
@@ -300,6 +302,11 @@ impl LoneStack {
     }
 }
 
+/// Returns a finding that is about a whole stack, and so names no service.
+fn finding_of_stack(kind: FindingKind, message: Message) -> SwarmFinding {
+    SwarmFinding::new(kind, "", message)
+}
+
 /// Returns a project with only one stack of `whole`, its files, and these variables.
 fn project_of_stack(
     whole: &StackProject,
@@ -312,6 +319,7 @@ fn project_of_stack(
     project.facts.clone_from(&whole.facts);
     project.shared_files.clone_from(&whole.shared_files);
 
+    // Copy the stack's files and those that they name, and which of them are only placeholders.
     let referred = compose::file_uses(&whole.client, &stack.files);
     for path in stack.files.iter().chain(referred.keys()) {
         if let Some(text) = whole.files.get(path) {
@@ -433,7 +441,7 @@ impl DeployedStack {
     /// Deploys a stack with placeholders for its unset variables. If docker refuses those, the
     /// variables stay empty.
     pub(super) fn deploy(mut lone: LoneStack, options: &LintOptions) -> Self {
-        lone.project.is_sound = options.nodes.is_none();
+        lone.project.has_fitted_node_count = options.nodes.is_none();
         lone.project.node_size = Some(options.node_size);
 
         let swarm = lone.deploy(options);

@@ -89,9 +89,12 @@ fn ignored_spreads(service: &Service) -> impl Iterator<Item = SwarmFinding> {
 
 /// Returns warnings for what may be wrong with a service's use of its image, such as data outside
 /// of any volume, or a mount at a path that newer versions no longer use.
+/// What is certain is left out here, because the rules about specs report it.
 fn image_risks(context: &Context, service: &Service) -> Vec<SwarmFinding> {
     let name = service.name();
     let container = &service.spec.task.container;
+
+    // The registry's doubts are the reasons why the real image might not work with this spec.
     let mut findings: Vec<SwarmFinding> = doubts(context, service)
         .into_iter()
         .map(|doubt| SwarmFinding::new(FindingKind::ImageRisk, name, doubt))

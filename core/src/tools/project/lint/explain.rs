@@ -34,22 +34,16 @@ pub fn explanation(kind: FindingKind) -> String {
         serde_yaml::from_str(include_str!("examples.yaml")).unwrap_or_default();
     let example = examples.into_iter().find(|it| it.kind == kind);
 
-    let mut text = format!("{}: {}\n\n", kind.as_str(), kind.about());
     let unless = example.as_ref().and_then(|it| it.unless.as_ref());
-    let _ = match unless {
-        Some(unless) => writeln!(
-            text,
-            "`swarmlab lint` fails for it, but only warns if {unless}."
-        ),
-        None if MISTAKES.contains(&kind) => writeln!(text, "`swarmlab lint` fails for it."),
-        None if WARNINGS.contains(&kind) => {
-            writeln!(text, "`swarmlab lint` reports it, and passes.")
-        }
-        None => writeln!(
-            text,
-            "`swarmlab lint` does not report it; other commands do."
-        ),
+    let treatment: &str = match unless {
+        Some(unless) => &format!("fails for it, but only warns if {unless}"),
+        None if MISTAKES.contains(&kind) => "fails for it",
+        None if WARNINGS.contains(&kind) => "reports it, and passes",
+        None => "does not report it; other commands do",
     };
+
+    let mut text = format!("{}: {}\n\n", kind.as_str(), kind.about());
+    let _ = writeln!(text, "`swarmlab lint` {treatment}.");
     if let Some(remedy) = kind.remedy() {
         let _ = writeln!(text, "What helps: {remedy}.");
     }

@@ -42,6 +42,14 @@ struct StackVersion<'s> {
     is_for_patch: bool,
 }
 
+/// The result of [`StackVersion::bisect`].
+struct BisectResult<'s> {
+    /// The version with the batch that has passed, if one has.
+    fixed: Option<StackVersion<'s>>,
+    /// The attempts that were seen to fail by themselves.
+    rejected: Vec<FixAttempt>,
+}
+
 /// Tests fixes for the mistakes among `findings`, and notes each on the findings that it removes.
 /// Returns the files with all of them.
 pub(super) fn test(
@@ -98,12 +106,12 @@ fn changed_files(original: &LoneStack, fixed: &LoneStack) -> Vec<FixedFile> {
 }
 
 fn mistakes(stack: &DeployedStack) -> Vec<RatedFinding> {
-    let mut findings = stack.findings(&mut Verdict::empty(), CrossStackContext::default());
+    let mut findings = stack.rate(CrossStackContext::default()).findings;
     findings.retain(|it| it.fails);
     findings
 }
 
-impl StackVersion<'_> {
+impl<'s> StackVersion<'s> {
     fn stack(&self) -> &DeployedStack {
         self.edited.as_ref().unwrap_or(self.original)
     }
@@ -130,34 +138,36 @@ impl StackVersion<'_> {
                 // mistake, so this ends.
                 rejected.clear();
                 has_changed = false;
-            } else if let Some(fixed) = self.bisect(&attempts, &mut rejected, options) {
+                continue;
+            }
+
+            let result = self.bisect(&attempts, options);
+            rejected.extend(result.rejected);
+            if let Some(fixed) = result.fixed {
                 self = fixed;
                 has_changed = true;
             }
         }
     }
 
-    /// Tries the attempts together, and halves each batch that fails. Returns the version with the
-    /// first batch that passes, and adds the attempts that fail by themselves to `rejected`.
-    /// Returns `None` if no batch passes, or as soon as attempts are rejected for a remaining
-    /// restart loop.
-    fn bisect(
-        &self,
-        attempts: &[FixAttempt],
-        rejected: &mut Vec<FixAttempt>,
-        options: &LintOptions,
-    ) -> Option<Self> {
+    /// Tries the attempts together, and halves each batch that fails. Stops at the first batch that
+    /// passes, or as soon as attempts are rejected for a remaining restart loop.
+    fn bisect(&self, attempts: &[FixAttempt], options: &LintOptions) -> BisectResult<'s> {
+        let mut rejected = Vec::new();
         let mut batches = vec![attempts];
         while let Some(batch) = batches.pop() {
             if let Some(edited) = self.apply_and_lint(batch, options) {
                 let futile = edited.still_looping(batch);
                 if !futile.is_empty() {
                     rejected.extend(futile);
-                    return None;
+                    break;
                 }
                 if let Some(fixed) = self.accept(edited, batch, options) {
                     // The other attempts were worked out for the files before this change.
-                    return Some(fixed);
+                    return BisectResult {
+                        fixed: Some(fixed),
+                        rejected,
+                    };
                 }
             }
 
@@ -169,7 +179,10 @@ impl StackVersion<'_> {
                 batches.push(second_half);
             }
         }
-        None
+        BisectResult {
+            fixed: None,
+            rejected,
+        }
     }
 
     /// Returns the change that has removed a mistake: its own fix, or else another of its service.
@@ -210,6 +223,7 @@ impl StackVersion<'_> {
     }
 
     /// Returns the next change to try for each service that has one of the selected mistakes.
+    /// There is none for a stack that cannot be deployed.
     fn next_attempts(
         &self,
         is_selected: &dyn Fn(&Weakness) -> bool,
@@ -218,6 +232,8 @@ impl StackVersion<'_> {
         let Ok(deployed) = &self.stack().swarm else {
             return Vec::new();
         };
+
+        // The cluster only proposes changes here. They are tested by linting the edited files.
         let review = self.stack().review(deployed);
         let verdict = Verdict::empty();
         let cluster = TrialCluster {

@@ -114,7 +114,10 @@ pub(super) fn refuse_unknown_kinds(stack: &LoneStack) -> Result<(), String> {
 }
 
 /// Returns the findings, with a reason on each that a comment or the owner's facts accept.
-pub(super) fn accepted(stack: &LoneStack, mut findings: Vec<RatedFinding>) -> Vec<RatedFinding> {
+pub(super) fn mark_accepted(
+    stack: &LoneStack,
+    mut findings: Vec<RatedFinding>,
+) -> Vec<RatedFinding> {
     for kind in stack.project.facts.iter().flat_map(|it| &it.ignore) {
         for finding in findings.iter_mut().filter(|it| it.kind == *kind) {
             finding.accepted = Some(format!("{} ignores it", ProjectFacts::FILE_NAME));

@@ -117,13 +117,19 @@ impl StackProject {
         let mut fixed_files = Vec::new();
         let mut unchecked_count = 0;
         for (stack, neighbourhood) in stacks.iter().zip(neighbours::compare(&stacks, &options)) {
-            let mut findings = stack.findings(&mut verdict, neighbourhood);
+            let rated = stack.rate(neighbourhood);
+            for assumption in rated.assumptions {
+                assumption.merge_into(&mut verdict.assumed);
+            }
+
+            let mut findings = rated.findings;
             // Stacks may share a base file. If an earlier stack has fixed it, offer no more fixes,
             // because they would be tested without the earlier ones.
             if !self.has_fixed_file(&stack.lone, &fixed_files) {
                 fixed_files.extend(test_fixes(stack, &mut findings, &options));
             }
-            if stack.swarm.is_err() && !findings.iter().any(|it| it.fails) {
+            let is_deployed = stack.swarm.is_ok();
+            if !is_deployed && !findings.iter().any(|it| it.fails) {
                 unchecked_count += 1;
             }
             add_stack_findings(&mut verdict, stack, findings);
@@ -213,7 +219,7 @@ fn add_stack_findings(
     mut findings: Vec<RatedFinding>,
 ) {
     let unused_comments = ignores::unused(stack, &findings);
-    findings.extend(ignores::accepted(&stack.lone, unused_comments));
+    findings.extend(ignores::mark_accepted(&stack.lone, unused_comments));
     findings.order_by_key(|finding| finding.place.clone().map(|it| (it.file, it.line)));
 
     for finding in findings {

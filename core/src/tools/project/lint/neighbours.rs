@@ -141,6 +141,9 @@ fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
         // The stacks with routes that fit beside this proxy, and share no group with it yet.
         let mut ungrouped = routed.clone();
         ungrouped.retain(|&it| can_join(&[proxy], it));
+
+        // These stacks may conflict with each other, and then need several groups. Each new group
+        // takes at least the first of them.
         loop {
             for group in groups.iter().filter(|it| it.contains(&proxy)) {
                 ungrouped.retain(|it| !group.contains(it));

@@ -14,7 +14,7 @@ use crate::run::report::finding::{
 };
 use crate::run::report::problems::loops_of;
 use crate::run::report::routes::route_assumptions;
-use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::simulation::Simulation;
 use crate::state::constraint::{Constraint, Operator};
 use crate::state::context::GapKind;
@@ -81,20 +81,34 @@ pub(super) const WARNINGS: [FindingKind; 19] = {
 /// The folders of a container whose content an owner may well be willing to lose.
 const SCRATCH_FOLDERS: [&str; 5] = [".cache", "cache", "log", "logs", "tmp"];
 
+/// What `lint` has found in one stack.
+pub(super) struct RatedStack {
+    /// The findings, with `fails` set for the mistakes that the owner does not ignore.
+    pub(super) findings: Vec<RatedFinding>,
+    pub(super) assumptions: Vec<Assumption>,
+}
+
 impl DeployedStack {
-    /// Returns the findings of the stack, with `fails` set for the mistakes. Adds what they assume
-    /// to `verdict`.
-    pub(super) fn findings(
-        &self,
-        verdict: &mut Verdict,
-        neighbourhood: CrossStackContext,
-    ) -> Vec<RatedFinding> {
-        let deployed = match &self.swarm {
-            Ok(deployed) => deployed,
-            Err(refusal) => {
-                return ignores::accepted(&self.lone, vec![RatedFinding::clone(refusal)]);
-            }
+    /// Rates the findings of the stack. If it does not run, the reason is the only one.
+    pub(super) fn rate(&self, neighbourhood: CrossStackContext) -> RatedStack {
+        let RatedStack {
+            findings,
+            assumptions,
+        } = match &self.swarm {
+            Ok(deployed) => self.rate_running(deployed, neighbourhood),
+            Err(refusal) => RatedStack {
+                findings: vec![RatedFinding::clone(refusal)],
+                assumptions: Vec::new(),
+            },
         };
+        RatedStack {
+            findings: ignores::mark_accepted(&self.lone, findings),
+            assumptions,
+        }
+    }
+
+    /// Rates what the specs, the tasks, the routes and the other stacks show about a running stack.
+    fn rate_running(&self, deployed: &LintSwarm, neighbourhood: CrossStackContext) -> RatedStack {
         let swarm = deployed.simulation.swarm();
         let rating = StackRating {
             stack: self,
@@ -119,8 +133,10 @@ impl DeployedStack {
         observed
             .findings
             .retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
-        rating.review.mark(&mut observed);
-        self.add_assumptions(verdict, &observed, &deployed.simulation, routes.unproxied);
+
+        // Give each finding its line, and note those that the files ask for as intended.
+        rating.review.relate_to_files(&mut observed);
+        let assumptions = self.assumptions(&observed, &deployed.simulation, routes.unproxied);
 
         let mut findings: Vec<RatedFinding> = observed
             .findings
@@ -130,17 +146,19 @@ impl DeployedStack {
             .collect();
         findings.extend(self.lone.missing_configs());
         remove_redundant(&mut findings);
-        ignores::accepted(&self.lone, findings)
+        RatedStack {
+            findings,
+            assumptions,
+        }
     }
 
-    /// Adds what the findings in `observed` assume to `verdict`, in the words of the stack files.
-    fn add_assumptions(
+    /// Returns what the findings in `observed` assume, in the words of the stack files.
+    fn assumptions(
         &self,
-        verdict: &mut Verdict,
         observed: &Verdict,
         simulation: &Simulation,
         unproxied_routes: Vec<String>,
-    ) {
+    ) -> Vec<Assumption> {
         let swarm = simulation.swarm();
         let one_offs = observed
             .assumed
@@ -160,10 +178,7 @@ impl DeployedStack {
         ] {
             of_stack.assume(kind, subjects.iter().map(|it| self.lone.as_written(it)));
         }
-
-        for assumption in of_stack.assumed {
-            assumption.merge_into(&mut verdict.assumed);
-        }
+        of_stack.assumed
     }
 
     pub(super) fn review<'s>(&'s self, deployed: &LintSwarm) -> StackReview<'s> {
@@ -230,7 +245,7 @@ impl StackRating<'_> {
     fn is_certain(&self, problem: &ServiceProblem, service: &Service) -> bool {
         if problem.is_unplaced {
             // How many nodes there are for the other tasks is only known if the caller says it.
-            return problem.running == 0 || !self.stack.lone.project.is_sound;
+            return problem.running == 0 || !self.stack.lone.project.has_fitted_node_count;
         }
 
         // A process on a shared network may only fail for lack of another stack.
@@ -455,23 +470,10 @@ impl StackRating<'_> {
 
     /// Returns the unset variables in the keys of a service from which a finding follows.
     fn unset_variables(&self, finding: &RatedFinding, service: &Service) -> Vec<String> {
-        use FindingKind as Kind;
-
-        let keys: &[&str] = match finding.kind {
-            Kind::Short | Kind::NoNode | Kind::UpdateStuck | Kind::NeedsManager => {
-                &["placement", "reservations"]
-            }
-            Kind::Loop | Kind::RestartsUsedUp => {
-                &["command", "entrypoint", "environment", "healthcheck"]
-            }
-            Kind::Exits => &["command", "entrypoint"],
-            Kind::Route => &["labels", "networks"],
-            _ => &[],
-        };
-
+        let keys = deciding_keys(finding.kind);
         let written_name = self.review.services.get(service.name()).map(|it| &it.name);
         let is_relevant = |text: &&StackText| match &text.path[..] {
-            [_, service_key, below @ ..] => {
+            [_services, service_key, below @ ..] => {
                 Some(service_key) == written_name
                     && below.iter().any(|it| keys.contains(&it.as_str()))
                     && !is_harmless_label(text)
@@ -488,6 +490,23 @@ impl StackRating<'_> {
             .flat_map(StackText::empty_variables)
             .collect();
         unset.into_iter().cloned().collect()
+    }
+}
+
+/// Returns the keys of a service whose values decide whether it has a kind of finding.
+const fn deciding_keys(kind: FindingKind) -> &'static [&'static str] {
+    use FindingKind as Kind;
+
+    match kind {
+        Kind::Short | Kind::NoNode | Kind::UpdateStuck | Kind::NeedsManager => {
+            &["placement", "reservations"]
+        }
+        Kind::Loop | Kind::RestartsUsedUp => {
+            &["command", "entrypoint", "environment", "healthcheck"]
+        }
+        Kind::Exits => &["command", "entrypoint"],
+        Kind::Route => &["labels", "networks"],
+        _ => &[],
     }
 }
 

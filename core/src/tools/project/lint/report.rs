@@ -28,13 +28,15 @@ pub(super) fn reword_for_report(mut finding: RatedFinding, stack: &LoneStack) ->
     finding.text = stack.with_variables(&finding.message.to_string().replace('\n', " / "));
 
     let files = &stack.deployment().files;
-    let stack_name = &Deployment::of_files(&files[..1])[0].stack;
+    let named_after_file = Deployment::of_files(&files[..1]);
+    let stack_name = &named_after_file[0].stack;
     let is_service = finding.subject.kind == SubjectKind::Service;
     let service = is_service.then(|| stack.as_written(&finding.subject.name));
     finding.subject.name = match &service {
         Some(service) => compose::scoped(stack_name, service),
         None => stack_name.clone(),
     };
+
     let file = stack.project.relative(&files[0]);
     finding.id = format!(
         "lint/{file}/{}/{}",
@@ -267,11 +269,15 @@ impl LintReport {
         let unchecked = self.unchecked_count;
         let skipped = self.skipped_file_count();
 
-        let mut text = match (failing, self.options.fail_on) {
-            (0, None) => "No mistakes".to_owned(),
-            (0, Some(_)) => "No failing findings".to_owned(),
-            (_, None) => counted(failing, "mistake"),
-            (_, Some(_)) => counted(failing, "failing finding"),
+        // With `--fail-on`, findings fail by their severity, and need not be mistakes.
+        let noun = if self.options.fail_on.is_some() {
+            "failing finding"
+        } else {
+            "mistake"
+        };
+        let mut text = match failing {
+            0 => format!("No {noun}s"),
+            _ => counted(failing, noun),
         };
         if warnings > 0 {
             let _ = write!(text, " and {}", counted(warnings, "warning"));
