@@ -1,24 +1,35 @@
 //! Finds the risks of a deployed stack, both in its specs and in the cluster and the placement of
 //! tasks.
 
-use super::belongs;
+use super::document::listed;
 use super::losses::Loss;
-use crate::base::collections::StableSort as _;
+use super::{Unplaced, belongs};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::state::context::Context;
 use crate::state::message::risk as message;
-use crate::state::model::{NodeRole, Service, TaskName, TaskState};
+use crate::state::model::{NodeRole, Service, TaskState};
 use crate::tools::rehearse::{Majority, Risk, RiskKind, possible_nodes, replicas, spec_risks};
 
 /// The risks of a cluster with a deployed stack. `losses` are the effects of losing each node.
 pub(super) fn find(context: &Context, losses: &[Loss], stack: &str) -> Vec<Risk> {
     let mut risks = Vec::new();
+    let mut only_nodes = FlatMap::new();
     for service in services(context, stack) {
         let possible = possible_nodes(context, service);
-        risks.extend(single_node_risk(context, service, &possible));
+        if let Some(risk) = single_node_risk(context, service, &possible) {
+            if risk.kind == RiskKind::OneNode {
+                only_nodes.insert(service.name().to_owned(), possible[0].clone());
+            }
+            risks.push(risk);
+        }
         risks.extend(spec_risks(context, service));
     }
 
-    add_node_loss_risks(&mut risks, losses);
+    risks.extend(
+        losses
+            .iter()
+            .filter_map(|loss| node_loss_risk(loss, &only_nodes)),
+    );
     add_manager_risks(&mut risks, context);
     risks.extend(super::networks::shared_names(context, stack));
     sort(&mut risks);
@@ -38,42 +49,44 @@ fn services<'k>(context: &'k Context, stack: &str) -> Vec<&'k Service> {
         .collect()
 }
 
-/// Adds a risk for each node whose failure leaves tasks that fit nowhere else. Skips services that
-/// only this node can run, because they already have a `OneNode` risk.
-fn add_node_loss_risks(risks: &mut Vec<Risk>, losses: &[Loss]) {
-    // The detail of a `OneNode` risk is the hostname of that node.
-    let only_nodes: Vec<(String, String)> = risks
+/// Returns a risk if the failure of a node leaves tasks that fit nowhere else. `only_nodes` has the
+/// node of each service with a `OneNode` risk, whose loss is not reported again.
+fn node_loss_risk(loss: &Loss, only_nodes: &FlatMap<String, String>) -> Option<Risk> {
+    let unplaced: Vec<&Unplaced> = loss
+        .unplaced
         .iter()
-        .filter(|risk| risk.kind == RiskKind::OneNode)
-        .map(|risk| (risk.subject.clone(), risk.detail.clone()))
+        .filter(|task| only_nodes.get(task.service()) != Some(&loss.node))
         .collect();
+    let names: Vec<&str> = unplaced.iter().map(|it| it.task.as_str()).collect();
+    let tasks = listed(&names);
 
-    for loss in losses {
-        let has_one_node_risk = |task: &str| {
-            let service = TaskName::parse(task).service;
-            only_nodes
-                .iter()
-                .any(|(bound_service, node)| bound_service == service && *node == loss.node)
-        };
-        let unplaced: Vec<_> = loss
-            .unplaced
-            .iter()
-            .filter(|it| !has_one_node_risk(&it.task))
-            .collect();
-        let Some(last) = unplaced.last() else {
-            continue;
-        };
+    let groups = tasks_by_reason(&unplaced);
+    let clauses: Vec<String> = groups
+        .iter()
+        .map(|(reason, names)| format!("{} {reason}", listed(names)))
+        .collect();
+    let detail = clauses.join("; ");
 
-        let why = last.why.trim_start_matches("no suitable node ");
-        let names: Vec<&str> = unplaced.iter().map(|it| it.task.as_str()).collect();
-        let tasks = super::document::listed(&names);
-        risks.push(Risk::new(
-            RiskKind::NodeLoss,
-            &loss.node,
-            format!("{tasks} {why}"),
-            message::node_loss(&tasks, why),
-        ));
+    let message = match groups.as_slice() {
+        [] => return None,
+        [(shared_reason, _)] => message::node_loss(&tasks, shared_reason),
+        _ => message::node_loss(&tasks, &detail),
+    };
+    Some(Risk::new(RiskKind::NodeLoss, &loss.node, detail, message))
+}
+
+/// Returns each of the scheduler's reasons once, with the names of the tasks that wait for it.
+fn tasks_by_reason<'t>(unplaced: &[&'t Unplaced]) -> Vec<(&'t str, Vec<&'t str>)> {
+    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
+    for &task in unplaced {
+        // Docker's error is `no suitable node (...)`, and the risk already says the first part.
+        let reason = task.why.trim_start_matches("no suitable node ");
+        match groups.iter_mut().find(|(other, _)| *other == reason) {
+            Some((_, names)) => names.push(&task.task),
+            None => groups.push((reason, vec![task.task.as_str()])),
+        }
     }
+    groups
 }
 
 /// Returns a risk if the loss of one node takes all tasks of a service. The first cause that

@@ -125,6 +125,26 @@ steps:
           x_updated drops to 1 of 3 tasks, and lacks tasks for 14m57.6s in total"#]].assert_eq(text);
 }
 
+#[test]
+fn each_task_of_a_lost_node_has_its_own_reason() {
+    let stack = "services:
+  big: {image: a, deploy: {replicas: 2, resources: {reservations: {memory: 6G}}}}
+  spread: {image: a, deploy: {replicas: 2, placement: {max_replicas_per_node: 1}}}
+";
+    let (mut scenario, _) =
+        ParsedScenario::parse("cluster: {managers: 1, workers: 1}").expect("a scenario");
+    scenario.files.insert("x.yml".to_owned(), stack.to_owned());
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).expect("a simulation");
+    run.run_until(SimTime::from_secs(1));
+
+    let report = planned(&run, "x.yml", "x");
+    let unwrapped = report.split_whitespace().collect::<Vec<_>>().join(" ");
+    let expected = "worker1: \
+        x_big.2 (1 node not available for new tasks; insufficient resources on 1 node); \
+        x_spread.2 (1 node not available for new tasks; max replicas per node limit exceed)";
+    assert!(unwrapped.contains(expected), "{report}");
+}
+
 /// The loss of one of three managers is tested, but not that of one of two, which would stop the
 /// swarm.
 #[test]
