@@ -177,6 +177,7 @@ impl Alignment {
             return;
         }
 
+        // The other run is ahead. Its sequence is closed once it is empty, so it has an event.
         let Some(counterpart) = sequence.ahead.pop_front() else {
             return;
         };
@@ -240,32 +241,42 @@ impl Alignment {
                 continue;
             }
 
-            let is_in_both_runs = match &subject {
+            match &subject {
+                EventSubject::Action(..) => {
+                    let events = side.pair(Some(event), None);
+                    actions.push(ObjectDivergence { subject, events });
+                }
                 // The failure of a command that only one run has is no further difference.
-                EventSubject::Failure(line) => !unmatched_lines.contains(line),
-                subject => self.is_shared(subject, scenarios),
-            };
-            // If the other run never placed this task, its pending task is the counterpart.
-            let still_waits = match &subject {
-                EventSubject::Placement(identity) => side
-                    .other_of(&pending_tasks)
-                    .get(identity)
-                    .map(|&task| event.still_waits(identity, task)),
-                _ => None,
-            };
-            let is_decision = still_waits.is_some();
-
-            let events = side.pair(Some(event), still_waits);
-            let divergence = ObjectDivergence { subject, events };
-            if matches!(divergence.subject, EventSubject::Action(..)) {
-                actions.push(divergence);
-            } else if is_decision {
-                self.placements.add(divergence);
-            } else if is_in_both_runs {
-                self.differing.add(divergence);
+                EventSubject::Failure(line) if unmatched_lines.contains(line) => {}
+                _ => {
+                    let pending_in_other = side.other_of(&pending_tasks);
+                    self.add_unmatched(side, subject, event, pending_in_other, scenarios);
+                }
             }
         }
         self.into_differences(actions)
+    }
+
+    /// Records an event that only the run `side` has, unless the other run lacks its object.
+    fn add_unmatched(
+        &mut self,
+        side: WhichRun,
+        subject: EventSubject,
+        event: AlignedEvent,
+        pending_in_other: &BTreeMap<TaskIdentity, TaskId>,
+        scenarios: &Both<&ParsedScenario>,
+    ) {
+        if let EventSubject::Placement(identity) = &subject
+            && let Some(&task) = pending_in_other.get(identity)
+        {
+            // The other run never placed this task, so its pending task is the counterpart.
+            let still_waits = event.still_waits(identity, task);
+            let events = side.pair(Some(event), Some(still_waits));
+            self.placements.add(ObjectDivergence { subject, events });
+        } else if self.is_shared(&subject, scenarios) {
+            let events = side.pair(Some(event), None);
+            self.differing.add(ObjectDivergence { subject, events });
+        }
     }
 
     /// Selects the differences to report. `actions` are the unmatched commands and faults.
@@ -462,7 +473,7 @@ struct UnfinishedCommand {
 #[derive(Debug)]
 struct TaskHistory {
     identity: TaskIdentity,
-    /// Whether the scheduler has reported that no node can take it.
+    /// Whether the scheduler has reported that no node can take the task.
     waits: bool,
 }
 
@@ -491,6 +502,7 @@ impl SeenObjects {
         record: &Record,
         pieces: Vec<UnmergedEvent>,
     ) -> Vec<(EventSubject, AlignedEvent)> {
+        // The end of a command is only an event if it fails.
         if let RecordKind::Exit { process, code } = &record.what {
             return match self.commands.remove(process) {
                 Some(command) if *code != 0 => vec![failure(record.at, command, *code)],
@@ -501,6 +513,7 @@ impl SeenObjects {
 
         let mut events = Vec::new();
         for piece in pieces {
+            // A note comments on the run, and is no event of the swarm.
             if matches!(&piece, UnmergedEvent::Line(line) if line.kind == EntryKind::Note) {
                 continue;
             }
@@ -569,8 +582,8 @@ impl SeenObjects {
         })
     }
 
-    /// Returns the subject of a task's change, and marks `event` if it is a decision of the
-    /// scheduler. Returns `None` if the event is not compared.
+    /// Returns the subject of a task's change, or `None` if the event is not compared. If it is a
+    /// decision of the scheduler, `event` gets the task, and loses the reason why that waits.
     fn track_task(
         &mut self,
         delta: &Delta<Task>,
@@ -581,28 +594,29 @@ impl SeenObjects {
             self.add_task(task, event.piece.name()?.to_owned());
         }
         let history = self.tasks.get_mut(&task.id)?;
+        let identity = history.identity.clone();
+        let Delta::Updated { old, new } = delta else {
+            return Some(EventSubject::Task(identity));
+        };
 
-        if let Delta::Updated { old, new } = delta {
-            let state = new.status.state;
-            if state == TaskState::Pending && !new.status.err.is_empty() {
-                // Compare only the first report that a task is pending, and not its reason, which
-                // changes with every node that comes or goes.
-                if history.waits {
-                    return None;
-                }
-                history.waits = true;
-                "waits".clone_into(&mut event.text);
-                event.decided_task = Some(task.id);
-            } else if old.status.state < TaskState::Assigned && state == TaskState::Assigned {
-                event.decided_task = Some(task.id);
-            }
+        let state = new.status.state;
+        let finds_no_node = state == TaskState::Pending && !new.status.err.is_empty();
+        let gets_node = old.status.state < TaskState::Assigned && state == TaskState::Assigned;
+        if !finds_no_node && !gets_node {
+            return Some(EventSubject::Task(identity));
         }
 
-        let identity = history.identity.clone();
-        Some(match event.decided_task {
-            Some(_) => EventSubject::Placement(identity),
-            None => EventSubject::Task(identity),
-        })
+        if finds_no_node {
+            // Compare only the first report that a task is pending, and not its reason, which changes
+            // with every node that comes or goes.
+            if history.waits {
+                return None;
+            }
+            history.waits = true;
+            "waits".clone_into(&mut event.text);
+        }
+        event.decided_task = Some(task.id);
+        Some(EventSubject::Placement(identity))
     }
 
     /// Gives a new task the next identity of its slot.

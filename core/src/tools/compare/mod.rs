@@ -211,6 +211,7 @@ impl<'s> Comparing<'s> {
             options,
         } = self;
 
+        // Compare the events and the scenarios.
         let scenarios = runs.as_ref().map(|run| &run.scenario);
         let differences = alignment.finish(&runs.as_ref().map(ComparedRun::last_seen), &scenarios);
         let placement = differences
@@ -218,18 +219,20 @@ impl<'s> Comparing<'s> {
             .and_then(|task| reason::explain(task, &scenarios, &options));
         let changes = changes::between(scenarios.a, scenarios.b);
 
+        // Compare what was measured, such as outages. There are no runs with other seeds.
         let ends = runs.map(ComparedRun::into_finished);
-        let variants = [ends.a.to_variant("A"), ends.b.to_variant("B")];
+        let measured = [ends.a.to_variant("A"), ends.b.to_variant("B")];
         let clients = [&ends.a, &ends.b]
             .into_iter()
             .flat_map(|run| &run.outcome.traffic)
             .map(|it| it.client.as_str())
             .collect();
-        let rows = OutcomeRow::all(&variant_runs(&variants, &[]));
+        let rows = OutcomeRow::all(&variant_runs(&measured, &[]));
         let results = results::differences(&rows, &clients);
         let same = results::unchanged_subjects(&rows, &clients, &results);
 
-        let [a, b] = variants;
+        // Only `outcomes` also compares the states in which the runs end.
+        let [a, b] = measured;
         let variants = [
             ends.a.add_end_state(a, &options),
             ends.b.add_end_state(b, &options),

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{Both, Comparison, Parting, PlacementDifference, ScenarioChange};
+use crate::base::time::SimTime;
 use crate::run::report::document::write_parts;
 use crate::run::report::timeline::TimelineEntry;
 use crate::state::message::listed;
@@ -54,12 +55,16 @@ fn write_fingerprints(text: &mut String, comparison: &Comparison) {
 
 /// Writes where the two runs diverge, and how their results differ.
 fn write_differences(text: &mut String, comparison: &Comparison) {
-    let has_diverged = write_divergence(text, comparison);
+    let diverged_at = first_difference_at(comparison);
+    match diverged_at {
+        Some(at) => write_divergence(text, comparison, at),
+        None => write_agreement(text, comparison),
+    }
 
     let parts = comparison.outcomes.differing_parts();
     let heading = if parts.is_empty() {
         "No result differs."
-    } else if has_diverged {
+    } else if diverged_at.is_some() {
         "Results:"
     } else {
         "Different results:"
@@ -118,8 +123,27 @@ fn write_omitted_count(text: &mut String, count: usize, shown_count: usize) {
     }
 }
 
-/// Writes where the two runs diverge. Returns false if they do not.
-fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
+/// Returns when the actions or the events of the two runs first differ, if they do.
+fn first_difference_at(comparison: &Comparison) -> Option<SimTime> {
+    std::iter::once(&comparison.done)
+        .chain(&comparison.shifted)
+        .chain(&comparison.parting)
+        .flat_map(|lines| lines.a.iter().chain(&lines.b))
+        .map(|line| line.at)
+        .min()
+}
+
+fn write_agreement(text: &mut String, comparison: &Comparison) {
+    let Both { a, b } = comparison.ended_at_ns;
+    let ending = if a == b { "" } else { ", until one run ends" };
+    let _ = writeln!(
+        text,
+        "\nThe swarm has the same events at the same times{ending}."
+    );
+}
+
+/// Writes how the two runs diverge, beginning `at` a moment.
+fn write_divergence(text: &mut String, comparison: &Comparison, at: SimTime) {
     let Comparison {
         done: actions,
         shifted,
@@ -127,22 +151,6 @@ fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
         placement,
         ..
     } = comparison;
-
-    let first_difference_at = [Some(actions), shifted.as_ref(), parting.as_ref()]
-        .into_iter()
-        .flatten()
-        .flat_map(|lines| lines.a.iter().chain(&lines.b))
-        .map(|line| line.at)
-        .min();
-    let Some(at) = first_difference_at else {
-        let Both { a, b } = comparison.ended_at_ns;
-        let ending = if a == b { "" } else { ", until one run ends" };
-        let _ = writeln!(
-            text,
-            "\nThe swarm has the same events at the same times{ending}."
-        );
-        return false;
-    };
 
     let _ = writeln!(text, "\nEverything is the same before {at}.");
     if !(actions.a.is_empty() && actions.b.is_empty()) {
@@ -160,7 +168,6 @@ fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
     if let Some(placement) = placement {
         write_placement(text, placement);
     }
-    true
 }
 
 fn write_placement(text: &mut String, placement: &PlacementDifference) {

@@ -105,6 +105,7 @@ fn add_to(
     from: SimTime,
     until: SimTime,
 ) -> FlatSet<String> {
+    // Poll at whole seconds, and at most once a second.
     let poll_interval_ns = (until.since(from) / POLL_COUNT_MAX)
         .max(1)
         .next_multiple_of(SECOND);
@@ -112,7 +113,8 @@ fn add_to(
     let mut first_open_at = FlatMap::new();
     let mut last_event_count = None;
 
-    // Poll the run for entrances that have opened. Nothing changes without a new event.
+    // Poll the run for entrances that have opened, as long as a client could still start a second
+    // later. Nothing changes without a new event.
     let mut now = from;
     while now + poll_interval_ns + SECOND < until {
         now = now + poll_interval_ns;
@@ -124,12 +126,15 @@ fn add_to(
         last_event_count = event_count;
 
         for entrance in deployed_entrances(run, now, &mut first_open_at) {
-            if with_client.len() < CLIENT_COUNT_MAX && with_client.insert(entrance.name.clone()) {
-                let starts_at = (now + SECOND + warm_up_ns(run, &entrance)).min(until);
-                let client = ClientProfile::STRICT.client(&entrance, starts_at, until);
-                column.scenario.traffic.push(client);
-                column.added_clients.push(entrance.name);
+            if with_client.len() >= CLIENT_COUNT_MAX || with_client.contains(&entrance.name) {
+                continue;
             }
+
+            let starts_at = (now + SECOND + warm_up_ns(run, &entrance)).min(until);
+            let client = ClientProfile::STRICT.client(&entrance, starts_at, until);
+            column.scenario.traffic.push(client);
+            column.added_clients.push(entrance.name.clone());
+            with_client.insert(entrance.name);
         }
     }
     with_client

@@ -294,7 +294,8 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
     columns.collect()
 }
 
-/// Combines each variant of the file with each combination of the values of `--vary`.
+/// Combines each variant of the file with each combination of the values of `--vary`. If anything
+/// is varied, the runs get a common end.
 pub(super) fn of_variations(
     input: &BatchInput,
     variations: &[Variation],
@@ -306,7 +307,8 @@ pub(super) fn of_variations(
     let alternatives = all_settings(variations);
     let parse = |settings: &[Setting]| input.parse_among(settings, &alternatives);
 
-    // `--set` may name a node that only the variants have.
+    // The scenario may be invalid without the varied values, because `--set` may name a node that
+    // only the variants have.
     let unchanged = parse(&[]).ok().map(|it| it.with_options(options));
     // Any valid scenario shows which variants and clients the file has.
     let reference = unchanged.clone().or_else(|| parse(&combinations[0]).ok());
@@ -322,15 +324,13 @@ pub(super) fn of_variations(
 
     let mut columns = Vec::new();
     for settings in combinations {
-        match grid.columns_with(&settings) {
-            Ok(more) => columns.extend(more),
-            Err(diagnostics) => {
-                return Err(Invalid {
-                    settings,
-                    diagnostics,
-                });
-            }
-        }
+        let combined = grid
+            .columns_with(&settings)
+            .map_err(|diagnostics| Invalid {
+                settings,
+                diagnostics,
+            })?;
+        columns.extend(combined);
         if columns.len() > VARIANT_COUNT_MAX {
             return Err(too_many_variants(input, variations));
         }
@@ -394,12 +394,15 @@ impl VariationGrid<'_> {
 
         let has_outside_changes =
             !settings.is_empty() || given_changes(self.input).next().is_some();
+        let is_trial = !self.variations.is_empty() && has_outside_changes;
+
         let mut columns = of_file(&scenario.with_options(self.options))?;
         for (index, column) in columns.iter_mut().enumerate() {
             let file_variant = scenario.variants.get(index);
             self.add_settings(column, file_variant, settings, &traffic_edits);
-            column.is_trial = !self.variations.is_empty() && has_outside_changes;
+            column.is_trial = is_trial;
 
+            // The notes come last, because they quote the column's name and changes.
             let mut edits = file_variant.map(|it| it.edits.clone()).unwrap_or_default();
             edits.extend(settings.iter().filter_map(|it| it.as_edit(&scenario)));
             self.add_notes(column, &edits);

@@ -14,33 +14,34 @@ use crate::swarm::Swarm;
 pub(super) fn assumption(swarm: &Swarm, uptime: &[ServiceUptime]) -> Option<Assumption> {
     let by_name: FlatMap<&str, &ServiceUptime> =
         uptime.iter().map(|it| (it.service.as_str(), it)).collect();
-    let callers: FlatSet<&str> = swarm.proxies.callers().collect();
+    let with_calls_step: FlatSet<&str> = swarm.proxies.callers().collect();
 
-    let mut subjects = Vec::new();
-    let mut example_setting = None;
+    let mut affected = Vec::new();
     for (service, needed) in swarm.kernel.dependencies.iter() {
-        if callers.contains(service.as_str()) {
+        if with_calls_step.contains(service.as_str()) {
             continue;
         }
+        // A service that never starts does not count as up anyway.
         let Some(start) = by_name.get(service.as_str()).and_then(|it| started_at(it)) else {
             continue;
         };
 
         let mut dependencies = needed.iter().filter_map(|name| by_name.get(name.as_str()));
         if dependencies.any(|dependency| is_down_or_late(dependency, start)) {
-            subjects.push(service.clone());
-            example_setting
-                .get_or_insert_with(|| format!("`--set calls={service},{}@0s`", needed.join(",")));
+            affected.push((service, needed));
         }
     }
 
-    // There is an example exactly if some service is affected.
-    let remedy = example_setting?;
+    let (example, needed) = affected.first()?;
+    let remedy = format!("`--set calls={example},{}@0s`", needed.join(","));
     let kind = AssumptionKind::Calls;
     Some(Assumption {
         kind: kind.as_str().to_owned(),
         what: kind.what().to_owned(),
-        subjects,
+        subjects: affected
+            .into_iter()
+            .map(|(service, _)| service.clone())
+            .collect(),
         remedy,
     })
 }

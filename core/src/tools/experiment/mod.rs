@@ -219,8 +219,8 @@ impl Experiment {
         Self::new(question, columns, options.budget).map_err(|it| it.diagnostics)
     }
 
-    /// Prepares the variants and runs each once. The cost of these runs decides how many more seeds
-    /// are tried by default.
+    /// Gives the variants clients if they have none, and runs each once. The cost of these runs
+    /// decides how many more seeds are tried by default.
     fn new(
         question: Option<String>,
         mut columns: Vec<ExperimentColumn>,
@@ -229,6 +229,7 @@ impl Experiment {
         clients::add(&mut columns, budget)?;
         let labels = labels::unique_labels(&columns);
         let first_scenario = columns.first().map(|column| &column.scenario);
+        // A scenario's description only fits its own question, which is its title.
         let description = first_scenario
             .filter(|scenario| scenario.title == question)
             .and_then(|scenario| scenario.description.clone());

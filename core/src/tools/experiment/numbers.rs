@@ -115,6 +115,12 @@ impl VariantNumber {
     fn from_change(variant: &ScenarioVariant, variant_index: usize, change: usize) -> Option<Self> {
         let edits = &variant.edits;
         let edit = edits.get(change)?;
+        let is_overruled = edits[change + 1..].iter().any(|it| it.overrules(edit));
+        if is_overruled {
+            return None;
+        }
+
+        // A name is `web.replicas`, or `managers` for a number that belongs to no service.
         let name = edit.setting.name.as_str();
         let (service, key) = name.rsplit_once('.').unwrap_or(("", name));
         let &(_, most) = AMOUNTS.iter().find(|(name, _)| *name == key)?;
@@ -123,6 +129,10 @@ impl VariantNumber {
             let repeats: Vec<usize> = (0..edits.len())
                 .filter(|&it| edits[it].setting == edit.setting)
                 .collect();
+            let is_first = repeats[0] == change;
+            if !is_first {
+                return None;
+            }
             let amount = WrittenAmount {
                 sign: "+",
                 value: u32::try_from(repeats.len()).ok()?,
@@ -132,11 +142,6 @@ impl VariantNumber {
         } else {
             (vec![change], WrittenAmount::parse(&edit.setting.value)?)
         };
-        let is_overruled = edits[change + 1..].iter().any(|it| it.overrules(edit));
-        let is_repeat = changes[0] != change;
-        if is_repeat || is_overruled {
-            return None;
-        }
 
         let WrittenAmount { sign, value, unit } = amount;
         Some(Self {
@@ -147,6 +152,7 @@ impl VariantNumber {
             sign: sign.to_owned(),
             value,
             unit: unit.to_owned(),
+            // The usual range begins at 1, and grows to include the present value.
             least: value.min(1),
             most: most.max(value),
         })

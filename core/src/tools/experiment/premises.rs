@@ -30,26 +30,33 @@ pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<Va
         .map(|(column, run)| event_times(column, run, &is_shared))
         .collect();
 
+    // Find the settings of services that a run does not put to the test.
     let has_events = events_by_variant.iter().any(|it| !it.is_empty());
-    let unused: Vec<_> = runs
+    let unused_by_variant: Vec<_> = runs
         .iter()
         .map(|run| untried::unused_settings(run.simulation.swarm(), has_events))
         .collect();
-    let baseline = variants().find(|(column, _)| column.changes.is_empty());
+    let baseline = variants()
+        .find(|(column, _)| column.changes.is_empty())
+        .map(|(_, run)| run);
 
     let mut premises = Vec::new();
     for (index, (column, run)) in variants().enumerate() {
-        // A setting that all variants have is not what the experiment asks about.
-        let mut untried: Vec<Message> = unused[index]
-            .iter()
-            .filter(|setting| {
-                !column.changes.is_empty() && unused.iter().any(|it| setting.differs_from(it))
-            })
-            .map(|setting| setting.reason.clone())
-            .collect();
+        let mut untried: Vec<Message> = Vec::new();
+        if !column.changes.is_empty() {
+            // A setting that all variants have is not what the experiment asks about.
+            let varied = unused_by_variant[index].iter().filter(|setting| {
+                unused_by_variant
+                    .iter()
+                    .any(|other| setting.differs_from(other))
+            });
+            untried.extend(varied.map(|setting| setting.reason.clone()));
+        }
+
+        // Failing that, see whether a change from the command line has had no effect.
         if untried.is_empty()
             && column.is_trial
-            && let Some((_, baseline)) = baseline
+            && let Some(baseline) = baseline
         {
             untried.extend(untried::idle_change(
                 column,

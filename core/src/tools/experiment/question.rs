@@ -29,18 +29,18 @@ pub(super) fn ask(
     let mut clauses = Vec::new();
     for (variation, first) in variations.iter().zip(&first_values) {
         let values = alternatives(&variation.values);
-        let edit = first.as_edit(variant);
-        let clause = if let Some(edit) = &edit
-            && edit.adds_steps()
-        {
-            // The time of an event depends on the steps before it.
-            let before = input
-                .parse_among(&applied_settings, &all_settings(variations))
-                .ok();
-            applied_settings.push(first.clone());
-            before.and_then(|before| describe_events(&before, variation, mask))
-        } else {
-            edit.map(|edit| edit.clause(&values))
+        let clause = match first.as_edit(variant) {
+            Some(edit) if edit.adds_steps() => {
+                // The time of an event depends on the steps before it.
+                let before = input
+                    .parse_among(&applied_settings, &all_settings(variations))
+                    .ok();
+                applied_settings.push(first.clone());
+                before.and_then(|before| describe_events(&before, variation, mask))
+            }
+            Some(edit) => Some(edit.clause(&values)),
+            // A variable or a key of the scenario has no wording of its own.
+            None => None,
         };
         clauses.push(clause.unwrap_or_else(|| format!("{} is {values}", variation.name)));
     }

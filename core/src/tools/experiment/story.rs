@@ -197,6 +197,7 @@ pub(super) fn timed_clauses(
     steps: &[&Step],
     count_max: usize,
 ) -> Option<String> {
+    // A moment is one step, the crashes of several nodes at once, or the two steps of a shutdown.
     let moments: Vec<&[&Step]> = steps
         .chunk_by(|first, second| are_one_crash(first, second) || are_shutdown(first, second))
         .collect();
@@ -241,13 +242,7 @@ fn are_shutdown(first: &Step, second: &Step) -> bool {
 fn clause(scenario: &ParsedScenario, moment: &[&Step], previous: &[&Step]) -> String {
     let action = &moment[0].action;
     if let Some((nodes, availability)) = action.availability_change() {
-        let nodes = NodePhrase::new(scenario, &[nodes]);
-        let state = if availability == Availability::Drain {
-            "drained"
-        } else {
-            "active again"
-        };
-        return format!("{nodes} {} {state}", nodes.verb("is", "are"));
+        return availability_clause(scenario, nodes, availability);
     }
 
     let words = action.node_words();
@@ -265,8 +260,23 @@ fn clause(scenario: &ParsedScenario, moment: &[&Step], previous: &[&Step]) -> St
         Action::StopEngine { .. } if moment.len() == 2 => {
             format!("{nodes} {} down", nodes.verb("shuts", "shut"))
         }
-        // No file has the command of a change, and variants may differ in its middle.
+        // Quote the command of a change in full: readers cannot look it up in a file, and variants
+        // may differ in the part that `event` would cut.
         _ if is_from_change(moment[0]) => whole_event(scenario, moment),
         _ => event(scenario, moment),
     }
+}
+
+fn availability_clause(
+    scenario: &ParsedScenario,
+    nodes: String,
+    availability: Availability,
+) -> String {
+    let nodes = NodePhrase::new(scenario, &[nodes]);
+    let state = if availability == Availability::Drain {
+        "drained"
+    } else {
+        "active again"
+    };
+    format!("{nodes} {} {state}", nodes.verb("is", "are"))
 }

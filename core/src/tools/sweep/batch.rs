@@ -10,7 +10,7 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::mask::ValueMask;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::{Budget, Prepared, Simulation};
+use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
 use crate::tools::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
 use crate::tools::variants::VariantOutcome;
 
@@ -37,7 +37,7 @@ impl SweepPlayer {
     /// Returns the summary of a run, and moves all facts of `variant` into it. The variant, which
     /// goes into the record, keeps only the facts that show a problem.
     fn summarize(&mut self, seed: u64, outcome: &Outcome, variant: &mut VariantOutcome) -> Summary {
-        let mut summary = Summary::of(seed, outcome).with_answer(variant);
+        let answer = Summary::answer_of(variant);
         let bad_facts = variant
             .facts
             .iter()
@@ -45,8 +45,8 @@ impl SweepPlayer {
             .cloned()
             .collect();
         let facts = std::mem::replace(&mut variant.facts, bad_facts);
-        summary.facts = facts.into_iter().map(|it| self.facts.keep(it)).collect();
-        summary
+        let facts = facts.into_iter().map(|it| self.facts.keep(it)).collect();
+        Summary::of(seed, outcome, answer, facts)
     }
 }
 
@@ -143,6 +143,19 @@ impl SweepBatch {
         })
     }
 
+    /// Returns the seed and the options of run `number`. The runs of a variant have consecutive seeds.
+    fn seed_and_options(&self, number: usize, scenario: &ParsedScenario) -> (u64, RunOptions) {
+        let mut options = self.input.run_options(self.budget);
+        let offset = (number % self.sweep.runs_per_variant()) as u64;
+        let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
+        options.seed = Some(seed);
+
+        // A sweep over seeds asks for odds, so the seeds have to decide the scheduler's ties too.
+        let asks_for_odds = self.sweep.seeds.is_some();
+        options.tie_rule = asks_for_odds.then(|| scenario.tie_rule_for_odds());
+        (seed, options)
+    }
+
     /// Returns the outcome of run `number` as that of a variant that is named after its values.
     fn variant_outcome(
         &self,
@@ -192,9 +205,8 @@ impl Batch for SweepBatch {
         number: usize,
         records: Option<&mut String>,
     ) -> Result<Summary, Invalid> {
-        let Self { input, sweep, .. } = self;
         let invalid = |diagnostics| Invalid {
-            settings: sweep.settings(number),
+            settings: self.sweep.settings(number),
             diagnostics,
         };
         let current = self
@@ -204,11 +216,7 @@ impl Batch for SweepBatch {
             scenario, prepared, ..
         } = player.last.insert(current);
 
-        let mut options = input.run_options(self.budget);
-        let offset = (number % sweep.runs_per_variant()) as u64;
-        let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
-        options.seed = Some(seed);
-        options.tie_rule = sweep.seeds.map(|_| scenario.tie_rule_for_odds());
+        let (seed, options) = self.seed_and_options(number, scenario);
         let (outcome, simulation) =
             Outcome::with_simulation(scenario, prepared, &options).map_err(invalid)?;
 

@@ -50,7 +50,7 @@ impl Sweep {
 }
 
 fn summaries(played: &[Played]) -> Vec<Summary> {
-    let summary = |run: &Played| Summary::of(run.seed, &run.outcome);
+    let summary = |run: &Played| Summary::of(run.seed, &run.outcome, None, Vec::new());
     played.iter().map(summary).collect()
 }
 

@@ -85,17 +85,19 @@ pub(super) struct RequestTotals {
 }
 
 impl Summary {
-    /// Adds the variant's answer, with the cause of its worst outcome, if it has one.
-    pub(super) fn with_answer(self, variant: &VariantOutcome) -> Self {
-        let answer = variant.worst().map(|worst| {
-            let cause = worst.cause.as_ref().map(ToString::to_string);
-            (variant.answer.to_string(), cause)
-        });
-        Self { answer, ..self }
+    /// Returns a variant's answer with the cause of its worst outcome, unless nothing goes wrong.
+    pub(super) fn answer_of(variant: &VariantOutcome) -> Option<(String, Option<String>)> {
+        let cause = variant.worst()?.cause.as_ref().map(ToString::to_string);
+        Some((variant.answer.to_string(), cause))
     }
 
-    /// Summarizes a run. The answer and the facts stay empty, for the caller to add.
-    pub(super) fn of(seed: u64, outcome: &Outcome) -> Self {
+    /// Summarizes a run. `answer` is the result of [`Self::answer_of`].
+    pub(super) fn of(
+        seed: u64,
+        outcome: &Outcome,
+        answer: Option<(String, Option<String>)>,
+        facts: Vec<KeptFact>,
+    ) -> Self {
         // Leave out failed expectations, which have columns of their own.
         let findings = outcome
             .verdict
@@ -112,8 +114,8 @@ impl Summary {
 
         Self {
             seed,
-            answer: None,
-            facts: Vec::new(),
+            answer,
+            facts,
             quorum_lost: time_without_quorum(outcome),
             mistakes: mistakes_of_run(outcome),
             assumed: outcome.verdict.assumed.clone(),

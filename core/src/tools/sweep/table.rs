@@ -75,7 +75,8 @@ impl Sweep {
 
     /// Returns the rows that compare the variants. `summaries` has their runs, variant by variant.
     fn rows(&self, summaries: &[Summary]) -> Vec<OutcomeRow> {
-        // If one run has no stored facts, all runs use their totals, so that they can be compared.
+        // Records from before version 0.4 have no facts. If there is one, the facts of all runs are
+        // derived from their totals, so that they can be compared.
         let lacks_facts = summaries.iter().any(|run| run.facts.is_empty());
         let totals = lacks_facts.then(|| facts::from_totals(summaries));
         let facts = |number: usize| {
@@ -90,6 +91,7 @@ impl Sweep {
         let variants = (0..summaries.len())
             .step_by(per_variant)
             .map(|first| VariantRuns {
+                // The table names a variant by the values of its parameters instead.
                 name: "",
                 first_run: facts(first),
                 sampled: (first..summaries.len().min(first + per_variant))
@@ -101,7 +103,7 @@ impl Sweep {
             });
         let variants: Vec<_> = variants.collect();
 
-        if totals.is_some() {
+        if lacks_facts {
             OutcomeRow::all(&variants)
         } else {
             OutcomeRow::worth_showing(&variants)

@@ -191,7 +191,7 @@ impl<'t> ScaledRange<'t> {
         let quantities: Option<Vec<_>> = text.split("..").map(Quantity::parse).collect();
         let (first, last, step) = match quantities.as_deref() {
             Some(&[first, last, step]) => (first, last, step),
-            Some(&[first, last]) if first.decimals + last.decimals == 0 => {
+            Some(&[first, last]) if first.decimals == 0 && last.decimals == 0 => {
                 (first, last, Quantity::ONE)
             }
             Some([_, _]) => {
@@ -208,6 +208,7 @@ impl<'t> ScaledRange<'t> {
         Ok(Self {
             first: scaled(first)?,
             last: scaled(last)?,
+            // The ends decide the direction, whatever the sign of the step.
             step: scaled(step)?.unsigned_abs(),
             decimals,
             unit,

@@ -126,8 +126,7 @@ impl Sweep {
         } else {
             ""
         };
-        let (initial, remainder) = expectations.split_at(1);
-        let start = format!("{}{remainder} {hold}{seeds}", initial.to_uppercase());
+        let claim = format!("{} {hold}{seeds}", capitalized(&expectations));
 
         let run_passes = |run: &Summary| run.failed.is_empty() && run.mistakes.is_empty();
         let passes: Vec<bool> = variants
@@ -140,16 +139,21 @@ impl Sweep {
             // expectations fail.
             [] if variants.len() == 1 => return None,
             [] => format!("No variant meets {expectations}{seeds}."),
-            _ if variants.len() == 1 => format!("{start}."),
-            _ if !passes.contains(&false) => format!("{start} in every variant."),
-            [only] => format!("{start} for {only}."),
+            _ if variants.len() == 1 => format!("{claim}."),
+            _ if !passes.contains(&false) => format!("{claim} in every variant."),
+            [only] => format!("{claim} for {only}."),
             lines => {
                 let items = lines.iter().map(ListItem::new).collect();
-                return Some(titled(&format!("{start} for"), items));
+                return Some(titled(&format!("{claim} for"), items));
             }
         };
         Some(vec![DocumentPart::Paragraph(sentence)])
     }
+}
+
+fn capitalized(phrase: &str) -> String {
+    let (initial, remainder) = phrase.split_at(1);
+    initial.to_uppercase() + remainder
 }
 
 /// Describes the combinations of values that `is_selected` marks in few lines, such as
@@ -168,7 +172,7 @@ fn describe_variants(variations: &[Variation], is_selected: &[bool]) -> Vec<Stri
     };
 
     // For each value of the first parameter, describe the selected values of the others.
-    let parts: Vec<Vec<String>> = is_selected
+    let lines_by_value: Vec<Vec<String>> = is_selected
         .chunks(is_selected.len() / first.values.len())
         .map(|part| describe_variants(others, part))
         .collect();
@@ -176,16 +180,23 @@ fn describe_variants(variations: &[Variation], is_selected: &[bool]) -> Vec<Stri
     // The values with the same description share their lines.
     let mut lines = Vec::new();
     let mut seen = FlatSet::new();
-    for part in &parts {
-        if !seen.insert(part) {
+    for other_lines in &lines_by_value {
+        if !seen.insert(other_lines) {
             continue;
         }
-        let alike: Vec<bool> = parts.iter().map(|other| other == part).collect();
+        let alike: Vec<bool> = lines_by_value
+            .iter()
+            .map(|other| other == other_lines)
+            .collect();
         let values = describe_values(first, &alike);
-        lines.extend(part.iter().map(|other_values| match other_values.as_str() {
-            "" => values.clone(),
-            other_values => format!("{values} with {other_values}"),
-        }));
+        lines.extend(
+            other_lines
+                .iter()
+                .map(|other_values| match other_values.as_str() {
+                    "" => values.clone(),
+                    other_values => format!("{values} with {other_values}"),
+                }),
+        );
     }
     lines
 }

@@ -115,6 +115,7 @@ pub(super) struct AnswerWriter<'a, 'f> {
 impl<'f> AnswerWriter<'_, 'f> {
     /// Answers for a group of `variants`. `runs` has their counted runs, variant by variant.
     pub(super) fn answer(&self, variants: &[usize], runs: &[&VariantOutcome]) -> GroupAnswer<'f> {
+        // The grid has the fact of each row in each of `runs`.
         let grid = pooled(self.rows, variants);
         let harmed = HarmedRunCounts::new(&grid, runs);
         let is_bad = harmed.ever > 0;
@@ -123,17 +124,23 @@ impl<'f> AnswerWriter<'_, 'f> {
         let mut sentences = self.opening(variants, runs);
         let is_idle = !is_bad && sentences.is_empty() && self.is_uneventful_baseline(runs);
 
-        let mut has_outcome = false;
-        if is_idle {
+        let outcome = if is_idle {
             // Keep the outputs, so that those of the other variants can be compared with them.
             statements.retain(|it| it.fact().topic == FactTopic::Output);
             sentences.push(AnswerSentence::opening(answer::nothing_changes()));
+            None
         } else {
             sentences.extend(self.on_fates(runs));
-            has_outcome = self.move_outcome_to_front(variants, runs, &mut statements);
+            self.outcome_index(variants, &statements)
+                .filter(|&index| is_conclusive(&statements[index], runs))
+        };
+        if let Some(index) = outcome {
+            // The outcome moves to the front, so that it is the first to get evidence.
+            statements[..=index].rotate_right(1);
         }
-        self.add_statements(&statements, has_outcome, &mut sentences);
+        self.add_statements(&statements, outcome.is_some(), &mut sentences);
 
+        // Add the details that no statement covers.
         sentences.extend(self.on_requested_outputs(runs));
         sentences.extend(on_failing_requests(runs));
         sentences.extend(on_unstated_harms(&statements, harmed.ever, runs.len()));
@@ -141,6 +148,7 @@ impl<'f> AnswerWriter<'_, 'f> {
             sentences.extend(self.on_unaffected());
         }
 
+        // Every answer begins with an outcome, and goes on label by label.
         if !sentences.iter().any(AnswerSentence::is_outcome) {
             sentences.push(AnswerSentence::opening(answer::nothing_wrong()));
         }
@@ -161,27 +169,6 @@ impl<'f> AnswerWriter<'_, 'f> {
     fn is_uneventful_baseline(&self, runs: &[&VariantOutcome]) -> bool {
         runs.iter().all(|it| it.is_baseline && !it.is_eventful())
             && self.first_runs.iter().any(|it| it.has_events)
-    }
-
-    /// Puts first the statement that the answer begins with. Returns whether there is one.
-    fn move_outcome_to_front(
-        &self,
-        variants: &[usize],
-        runs: &[&VariantOutcome],
-        statements: &mut [Statement<'_>],
-    ) -> bool {
-        let Some(index) = self.outcome_index(variants, statements) else {
-            return false;
-        };
-
-        // A good result is not the outcome if the runs could not try what was asked.
-        let is_tried = runs.iter().all(|it| it.untried.is_empty());
-        if !is_tried && !statements[index].fact().is_bad {
-            return false;
-        }
-
-        statements[..=index].rotate_right(1);
-        true
     }
 
     /// Adds the sentence of each statement that belongs in the answer, unless it is there already.
@@ -386,21 +373,22 @@ impl<'f> AnswerWriter<'_, 'f> {
     fn on_unaffected(&self) -> Option<AnswerSentence> {
         let differs_from_baseline =
             self.groups.groups.len() > 1 && self.first_runs.iter().any(|it| it.is_baseline);
-        if !differs_from_baseline || self.first_runs.iter().any(VariantOutcome::is_eventful) {
+        let has_line_on_tasks = self.first_runs.iter().any(VariantOutcome::is_eventful);
+        if !differs_from_baseline || has_line_on_tasks {
             return None;
         }
 
-        let rows = || {
+        let service_rows = || {
             self.rows
                 .iter()
                 .map(|it| &it.row)
                 .filter(|it| it.topic.is_of_service())
         };
-        let affected: FlatSet<&str> = rows()
+        let affected: FlatSet<&str> = service_rows()
             .filter(|it| it.gap >= OutcomeGap::Small || it.has_bad_outcome())
             .map(|it| it.subject.as_str())
             .collect();
-        let unaffected: Vec<&str> = rows()
+        let unaffected: Vec<&str> = service_rows()
             .map(|row| row.subject.as_str())
             .filter(|name| !affected.contains(name))
             .collect();
@@ -414,6 +402,12 @@ impl<'f> AnswerWriter<'_, 'f> {
             answer::unaffected(services),
         ))
     }
+}
+
+/// Whether a statement answers the question. A good result does not if the runs could not try what
+/// was asked.
+fn is_conclusive(statement: &Statement<'_>, runs: &[&VariantOutcome]) -> bool {
+    statement.fact().is_bad || runs.iter().all(|it| it.untried.is_empty())
 }
 
 /// Returns a sentence for each of the first reasons why the runs cannot tell what a change does.

@@ -141,29 +141,34 @@ fn runs_of(
         return Vec::new();
     };
 
-    let mut runs = vec![BoardRun::new(result, first_run)];
+    let mut first = BoardRun::new(result, first_run);
+    let mut others = Vec::new();
     for (index, outcome) in result.variants[variant].outcomes.iter().enumerate() {
+        // An outcome without a seed is that of the first run.
         let run = variant_runs
             .clone()
             .find(|run| Some(run.seed) == outcome.seed)
             .unwrap_or(first_run);
-        let is_like_first = match (worst_of(result, first_run), worst_of(result, run)) {
-            (Some(first), Some(other)) => first.is_like(other),
-            (None, None) => true,
-            _ => false,
-        };
 
-        if is_like_first && runs[0].outcome.is_none() {
-            runs[0].outcome = Some(index);
+        if first.outcome.is_none() && have_same_worst_harm(result, first_run, run) {
+            first.outcome = Some(index);
         } else {
-            runs.push(BoardRun {
+            others.push(BoardRun {
                 seed: outcome.seed,
                 outcome: Some(index),
                 ..BoardRun::new(result, run)
             });
         }
     }
-    runs
+    std::iter::once(first).chain(others).collect()
+}
+
+fn have_same_worst_harm(result: &ExperimentResult, a: &VariantOutcome, b: &VariantOutcome) -> bool {
+    match (worst_of(result, a), worst_of(result, b)) {
+        (Some(a), Some(b)) => a.is_like(b),
+        (None, None) => true,
+        _ => false,
+    }
 }
 
 fn fact_in_row<'r>(run: &'r VariantOutcome, row: &OutcomeRow) -> Option<&'r OutcomeFact> {

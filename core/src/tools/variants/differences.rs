@@ -28,7 +28,7 @@ pub(super) struct VariantGroups {
 impl VariantGroups {
     /// Groups the variants, given one run of each, and chooses the rows that their answers state.
     pub(super) fn new(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Self {
-        let (groups, deciding) = group_variants(rows, variants.len());
+        let VariantPartition { groups, deciding } = group_variants(rows, variants.len());
         let always_stated = always_stated_rows(rows, variants);
         let tabled = tabled_rows(rows, variants, &always_stated, &deciding);
 
@@ -144,41 +144,55 @@ fn tabled_rows(
     always_stated.iter().copied().filter(is_tabled).collect()
 }
 
-/// Returns the groups of `count` variants, and the rows that tell them apart. Small differences,
-/// and those that only repeat the variants' changes, split them only if there are no others.
-fn group_variants(rows: &[RowFacts<'_>], count: usize) -> (Vec<Vec<usize>>, Vec<usize>) {
+/// The indexes of variants in groups, and those of the rows that tell the groups apart.
+struct VariantPartition {
+    groups: Vec<Vec<usize>>,
+    deciding: Vec<usize>,
+}
+
+/// Groups `count` variants. Small differences, and those that only repeat the variants' changes,
+/// split them only if there are no others.
+fn group_variants(rows: &[RowFacts<'_>], count: usize) -> VariantPartition {
+    let by_clear_gaps = partition_by_gap(rows, count, OutcomeGap::Clear);
+    if by_clear_gaps.groups.len() > 1 {
+        return by_clear_gaps;
+    }
+    partition_by_gap(rows, count, OutcomeGap::Small)
+}
+
+/// Begins with one group of all variants, and splits it by each row with at least `gap_min`.
+fn partition_by_gap(rows: &[RowFacts<'_>], count: usize, gap_min: OutcomeGap) -> VariantPartition {
     let mut groups = vec![(0..count).collect::<Vec<_>>()];
     let mut deciding = Vec::new();
     // The first row that splits a group gets stated, so prefer the rows that the table shows.
     let mut shown_first: Vec<usize> = (0..rows.len()).collect();
     shown_first.order_by_key(|&it| !rows[it].is_shown);
 
-    for gap_min in [OutcomeGap::Clear, OutcomeGap::Small] {
-        for &index in &shown_first {
-            let row = &rows[index].row;
-            let repeats_change = gap_min == OutcomeGap::Clear && row.is_as_created;
-            if row.gap < gap_min || repeats_change || groups.len() >= count {
-                continue;
-            }
-
-            let samples = rows[index].samples();
-            let parts: Vec<_> = groups
-                .iter()
-                .flat_map(|it| split(it, &samples, gap_min))
-                .collect();
-            if parts.len() > groups.len() {
-                deciding.push(index);
-            }
-            groups = parts;
-        }
-        if groups.len() > 1 {
+    for index in shown_first {
+        let is_each_alone = groups.len() >= count;
+        if is_each_alone {
             break;
         }
+        let row = &rows[index].row;
+        let repeats_change = gap_min == OutcomeGap::Clear && row.is_as_created;
+        if row.gap < gap_min || repeats_change {
+            continue;
+        }
+
+        let samples = rows[index].samples();
+        let parts: Vec<_> = groups
+            .iter()
+            .flat_map(|it| split(it, &samples, gap_min))
+            .collect();
+        if parts.len() > groups.len() {
+            deciding.push(index);
+        }
+        groups = parts;
     }
 
     groups.retain(|it| !it.is_empty());
     groups.order_by_key(|it| it[0]);
-    (groups, deciding)
+    VariantPartition { groups, deciding }
 }
 
 /// Returns the rows that all answers state, whether or not they tell the variants apart.
@@ -187,7 +201,7 @@ fn always_stated_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec
 
     let has_many_services = variants.iter().any(VariantOutcome::has_many_services);
     let lost = lost_services(rows);
-    let down: FlatSet<&str> = rows
+    let with_outage: FlatSet<&str> = rows
         .iter()
         .filter(|it| it.row.topic == Topic::Outage && it.row.has_harm)
         .map(|it| it.row.subject.as_str())
@@ -212,10 +226,12 @@ fn always_stated_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec
                 false
             }
             Topic::Fewest => *is_shown && row.has_bad_outcome(),
-            Topic::Shortage => !down.contains(subject) && (*is_shown || !has_many_services),
+            Topic::Shortage => !with_outage.contains(subject) && (*is_shown || !has_many_services),
             Topic::Failed => !is_lost(Topic::Tasks),
             // No other sentence covers standalone containers.
             Topic::Container => row.cells.iter().any(|it| it.value != message::removed()),
+            // Any other row needs a clear difference that people ask about, and that is more than
+            // the variants' own changes.
             _ => {
                 *is_shown
                     && row.gap == OutcomeGap::Clear

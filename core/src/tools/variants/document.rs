@@ -25,6 +25,8 @@ const WAIT_COUNT_MAX: usize = 5;
 struct EvidenceLimits {
     is_full_report: bool,
     shows_description: bool,
+    /// Whether the last sentence names a run to replay.
+    suggests_replay: bool,
     strips: usize,
     causes: usize,
     /// The rows of the table. The first row of each of up to twice as many services is shown in any
@@ -35,6 +37,7 @@ struct EvidenceLimits {
 const WHOLE: EvidenceLimits = EvidenceLimits {
     is_full_report: true,
     shows_description: true,
+    suggests_replay: false,
     strips: 100,
     causes: 100,
     rows: 100,
@@ -42,12 +45,14 @@ const WHOLE: EvidenceLimits = EvidenceLimits {
 const SHORT: EvidenceLimits = EvidenceLimits {
     is_full_report: false,
     shows_description: true,
+    suggests_replay: true,
     strips: 5,
     causes: 3,
     rows: 3,
 };
 const BRIEF: EvidenceLimits = EvidenceLimits {
     shows_description: false,
+    suggests_replay: false,
     strips: 0,
     causes: 0,
     ..SHORT
@@ -86,12 +91,11 @@ impl ExperimentResult {
         // A short report has no list of assumptions. Those that limit an answer are shown beside
         // it, and the others are only counted.
         let mut verdict = self.verdict.clone();
-        let mut hidden_count = 0;
         if !limits.is_full_report {
-            let assumed = std::mem::take(&mut verdict.assumed);
-            hidden_count = assumed.iter().filter(|it| !limits_answer(it)).count();
+            verdict.assumed.clear();
         }
 
+        // The verdict appends its open questions and assumptions, and rates a failure as bad.
         let has_warning = self.variants.iter().any(VariantOutcome::has_warning);
         let mut document = verdict.append_to(Document {
             title: self.question.as_deref().unwrap_or("What if?").to_owned(),
@@ -106,9 +110,7 @@ impl ExperimentResult {
         });
 
         let parts = &mut document.parts;
-        // An experiment without a story would begin with an empty paragraph.
-        parts.retain(|it| *it != DocumentPart::Paragraph(String::new()));
-        parts.push(DocumentPart::Paragraph(self.method(limits, hidden_count)));
+        parts.push(DocumentPart::Paragraph(self.closing_note(limits)));
         if limits.shows_description
             && let Some(description) = &self.description
         {
@@ -120,13 +122,18 @@ impl ExperimentResult {
     }
 
     fn body(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
+        let story = if self.story.is_empty() {
+            Vec::new()
+        } else {
+            vec![DocumentPart::Paragraph(self.story.join(" "))]
+        };
         let problems = self
             .verdict
             .failed
             .iter()
             .map(|line| ListItem::judged(Rating::Bad, line));
         [
-            vec![DocumentPart::Paragraph(self.story.join(" "))],
+            story,
             self.answer_parts(),
             titled("Problems", problems.collect()),
             self.evidence(limits),
@@ -337,9 +344,8 @@ impl ExperimentResult {
         [self.tables(&rows, WHOLE), titled("Why", self.causes(WHOLE))].concat()
     }
 
-    /// Says how many runs the report counts, and how to see more. `hidden_count` assumptions are
-    /// not listed.
-    fn method(&self, limits: EvidenceLimits, hidden_count: usize) -> String {
+    /// Says how many runs the report counts, and how to see what it leaves out.
+    fn closing_note(&self, limits: EvidenceLimits) -> String {
         let mut text = match self.runs {
             0 | 1 => "Each variant has one run, and a real swarm may decide otherwise.".to_owned(),
             runs => format!("Each variant has {runs} runs."),
@@ -348,7 +354,7 @@ impl ExperimentResult {
             return text;
         }
 
-        if limits.causes > 0
+        if limits.suggests_replay
             && self.command.is_some()
             && let Some(run) = self.shown_runs(limits).find(|run| run.has_evidence())
         {
@@ -360,6 +366,8 @@ impl ExperimentResult {
         } else {
             "The full report"
         };
+        let assumed = &self.verdict.assumed;
+        let hidden_count = assumed.iter().filter(|it| !limits_answer(it)).count();
         match hidden_count {
             0 => format!("{text} {whole} has more."),
             1 => format!("{text} {whole} adds details and 1 assumption."),

@@ -229,8 +229,9 @@ fn listed<const N: usize>(clauses: [Option<Message>; N], otherwise: fn() -> Mess
 fn listing_facts(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
     let name = service.name();
     let row = service_row(&swarm.kernel, service);
+    let was_never_updated = service.previous_spec.is_none() && service.update_status.is_none();
     let fact = |topic, title, value| OutcomeFact {
-        is_as_created: service.previous_spec.is_none() && service.update_status.is_none(),
+        is_as_created: was_never_updated,
         ..OutcomeFact::new(topic, name, title, value)
     };
 
@@ -241,6 +242,7 @@ fn listing_facts(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<Outc
         fact(FactTopic::Image, message::image_of(name), images),
         fact(FactTopic::Ports, message::ports_of(name), ports),
         OutcomeFact {
+            // With one shape, all listings count as the same kind of outcome.
             shape: Some(message::various_tasks()),
             ..fact(
                 FactTopic::ListedTasks,
@@ -251,6 +253,7 @@ fn listing_facts(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<Outc
     ];
 
     // Docker's count only matters if it is not the true one, which has a fact of its own.
+    // Without a leader, `docker service ls` fails.
     let status = ServiceStatus::of(swarm, service);
     let is_miscounted = row.running != status.running || row.desired != status.wanted;
     if !status.is_job && leader_of(swarm).is_some() && is_miscounted {
@@ -427,7 +430,7 @@ fn job_facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
     };
     let name = service.name();
 
-    let count = job.iteration.0 + 1;
+    let count = job.iteration.0 + 1; // Iterations count from 0.
     let runs = if count == 1 {
         message::runs_once()
     } else {
@@ -436,22 +439,29 @@ fn job_facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
     let runs_fact = OutcomeFact::new(FactTopic::JobRuns, name, message::runs_of(name), runs);
     let mut facts = vec![runs_fact.with_amount(count)];
 
+    if let Some(duration_ns) = last_job_run_ns(swarm, service) {
+        let value = message::takes(rounded_duration(duration_ns));
+        let fact = OutcomeFact::new(FactTopic::JobTime, name, message::job_time_of(name), value);
+        facts.push(fact.with_amount(duration_ns));
+    }
+    facts
+}
+
+/// Returns how long the last run of a job took, if all its tasks have completed.
+fn last_job_run_ns(swarm: &Swarm, service: &Service) -> Option<u64> {
+    let job = service.job_status?;
     let status = ServiceStatus::of(swarm, service);
+    if status.completed < status.wanted {
+        return None;
+    }
+
     let tasks = swarm.kernel.store.tasks_of_service(service.id);
     let last_completion = tasks
         .filter(|task| task.status.state == TaskState::Complete)
         .filter(|task| task.job_iteration == Some(job.iteration))
         .map(|task| task.status.timestamp)
-        .max();
-    if status.completed >= status.wanted
-        && let Some(completed_at) = last_completion
-    {
-        let lasting_ns = completed_at.since(job.last_execution);
-        let value = message::takes(rounded_duration(lasting_ns));
-        let fact = OutcomeFact::new(FactTopic::JobTime, name, message::job_time_of(name), value);
-        facts.push(fact.with_amount(lasting_ns));
-    }
-    facts
+        .max()?;
+    Some(last_completion.since(job.last_execution))
 }
 
 /// Returns what has become of each container that no task manages.

@@ -11,6 +11,7 @@ use super::statement::Statement;
 use super::strip::StripLane;
 use super::{FactTopic, OutcomeFact, VariantOutcome, sentence};
 use crate::base::collections::FlatSet;
+use crate::run::cause::CauseChain;
 use crate::run::report::document::{ListItem, Rating};
 use crate::run::report::verdict::{Assumption, AssumptionKind};
 use crate::state::message::cause;
@@ -233,6 +234,8 @@ fn choose_runs<'f>(
             .filter_map(|&row| rows[row].counted(variant)[run])
             .collect()
     };
+    // The facts of a statement are of one kind, so the first stands for all.
+    let badness_of = |run: &RunRows| facts_in(run).first().map(|&fact| badness(Some(fact)));
 
     let mut chosen_runs: Vec<ChosenRun<'f>> = Vec::new();
     for (rank, statement) in answer.statements.iter().enumerate() {
@@ -242,13 +245,14 @@ fn choose_runs<'f>(
         let example = chosen_runs
             .iter()
             .filter_map(|chosen| candidates.iter().find(|it| it.run == chosen.index))
-            .min_by_key(|it| Reverse(facts_in(it).first().map(|&fact| badness(Some(fact)))))
+            .min_by_key(|run| Reverse(badness_of(run)))
             .unwrap_or(&candidates[0]);
         let facts = facts_in(example);
+        let is_worth_showing = facts.iter().any(|it| it.is_bad || it.cause.is_some());
 
         if let Some(chosen) = chosen_runs.iter_mut().find(|it| it.index == example.run) {
             chosen.add_statement(statement, rank, &facts);
-        } else if chosen_runs.is_empty() || facts.iter().any(|it| it.is_bad || it.cause.is_some()) {
+        } else if chosen_runs.is_empty() || is_worth_showing {
             let mut chosen = ChosenRun::new(example.run, statement);
             chosen.add_statement(statement, rank, &facts);
             chosen_runs.push(chosen);
@@ -275,18 +279,7 @@ fn cause_item(fact: &OutcomeFact) -> Option<ListItem> {
             FactTopic::Outage | FactTopic::Tasks | FactTopic::Quorum
         );
     Some(match &fact.chain {
-        // The duration of what never ends only says when the run happened to stop.
-        Some(chain) if is_final && !chain.is_over => {
-            let effect = chain
-                .final_effect
-                .clone()
-                .unwrap_or_else(|| sentence::for_fact(fact));
-            let sentence = match &chain.reason {
-                Some(reason) => cause::because(effect, reason.clone()),
-                None => effect,
-            };
-            ListItem::new(sentence.to_string()).with(chain.final_part_lines(fact.obstacle.as_ref()))
-        }
+        Some(chain) if is_final && !chain.is_over => lasting_cause_item(fact, chain),
         Some(chain) if !chain.parts.is_empty() => {
             ListItem::new(chain.message.to_string()).with(chain.part_lines())
         }
@@ -296,4 +289,18 @@ fn cause_item(fact: &OutcomeFact) -> Option<ListItem> {
         }
         Some(_) | None => ListItem::new(text.to_string()),
     })
+}
+
+/// Explains a harm that never ends, without its duration, which only says when the run happened to
+/// stop. The details say what the swarm still waits for.
+fn lasting_cause_item(fact: &OutcomeFact, chain: &CauseChain) -> ListItem {
+    let effect = chain
+        .final_effect
+        .clone()
+        .unwrap_or_else(|| sentence::for_fact(fact));
+    let sentence = match &chain.reason {
+        Some(reason) => cause::because(effect, reason.clone()),
+        None => effect,
+    };
+    ListItem::new(sentence.to_string()).with(chain.final_part_lines(fact.obstacle.as_ref()))
 }

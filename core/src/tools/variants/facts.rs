@@ -388,7 +388,8 @@ impl<'r> FactSource<'r> {
                 continue;
             };
             let line = line.trim();
-            if step.at > run.moment().time || (step.fails && is_mistyped(self.scenario, line)) {
+            let was_typed = step.at <= run.moment().time;
+            if !was_typed || (step.fails && is_mistyped(self.scenario, line)) {
                 continue;
             }
 
@@ -399,7 +400,10 @@ impl<'r> FactSource<'r> {
             fact.place = step.at.as_nanos();
 
             let unexpected = unexpected_results.get(&(step.at, line)).copied();
-            let has_failed = unexpected.map_or(step.fails, |it| it.failure.is_some());
+            let has_failed = match unexpected {
+                Some(result) => result.failure.is_some(),
+                None => step.fails,
+            };
             if has_failed {
                 fact = self.refused_command(fact, step.at, unexpected);
             } else if waiting.contains(&line) {
@@ -462,12 +466,12 @@ impl<'r> FactSource<'r> {
     /// Adds for each expectation whether it holds, fails or was not judged.
     fn add_expectations(&mut self, outcome: &Outcome) {
         let mut seen_counts: FlatMap<&str, u64> = FlatMap::new();
-        let totals =
+        let counts_by_claim =
             placement::counted(&mut outcome.expectations.iter().map(|it| it.claim.as_str()));
 
         for expectation in &outcome.expectations {
             // Expectations with the same claim are told apart by their line and their order.
-            let title = if totals[expectation.claim.as_str()] > 1 {
+            let title = if counts_by_claim[expectation.claim.as_str()] > 1 {
                 message::expected_in(expectation.message.clone(), expectation.line.into())
             } else {
                 message::expected(expectation.message.clone())

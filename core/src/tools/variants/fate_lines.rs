@@ -15,16 +15,16 @@ pub(super) fn on_tasks(runs: &[&RunFates]) -> Vec<Message> {
     let named = named_services(runs);
     let names_roles = do_roles_decide(runs);
 
-    // The services without a sentence of their own are grouped together, and come last.
+    // The services without a sentence of their own are grouped together. Each group has a list of
+    // slots for each run.
     let mut groups: FlatMap<_, Vec<Vec<&SlotFate>>> = FlatMap::new();
     for (index, run) in runs.iter().enumerate() {
         for slot in &run.slots {
             let service = named
                 .contains(slot.service.as_str())
                 .then_some(slot.service.as_str());
-            let by_run = groups
-                .entry((service.is_none(), service, slot.fate))
-                .or_default();
+            let sorts_last = service.is_none();
+            let by_run = groups.entry((sorts_last, service, slot.fate)).or_default();
             by_run.resize(runs.len(), Vec::new());
             by_run[index].push(slot);
         }

@@ -127,22 +127,13 @@ pub(super) fn group_by_worst_harm<'f>(
     run_count: usize,
 ) -> Vec<FactGroup<'f>> {
     let mut groups: Vec<FactGroup<'f>> = Vec::new();
-    let harm_at = |row: usize, run: usize| grid[row][run].filter(|it| it.harm.is_some());
     for run in 0..run_count {
-        let harms = rows
-            .iter()
-            .filter_map(|&row| Some((row, harm_at(row, run)?)));
-        // Of equally bad facts this takes the first, whereas `max_by_key` would take the last.
-        let Some((_, worst)) = harms
-            .clone()
-            .min_by_key(|(_, fact)| Reverse(fact.severity_key()))
-        else {
+        let (worst_rows, facts): (Vec<_>, Vec<_>) =
+            worst_harms(grid, rows, run).into_iter().unzip();
+        let Some(&worst) = facts.first() else {
             continue;
         };
 
-        // Several services can have the worst harm of a run.
-        let (worst_rows, facts): (Vec<_>, Vec<_>) =
-            harms.filter(|(_, fact)| fact.is_like(worst)).unzip();
         let run_rows = RunRows {
             run,
             rows: worst_rows,
@@ -161,6 +152,28 @@ pub(super) fn group_by_worst_harm<'f>(
 
     groups.order_by_key(|it| Reverse((it.facts[0].severity_key(), it.runs.len())));
     groups
+}
+
+/// Returns the worst harm that a run has in `rows`, followed by those of other services that are
+/// like it, each with its row.
+fn worst_harms<'f>(
+    grid: &FactGrid<'f>,
+    rows: &[usize],
+    run: usize,
+) -> Vec<(usize, &'f OutcomeFact)> {
+    let harms = rows
+        .iter()
+        .filter_map(|&row| Some((row, grid[row][run]?)))
+        .filter(|(_, fact)| fact.harm.is_some());
+
+    // Of equally bad facts this takes the first, whereas `max_by_key` would take the last.
+    let worst = harms
+        .clone()
+        .min_by_key(|(_, fact)| Reverse(fact.severity_key()));
+    match worst {
+        Some((_, worst)) => harms.filter(|(_, fact)| fact.is_like(worst)).collect(),
+        None => Vec::new(),
+    }
 }
 
 /// Returns the outcomes of the runs with these `seeds`, the worst first.

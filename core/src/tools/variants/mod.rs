@@ -131,7 +131,10 @@ pub struct VariantOutcome {
 }
 
 impl VariantOutcome {
-    /// The outcome of a simulation that has ended. `verdict` says whether it fails.
+    /// Returns the outcome of a simulation that has ended. `verdict` says whether it fails.
+    ///
+    /// What compares the run with others, such as `changes` and `outcomes`, stays empty for the
+    /// experiment to set. [`Self::with_end_state`] adds the fates of tasks and nodes.
     pub(crate) fn of(
         name: &str,
         scenario: &Scenario,
@@ -144,6 +147,7 @@ impl VariantOutcome {
 
         let mut failed = [&verdict.failed[..], &verdict.not_simulated].concat();
         if verdict.is_aborted() {
+            // The reason for the abort is among these lines.
             failed.extend_from_slice(&verdict.cut_short);
         }
 
@@ -476,6 +480,7 @@ fn verdict(
 
 /// Returns up to two notes on a variant's runs with other seeds: how many have more failures than
 /// its first run, and how many have more unanswered questions. Each note quotes one example.
+/// `table_shows_odds` says whether a cell of the variant has different results in these runs.
 fn notes_on_other_runs(
     first_run: &VariantOutcome,
     other_runs: &[&VariantOutcome],

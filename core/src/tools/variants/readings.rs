@@ -6,6 +6,7 @@ use std::cell::OnceCell;
 use super::{FactTopic, OutcomeFact};
 use crate::base::collections::FlatSet;
 use crate::base::ids::{ID_LENGTH, NodeId, TaskId};
+use crate::base::time::SimTime;
 use crate::node::agent::container_id;
 use crate::run::cause::command_name::shortened;
 use crate::state::message::{compare, experiment as message};
@@ -69,43 +70,52 @@ impl<'s> RunIds<'s> {
 
 /// Returns the output of each step that only reads.
 pub(super) fn facts(swarm: &Swarm, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
-    let mask = &swarm.kernel.mask;
-    let in_one_line = |text: &str| {
-        let lines = text.lines().map(|line| without_volatile_values(line, ids));
-        lines.collect::<Vec<_>>().join(" / ")
-    };
-
     let mut facts = Vec::new();
     for (_, entry) in swarm.causes.entries() {
-        let CauseEntry::Read {
+        if let CauseEntry::Read {
             command,
             step,
             output,
         } = entry
-        else {
-            continue;
-        };
-        let command = mask.text(command.trim());
-        let title = message::output_of(&shortened(&command));
-        let shown = mask.text(output);
-        let is_masked = *shown != **output;
-
-        facts.push(OutcomeFact {
-            place: step.at.as_nanos(),
-            amount: shown.lines().count() as u64,
-            shape: Some(message::various_output()),
-            // The hash tells outputs apart that differ only in masked values.
-            unmasked_hash: is_masked
-                .then(|| Box::new(blake3::hash(in_one_line(output).as_bytes()))),
-            ..OutcomeFact::new(
-                FactTopic::Output,
-                &command,
-                title,
-                compare::value(&in_one_line(&shown)),
-            )
-        });
+        {
+            facts.push(output_fact(swarm, ids, command, step.at, output));
+        }
     }
     facts
+}
+
+/// Returns a fact with the masked output of a command, on one line.
+fn output_fact(
+    swarm: &Swarm,
+    ids: &RunIds<'_>,
+    command: &str,
+    typed_at: SimTime,
+    output: &str,
+) -> OutcomeFact {
+    let mask = &swarm.kernel.mask;
+    let command = mask.text(command.trim());
+    let title = message::output_of(&shortened(&command));
+    let shown = mask.text(output);
+    let value = compare::value(&in_one_line(&shown, ids));
+
+    // The hash tells outputs apart that differ only in masked values.
+    let is_masked = shown != output;
+    let unmasked_hash = is_masked.then(|| blake3::hash(in_one_line(output, ids).as_bytes()));
+
+    OutcomeFact {
+        // The time tells steps with the same command apart.
+        place: typed_at.as_nanos(),
+        amount: shown.lines().count() as u64,
+        // With one shape, all outputs count as the same kind of outcome.
+        shape: Some(message::various_output()),
+        unmasked_hash: unmasked_hash.map(Box::new),
+        ..OutcomeFact::new(FactTopic::Output, &command, title, value)
+    }
+}
+
+fn in_one_line(text: &str, ids: &RunIds<'_>) -> String {
+    let lines = text.lines().map(|line| without_volatile_values(line, ids));
+    lines.collect::<Vec<_>>().join(" / ")
 }
 
 /// Returns a line of docker's with single spaces, without ages, and with `…` for each ID, time and

@@ -317,8 +317,9 @@ impl OutcomeRow {
         let differs = gap == OutcomeGap::Clear || do_first_runs_differ(samples);
 
         let mut cells = cells(samples, variants);
-        let is_placement = example.shape.is_some();
-        if gap == OutcomeGap::Clear && is_placement {
+        // The shape of a fact is its value without names, such as `2+1` for a placement.
+        let omits_names = example.shape.is_some();
+        if gap == OutcomeGap::Clear && omits_names {
             name_nodes_if_alike(&mut cells, samples);
         }
 
@@ -346,6 +347,8 @@ impl OutcomeRow {
             has_harm,
             is_left_out: false,
         };
+
+        // The cause comes last, because it is derived from the rest of the row.
         row.cause = if differs && gap < OutcomeGap::Small {
             // The first runs differ, but the other seeds do not bear that out.
             Some(message::only_chance(samples[0].run_count() as u64))
@@ -432,6 +435,8 @@ impl OutcomeRow {
             FactTopic::Zones if self.is_in_one_zone_or_nowhere() => false,
             FactTopic::Tasks if self.is_clear() => !self.is_as_created,
             FactTopic::Latency => {
+                // Response times only matter if the failed requests do not differ. The row for all
+                // clients together has no subject.
                 let requests = rows.get(&(FactTopic::Requests, "")).copied();
                 self.is_clear() && self.is_in_all() && !requests.is_some_and(Self::is_clear)
             }
@@ -463,9 +468,10 @@ impl OutcomeRow {
             // outcome. The row of task counts already shows that the service is missing.
             FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_outcome(),
             _ => {
+                let is_of_whole_swarm = self.subject.is_empty();
                 self.has_bad_outcome()
                     || self.gap >= OutcomeGap::Small
-                    || self.subject.is_empty()
+                    || is_of_whole_swarm
                     || topic_row_count <= EQUAL_COUNT_MAX
             }
         }

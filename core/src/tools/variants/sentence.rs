@@ -59,6 +59,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
     let subjects = facts.iter().map(|it| it.subject.as_str());
     let SentenceSubject { who, count } = SentenceSubject::new(subjects, scope);
     let number = |name| count_in(fact, name).unwrap_or(0);
+    // A few tasks are named, which also names their service. Many are only counted.
     let has_names = value.args().any(|(_, it)| matches!(it, Argument::Names(_)));
 
     match fact.topic {
@@ -78,6 +79,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Nodes => answer::placement_is(who, value),
         Topic::Zones => answer::spread_is(who, value),
         Topic::JobRuns | Topic::JobTime => answer::job_does(who, value),
+        // With the argument `other`, the value names an old image that some tasks still run.
         Topic::Image if fact.value.arg("other").is_some() => {
             answer::set_to_image(who, count, value)
         }
@@ -96,6 +98,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::ListedTasks => answer::docker_lists(who, value),
 
         Topic::Quorum => answer::quorum_is(value),
+        // The amount is the time that elections took.
         Topic::Leader if fact.amount > 0 => answer::no_leader_for(span(&facts)),
         Topic::Leader => answer::leader_is(value),
         Topic::LeadingNode => on_leading_node(&facts),
@@ -117,6 +120,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         }
         Topic::Output => answer::prints(CommandLine::typed(&shortened(&fact.subject)), value),
         Topic::Expectation => answer::expectation(who, value),
+        // The cause is the message of the finding, which is a whole sentence.
         Topic::Notice | Topic::Pitfall => fact.cause.clone().unwrap_or(value),
     }
 }

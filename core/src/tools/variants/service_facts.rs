@@ -34,16 +34,12 @@ impl<'r> FactSource<'r> {
         let store = &self.simulation.swarm().kernel.store;
         // A service that was removed and created again has several uptimes under one name.
         let mut uptimes_by_name = FlatMap::<_, Vec<_>>::new();
+        let mut uptime_by_id = FlatMap::new();
         for uptime in &outcome.verdict.uptime {
             let name = uptime.service.as_str();
             uptimes_by_name.entry(name).or_default().push(uptime);
+            uptime_by_id.insert(uptime.id, uptime);
         }
-        let uptime_by_id: FlatMap<_, _> = outcome
-            .verdict
-            .uptime
-            .iter()
-            .map(|uptime| (uptime.id, uptime))
-            .collect();
 
         for service in store.services() {
             let uptime = uptime_by_id.get(&service.id).copied();
@@ -131,6 +127,7 @@ impl<'r> FactSource<'r> {
     }
 
     /// Says whether a service never came up, was down, started late, was switched off or stayed up.
+    /// Unlike its outages, `unavailable_ns` includes the time in which it was removed or scaled to 0.
     fn outage_fact(&self, uptime: &'r ServiceUptime, unavailable_ns: u64) -> OutcomeFact {
         let name = uptime.service.as_str();
         let title = compare::value(name);
@@ -254,6 +251,8 @@ impl<'r> FactSource<'r> {
         let name = service.name();
         let swarm = self.simulation.swarm();
         let status = ServiceStatus::of(swarm, service);
+        // A job counts its completed tasks. A service counts the tasks that really run, whether or not
+        // the managers know of them.
         let count = if status.is_job {
             status.present().min(status.wanted)
         } else {
@@ -340,8 +339,9 @@ impl<'r> FactSource<'r> {
         if matches!(fate, DataFate::LeftBehind | DataFate::Destroyed) {
             fact.is_bad = true;
             fact.harm = Some(FactHarm {
+                severity: FindingSeverity::Critical,
                 is_lasting: true,
-                ..FactHarm::passing(FindingSeverity::Critical)
+                is_loop: false,
             });
             let worst_loss = finder.explain_data_losses(service).into_iter().next();
             fact = fact.because(worst_loss.map(Arc::new));

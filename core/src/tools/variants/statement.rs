@@ -145,28 +145,34 @@ fn constant_harm_groups<'f>(
 pub(super) fn on_services_up<'f>(grid: &FactGrid<'f>, run_count: usize) -> Option<Statement<'f>> {
     let facts = |row: usize| grid[row].iter().flatten().copied();
     let is_up_in_every_run = |row: usize| {
+        // A service whose program ends by itself has no outage, but does not stay up either.
         let up_runs = facts(row).filter(|it| !it.is_bad && !it.exits_with_zero);
         up_runs.count() == run_count
     };
-    let (up, others): (Vec<usize>, Vec<usize>) = (0..grid.len())
+
+    // Each service has one row on its outages.
+    let (up_rows, other_rows): (Vec<usize>, Vec<usize>) = (0..grid.len())
         .filter(|&row| facts(row).any(|it| it.topic == FactTopic::Outage))
         .partition(|&row| is_up_in_every_run(row));
-    if up.is_empty() {
+    if up_rows.is_empty() {
         return None;
     }
 
     let group = FactGroup {
-        facts: up.iter().filter_map(|&row| facts(row).next()).collect(),
+        facts: up_rows
+            .iter()
+            .filter_map(|&row| facts(row).next())
+            .collect(),
         runs: (0..run_count)
             .map(|run| RunRows {
                 run,
-                rows: up.clone(),
+                rows: up_rows.clone(),
             })
             .collect(),
     };
     let mut statement = Statement::new(group, run_count);
-    if up.len() > NAME_COUNT_MAX {
-        statement.sentence = if others.is_empty() {
+    if up_rows.len() > NAME_COUNT_MAX {
+        statement.sentence = if other_rows.is_empty() {
             answer::all_stay_up()
         } else {
             answer::others_stay_up()
