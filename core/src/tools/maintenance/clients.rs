@@ -91,6 +91,7 @@ impl MaintenanceClients {
             limit_rate(&mut clients, store, turns, turn_ns);
             (clients, untested)
         } else {
+            // What the scenario's own clients depend on is not known, so they always send.
             let prolonged = scenario
                 .traffic
                 .drain(..)
@@ -272,18 +273,7 @@ fn for_entrances(
     let sample = EntryNodeSample::for_large_cluster(swarm, &open);
 
     if let Some(sample) = &sample {
-        if !sample.mesh_ports.is_empty() {
-            untested.push(format!(
-                "each port of the routing mesh was tested on only {} of the {} nodes",
-                sample.nodes_per_port,
-                sample.hostnames.len()
-            ));
-        }
-        if !open.is_empty() {
-            let note = "all requests: a port or route is asked only while a node that it depends \
-                        on is maintained";
-            untested.push(note.to_owned());
-        }
+        untested.extend(sample.untested_notes(&open));
     }
 
     let clients = open.iter().map(|entrance| {
@@ -329,6 +319,24 @@ impl<'s> EntryNodeSample<'s> {
             nodes_per_port: even_share.clamp(NODE_COUNT_MIN, nodes_per_port_max),
             host_port_nodes: host_port_nodes(&swarm.kernel),
         })
+    }
+
+    /// Returns notes on what the clients of `entrances` leave out because of the sampling.
+    fn untested_notes(&self, entrances: &[Entrance]) -> Vec<String> {
+        let mut notes = Vec::new();
+        if !self.mesh_ports.is_empty() {
+            notes.push(format!(
+                "each port of the routing mesh was tested on only {} of the {} nodes",
+                self.nodes_per_port,
+                self.hostnames.len()
+            ));
+        }
+        if !entrances.is_empty() {
+            let note = "all requests: a port or route is asked only while a node that it depends \
+                        on is maintained";
+            notes.push(note.to_owned());
+        }
+        notes
     }
 
     /// Returns a client that sends only to the nodes of its port.

@@ -2,6 +2,7 @@
 
 use super::{Maintenance, NodeMaintenance, judge};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::plural::counted;
 use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::report::document::{
     Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
@@ -42,8 +43,29 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
 /// another way.
 pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let mut parts = vec![DocumentPart::Table(turn_table(maintenance))];
-    let sections = [
-        ("Needs attention", attention_items(maintenance)),
+    parts.extend(problem_sections(maintenance));
+    parts.extend(uptime_section(maintenance));
+    if !others.is_empty() {
+        parts.push(DocumentPart::Heading("Orders compared".to_owned()));
+        parts.push(DocumentPart::Table(order_table(maintenance, others)));
+    }
+
+    // The verdict appends its own sections, and lowers the rating if it fails or is incomplete.
+    let nodes = counted(maintenance.nodes.len(), "node");
+    maintenance.verdict.append_to_rehearsal(Document {
+        title: format!("Maintenance of {nodes}, one after the other"),
+        headline: headline(maintenance),
+        verdict: Rating::Good,
+        parts,
+        cases: maintenance.nodes.iter().map(test_case).collect(),
+    })
+}
+
+/// Returns a section for each kind of problem, one for the routes, and one for all other findings.
+fn problem_sections(maintenance: &Maintenance) -> Vec<DocumentPart> {
+    let attention = maintenance.nodes.iter().flat_map(attention_items);
+    let sections: [(&str, Vec<ListItem>); 4] = [
+        ("Needs attention", attention.collect()),
         ("Does not recover", unrecovered_items(maintenance)),
         ("Down for a while", outage_items(maintenance)),
         (
@@ -51,6 +73,8 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
             shortage_items(maintenance),
         ),
     ];
+
+    let mut parts = Vec::new();
     for (heading, items) in sections {
         if !items.is_empty() {
             parts.push(DocumentPart::Heading(heading.to_owned()));
@@ -58,6 +82,7 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
         }
     }
     parts.extend(RouteResult::section(&maintenance.routes));
+
     let is_reported = |finding: &RatedFinding| has_section_for(maintenance, finding);
     let shows_remedies = true;
     parts.extend(
@@ -65,30 +90,19 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
             .verdict
             .other_findings(is_reported, shows_remedies),
     );
+    parts
+}
 
+fn uptime_section(maintenance: &Maintenance) -> Vec<DocumentPart> {
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
     let chart = Chart::of_uptime(&maintenance.verdict.uptime, maintenance.began_at, until);
-    if !chart.lines.is_empty() {
-        parts.push(DocumentPart::Heading(
-            "Available tasks over time (█ all, · none)".to_owned(),
-        ));
-        parts.push(DocumentPart::Chart(chart));
+    if chart.lines.is_empty() {
+        return Vec::new();
     }
-
-    if !others.is_empty() {
-        parts.push(DocumentPart::Heading("Orders compared".to_owned()));
-        parts.push(DocumentPart::Table(order_table(maintenance, others)));
-    }
-
-    let count = maintenance.nodes.len();
-    let plural = if count == 1 { "" } else { "s" };
-    maintenance.verdict.append_to_rehearsal(Document {
-        title: format!("Maintenance of {count} node{plural}, one after the other"),
-        headline: headline(maintenance),
-        verdict: Rating::Good,
-        parts,
-        cases: maintenance.nodes.iter().map(test_case).collect(),
-    })
+    vec![
+        DocumentPart::Heading("Available tasks over time (█ all, · none)".to_owned()),
+        DocumentPart::Chart(chart),
+    ]
 }
 
 /// Whether the sections of the report already show a finding.
@@ -144,44 +158,41 @@ fn turn_table(maintenance: &Maintenance) -> Table {
     table
 }
 
-/// Lists the problems to fix before the maintenance, such as a lost quorum or data that is left
-/// behind.
-fn attention_items(maintenance: &Maintenance) -> Vec<ListItem> {
+/// Lists the problems to fix before the maintenance of a node, such as a lost quorum or data that
+/// is left behind.
+fn attention_items(turn: &NodeMaintenance) -> Vec<ListItem> {
     let mut items = Vec::new();
-    for turn in &maintenance.nodes {
-        let node = &turn.node;
-        if turn.loses_quorum()
-            && let Some(managers) = turn.managers
-        {
-            let text = format!(
-                "While {node} is down, {} of the {} managers that must agree are reachable, so \
-                 nothing can be changed, and no task is replaced",
-                managers.reachable, managers.quorum
-            );
-            items.push(ListItem::judged(Rating::Bad, text));
-        }
+    let node = &turn.node;
+    if turn.loses_quorum()
+        && let Some(managers) = turn.managers
+    {
+        let text = format!(
+            "While {node} is down, {} of the {} managers that must agree are reachable, so \
+             nothing can be changed, and no task is replaced",
+            managers.reachable, managers.quorum
+        );
+        items.push(ListItem::judged(Rating::Bad, text));
+    }
 
-        for refusal in &turn.refusals {
-            items.push(ListItem::judged(Rating::Bad, refusal.clone()));
-        }
+    for refusal in &turn.refusals {
+        items.push(ListItem::judged(Rating::Bad, refusal.clone()));
+    }
 
-        if turn.is_locked {
-            let text = format!(
-                "{node} stays locked after its reboot, and counts for no quorum until it is \
-                 unlocked"
-            );
-            let remedy = "→ set UNLOCK for the script, or run `docker swarm unlock` there";
-            items.push(ListItem::judged(Rating::Bad, text).with([remedy.to_owned()]));
-        }
+    if turn.is_locked {
+        let text = format!(
+            "{node} stays locked after its reboot, and counts for no quorum until it is unlocked"
+        );
+        let remedy = "→ set UNLOCK for the script, or run `docker swarm unlock` there";
+        items.push(ListItem::judged(Rating::Bad, text).with([remedy.to_owned()]));
+    }
 
-        if !turn.is_back {
-            let text = format!("{node} does not become ready again");
-            items.push(ListItem::judged(Rating::Bad, text));
-        }
+    if !turn.is_back {
+        let text = format!("{node} does not become ready again");
+        items.push(ListItem::judged(Rating::Bad, text));
+    }
 
-        for volume in &turn.left_behind {
-            items.push(ListItem::judged(Rating::Bad, volume.to_string()));
-        }
+    for volume in &turn.left_behind {
+        items.push(ListItem::judged(Rating::Bad, volume.to_string()));
     }
     items
 }
@@ -361,20 +372,26 @@ fn nonzero(count: usize, singular: &str, plural: &str) -> Option<String> {
     }
 }
 
+/// Returns the services whose tasks the messages on data that is left behind name.
+fn services_without_data(maintenance: &Maintenance) -> FlatSet<String> {
+    maintenance
+        .nodes
+        .iter()
+        .flat_map(|turn| &turn.left_behind)
+        .filter_map(|message| message.arg("task"))
+        .map(|task| TaskName::parse(&task.to_string()).service.to_owned())
+        .collect()
+}
+
 /// Returns a sentence for each kind of problem that a maintenance has.
 fn problem_sentences(maintenance: &Maintenance) -> Vec<String> {
     let turns = || maintenance.nodes.iter();
     let failed = maintenance.failed_requests;
     let sent = maintenance.requests;
-    let without_data: FlatSet<String> = turns()
-        .flat_map(|turn| &turn.left_behind)
-        .filter_map(|message| message.arg("task"))
-        .map(|task| TaskName::parse(&task.to_string()).service.to_owned())
-        .collect();
 
     let sentences = [
         nonzero(
-            without_data.len(),
+            services_without_data(maintenance).len(),
             "service starts without its data",
             "services start without their data",
         ),

@@ -248,6 +248,8 @@ impl Rehearsal {
             forget_past: true,
             ..options.clone()
         };
+
+        // The settled cluster's scenario has no expectations, but the verdict lists them as unchecked.
         let expectations = scenario.expectations.clone();
         let cluster = SettledCluster::of(scenario, &options).map_err(Error::Scenario)?;
         let mut scenario = cluster.scenario;
@@ -263,6 +265,7 @@ impl Rehearsal {
             .saturating_add(TURN_OVERHEAD_NS);
         let (mut clients, untested) =
             MaintenanceClients::add_to(&mut scenario, &settled, began_at, estimated_turn_ns, nodes);
+        // The tasks of a restarting service come and go whichever node is maintained.
         let restarting_services = rehearse::restarting_services(&settled);
         clients.always_watch(&restarting_services);
 

@@ -40,6 +40,15 @@ impl Rehearsal {
         let (problems, events) = self.observe(&run.simulation, &restarting_services);
         let verdict = self.initial_verdict(&run.simulation, &restarting_services);
         let uptime = run.uptime(began_at);
+        let short: Vec<Shortfall> = problems.iter().filter_map(Shortfall::of).collect();
+        let mut services = run.running.services(now);
+        services.retain(|it| !self.restarting_services.contains(&it.id));
+        let script = script::script(
+            &turns,
+            &short,
+            self.simulation.swarm(),
+            &restarting_services,
+        );
 
         let mut maintenance = Maintenance {
             schema_version: SCHEMA_VERSION,
@@ -50,23 +59,19 @@ impl Rehearsal {
             requests: counts.sent,
             failed_requests: counts.failed(),
             routes: run.clients.into_routes(&run.simulation),
-            short: problems.iter().filter_map(Shortfall::of).collect(),
-            services: run.running.services(now),
+            short,
+            services,
             began_at,
             verdict,
-            script: String::new(),
+            script,
             has_hidden_values: rehearsed::has_hidden_values(&self.simulation.swarm().kernel),
         };
-        maintenance
-            .services
-            .retain(|it| !self.restarting_services.contains(&it.id));
 
+        // Turn these effects into the findings of the verdict, and then look for their causes.
         judge::judge(&mut maintenance, &problems, events);
         maintenance
             .verdict
             .note_causes(run.simulation.swarm(), began_at, uptime);
-        maintenance.script =
-            script::script(&maintenance, self.simulation.swarm(), &restarting_services);
         maintenance
     }
 
@@ -178,11 +183,12 @@ impl MaintenanceRun<'_> {
     fn maintain(&mut self, name: &str, began_at: SimTime) -> Option<NodeMaintenance> {
         let node = Arc::clone(self.node(name)?);
         let turn_began_at = self.now();
-        let failed_before = self.failed_requests();
+        let failed_requests_before = self.failed_requests();
         self.clients.begin_turn(&mut self.simulation, &node);
-        let failed_line_count = self.simulation.failed_lines().len();
+        let failed_lines_before = self.simulation.failed_lines().len();
         let running_before = self.running_on(node.id);
 
+        // Drain the node, and see how the cluster does without it.
         let turn = NodeTurn::of(self.simulation.swarm(), name);
         turn.drain(self);
         let has_drained = self.settle();
@@ -191,6 +197,7 @@ impl MaintenanceRun<'_> {
         let unplaced = rehearse::newly_unplaced(self.simulation.swarm(), &self.waited_before);
         let managers = (node.role == NodeRole::Manager).then(|| self.managers_without(name));
 
+        // Reboot the node, and give it its former availability.
         let reboot_ns = self.reboot_ns;
         let reboot = turn.reboot(self, reboot_ns);
         turn.restore(self, turn_began_at);
@@ -202,7 +209,7 @@ impl MaintenanceRun<'_> {
             .iter()
             .filter_map(Interruption::of)
             .collect();
-        let refusals = self.simulation.failed_lines()[failed_line_count..].iter();
+        let refusals = self.simulation.failed_lines()[failed_lines_before..].iter();
         Some(NodeMaintenance {
             node: name.to_owned(),
             role: node.role,
@@ -211,7 +218,7 @@ impl MaintenanceRun<'_> {
             drain_ns: drained_at.since(turn_began_at),
             duration_ns: now.since(turn_began_at),
             moved_tasks,
-            failed_requests: self.failed_requests() - failed_before,
+            failed_requests: self.failed_requests() - failed_requests_before,
             interruptions,
             unplaced,
             left_behind: self.left_behind(turn_began_at),

@@ -164,6 +164,7 @@ fn service_line(service: &Service) -> String {
         ("nano-cpus", reserved.cpu_nano.into()),
         ("memory", reserved.memory_bytes.into()),
     ] {
+        // The template's `with` skips a zero.
         if amount != 0 {
             words.push(format!("{name}={amount}"));
         }

@@ -3,14 +3,15 @@
 
 use std::fmt::Write as _;
 
+use super::NodeMaintenance;
 use super::rehearsed::{RehearsedState, SERVICE_FORMAT, hostname};
-use super::{Maintenance, NodeMaintenance};
 use crate::base::collections::FlatSet;
 use crate::shell::quoted;
 use crate::state::context::Context;
 use crate::state::model::{Availability, Service, ServiceMode};
 use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::plan::Shortfall;
 use crate::tools::rehearse::{Unplaced, possible_nodes};
 
 const HEAD: &str = r#"#!/bin/sh
@@ -31,14 +32,17 @@ const FUNCTIONS: &str = include_str!("script.sh");
 /// The number of hexadecimal digits by which a progress file names its rehearsal.
 const HASH_LENGTH: usize = 8;
 
-/// Returns the script for a maintenance that began in `swarm`. `restarting_services` names the
-/// services in a restart loop.
+/// Returns the script for the `turns` of a maintenance that began in `swarm` and ended with
+/// `shortfalls`. `restarting_services` names the services in a restart loop.
 pub(super) fn script(
-    maintenance: &Maintenance,
+    turns: &[NodeMaintenance],
+    shortfalls: &[Shortfall],
     swarm: &Swarm,
     restarting_services: &[&str],
 ) -> String {
     let context = &swarm.kernel;
+
+    // List the services that the functions of `script.sh` treat specially.
     let with_policy = |policy| {
         service_names(context, |service| {
             TaskWaitPolicy::of(swarm, service, restarting_services) == policy
@@ -54,10 +58,11 @@ pub(super) fn script(
     let rehearsed = RehearsedState::of(context);
     let quoted_lines: Vec<String> = rehearsed.lines.iter().map(|it| quoted(it)).collect();
     let state_lines = quoted_lines.join(" \\\n    ");
-    let turns = maintain_lines(maintenance, swarm, restarting_services);
+    let turn_lines = maintain_lines(turns, shortfalls, swarm, restarting_services);
     // The hash keeps the script from resuming the progress file of another rehearsal or another
     // `PROGRESS_VERSION`.
-    let hash = blake3::hash(format!("{PROGRESS_VERSION}{state_lines}{turns}").as_bytes()).to_hex();
+    let hash =
+        blake3::hash(format!("{PROGRESS_VERSION}{state_lines}{turn_lines}").as_bytes()).to_hex();
 
     // Wrap the script in a subshell. If it is pasted, it is then read to its end before it begins,
     // and `exit` leaves the terminal open.
@@ -72,7 +77,7 @@ pub(super) fn script(
          global={global}\n\
          movable_with_data={movable}\n\n\
          {FUNCTIONS}\n\
-         {turns}\
+         {turn_lines}\
          rm -f \"$PROGRESS\"\n\
          say \"All nodes are done.\"\n\
          )\n",
@@ -139,31 +144,28 @@ fn is_global(service: &Service) -> bool {
 /// Returns the script's `maintain` line for each node, which lists the services that lacked tasks
 /// during that node's simulated maintenance. Adds `unwatch` lines for services that do not recover.
 fn maintain_lines(
-    maintenance: &Maintenance,
+    turns: &[NodeMaintenance],
+    shortfalls: &[Shortfall],
     swarm: &Swarm,
     restarting_services: &[&str],
 ) -> String {
     let mut lines = String::new();
-    let mut unrecovered: Vec<&str> = maintenance
-        .short
-        .iter()
-        .map(|it| it.service.as_str())
-        .collect();
+    let mut unrecovered: Vec<&str> = shortfalls.iter().map(|it| it.service.as_str()).collect();
 
-    for turn in &maintenance.nodes {
+    for turn in turns {
         let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
         let waiting: Vec<&str> = waiting.into_iter().collect();
         let down = services_down_with_node(swarm, turn, &waiting, restarting_services);
 
         // From this node on, stop waiting for services that do not recover. That includes global
         // services that are down with a paused node, which gets no task back.
-        let gone = unrecovered.extract_if(.., |name| {
+        let first_interrupted = unrecovered.extract_if(.., |name| {
             turn.interruptions.iter().any(|it| it.service == *name)
         });
-        let paused = down
+        let left_on_paused_node = down
             .iter()
             .filter(|it| is_global(it) && turn.availability != Availability::Active);
-        for service in gone.chain(paused.map(|it| it.name())) {
+        for service in first_interrupted.chain(left_on_paused_node.map(|it| it.name())) {
             let _ = writeln!(lines, "unwatch {}", quoted(service));
         }
 

@@ -152,12 +152,7 @@ impl ResizableCluster {
             .collect();
 
         for (index, &original) in (present_count..count).zip(originals.iter().cycle()) {
-            let mut node = original.clone();
-            if node.role == NodeRole::Manager {
-                node.role = NodeRole::Worker;
-                node.availability = Availability::Active;
-            }
-
+            let mut node = copy_as_worker(original);
             node.name = free_worker_name(index + 1, &names);
             names.insert(node.name.clone());
             resized.added.insert(node.name.clone());
@@ -227,6 +222,16 @@ impl ResizedCluster {
                 .or_insert_with(|| (*zone).to_owned());
         }
     }
+}
+
+/// Copies a machine. A manager's copy is active, even if the manager is drained.
+fn copy_as_worker(original: &NodeSetup) -> NodeSetup {
+    let mut node = original.clone();
+    if node.role == NodeRole::Manager {
+        node.role = NodeRole::Worker;
+        node.availability = Availability::Active;
+    }
+    node
 }
 
 /// Returns the first name such as `worker3` that is not taken, counting from `first_number`.

@@ -7,7 +7,7 @@ use crate::base::plural::counted;
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, Table, TestCase};
-use crate::run::report::finding::untested;
+use crate::run::report::finding::{RatedFinding, untested};
 use crate::run::report::rooms::NodeCapacity;
 use crate::state::message::listed;
 use crate::state::model::TaskName;
@@ -56,18 +56,18 @@ pub fn document(sizing: &Sizing) -> Document {
         Rating::Bad,
         &sizing.unavoidable,
     ));
+
+    // The sections above cover all findings except those about specs.
     let shows_remedies = true;
-    parts.extend(
-        sizing
-            .verdict
-            .other_findings(|it| !it.kind.is_of_specs(), shows_remedies),
-    );
+    let is_reported = |finding: &RatedFinding| !finding.kind.is_of_specs();
+    parts.extend(sizing.verdict.other_findings(is_reported, shows_remedies));
 
     let size_rating = if sizing.succeeds() {
         Rating::Good
     } else {
         Rating::Bad
     };
+    // What no size fixes makes the report a warning, but leaves the test case good.
     let needs_warning = sizing.succeeds() && !sizing.unavoidable.is_empty();
     let case = TestCase {
         name: "size".to_owned(),
@@ -134,6 +134,7 @@ fn headline(sizing: &Sizing) -> String {
         return answer;
     }
 
+    // Tasks that lack a node even without any failure matter most, and are named alone.
     let never_placed: Vec<&str> = obstacles
         .iter()
         .filter(|obstacle| obstacle.lost.is_none())

@@ -207,28 +207,16 @@ pub(crate) fn size_and_deploy(
     let present = cluster.present_workers();
     let stacks = &plan::Deployment::in_order(stacks, &cluster.client());
     let pinned = PinnedServices::find(cluster, stacks, lose)?;
+    // The scenario of a new cluster has one worker.
     let present_scenario = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
 
+    // Smaller sizes drop workers from the end, so put those first that services are pinned to.
     let mut cluster = cluster.clone();
     cluster.sort_workers(&pinned.nodes);
-    let mut search = SizeSearch {
-        cluster: &cluster,
-        stacks,
-        lose,
-        pinned: &pinned,
-        suspects: Vec::new(),
-        too_few: None,
-    };
+    let mut search = SizeSearch::new(&cluster, stacks, lose, &pinned);
     let trial = search.smallest()?;
     let is_enough = trial.is_enough_so_far();
-    // Explain the result by the obstacles at the largest size that is too small.
-    let limit = if !is_enough {
-        trial.obstacles()?
-    } else if let Some(too_few) = search.too_few {
-        too_few.obstacles()?
-    } else {
-        Vec::new()
-    };
+    let limit = search.limiting_obstacles(&trial)?;
 
     let (unavoidable, mut findings): (_, Vec<_>) = trial.unavoidable()?.into_iter().unzip();
     findings.extend(spec_warnings(&trial.simulation, &present_scenario));

@@ -6,22 +6,38 @@
 //! failure at each further size.
 
 use super::trial::{PinnedServices, SizeTrial};
-use super::{ADDED_MAX, Error, Lose, ResizableCluster};
+use super::{ADDED_MAX, Error, Lose, Obstacle, ResizableCluster};
 use crate::tools::plan::Deployment;
 
 pub(super) struct SizeSearch<'s> {
-    pub(super) cluster: &'s ResizableCluster,
-    pub(super) stacks: &'s [Deployment],
-    pub(super) lose: &'s Lose,
-    pub(super) pinned: &'s PinnedServices,
+    cluster: &'s ResizableCluster,
+    stacks: &'s [Deployment],
+    lose: &'s Lose,
+    pinned: &'s PinnedServices,
     /// The nodes or zones whose failure left a task without a node at an earlier size. They are
     /// tried first.
-    pub(super) suspects: Vec<String>,
+    suspects: Vec<String>,
     /// The trial with the largest number of workers that was too small.
-    pub(super) too_few: Option<SizeTrial<'s>>,
+    too_few: Option<SizeTrial<'s>>,
 }
 
 impl<'s> SizeSearch<'s> {
+    pub(super) const fn new(
+        cluster: &'s ResizableCluster,
+        stacks: &'s [Deployment],
+        lose: &'s Lose,
+        pinned: &'s PinnedServices,
+    ) -> Self {
+        Self {
+            cluster,
+            stacks,
+            lose,
+            pinned,
+            suspects: Vec::new(),
+            too_few: None,
+        }
+    }
+
     /// Returns the trial with the smallest number of workers that is enough, or with the largest
     /// allowed number if none is.
     pub(super) fn smallest(&mut self) -> Result<SizeTrial<'s>, Error> {
@@ -29,7 +45,7 @@ impl<'s> SizeSearch<'s> {
         let workers_max = present.unwrap_or(0) + ADDED_MAX;
 
         // Try all node or zone failures at the cluster's present size, so that whether it is large
-        // enough is not inferred from a smaller cluster.
+        // enough is not inferred from a smaller cluster. Doubling needs at least one worker.
         let mut trial = self.attempt(present.unwrap_or(1).max(1))?;
         trial.try_remaining_losses()?;
         let proven = trial.is_enough_so_far().then(|| trial.clone());
@@ -55,6 +71,20 @@ impl<'s> SizeSearch<'s> {
             if trial.is_enough_so_far() {
                 return Ok(trial);
             }
+        }
+    }
+
+    /// Explains the result of [`Self::smallest`] by what fails at the largest size that is too small.
+    pub(super) fn limiting_obstacles(
+        self,
+        smallest: &SizeTrial<'_>,
+    ) -> Result<Vec<Obstacle>, Error> {
+        if !smallest.is_enough_so_far() {
+            return smallest.obstacles();
+        }
+        match self.too_few {
+            Some(too_few) => too_few.obstacles(),
+            None => Ok(Vec::new()),
         }
     }
 

@@ -81,6 +81,7 @@ impl<'s> SpareRoom<'s> {
             }
 
             for task in store.tasks_of_node(node).filter(|task| task.is_wanted()) {
+                // A task without a service is not replaced.
                 let Some(service) = task.service_id.and_then(|id| store.service(id)) else {
                     continue;
                 };
@@ -93,10 +94,12 @@ impl<'s> SpareRoom<'s> {
                 {
                     return None;
                 }
-                if !matches!(
+
+                let is_tied_to_node = matches!(
                     service.spec.mode,
                     ServiceMode::Global | ServiceMode::GlobalJob
-                ) {
+                );
+                if !is_tied_to_node {
                     moving.push(MovingTask { service, pipeline });
                 }
             }

@@ -239,7 +239,7 @@ impl<'t> SizeTrial<'t> {
     }
 
     /// Returns the pending tasks, exhausted networks and lost quorums that more workers would not
-    /// fix, each with its finding.
+    /// fix, each with its finding. Simulates the failures that may cause them, since no fork is kept.
     pub(super) fn unavoidable(&self) -> Result<Vec<(Obstacle, RatedFinding)>, Error> {
         let simulation = &*self.simulation;
         let never_placed = self
@@ -339,7 +339,7 @@ fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplace
 }
 
 /// Pairs an obstacle with its finding. If a failure causes the obstacle, the finding says that it
-/// lasts while the nodes are down.
+/// lasts while the nodes are down. Otherwise it fails the sizing.
 fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, RatedFinding) {
     let swarm = simulation.swarm();
     let name = TaskName::parse(&obstacle.subject).service;
@@ -347,6 +347,7 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     let observer = SwarmObserver::of(simulation).after_waiting(true);
     let problem = service.and_then(|it| observer.service_problems(it).into_iter().next());
 
+    // Prefer the observer's account of the service to the scheduler's bare error.
     let shortfall = match &problem {
         Some(problem) => problem.finding(),
         None => {
@@ -355,11 +356,7 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
         }
     };
     let Some(lost) = &obstacle.lost else {
-        let rated = RatedFinding::from(shortfall)
-            .with_kind_word("unplaced")
-            .failing(true)
-            .with_former_rating("unplaced", FindingSeverity::High);
-        return (obstacle, rated);
+        return (obstacle, rated_as_unplaced(shortfall));
     };
 
     let mut loss = if problem.is_some_and(|it| it.running == 0) {
@@ -371,10 +368,22 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
         SwarmFinding::new(FindingKind::Loss, name, shortfall.message)
     };
     loss.message = finding::while_away(loss.message, lost);
-    let rated = RatedFinding::from(loss)
+    (obstacle, rated_as_loss(loss))
+}
+
+/// Gives a failing finding the word `unplaced` in its ID, and notes its rating in version 0.2.
+fn rated_as_unplaced(finding: SwarmFinding) -> RatedFinding {
+    RatedFinding::from(finding)
+        .with_kind_word("unplaced")
+        .failing(true)
+        .with_former_rating("unplaced", FindingSeverity::High)
+}
+
+/// Gives a finding the word `loss` in its ID, and notes its rating in version 0.2.
+fn rated_as_loss(finding: SwarmFinding) -> RatedFinding {
+    RatedFinding::from(finding)
         .with_kind_word("loss")
-        .with_former_rating("loss", FindingSeverity::Medium);
-    (obstacle, rated)
+        .with_former_rating("loss", FindingSeverity::Medium)
 }
 
 /// Returns an obstacle for each service whose network has no free address. More workers do not
@@ -486,11 +495,12 @@ fn deploy_at_size(
     stacks: &[Deployment],
 ) -> Result<(Simulation, ResizedCluster), Error> {
     let resized = cluster.with_workers(workers, stacks);
+    // Neither read-only commands nor requests decide whether tasks fit.
     let mut scenario = without_reads(&resized.scenario);
     scenario.traffic.clear();
     let last_step_at = scenario.steps.iter().map(|step| step.at).max();
-    let from = last_step_at.unwrap_or_default() + DEPLOYMENT_DELAY_NS;
-    add_deployments(&mut scenario, stacks, cluster.caller.as_ref(), from);
+    let deployed_at = last_step_at.unwrap_or_default() + DEPLOYMENT_DELAY_NS;
+    add_deployments(&mut scenario, stacks, cluster.caller.as_ref(), deployed_at);
 
     let options = RunOptions {
         untraced: true,
@@ -501,12 +511,12 @@ fn deploy_at_size(
 
     // Run the first health checks of imported containers now, or each simulated failure would
     // repeat them.
-    if simulation.moment().time < from {
-        simulation.run_until(from);
+    if simulation.moment().time < deployed_at {
+        simulation.run_until(deployed_at);
         simulation.run_to_end();
     }
 
-    match refused_deployment(&simulation, stacks, from) {
+    match refused_deployment(&simulation, stacks, deployed_at) {
         Some(error) => Err(error),
         None => Ok((simulation, resized)),
     }
