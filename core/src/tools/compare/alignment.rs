@@ -607,8 +607,8 @@ impl SeenObjects {
         }
 
         if finds_no_node {
-            // Compare only the first report that a task is pending, and not its reason, which changes
-            // with every node that comes or goes.
+            // Compare only the first report that a task is pending, and not its reason, which
+            // changes with every node that comes or goes.
             if history.waits {
                 return None;
             }

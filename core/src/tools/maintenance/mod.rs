@@ -249,7 +249,8 @@ impl Rehearsal {
             ..options.clone()
         };
 
-        // The settled cluster's scenario has no expectations, but the verdict lists them as unchecked.
+        // The settled cluster's scenario has no expectations, but the verdict lists them as
+        // unchecked.
         let expectations = scenario.expectations.clone();
         let cluster = SettledCluster::of(scenario, &options).map_err(Error::Scenario)?;
         let mut scenario = cluster.scenario;

@@ -117,7 +117,6 @@ impl HiddenValues {
 
         // The environment loses all its values, and the open fields show their old ones.
         let is_environment = field.path.ends_with("ContainerSpec.Env");
-        // Only the remaining fields can show a value that the mask of all reports does not know.
         let hides_old_words = !is_environment && !shows_old_value(&field.path);
         let variables = if hides_old_words {
             self.variables_in(service, &field.path)

@@ -74,7 +74,8 @@ impl<'s> SizeSearch<'s> {
         }
     }
 
-    /// Explains the result of [`Self::smallest`] by what fails at the largest size that is too small.
+    /// Explains the result of [`Self::smallest`] by what fails at the largest size that is too
+    /// small.
     pub(super) fn limiting_obstacles(
         self,
         smallest: &SizeTrial<'_>,

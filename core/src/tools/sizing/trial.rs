@@ -239,7 +239,8 @@ impl<'t> SizeTrial<'t> {
     }
 
     /// Returns the pending tasks, exhausted networks and lost quorums that more workers would not
-    /// fix, each with its finding. Simulates the failures that may cause them, since no fork is kept.
+    /// fix, each with its finding. Simulates the failures that may cause them, since no fork is
+    /// kept.
     pub(super) fn unavoidable(&self) -> Result<Vec<(Obstacle, RatedFinding)>, Error> {
         let simulation = &*self.simulation;
         let never_placed = self

@@ -143,7 +143,8 @@ impl SweepBatch {
         })
     }
 
-    /// Returns the seed and the options of run `number`. The runs of a variant have consecutive seeds.
+    /// Returns the seed and the options of run `number`. The runs of a variant have consecutive
+    /// seeds.
     fn seed_and_options(&self, number: usize, scenario: &ParsedScenario) -> (u64, RunOptions) {
         let mut options = self.input.run_options(self.budget);
         let offset = (number % self.sweep.runs_per_variant()) as u64;

@@ -127,7 +127,8 @@ impl<'r> FactSource<'r> {
     }
 
     /// Says whether a service never came up, was down, started late, was switched off or stayed up.
-    /// Unlike its outages, `unavailable_ns` includes the time in which it was removed or scaled to 0.
+    /// Unlike its outages, `unavailable_ns` includes the time in which it was removed or scaled to
+    /// 0.
     fn outage_fact(&self, uptime: &'r ServiceUptime, unavailable_ns: u64) -> OutcomeFact {
         let name = uptime.service.as_str();
         let title = compare::value(name);
@@ -251,8 +252,8 @@ impl<'r> FactSource<'r> {
         let name = service.name();
         let swarm = self.simulation.swarm();
         let status = ServiceStatus::of(swarm, service);
-        // A job counts its completed tasks. A service counts the tasks that really run, whether or not
-        // the managers know of them.
+        // A job counts its completed tasks. A service counts the tasks that really run, whether or
+        // not the managers know of them.
         let count = if status.is_job {
             status.present().min(status.wanted)
         } else {
