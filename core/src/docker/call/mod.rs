@@ -16,12 +16,13 @@ use crate::base::ids::NodeId;
 use crate::docker::cli::swarm::SwarmCommand;
 use crate::docker::cli::{self, CommandOutput, DockerCommand};
 use crate::docker::daemon::needs::{self, Needs};
-use crate::docker::daemon::{Execution, ask_network, engine, run};
+use crate::docker::daemon::{Execution, ask_network, engine, run, volume};
 use crate::docker::http::{Request, RequestTarget, Response, TimedResponse};
 use crate::docker::net_tools::fetch::curl::SocketCurl;
 use crate::docker::server;
 use crate::manager::control::{ControlError, Refusal};
 use crate::shell::{self, HostShells, Outside};
+use crate::state::context::Context;
 use crate::swarm::Swarm;
 
 /// A program that a shell calls at a machine, with its arguments parsed.
@@ -75,6 +76,17 @@ impl ParsedCall {
             Self::SocketCurl(curl) => needs::of_request(&curl.request),
             Self::Refused(_) | Self::Program(_) => Needs::Nothing,
         }
+    }
+
+    /// What the call needs from the managers, given the volumes that the engine of a node has.
+    pub(crate) fn needs_at(&self, context: &Context, at: NodeId) -> Needs {
+        if let Self::Docker(command, _) = self
+            && let DockerCommand::Volume(command) = &**command
+            && volume::inspects_only_local(context, at, command)
+        {
+            return Needs::Nothing;
+        }
+        self.needs()
     }
 
     /// The files that the call reads on the client's side.
@@ -157,6 +169,9 @@ impl ParsedCall {
         match self {
             Self::Docker(command, _) if let DockerCommand::Info(format) = &**command => {
                 engine::leaderless_info(swarm, at, format, &error).into()
+            }
+            Self::Docker(command, _) if let DockerCommand::Volume(command) = &**command => {
+                volume::run_leaderless(swarm, at, command, error.into()).into()
             }
             Self::Docker(command, _) => needs::unavailable_to(command, error).into(),
             Self::Request(_) | Self::Curl(..) | Self::SocketCurl(_) => {

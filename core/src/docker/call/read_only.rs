@@ -6,8 +6,6 @@ use crate::docker::cli::disk::DiskCommand;
 use crate::docker::cli::image::ImageCommand;
 use crate::docker::cli::network::NetworkCommand;
 use crate::docker::cli::stack::StackCommand;
-use crate::docker::cli::swarm::SwarmCommand;
-use crate::docker::cli::volume::VolumeCommand;
 use crate::docker::cli::{self, DockerCommand};
 use crate::docker::daemon::needs::{self, Needs};
 use crate::shell::Line;
@@ -134,11 +132,7 @@ fn is_read_only(command: &DockerCommand) -> bool {
         | DockerCommand::Image(ImageCommand::Ls { .. } | ImageCommand::Inspect { .. })
         | DockerCommand::Network(NetworkCommand::Ls(_) | NetworkCommand::Inspect(_))
         | DockerCommand::Stack(StackCommand::Config(_))
-        | DockerCommand::Version(_)
-        | DockerCommand::Volume(VolumeCommand::Ls { .. } | VolumeCommand::Inspect { .. }) => true,
-        DockerCommand::Swarm(SwarmCommand::Ca(it)) => !it.rotate,
-        DockerCommand::Swarm(SwarmCommand::JoinToken(it)) => !it.rotate,
-        DockerCommand::Swarm(SwarmCommand::UnlockKey(it)) => !it.rotate,
+        | DockerCommand::Version(_) => true,
         DockerCommand::Container(ContainerCommand::Exec(it)) => !it.detach,
         _ => needs::of_command(command) == Needs::Answer,
     }

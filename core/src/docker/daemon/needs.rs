@@ -34,7 +34,9 @@ pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
         | DockerCommand::Stack(StackCommand::Config(_))
         | DockerCommand::Network(NetworkCommand::Ls(_) | NetworkCommand::Inspect(_))
         | DockerCommand::Other(_) => Needs::Nothing,
+        // Volumes are among these because a manager asks the leader for cluster volumes.
         DockerCommand::Info(_)
+        | DockerCommand::Volume(VolumeCommand::Ls { .. } | VolumeCommand::Inspect { .. })
         | DockerCommand::Service(
             ServiceCommand::Ls(_)
             | ServiceCommand::Ps(_)
@@ -57,8 +59,8 @@ pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
         DockerCommand::Volume(VolumeCommand::Create(create)) if create.cluster.is_none() => {
             Needs::Nothing
         }
-        // The rest of these groups counts as a write. That includes a few commands that only read,
-        // such as `volume ls` and `swarm join-token`.
+        DockerCommand::Swarm(command) if only_shows_credentials(command) => Needs::Answer,
+        // The rest of these groups counts as a write.
         DockerCommand::Service(_)
         | DockerCommand::Stack(_)
         | DockerCommand::Config(_)
@@ -67,6 +69,16 @@ pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
         | DockerCommand::Swarm(_)
         | DockerCommand::Network(_)
         | DockerCommand::Volume(_) => Needs::Write,
+    }
+}
+
+/// Whether a command prints a token, a key or the root certificate without rotating it.
+fn only_shows_credentials(command: &SwarmCommand) -> bool {
+    match command {
+        SwarmCommand::Ca(ca) => !ca.rotate,
+        SwarmCommand::JoinToken(token) => !token.rotate,
+        SwarmCommand::UnlockKey(key) => !key.rotate,
+        _ => false,
     }
 }
 

@@ -75,6 +75,66 @@ steps:
     );
     assert_eq!(services(&run), ["late"]);
 }
+#[test]
+fn local_volumes_can_be_read_without_a_leader() {
+    check(
+        "\
+cluster: {managers: 3}
+until: 70s
+steps:
+- {at: 1s, run: docker volume create data}
+- {at: 2s, run: docker volume create --driver csi --type mount shared >/dev/null 2>&1}
+- {at: 5s, crash: manager2}
+- {at: 5s, crash: manager3}
+- {at: 7s, run: docker volume ls -q}
+- {at: 22s, run: \"docker volume inspect -f '{{.Name}}' data\"}
+- {at: 60s, run: docker volume ls -q}
+- {at: 61s, run: docker volume inspect shared 2>&1 | grep -c 'not have a leader'}
+",
+        &expect![[r#"
+            1.000s $ docker volume create data
+            1.000s data
+            2.000s $ docker volume create --driver csi --type mount shared >/dev/null 2>&1
+            5.000s # manager2 loses power
+            5.000s # manager3 loses power
+            7.000s $ docker volume ls -q
+            7.000s data
+            shared
+            22.000s $ docker volume inspect -f '{{.Name}}' data
+            22.000s data
+            60.000s $ docker volume ls -q
+            60.000s data
+            61.000s $ docker volume inspect shared 2>&1 | grep -c 'not have a leader'
+            61.000s 1
+        "#]],
+    );
+}
+
+#[test]
+fn a_leader_without_a_quorum_still_shows_its_credentials() {
+    check(
+        "\
+cluster: {managers: 3}
+until: 30s
+steps:
+- {at: 5s, crash: manager2}
+- {at: 5s, crash: manager3}
+- {at: 6s, run: docker swarm join-token worker | head -n 1}
+- {at: 7s, run: docker swarm ca | head -n 1}
+- {at: 8s, run: docker swarm unlock-key}
+",
+        &expect![[r#"
+            5.000s # manager2 loses power
+            5.000s # manager3 loses power
+            6.000s $ docker swarm join-token worker | head -n 1
+            6.000s To add a worker to this swarm, run the following command:
+            7.000s $ docker swarm ca | head -n 1
+            7.000s -----BEGIN CERTIFICATE-----
+            8.000s $ docker swarm unlock-key
+            8.000s no unlock key is set
+        "#]],
+    );
+}
 
 #[test]
 fn a_frozen_leader_that_goes_on_in_time_is_still_the_leader() {

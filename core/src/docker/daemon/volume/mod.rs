@@ -12,7 +12,7 @@ use super::{filter, find, is_manager, join};
 use crate::base::collections::BTreeMap;
 use crate::base::ids::{NodeId, engine_id};
 use crate::docker::cli::CommandOutput;
-use crate::docker::cli::print::{self, AnyVolume, VolumeRow};
+use crate::docker::cli::print::{self, AnyVolume, Format, InspectFormat, VolumeRow};
 use crate::docker::cli::values::ListFilter;
 use crate::docker::cli::volume::{VolumeCommand, VolumeCreate};
 use crate::manager::control::{self, GrpcCode, Refusal};
@@ -37,10 +37,7 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Com
             },
         },
         VolumeCommand::Inspect { names, format } => {
-            let (volumes, refusal) =
-                look_up(names, |name| find_any(context, at, name).map(Arc::new));
-            let objects: Vec<_> = volumes.iter().map(|it| api_volume(context, it)).collect();
-            finish(print::inspect(&objects, format), refusal)
+            inspect(context, names, format, |name| find_any(context, at, name))
         }
         VolumeCommand::Update { name, availability } => match find_any(context, at, name) {
             Ok(AnyVolume::Cluster(volume)) => {
@@ -54,21 +51,78 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Com
             format,
             quiet,
             cluster,
-        } => {
-            let listed = match listed(swarm, at, filters) {
-                Ok(listed) => listed,
-                Err(refusal) => return refusal.into(),
-            };
-            if *cluster {
-                return cluster::ls(listed, *quiet);
-            }
-            print::volume_ls(listed, format, *quiet)
-                .map_or_else(|refusal| refusal, CommandOutput::printed)
-        }
+        } => match listed(swarm, at, filters) {
+            Ok(volumes) => ls(volumes, format, *quiet, *cluster),
+            Err(refusal) => refusal.into(),
+        },
         VolumeCommand::Rm { names, force } => {
             join(names.iter().map(|name| rm_one(swarm, at, name, *force)))
         }
     }
+}
+
+/// Runs a command at a manager whose requests to the leader fail with `error`. Local volumes can
+/// still be read.
+pub(in crate::docker) fn run_leaderless(
+    swarm: &Swarm,
+    at: NodeId,
+    command: &VolumeCommand,
+    error: Refusal,
+) -> CommandOutput {
+    let context = &swarm.kernel;
+    match command {
+        VolumeCommand::Inspect { names, format } => inspect(context, names, format, |name| {
+            let local = find_local(context, at, name);
+            local.map(AnyVolume::Local).ok_or_else(|| error.clone())
+        }),
+        // The engine turns the error into a warning, which the client does not print.
+        VolumeCommand::Ls {
+            filters,
+            format,
+            quiet,
+            cluster,
+        } => match listed_locally(swarm, at, filters) {
+            Ok(volumes) => ls(volumes, format, *quiet, *cluster),
+            Err(refusal) => refusal.into(),
+        },
+        VolumeCommand::Create(_) | VolumeCommand::Update { .. } | VolumeCommand::Rm { .. } => {
+            error.into()
+        }
+    }
+}
+
+/// Whether a command inspects only volumes that the engine has itself, so that it asks no leader.
+pub(in crate::docker) fn inspects_only_local(
+    context: &Context,
+    at: NodeId,
+    command: &VolumeCommand,
+) -> bool {
+    let VolumeCommand::Inspect { names, .. } = command else {
+        return false;
+    };
+    names
+        .iter()
+        .all(|name| find_local(context, at, name).is_some())
+}
+
+/// `docker volume inspect`
+fn inspect(
+    context: &Context,
+    names: &[String],
+    format: &InspectFormat,
+    find_volume: impl Fn(&str) -> Result<AnyVolume, Refusal>,
+) -> CommandOutput {
+    let (volumes, refusal) = look_up(names, |name| find_volume(name).map(Arc::new));
+    let objects: Vec<_> = volumes.iter().map(|it| api_volume(context, it)).collect();
+    finish(print::inspect(&objects, format), refusal)
+}
+
+/// Prints the table of `docker volume ls`.
+fn ls(volumes: Vec<AnyVolume>, format: &Format, quiet: bool, only_cluster: bool) -> CommandOutput {
+    if only_cluster {
+        return cluster::ls(volumes, quiet);
+    }
+    print::volume_ls(volumes, format, quiet).map_or_else(|refusal| refusal, CommandOutput::printed)
 }
 
 /// `docker volume rm` for one volume.
@@ -86,10 +140,22 @@ pub(in crate::docker) fn listed(
     at: NodeId,
     filters: &[ListFilter],
 ) -> Result<Vec<AnyVolume>, Refusal> {
+    let local = listed_locally(swarm, at, filters)?;
+    let mut volumes = cluster::all(&swarm.kernel, at);
+    volumes.extend(local);
+    Ok(volumes)
+}
+
+/// The local volumes of a node that match the filters.
+fn listed_locally(
+    swarm: &Swarm,
+    at: NodeId,
+    filters: &[ListFilter],
+) -> Result<Vec<AnyVolume>, Refusal> {
     let context = &swarm.kernel;
     filter::check_keys(filters, &["dangling", "driver", "label", "name"])?;
 
-    let mut listed = cluster::all(context, at);
+    let mut listed = Vec::new();
     let local_volumes = context.volumes.get(&context.machine(at).hostname);
     for (name, volume) in local_volumes.into_iter().flatten() {
         let row = VolumeRow {
