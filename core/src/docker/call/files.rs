@@ -70,14 +70,14 @@ impl DryRun {
 
         let mut names = Vec::new();
         for _ in 0..Self::STEPS_MAX {
-            let step = process.next_within(&mut files, 0, &mut self.meter);
+            // No time passes in a dry run.
+            let now_ns = 0;
+            let step = process.next_within(&mut files, now_ns, &mut self.meter);
             names.extend(self.sought_by_shell(&mut process, &files));
 
             match step {
                 ProcessStep::Run(call) => {
-                    let mut caller = client.clone();
-                    caller.stand_in(client.hostname(), &call.shell);
-                    caller.set_files(files.clone());
+                    let caller = client_during(&call, client, &files);
                     observe(&call, &caller);
                     // `-` stands for standard input.
                     for name in read_by_call(call, &caller).iter().filter(|it| *it != "-") {
@@ -164,6 +164,14 @@ impl DryRun {
             !top.is_empty() && Files::default().is_directory(&format!("/{top}"));
         (!belongs_to_machine).then(|| format!("..{directory}"))
     }
+}
+
+/// The client as a program finds it: in the shell that calls it, and with the files so far.
+fn client_during(call: &Call, client: &HostShells, files: &Files) -> HostShells {
+    let mut caller = client.clone();
+    caller.stand_in(client.hostname(), &call.shell);
+    caller.set_files(files.clone());
+    caller
 }
 
 /// The files that a program reads, as its arguments name them.

@@ -106,7 +106,7 @@ fn is_writing_option(program: &str, word: &str) -> bool {
 }
 
 impl ParsedCall {
-    /// Whether it asks for no change of a swarm or an engine. It may still write files.
+    /// Whether the call asks for no change of a swarm or an engine. It may still write files.
     pub(crate) fn is_read_only(&self) -> bool {
         match self {
             Self::Docker(command, _) => is_read_only(command),

@@ -15,7 +15,7 @@ use crate::base::ids::TaskId;
 use crate::shell::{Files, PathChange, ReadOnlyPaths, absolute, below, differing, directory};
 use crate::state::api::{self, FileChange};
 use crate::state::engine::is_predefined_network;
-use crate::state::model::{DnsConfig, Mount, MountType, Task};
+use crate::state::model::{DnsConfig, Mount, MountType, Task, TaskSpec};
 use crate::state::template::spec_on_node;
 use crate::swarm::Swarm;
 
@@ -52,6 +52,7 @@ fn mounts(swarm: &Swarm, id: TaskId) -> Option<Vec<Mounted>> {
         Some(standalone) => &standalone.host,
         None => swarm.kernel.store.node(task.node_id?)?.hostname(),
     };
+    // Mounts may have templates, such as `{{.Task.Slot}}`, which this expands.
     let spec = spec_on_node(&swarm.kernel, task);
 
     let mut mounts = Vec::new();
@@ -70,6 +71,13 @@ fn mounts(swarm: &Swarm, id: TaskId) -> Option<Vec<Mounted>> {
         });
     }
 
+    mounts.extend(secret_and_config_mounts(&spec));
+    // A mount inside of another has the longer target.
+    mounts.order_by_key(|mount| mount.target.len());
+    Some(mounts)
+}
+
+fn secret_and_config_mounts(spec: &TaskSpec) -> impl Iterator<Item = Mounted> {
     let runtime = &spec.container.runtime;
     let secrets = runtime
         .secrets
@@ -79,14 +87,11 @@ fn mounts(swarm: &Swarm, id: TaskId) -> Option<Vec<Mounted>> {
         .configs
         .iter()
         .map(|config| absolute("/", &config.target));
-    mounts.extend(secrets.chain(configs).map(|target| Mounted {
+    secrets.chain(configs).map(|target| Mounted {
         target,
         source: None,
         is_read_only: true,
-    }));
-
-    mounts.order_by_key(|mount| mount.target.len());
-    Some(mounts)
+    })
 }
 
 /// The machine and the directory that hold the files of a mount (moby
@@ -284,6 +289,7 @@ pub(crate) fn set_container_files(
         // A file below a mount is stored on the host, any other in the container's own layer.
         let (layer, path) = match &on_host {
             Some(PathOnHost { host, path }) => {
+                // A copy in the own layer would show again once the host's file is removed.
                 container_layer.remove(name);
                 swarm.kernel.container_news.has_shared_writes = true;
                 (swarm.kernel.client.files_at_mut(host), path.as_str())
@@ -324,7 +330,7 @@ fn path_on_host(mounts: &[Mounted], path: &str) -> Option<PathOnHost> {
     })
 }
 
-/// What a container has changed in its own layer.
+/// What a container has changed in its own layer since it was created, as `docker diff` lists it.
 pub(in crate::docker) fn changes(swarm: &Swarm, id: TaskId) -> Vec<FileChange> {
     const MODIFIED: u8 = 0;
     const ADDED: u8 = 1;

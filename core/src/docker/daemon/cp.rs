@@ -79,7 +79,8 @@ pub(crate) fn write_tree(
 ) -> Result<(), CommandOutput> {
     let task = container::find(swarm, at, name)?.task;
     let mut files = container_files(swarm, task);
-    unpack(tree, source, path, absolute("/", path), &mut files)?;
+    let destination = destination_of(&tree, source, path, absolute("/", path), &files)?;
+    unpack(tree, &destination, &mut files)?;
     set_container_files(swarm, task, &files).map_err(|why| why.after(FROM_DAEMON).into())
 }
 
@@ -111,20 +112,22 @@ fn copy_from(
 
     let client = &mut swarm.kernel.client;
     let mut files = client.files().clone();
-    unpack(tree, path, target, client.path(target), &mut files)?;
+    let destination = destination_of(&tree, path, target, client.path(target), &files)?;
+    unpack(tree, &destination, &mut files)?;
     check_writes(client.files(), &files).map_err(CommandOutput::not_simulated)?;
     client.set_files(files);
     Ok(())
 }
 
-/// Writes a tree to `root`, or into it if that is a directory. `source` and `target` are as typed.
-fn unpack(
-    tree: FileTree,
+/// The path for the copy of a tree: `root`, or an entry in it if that is a directory. `source`
+/// and `target` are as typed, and `root` is the absolute path of `target`.
+fn destination_of(
+    tree: &FileTree,
     source: &str,
     target: &str,
-    mut root: String,
-    files: &mut Files,
-) -> Result<(), CommandOutput> {
+    root: String,
+    files: &Files,
+) -> Result<String, CommandOutput> {
     // Paths are relative to the source, so a single file has the empty path.
     let is_file = tree.iter().all(|(path, _)| path.is_empty());
     let must_be_directory = target.ends_with('/');
@@ -143,13 +146,17 @@ fn unpack(
             .rsplit('/')
             .next()
             .filter(|name| *name != "..");
-        root = absolute(&root, name.unwrap_or_default());
+        return Ok(absolute(&root, name.unwrap_or_default()));
     }
+    Ok(root)
+}
 
+/// Writes a tree to the path `root`.
+fn unpack(tree: FileTree, root: &str, files: &mut Files) -> Result<(), CommandOutput> {
     for (relative_path, content) in tree {
         let path = format!("{}{relative_path}", root.trim_end_matches('/'));
         if path != "/" {
-            check_overwrite(files, &path, &root)?;
+            check_overwrite(files, &path, root)?;
             files.write(path, content);
         }
     }

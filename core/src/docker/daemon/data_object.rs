@@ -8,7 +8,7 @@ use super::inspect::{finish, look_up};
 use super::{filter, find, join};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::data_object::{DataCommand, DataCreate};
-use crate::docker::cli::print::{self, DataPretty, DataRow, InspectFormat};
+use crate::docker::cli::print::{self, DataPretty, DataRow, Format, InspectFormat};
 use crate::docker::cli::values::ListFilter;
 use crate::manager::control::{self, DataObject, Refusal};
 use crate::state::api::{self, to_base64};
@@ -24,26 +24,32 @@ pub(super) fn run<T: DataObject>(context: &mut Context, command: &DataCommand) -
             filters,
             format,
             quiet,
-        } => {
-            let rows = match rows::<T>(context, filters) {
-                Ok(rows) => rows,
-                Err(refusal) => return refusal.into(),
-            };
-            let printed = if shows_data::<T>() {
-                print::config_ls(rows, format, *quiet)
-            } else {
-                print::secret_ls(rows, format, *quiet)
-            };
-            printed.map_or_else(|refusal| refusal, CommandOutput::printed)
-        }
-        DataCommand::Rm { names } => join(names.iter().map(|name| {
-            let removed = find::data_object::<T>(context, name)
-                .and_then(|object| Ok(control::remove_data::<T>(context, object.id())?));
-            match removed {
-                Ok(()) => CommandOutput::printed(format!("{name}\n")),
-                Err(refusal) => refusal.into(),
-            }
-        })),
+        } => ls::<T>(context, filters, format, *quiet)
+            .map_or_else(|refusal| refusal, CommandOutput::printed),
+        DataCommand::Rm { names } => join(names.iter().map(|name| rm_one::<T>(context, name))),
+    }
+}
+
+fn ls<T: DataObject>(
+    context: &Context,
+    filters: &[ListFilter],
+    format: &Format,
+    quiet: bool,
+) -> Result<String, CommandOutput> {
+    let rows = rows::<T>(context, filters)?;
+    if T::WORD == Config::WORD {
+        print::config_ls(rows, format, quiet)
+    } else {
+        print::secret_ls(rows, format, quiet)
+    }
+}
+
+fn rm_one<T: DataObject>(context: &mut Context, name: &str) -> CommandOutput {
+    let removed = find::data_object::<T>(context, name)
+        .and_then(|object| Ok(control::remove_data::<T>(context, object.id())?));
+    match removed {
+        Ok(()) => CommandOutput::printed(format!("{name}\n")),
+        Err(refusal) => refusal.into(),
     }
 }
 
@@ -201,6 +207,7 @@ fn resolve_references<T: DataObject>(
     spec: &mut ServiceSpec,
 ) -> Result<(), Refusal> {
     let references = T::references(&spec.task);
+    // Return before `make_mut` below would copy a shared task spec for nothing.
     if references.iter().all(|reference| reference.id.is_some()) {
         return Ok(());
     }

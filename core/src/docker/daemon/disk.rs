@@ -219,6 +219,13 @@ fn prune_predicate<'f>(
     })
 }
 
+/// A container or a volume that a prune tries to remove.
+struct PruneCandidate {
+    /// The id of a container, or the name of a volume.
+    reference: String,
+    size_bytes: u64,
+}
+
 /// Removes the containers that do not run.
 pub(in crate::docker) fn prune_containers(
     swarm: &mut Swarm,
@@ -226,27 +233,25 @@ pub(in crate::docker) fn prune_containers(
     filters: &[ListFilter],
 ) -> Result<Pruned, Refusal> {
     let is_selected = prune_predicate(filters, "until", swarm.kernel.now)?;
-    let selected: Vec<_> = swarm
+    let candidates: Vec<_> = swarm
         .containers(at)
         .filter(|view| {
             let labels = container::labels_of(swarm, at, view);
             is_selected(&labels, view.container.created_at)
         })
-        .map(|view| {
-            (
-                container::id_of(swarm, &view),
-                written_bytes(swarm, view.task),
-            )
+        .map(|view| PruneCandidate {
+            reference: container::id_of(swarm, &view),
+            size_bytes: written_bytes(swarm, view.task),
         })
         .collect();
 
     let mut deleted = Vec::new();
     let mut reclaimed_bytes = 0;
-    for (id, size_bytes) in selected {
+    for candidate in candidates {
         // The engine refuses to remove a running container.
-        if lifecycle::remove(swarm, at, &id, ContainerRemoval::default()).is_ok() {
-            deleted.push(id);
-            reclaimed_bytes += size_bytes;
+        if lifecycle::remove(swarm, at, &candidate.reference, ContainerRemoval::default()).is_ok() {
+            deleted.push(candidate.reference);
+            reclaimed_bytes += candidate.size_bytes;
         }
     }
     Ok(Pruned {
@@ -295,23 +300,26 @@ pub(in crate::docker) fn prune_volumes(
 
     let host = &swarm.kernel.machine(at).hostname;
     let local_volumes = swarm.kernel.volumes.get(host).into_iter().flatten();
-    let selected: Vec<_> = local_volumes
+    let candidates: Vec<_> = local_volumes
         .filter(|(_, candidate)| {
             (includes_named || candidate.labels.contains_key(volume::ANONYMOUS))
                 && candidate.options.is_empty()
                 && is_selected(&candidate.labels, candidate.created_at)
         })
-        .map(|(name, _)| (name.clone(), volume_bytes(swarm, host, name)))
+        .map(|(name, _)| PruneCandidate {
+            reference: name.clone(),
+            size_bytes: volume_bytes(swarm, host, name),
+        })
         .collect();
 
     let mut deleted = Vec::new();
     let mut reclaimed_bytes = 0;
     let force = false;
-    for (name, size_bytes) in selected {
+    for candidate in candidates {
         // The engine refuses to remove a volume that is in use.
-        if volume::remove(swarm, at, &name, force).is_ok() {
-            deleted.push(name);
-            reclaimed_bytes += size_bytes;
+        if volume::remove(swarm, at, &candidate.reference, force).is_ok() {
+            deleted.push(candidate.reference);
+            reclaimed_bytes += candidate.size_bytes;
         }
     }
     Ok(Pruned {

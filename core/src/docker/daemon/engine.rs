@@ -91,7 +91,7 @@ fn remote_managers(swarm: &Swarm, at: NodeId) -> Vec<&Node> {
 pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
     let context = &swarm.kernel;
     let engine = engine_info(swarm, at);
-    let basic_info = info_of_engine(&engine);
+    let basic_info = basic_api_info(&engine);
 
     let node = context.store.node(at);
     let description = node.and_then(|node| node.description.as_deref());
@@ -154,7 +154,7 @@ pub(in crate::docker) fn api_info_outside(
     description: &NodeDescription,
     swarm: Option<SwarmInfo>,
 ) -> api::Info {
-    info_of_engine(&EngineInfo {
+    basic_api_info(&EngineInfo {
         swarm,
         ..machine_info(description)
     })
@@ -173,7 +173,7 @@ pub(in crate::docker) fn info_outside(
     if *format == EngineFormat::Text {
         return print::info_with_plugins(&engine, Some(description));
     }
-    formatted(&info_of_engine(&engine), format, "system.dockerInfo")
+    formatted(&basic_api_info(&engine), format, "system.dockerInfo")
 }
 
 /// `docker version`
@@ -184,7 +184,7 @@ pub(super) fn version(context: &Context, at: NodeId, format: &EngineFormat) -> C
 
 /// The response to `GET /version`.
 pub(in crate::docker) fn api_version(description: Option<&NodeDescription>) -> api::Version {
-    let mut version = version_of_server(server_version(description));
+    let mut version = to_api_version(server_version(description));
     // Clients negotiate by `ApiVersion`, so that stays the version that is served.
     if let Some(notice) = api_notice(description.and_then(EngineVersion::of)) {
         let details = [("Note", notice.as_str())];
@@ -228,7 +228,7 @@ fn server_version(description: Option<&NodeDescription>) -> ServerVersion {
 }
 
 /// Converts the versions of an engine to the response of `GET /version`.
-fn version_of_server(server: ServerVersion) -> api::Version {
+fn to_api_version(server: ServerVersion) -> api::Version {
     let details = [
         ("ApiVersion", server.api_version.as_str()),
         ("Arch", &server.arch),
@@ -297,7 +297,7 @@ pub(in crate::docker) fn version_of(
             build_time: client.built,
             context: "default",
         },
-        server: version_of_server(server),
+        server: to_api_version(server),
     };
     formatted(&versions, format, "system.versionInfo").with_hint(notice)
 }
@@ -361,7 +361,8 @@ fn machine_info(description: &NodeDescription) -> EngineInfo {
 /// The section `Swarm` of `docker info` at a node.
 fn swarm_info(swarm: &Swarm, node: &Node) -> SwarmInfo {
     let context = &swarm.kernel;
-    if context.raft.awaited_key(node.id).is_some() {
+    let is_locked = context.raft.awaited_key(node.id).is_some();
+    if is_locked {
         return SwarmInfo {
             state: LocalState::Locked,
             ..SwarmInfo::default()
@@ -427,8 +428,8 @@ fn manager_info(context: &Context, manager_count: usize) -> SwarmManagerInfo {
     }
 }
 
-/// Converts the information about an engine to the response of `GET /info`.
-fn info_of_engine(engine: &EngineInfo) -> api::Info {
+/// The part of the response to `GET /info` that the text of `docker info` also has.
+fn basic_api_info(engine: &EngineInfo) -> api::Info {
     let state = match &engine.swarm {
         Some(swarm) => swarm.state.as_str(),
         None => "inactive",

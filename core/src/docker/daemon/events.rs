@@ -40,7 +40,7 @@ pub(super) struct EventWatch {
     pending_output: String,
 }
 
-/// `docker events`
+/// `docker events`: prints past events, and then follows new ones unless `--until` has passed.
 pub(super) fn events(
     swarm: &Swarm,
     at: NodeId,
@@ -59,14 +59,7 @@ pub(super) fn events(
         )));
     }
 
-    // Without either bound, only new events are shown.
-    let mut past = Vec::new();
-    if since.is_some() || until.is_some() {
-        // `--until` includes its own moment, and `end` does not.
-        let end = until.map_or(now, |until| now.min(until + 1));
-        past = events_between(swarm, at, since.unwrap_or_default(), end);
-        past.drain(..past.len().saturating_sub(PAST_EVENTS_MAX));
-    }
+    let past = past_events(swarm, at, since, until);
     let printed = CommandOutput::printed(render(&past, command));
     if until.is_some_and(|until| until < now) {
         return Ok(printed.into());
@@ -80,6 +73,25 @@ pub(super) fn events(
         pending_output: String::new(),
     };
     Ok(Execution::Waits(printed, vec![Wait::events(watch)]))
+}
+
+/// The newest events within `--since` and `--until`. Without either, only new events are shown.
+fn past_events(
+    swarm: &Swarm,
+    at: NodeId,
+    since: Option<SimTime>,
+    until: Option<SimTime>,
+) -> Vec<EngineEvent> {
+    if since.is_none() && until.is_none() {
+        return Vec::new();
+    }
+
+    let now = swarm.kernel.now;
+    // `--until` includes its own moment, and `end` does not.
+    let end = until.map_or(now, |until| now.min(until + 1));
+    let mut events = events_between(swarm, at, since.unwrap_or_default(), end);
+    events.drain(..events.len().saturating_sub(PAST_EVENTS_MAX));
+    events
 }
 
 /// Parses `--since` or `--until`, which are empty if they were not given.
@@ -207,7 +219,7 @@ fn container_events_between(
     events
 }
 
-/// Converts an event of a container to docker's form, adding its details to `attributes`.
+/// Converts an event to docker's form, with the container's `attributes` and the event's details.
 fn container_event(
     at: SimTime,
     event: ContainerEvent,

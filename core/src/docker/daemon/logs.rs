@@ -112,10 +112,11 @@ impl Follow {
                     text,
                 });
             }
-            next_line_at = next_line_at
-                .into_iter()
-                .chain(output.next_line_at(now))
-                .min();
+            if let Some(due_at) = output.next_line_at(now)
+                && next_line_at.is_none_or(|earliest| due_at < earliest)
+            {
+                next_line_at = Some(due_at);
+            }
         }
 
         self.print_in_order(&swarm.kernel, lines);
@@ -167,7 +168,9 @@ impl Layout {
                 } else {
                     String::new()
                 };
-                print::container_log_line(at, &format!("{prefix}{line}"), *timestamps, false)
+                // The prefix already has the details.
+                let adds_details = false;
+                print::container_log_line(at, &format!("{prefix}{line}"), *timestamps, adds_details)
             }
         }
     }
@@ -305,8 +308,7 @@ pub(super) fn service_logs(
 
     let layout = Layout::Service {
         options: Box::new(command.clone()),
-        // The width of the slot column. A task without a slot has one digit. A service with a TTY
-        // needs `--raw`, which prints no names.
+        // The client pads the names of tasks to the width of the largest slot number.
         slot_digits: largest_slot.to_string().len(),
     };
     let mut printed = CommandOutput::default();
@@ -379,7 +381,7 @@ fn past_lines(
             });
         }
 
-        // Repeated lines are not stored, so no budget has paid for them.
+        // Periodic output is generated on demand, so nothing else limits its size.
         if total_bytes > TEXT_BYTES_MAX {
             return Err(Refusal::not_simulated(format!(
                 "the logs are over the limit of {} MiB; --tail and --since ask for less",

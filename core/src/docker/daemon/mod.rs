@@ -84,11 +84,11 @@ pub struct ContainerProcess {
     pub task: TaskId,
     /// The container as the command names it.
     pub container: String,
-    /// Whether it is a shell that waits for lines of a terminal.
+    /// Whether the program is a shell that waits for lines of a terminal.
     pub is_interactive: bool,
-    /// Whether it stands for the first process of the container, which ends with it.
+    /// Whether the program stands for the first process of the container, which ends with it.
     pub is_main: bool,
-    /// Whether nothing waits for it.
+    /// Whether nothing waits for the program.
     pub is_detached: bool,
 }
 
@@ -148,6 +148,7 @@ impl From<CommandOutput> for Execution {
 /// Runs a command at a node.
 pub fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution {
     let context = &mut swarm.kernel;
+    // Stacks, networks and volumes check this themselves: some of their commands need no manager.
     let needs_manager = matches!(
         command,
         DockerCommand::Service(_)
@@ -249,36 +250,37 @@ fn is_manager(context: &Context, at: NodeId) -> bool {
     refuse_without_manager(context, at).is_none()
 }
 
-/// The error of a node without a working manager.
+/// The error of a node without a working manager. `None` if the node has one.
 pub(super) fn refuse_without_manager(context: &Context, at: NodeId) -> Option<Refusal> {
     let unavailable = |message: String| Some(Refusal::new(GrpcCode::Unavailable, message));
-    if context.raft.awaited_key(at).is_some() {
+    let not_a_manager = |why: &str| unavailable(format!("This node is not a swarm manager. {why}"));
+
+    let is_locked = context.raft.awaited_key(at).is_some();
+    if is_locked {
         return unavailable(
             "Swarm is encrypted and needs to be unlocked before it can be used. Please use \
              \"docker swarm unlock\" to unlock it."
                 .to_owned(),
         );
     }
-    if context.expired.contains_key(&at) {
-        return unavailable(format!("This node is not a swarm manager. {NO_SWARM}"));
+    let has_expired_certificate = context.expired.contains_key(&at);
+    if has_expired_certificate {
+        return not_a_manager(NO_SWARM);
     }
-
     if context.raft.member_on(at).is_some() {
         return None;
     }
 
-    let role = context.store.node(at).map(|node| node.role);
-    let why = match role {
-        Some(NodeRole::Manager) if context.raft.is_empty() => return None,
+    match context.store.node(at).map(|node| node.role) {
+        // Without Raft members, as in component tests, the role is enough.
+        Some(NodeRole::Manager) if context.raft.is_empty() => None,
         Some(NodeRole::Manager) => {
-            "Manager is being prepared or has trouble connecting to the cluster."
+            not_a_manager("Manager is being prepared or has trouble connecting to the cluster.")
         }
-        // A node that was removed from the swarm does not know it.
-        None if at != NO_NODE => return unavailable(NO_MANAGER.to_owned()),
-        Some(NodeRole::Worker) => return unavailable(NO_MANAGER.to_owned()),
-        None => NO_SWARM,
-    };
-    unavailable(format!("This node is not a swarm manager. {why}"))
+        None if at == NO_NODE => not_a_manager(NO_SWARM),
+        // A node that was removed from the swarm does not know it, and answers like a worker.
+        Some(NodeRole::Worker) | None => unavailable(NO_MANAGER.to_owned()),
+    }
 }
 
 /// Joins several outcomes into one.

@@ -9,7 +9,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::node::{NodeLs, NodePs, NodeRm, NodeRoleChange, NodeUpdate};
-use crate::docker::cli::print::{self, ManagerStatus, NodeRow};
+use crate::docker::cli::print::{self, ManagerStatus, NodeRow, TaskRow};
 use crate::docker::cli::values::ListFilter;
 use crate::manager::control::{self, GrpcCode, Refusal};
 use crate::state::context::Context;
@@ -173,7 +173,7 @@ pub(super) fn rm(context: &mut Context, command: &NodeRm) -> CommandOutput {
     }))
 }
 
-/// `docker node ps`
+/// `docker node ps`. Errors about unknown nodes follow the table, or replace an empty one.
 pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> CommandOutput {
     let mut nodes = Vec::new();
     let mut refusals = Vec::new();
@@ -184,29 +184,41 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> CommandOutp
         }
     }
 
-    let mut rows = Vec::new();
-    // The client sends one request for each node that exists. Without any, the filters are not
-    // checked.
-    if !nodes.is_empty() {
-        let filters = match TaskFilters::read(context, at, &command.filters) {
-            Ok(filters) => filters,
-            Err(refusal) => return refusal.into(),
-        };
-        // The arguments are sent as `node` filters, so `--filter node=` adds to them.
-        nodes.extend(filters.nodes());
-        nodes.order();
-        nodes.dedup();
-        for node in nodes {
-            let tasks = context.store.tasks_of_node(node);
-            let listed = tasks.filter(|task| filters.matches_except_node(context, task));
-            rows.extend(listed.map(|task| task_row(context, task, &command.options)));
-        }
-    }
-
+    let rows = match task_rows(context, at, nodes, command) {
+        Ok(rows) => rows,
+        Err(refusal) => return refusal.into(),
+    };
     if rows.is_empty() && !refusals.is_empty() {
         return join(refusals);
     }
     let table = print::task_ls(rows, &command.options)
         .map_or_else(|refusal| refusal, CommandOutput::printed);
     join(std::iter::once(table).chain(refusals))
+}
+
+/// The rows for the tasks of some nodes that pass the filters of a command.
+fn task_rows(
+    context: &Context,
+    at: NodeId,
+    mut nodes: Vec<NodeId>,
+    command: &NodePs,
+) -> Result<Vec<TaskRow>, Refusal> {
+    // The client sends one request for each node. Without any, the filters are not checked.
+    if nodes.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let filters = TaskFilters::read(context, at, &command.filters)?;
+    // The arguments are sent as `node` filters, so `--filter node=` adds to them.
+    nodes.extend(filters.nodes());
+    nodes.order();
+    nodes.dedup();
+
+    let mut rows = Vec::new();
+    for node in nodes {
+        let tasks = context.store.tasks_of_node(node);
+        let listed = tasks.filter(|task| filters.matches_except_node(context, task));
+        rows.extend(listed.map(|task| task_row(context, task, &command.options)));
+    }
+    Ok(rows)
 }

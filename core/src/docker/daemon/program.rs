@@ -11,7 +11,8 @@ use crate::shell::{Call, Outside, not_found};
 use crate::state::network::ipv6;
 use crate::swarm::Swarm;
 
-/// Runs a program that uses the network, on a node or in one of its containers.
+/// Runs a program that uses the network, on a node or in one of its containers. Any other program
+/// is refused.
 pub fn ask_network(
     swarm: &mut Swarm,
     at: NodeId,
@@ -43,6 +44,7 @@ pub fn ask_network(
         Some(Outside::Top) => {
             CommandOutput::not_simulated("top is not simulated: docker ps lists what runs").into()
         }
+        // Only a container gets here with `docker`, and it has no client.
         Some(Outside::Docker) | None => CommandOutput {
             stderr: not_found(name),
             ..CommandOutput::not_simulated("").with_exit_code(EXIT_NOT_FOUND)

@@ -30,37 +30,46 @@ pub(super) fn create(
     context: &mut Context,
     command: &ServiceCreate,
 ) -> Result<Execution, CommandOutput> {
-    let mut spec = command.spec.clone();
-    complete_mounts(&context.client, &mut spec);
-    let env = &mut Arc::make_mut(&mut spec.task).container.env;
-    complete_environment(&context.client, env, &command.env_files)?;
-
-    let mut networks = spec.task.networks.clone();
-    network::resolve(context, &mut networks)?;
-    networks.order_by(|a, b| a.target.cmp(&b.target));
-    Arc::make_mut(&mut spec.task).networks = networks;
-
-    if spec.annotations.name.is_empty() {
-        spec.annotations.name = invented_name(context);
-    }
-    look_up_references(context, &mut spec)?;
+    let mut spec = spec_to_create(context, command)?;
     let lookup = Lookup::of_client(
         context,
         &spec,
         !command.no_resolve_image,
         command.with_registry_auth,
     );
-    let notice = pin(context, &mut spec, lookup);
+    // Pins the image to its digest. The warning is empty unless the registry could not tell it.
+    let warning = pin(context, &mut spec, lookup);
 
     let id = control::create_service_as(context, spec, command.form)?;
     let id_text = context.ids.text(id);
     let mut printed = CommandOutput::printed(format!("{id_text}\n"));
-    printed.stderr = notice;
+    printed.stderr = warning;
     if command.detach {
         return Ok(printed.into());
     }
     let wait = Wait::new(id, id_text, command.quiet);
     Ok(Execution::Waits(printed, vec![wait]))
+}
+
+/// The spec of a command, completed by the client's directory and environment, by a name, and by
+/// the ids of its networks, secrets and configs.
+fn spec_to_create(
+    context: &Context,
+    command: &ServiceCreate,
+) -> Result<ServiceSpec, CommandOutput> {
+    let mut spec = command.spec.clone();
+    complete_mounts(&context.client, &mut spec);
+
+    let task = Arc::make_mut(&mut spec.task);
+    complete_environment(&context.client, &mut task.container.env, &command.env_files)?;
+    network::resolve(context, &mut task.networks)?;
+    task.networks.order_by(|a, b| a.target.cmp(&b.target));
+
+    if spec.annotations.name.is_empty() {
+        spec.annotations.name = invented_name(context);
+    }
+    look_up_references(context, &mut spec)?;
+    Ok(spec)
 }
 
 /// Adds the variables of env files before those of flags. A name without a value gets the value
@@ -200,6 +209,7 @@ pub(crate) fn row(context: &Context, service: &Service) -> ServiceRow {
     let desired = match service.spec.mode {
         ServiceMode::Replicated { replicas } => replicas,
         ServiceMode::ReplicatedJob { max_concurrent, .. } => max_concurrent,
+        // Global modes have no count in their spec, so the tasks that should run are counted.
         ServiceMode::Global => tasks()
             .filter(|task| task.desired_state == TaskState::Running)
             .count() as u64,
@@ -236,6 +246,7 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> CommandO
     for name in &command.services {
         match find::service(context, name) {
             Ok(service) => services.push(service.id),
+            // The only other error of a lookup is an ambiguous prefix.
             Err(refusal) if !refusal.is_not_found() => {
                 return CommandOutput::refused(format!(
                     "multiple services found with provided prefix: {name}"
@@ -279,6 +290,7 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
             Ok(count) => scale_one(context, name, *count)
                 .map(|id| (id, count))
                 .map_err(|why| why.after(name)),
+            // The argument has no valid number.
             Err(why) => Err(Classified::from(why.clone())),
         };
         match result {

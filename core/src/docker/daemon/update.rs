@@ -22,12 +22,9 @@ pub(super) fn update(
     let service = find::service(context, &command.service)?;
 
     // Flags are checked even if `--rollback` ignores them.
-    let id_of = |name: &str| Ok(context.ids.text(find::network(context, name)?.id));
-    let command = command.clone().with_networks(id_of)?;
-    let mut spec = command.apply(&service.spec)?;
-    complete_mounts(&context.client, &mut spec);
-    let env = &mut Arc::make_mut(&mut spec.task).container.env;
-    complete_environment(&context.client, env, &[])?;
+    let network_id = |name: &str| Ok(context.ids.text(find::network(context, name)?.id));
+    let command = command.clone().with_networks(network_id)?;
+    let mut spec = spec_with_flags(context, &service.spec, &command)?;
     if command.rollback {
         let command = ServiceRollback {
             service: command.service,
@@ -38,7 +35,7 @@ pub(super) fn update(
     }
 
     look_up_references(context, &mut spec)?;
-    // The registry is queried only if the command sets the image.
+    // The image is pinned to its digest in the registry only if the command sets it.
     let resolves = command.changes_image && !command.no_resolve_image;
     let lookup = Lookup::of_client(context, &spec, resolves, command.with_registry_auth);
     let notice = pin(context, &mut spec, lookup);
@@ -52,6 +49,20 @@ pub(super) fn update(
         notice,
         wait,
     ))
+}
+
+/// Applies the flags of a command to a spec. Relative mounts and variables without a value are
+/// completed from the client's shell.
+fn spec_with_flags(
+    context: &Context,
+    current: &ServiceSpec,
+    command: &ServiceUpdate,
+) -> Result<ServiceSpec, CommandOutput> {
+    let mut spec = command.apply(current)?;
+    complete_mounts(&context.client, &mut spec);
+    let env = &mut Arc::make_mut(&mut spec.task).container.env;
+    complete_environment(&context.client, env, &[])?;
+    Ok(spec)
 }
 
 /// `docker service rollback`. The manager restores the previous spec; the client sends the current

@@ -104,8 +104,9 @@ impl Request {
             );
         }
 
-        if let Some(login) = self.login {
-            let auth_config = if login { ANY_LOGIN } else { "{}" };
+        // A request keeps only whether its header had credentials, so a placeholder is sent.
+        if let Some(has_credentials) = self.login {
+            let auth_config = if has_credentials { ANY_LOGIN } else { "{}" };
             let value = to_base64(auth_config.as_bytes());
             let _ = write!(line, " -H 'X-Registry-Auth: {value}'");
         }

@@ -167,12 +167,14 @@ fn run_action(
             attach::send_input(swarm, at, name, &request.decode()?)?;
             Completion::At(swarm.kernel.now)
         }
+        // Terminals have no size here, so only the container is checked.
         "resize" => {
             exec::find_enterable(swarm, at, name)?;
             return Ok(Some(Response::plain(200, "").into()));
         }
         "update" => {
             create::update(swarm, at, name, &HostConfig::from_body(request.body)?)?;
+            // The response has only warnings, like that for a service.
             return Ok(Some(ok_json(&api::ServiceUpdated::default()).into()));
         }
         "wait" => return Ok(Some(wait(swarm, request, name)?.into())),
@@ -233,7 +235,7 @@ fn create_volume(swarm: &mut Swarm, request: &ParsedRequest<'_>) -> Result<Respo
         cluster: None,
     };
     let context = &mut swarm.kernel;
-    let name = volume::create_one(context, request.at, &wanted)?;
+    let name = volume::create_local(context, request.at, &wanted)?;
     let created = volume::find_any(context, request.at, &name)?;
     Ok(Response::json(201, &volume::api_volume(context, &created)))
 }

@@ -25,7 +25,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
 ];
 
 /// Refuses a body with one of the [`REFUSED`] fields. Invalid JSON is left to the route.
-pub(super) fn check(route: &[&str], body: &str) -> Result<(), Refusal> {
+pub(super) fn refuse_unsimulated(route: &[&str], body: &str) -> Result<(), Refusal> {
     let mut rows = REFUSED
         .iter()
         .filter(|(segment, _, _)| route.first() == Some(segment))

@@ -43,17 +43,10 @@ pub(super) fn write(
 
     let response = match (method, target.path().as_slice()) {
         ("POST", ["auth"]) => authenticate(request)?,
+        // With `fromSrc`, the request is an import, which is not simulated.
         ("POST", ["images", "create"]) if target.value("fromSrc").is_empty() => {
-            let (progress, ready_at) = image::pull_with_progress(
-                context,
-                host,
-                &tagged(target.value("fromImage")),
-                has_credentials,
-            )?;
-            return Ok(TimedResponse {
-                sent_at: (ready_at > context.now).then_some(ready_at),
-                ..stream(&progress).into()
-            });
+            let reference = tagged(target.value("fromImage"));
+            return pull(context, host, &reference, has_credentials);
         }
         ("POST", ["images", "prune"]) => {
             let includes_tagged = false;
@@ -86,6 +79,21 @@ pub(super) fn write(
         (method, path) => return Err(routes::refuse(method, path)),
     };
     Ok(response.into())
+}
+
+/// Pulls an image. The response has the whole progress, and is sent when the image is complete.
+fn pull(
+    context: &mut Context,
+    host: &str,
+    reference: &str,
+    has_credentials: bool,
+) -> Result<TimedResponse, Refusal> {
+    let (progress, ready_at) =
+        image::pull_with_progress(context, host, reference, has_credentials)?;
+    Ok(TimedResponse {
+        response: stream(&progress),
+        sent_at: (ready_at > context.now).then_some(ready_at),
+    })
 }
 
 /// `POST /auth`, which accepts any credentials.
@@ -144,6 +152,7 @@ fn distribution(
     request: &ParsedRequest<'_>,
     name: &str,
 ) -> Result<Response, Refusal> {
+    // Refuses an invalid reference.
     image::parse_name(name)?;
     let is_private = || declared_image(&context.settings, name).is_some_and(|it| it.private);
     let has_login = request.login == Some(true);
@@ -164,6 +173,7 @@ fn distribution(
         descriptor: api::Descriptor {
             media_type: "application/vnd.oci.image.index.v1+json",
             digest: content.digest.to_string(),
+            // Manifests are not simulated, so their size is made up.
             size: 1_000,
         },
         platforms: manifest_platforms(context, &pinned),

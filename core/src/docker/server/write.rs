@@ -19,7 +19,7 @@ pub(super) fn answer(
     method: &str,
 ) -> Result<TimedResponse, Refusal> {
     let path = request.target.path();
-    super::fields::check(&path, request.body)?;
+    super::fields::refuse_unsimulated(&path, request.body)?;
     if let ["images" | "auth", ..] = *path.as_slice() {
         return super::images::write(swarm, request, method);
     }

@@ -211,8 +211,7 @@ pub(in crate::docker) fn send_input(
         return Ok(());
     }
 
-    // Unlike the lookup above, this one refuses the container of a task.
-    let standalone = super::create::find_standalone(swarm, at, name, "writing to")?;
+    let standalone = super::create::require_standalone(swarm, at, name, "writing to")?;
     let unread_bytes: usize = standalone.input.iter().map(|piece| piece.len()).sum();
     if unread_bytes + input.stdin.len() > INPUT_BYTES_MAX {
         return Err(Refusal::not_simulated(format!(
@@ -306,16 +305,12 @@ impl Attached {
             return WaitStep::Answered(self.finish(swarm, code));
         }
 
+        // An attachment to a container that the engine has forgotten has ended above.
         let Some(view) = self.attachment.container(swarm) else {
             return WaitStep::Done;
         };
-        let ends_at = view.container.end.map(|(at, _)| at);
-        let has_endless_process = match view.standalone {
-            Some(standalone) => standalone.is_endless,
-            None => view.container.script().is_none(),
-        };
         let follows_logs = matches!(self.purpose, AttachPurpose::Logs(_));
-        self.is_endless = follows_logs || (ends_at.is_none() && has_endless_process);
+        self.is_endless = follows_logs || runs_until_stopped(&view);
 
         // A change of a standalone container wakes the command.
         if view.standalone.is_some() {
@@ -327,6 +322,7 @@ impl Attached {
             .container
             .known_output(&swarm.kernel.settings, view.spec);
         let next_output_at = view.container.next_output(output, swarm.kernel.now);
+        let ends_at = view.container.end.map(|(at, _)| at);
         WaitStep::Background(next_output_at.or(ends_at))
     }
 
@@ -380,6 +376,15 @@ impl Attached {
     pub(in crate::docker::daemon) fn take_errors(&mut self) -> String {
         std::mem::take(&mut self.printed.stderr)
     }
+}
+
+/// Whether no exit of a container is scheduled, and its process is not expected to reach one.
+fn runs_until_stopped(view: &ContainerOf<'_>) -> bool {
+    let has_endless_process = match view.standalone {
+        Some(standalone) => standalone.is_endless,
+        None => view.container.script().is_none(),
+    };
+    view.container.end.is_none() && has_endless_process
 }
 
 /// A line as `docker logs` prints it.

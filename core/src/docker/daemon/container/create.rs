@@ -32,7 +32,7 @@ const LOG_DRIVERS: [&str; 10] = [
 ];
 
 /// Creates a standalone container on the engine of node `at`, from an image that the engine has by
-/// `pulled_at`. If `name` is empty, one is generated.
+/// `pulled_at`, and the volumes that it lacks. If `name` is empty, one is generated.
 pub(in crate::docker) fn create(
     swarm: &mut Swarm,
     at: NodeId,
@@ -52,16 +52,14 @@ pub(in crate::docker) fn create(
 
     let host = swarm.kernel.machine(at).hostname.clone();
     let image = image::find_at(&swarm.kernel, &host, &settings.config.image, pulled_at)?.content;
+    // An image that `docker tag` has renamed still behaves like its origin.
     spec.container.pull.origin = origin_of(&swarm.kernel, &settings.config.image, &image);
     if settings.host.network_mode == "host" && spec.container.hostname.is_empty() {
         spec.container.hostname.clone_from(&host);
     }
 
     let name = match name {
-        "" => {
-            let first = swarm.kernel.hosts.next_serial() as usize;
-            invent_name(first, &|name| available_name(swarm, at, name).is_ok())
-        }
+        "" => generate_name(swarm, at),
         name => available_name(swarm, at, name)?,
     };
     spec.container.mounts = mounts::prepare(swarm, at, &settings, &spec)?;
@@ -78,6 +76,14 @@ pub(in crate::docker) fn create(
     standalone.container.image = Some(Arc::clone(&image.digest));
     swarm.standalones_mut().insert(standalone);
     Ok(id)
+}
+
+/// Generates a name that no container of the engine has.
+fn generate_name(swarm: &mut Swarm, at: NodeId) -> String {
+    let first_attempt = swarm.kernel.hosts.next_serial() as usize;
+    invent_name(first_attempt, &|name| {
+        available_name(swarm, at, name).is_ok()
+    })
 }
 
 /// The spec for some settings, if the engine accepts them.
@@ -148,7 +154,7 @@ fn available_name(swarm: &Swarm, at: NodeId, text: &str) -> Result<String, Refus
 }
 
 /// Finds a container for an action that is not simulated for the containers of tasks.
-pub(super) fn find_standalone<'s>(
+pub(super) fn require_standalone<'s>(
     swarm: &'s Swarm,
     at: NodeId,
     name: &str,
@@ -172,7 +178,7 @@ pub(in crate::docker) fn rename(
     if old.is_empty() || new.is_empty() {
         return Err(Refusal::invalid("Neither old nor new names may be empty"));
     }
-    let standalone = find_standalone(swarm, at, old, "renaming")?;
+    let standalone = require_standalone(swarm, at, old, "renaming")?;
     if standalone.name == new.trim_start_matches('/') {
         return Err(Refusal::invalid(
             "Renaming a container with the same name as its current name",
@@ -204,7 +210,7 @@ pub(in crate::docker) fn update(
     name: &str,
     change: &HostConfig,
 ) -> Result<(), Refusal> {
-    let standalone = find_standalone(swarm, at, name, "updating")?;
+    let standalone = require_standalone(swarm, at, name, "updating")?;
 
     let mut settings = standalone.settings.clone();
     let host = &mut settings.host;
@@ -216,6 +222,7 @@ pub(in crate::docker) fn update(
              enabled for the container",
             id_of(swarm, &standalone.view())
         );
+        // This code becomes the HTTP status 409, Conflict.
         return Err(Refusal::new(GrpcCode::AlreadyExists, message));
     }
 

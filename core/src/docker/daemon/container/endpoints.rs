@@ -8,7 +8,7 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::create::find_standalone;
+use super::create::require_standalone;
 use super::{find, id_of};
 use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, TaskId, engine_id};
@@ -149,6 +149,13 @@ struct JoinableNetwork {
     overlay: Option<Arc<Network>>,
 }
 
+/// The address of an endpoint, with the gateway of its range.
+#[derive(Clone, Copy)]
+struct AssignedAddress<'n> {
+    address: Cidr,
+    gateway: &'n str,
+}
+
 /// Finds a network and an address in it for a container.
 pub(super) fn plan(
     swarm: &Swarm,
@@ -189,9 +196,10 @@ pub(super) fn plan(
         host: standalone.host.clone(),
         network_id,
         network: name.to_owned(),
-        address: chosen.map(|(address, _)| address),
+        address: chosen.map(|chosen| chosen.address),
+        // An endpoint in an overlay network shows no gateway.
         gateway: match chosen {
-            Some((_, gateway)) if network.overlay.is_none() => gateway.to_owned(),
+            Some(chosen) if network.overlay.is_none() => chosen.gateway.to_owned(),
             _ => String::new(),
         },
         is_internal: network.is_internal,
@@ -311,7 +319,7 @@ fn choose_address<'n>(
     network: &'n JoinableNetwork,
     wanted: Option<&str>,
     taken: &[Cidr],
-) -> Result<Option<(Cidr, &'n str)>, Refusal> {
+) -> Result<Option<AssignedAddress<'n>>, Refusal> {
     for range in &network.ranges {
         let Ok(subnet) = range.subnet.parse::<Cidr>() else {
             continue;
@@ -323,13 +331,17 @@ fn choose_address<'n>(
         let address = if let Some(wanted) = wanted {
             check_wanted_address(wanted, subnet, used)?
         } else {
+            // `--ip-range` narrows the choice. Without it, the field is empty.
             let pool: Cidr = range.range.parse().unwrap_or(subnet);
             // In an overlay network, the allocator hands out the low addresses.
             let from_top = network.overlay.is_some();
             first_free(pool, used, from_top)
         };
         if let Some(address) = address {
-            return Ok(Some((Cidr { address, ..subnet }, &range.gateway)));
+            return Ok(Some(AssignedAddress {
+                address: Cidr { address, ..subnet },
+                gateway: &range.gateway,
+            }));
         }
     }
 
@@ -430,7 +442,7 @@ pub(in crate::docker) fn connect(
     container: &str,
     endpoint: &EndpointSettings,
 ) -> Result<(), Refusal> {
-    let standalone = find_standalone(swarm, at, container, "connecting")?;
+    let standalone = require_standalone(swarm, at, container, "connecting")?;
     let name = name_of(&swarm.kernel, at, network);
     let is_started = matches!(standalone.phase, Phase::Started | Phase::Replacing);
 
@@ -467,7 +479,7 @@ pub(in crate::docker) fn disconnect(
     network: &str,
     container: &str,
 ) -> Result<(), Refusal> {
-    let standalone = find_standalone(swarm, at, container, "disconnecting")?;
+    let standalone = require_standalone(swarm, at, container, "disconnecting")?;
     let name = name_of(&swarm.kernel, at, network);
     if !standalone.settings.networks.contains_key(&name) {
         // A network that does not exist has an error of its own.

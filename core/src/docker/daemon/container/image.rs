@@ -2,43 +2,53 @@
 
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::{ContainerCreate, Pull};
 use crate::docker::daemon::image;
 use crate::manager::control::Refusal;
 use crate::state::registry::familiar;
 use crate::swarm::Swarm;
 
-/// Pulls the image as `--pull` says. Returns the time at which it is complete.
-pub(super) fn pull(
-    swarm: &mut Swarm,
-    at: NodeId,
-    command: &ContainerCreate,
-    printed: &mut CommandOutput,
-) -> Result<SimTime, Refusal> {
+/// The result of providing the image of a container.
+pub(super) struct PullAttempt {
+    /// What the client reports, also if the pull fails.
+    pub(super) progress: String,
+    /// The time at which the image is complete.
+    pub(super) ready_at: Result<SimTime, Refusal>,
+}
+
+impl PullAttempt {
+    fn silent(ready_at: Result<SimTime, Refusal>) -> Self {
+        Self {
+            progress: String::new(),
+            ready_at,
+        }
+    }
+}
+
+/// Pulls the image if `--pull` asks for that.
+pub(super) fn pull(swarm: &mut Swarm, at: NodeId, command: &ContainerCreate) -> PullAttempt {
     let context = &mut swarm.kernel;
     let name = &command.settings.config.image;
     let host = context.machine(at).hostname.clone();
-    let mut report = |text: &str| {
-        if !command.quiet {
-            printed.stderr += text;
+
+    let notice = match (command.pull, image::find(context, &host, name)) {
+        // The reference is invalid, which the client finds out itself.
+        (_, Err(refusal)) if !refusal.is_not_found() => {
+            return PullAttempt::silent(Err(Refusal::by_client(refusal.message)));
         }
+        (Pull::Missing, Ok(_)) | (Pull::Never, _) => return PullAttempt::silent(Ok(context.now)),
+        (Pull::Missing, Err(_)) => format!("Unable to find image '{}' locally\n", familiar(name)),
+        (Pull::Always, _) => String::new(),
     };
 
-    match (command.pull, image::find(context, &host, name)) {
-        // The client parses the reference itself.
-        (_, Err(refusal)) if !refusal.is_not_found() => {
-            return Err(Refusal::by_client(refusal.message));
-        }
-        (Pull::Always, _) => {}
-        (Pull::Missing, Err(_)) => report(&format!(
-            "Unable to find image '{}' locally\n",
-            familiar(name)
-        )),
-        (Pull::Missing, Ok(_)) | (Pull::Never, _) => return Ok(context.now),
+    match image::pull(context, &host, name) {
+        Ok((progress, ready_at)) => PullAttempt {
+            progress: notice + &progress,
+            ready_at: Ok(ready_at),
+        },
+        Err(refusal) => PullAttempt {
+            progress: notice,
+            ready_at: Err(refusal),
+        },
     }
-
-    let (text, ready_at) = image::pull(context, &host, name, None)?;
-    report(&text);
-    Ok(ready_at)
 }

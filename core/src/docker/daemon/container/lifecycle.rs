@@ -119,15 +119,12 @@ fn as_standalone(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>) -> Result<St
         ..Task::new(view.task, Arc::new(view.spec.clone()))
     };
     let host = context.machine(at).hostname.clone();
-    let settings = inspect::settings_of(swarm, at, view);
-    let mut standalone = Standalone::new(task, host, name_of(swarm, at, view), settings, context);
-    let network_mode = standalone.settings.host.network_mode.clone();
-    standalone
-        .settings
-        .networks
-        .entry(network_mode)
-        .or_default();
+    let mut settings = inspect::settings_of(swarm, at, view);
+    // A standalone container has an endpoint in the network of its mode.
+    let network_mode = settings.host.network_mode.clone();
+    settings.networks.entry(network_mode).or_default();
 
+    let mut standalone = Standalone::new(task, host, name_of(swarm, at, view), settings, context);
     standalone.container = view.container.clone();
     for line in attach::lines(swarm, view, SimTime::ZERO, context.now) {
         standalone.print(line.at, line.is_error, &line.text);
@@ -200,10 +197,11 @@ pub(super) fn launch(
             .ports
             .hold(&standalone.host, standalone.task.id, ports);
 
-        let script = script_of(&context.settings, &standalone.task.spec);
+        let is_script = script_of(&context.settings, &standalone.task.spec).is_some();
         let runs_at = context.now + delay_ns.unwrap_or_else(|| standalone.start_ns(context));
-        standalone.start(context, runs_at, script.is_some());
-        if script.is_none() {
+        standalone.start(context, runs_at, is_script);
+        if !is_script {
+            // The simulated shell cannot run the command. Report that it is taken for a server.
             note_image_program(context, &standalone.name, &standalone.task.spec);
         }
         runs_at
@@ -496,6 +494,7 @@ pub(in crate::docker) fn remove(
         )));
     }
 
+    let has_exited = view.container.end.is_some_and(|(end, _)| end <= now);
     if let Some(standalone) = view.standalone {
         let volumes = if options.volumes || standalone.settings.host.auto_remove {
             AnonymousVolumes::Remove
@@ -503,7 +502,7 @@ pub(in crate::docker) fn remove(
             AnonymousVolumes::Keep
         };
         destroy(swarm, task, volumes);
-    } else if runs || view.container.end.is_some_and(|(end, _)| end <= now) {
+    } else if runs || has_exited {
         swarm.kill(at, task);
         swarm.with_agent(at, |context, agent| agent.remove_container(context, task));
     } else {

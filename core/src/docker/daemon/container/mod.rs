@@ -45,7 +45,9 @@ fn try_run(
 ) -> Result<Execution, Refusal> {
     use ContainerCommand as C;
     let now = swarm.kernel.now;
-    let each = |names: &[String], action: ContainerAction<'_>| for_each(now, names, None, action);
+    let each = |names: &[String], action: ContainerAction<'_>| {
+        for_each(names, action).print_when_done(now)
+    };
 
     Ok(match command {
         C::Attach {
@@ -83,12 +85,7 @@ fn try_run(
         }),
         C::Rm(command) => rm(swarm, at, command).into(),
         C::Run(command) => run::run(swarm, at, command),
-        C::Start(names) => for_each(
-            now,
-            names,
-            Some("Error: failed to start containers"),
-            &mut |name| lifecycle::start(swarm, at, name),
-        ),
+        C::Start(names) => start(swarm, at, names),
         C::StartAttached { container, stdin } => run::start_attached(swarm, at, container, *stdin)?,
         C::Stats(command) => usage::stats(swarm, at, command)?.into(),
         C::Stop(command) => each(&command.containers, &mut |name| {
@@ -193,41 +190,62 @@ pub(in crate::docker) fn find<'s>(
 /// An action on the container with a name.
 type ContainerAction<'a> = &'a mut dyn FnMut(&str) -> Result<Completion, Refusal>;
 
-/// Acts on several containers and returns when the last is done. Prints their names or their
-/// errors, and after `summary` the names of those that failed.
-fn for_each(
-    now: SimTime,
-    names: &[String],
-    summary: Option<&str>,
-    action: ContainerAction<'_>,
-) -> Execution {
-    let mut outcome = CommandOutput::default();
+/// The results of an action on several containers.
+struct ActionResults<'n> {
+    /// The name of each container, or its error.
+    output: CommandOutput,
+    latest: Completion,
+    failed_names: Vec<&'n str>,
+}
+
+impl ActionResults<'_> {
+    /// Blocks the terminal until the last action is complete, and then prints the output.
+    fn print_when_done(self, now: SimTime) -> Execution {
+        let until = match self.latest {
+            Completion::At(at) if at > now => Some(at),
+            Completion::Never => None,
+            Completion::Already | Completion::At(_) => return self.output.into(),
+        };
+        Execution::Waits(
+            CommandOutput::default(),
+            vec![Wait::pause(until, self.output)],
+        )
+    }
+}
+
+/// Acts on several containers. A failure does not keep the action from the others.
+fn for_each<'n>(names: &'n [String], action: ContainerAction<'_>) -> ActionResults<'n> {
+    let mut output = CommandOutput::default();
     let mut latest = Completion::Already;
-    let mut failed = Vec::new();
+    let mut failed_names = Vec::new();
     for name in names {
         match action(name) {
             Ok(completion) => {
                 latest = latest.max(completion);
-                outcome.push(false, &format!("{name}\n"));
+                output.push(false, &format!("{name}\n"));
             }
             Err(refusal) => {
-                outcome.append(&refusal.into());
-                failed.push(name.as_str());
+                output.append(&refusal.into());
+                failed_names.push(name.as_str());
             }
         }
     }
-    if let Some(summary) = summary
-        && !failed.is_empty()
-    {
-        outcome.push(true, &format!("{summary}: {}\n", failed.join(", ")));
+    ActionResults {
+        output,
+        latest,
+        failed_names,
     }
+}
 
-    let until = match latest {
-        Completion::At(at) if at > now => Some(at),
-        Completion::Never => None,
-        Completion::Already | Completion::At(_) => return outcome.into(),
-    };
-    Execution::Waits(CommandOutput::default(), vec![Wait::pause(until, outcome)])
+/// `docker start`
+fn start(swarm: &mut Swarm, at: NodeId, names: &[String]) -> Execution {
+    let mut results = for_each(names, &mut |name| lifecycle::start(swarm, at, name));
+    if !results.failed_names.is_empty() {
+        let failed = results.failed_names.join(", ");
+        let summary = format!("Error: failed to start containers: {failed}\n");
+        results.output.push(true, &summary);
+    }
+    results.print_when_done(swarm.kernel.now)
 }
 
 /// `docker rename`

@@ -58,7 +58,7 @@ fn create_volumes(swarm: &mut Swarm, at: NodeId, mounts: &mut [Mount]) -> Result
             cluster: None,
         };
         // An anonymous volume gets its name here.
-        mount.source = volume::create_one(&mut swarm.kernel, at, &wanted)?;
+        mount.source = volume::create_local(&mut swarm.kernel, at, &wanted)?;
     }
     Ok(())
 }
@@ -95,7 +95,7 @@ fn fallback_mounts(
     Ok(mounts)
 }
 
-/// Parses `[SOURCE:]TARGET[:OPTIONS]`.
+/// Parses `[SOURCE:]TARGET[:OPTIONS]`. Without a source, the mount is an anonymous volume.
 fn parse(text: &str, driver: &str) -> Result<Mount, String> {
     let invalid_spec = format!("invalid volume specification: '{text}'");
     let (source, target, options) = match *text.split(':').collect::<Vec<_>>() {

@@ -92,12 +92,12 @@ fn exposed(context: &Context, view: &ContainerOf<'_>) -> FlatSet<(u32, PortProto
     ports
 }
 
-/// Chooses the host ports of a container that starts, without reserving them. `endpoint` is only
+/// Chooses the host ports of a container that starts, without reserving them. `endpoint_id` is only
 /// for the error message.
 pub(super) fn plan(
     swarm: &Swarm,
     standalone: &Standalone,
-    endpoint: &str,
+    endpoint_id: &str,
 ) -> Result<Vec<BoundPort>, Refusal> {
     let mut requests = parse_bindings(&standalone.settings).map_err(Refusal::invalid)?;
     if standalone.settings.host.publish_all_ports {
@@ -125,7 +125,7 @@ pub(super) fn plan(
     }
 
     allocate(&chosen).map_err(|why| {
-        let message = endpoint_error(&standalone.name, endpoint, &why);
+        let message = endpoint_error(&standalone.name, endpoint_id, &why);
         Refusal::new(GrpcCode::Unknown, message)
     })
 }
@@ -190,6 +190,7 @@ pub(super) fn summaries(swarm: &Swarm, view: &ContainerOf<'_>) -> Vec<PortSummar
         shown.extend(published_summaries(port, address));
     }
 
+    // A port that is only exposed is listed without a host address and with the host port 0.
     for (private_port, protocol) in unpublished {
         shown.push(PortSummary {
             ip: None,

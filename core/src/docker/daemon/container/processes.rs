@@ -65,38 +65,51 @@ impl ContainerProcesses {
         site: ContainerSite,
         ambience: &mut Ambience,
     ) -> ProcessWakes {
-        let mut wakes = ProcessWakes {
-            main: self.log_image_output(swarm, site),
-            others: Wake::default(),
-        };
+        let next_image_output = self.log_image_output(swarm, site);
         let view = site.get(swarm);
         if view.is_none_or(|view| view.container.is_paused_at(swarm.kernel.now)) {
             return ProcessWakes::default();
         }
 
-        if let Some(main) = &mut self.main {
-            if site.runs(swarm) {
-                wakes.main = main.run(swarm, site, ambience);
-            } else {
-                main.finish(swarm, site);
+        let main = match &mut self.main {
+            Some(script) if site.runs(swarm) => script.run(swarm, site, ambience),
+            // The container was stopped while its script ran.
+            Some(script) => {
+                script.finish(swarm, site);
+                next_image_output
             }
-        }
-        self.main.take_if(|main| main.is_done());
-        if !site.runs(swarm) {
-            return wakes;
-        }
+            None => next_image_output,
+        };
+        self.main.take_if(|script| script.is_done());
 
+        // The main command may just have ended the container.
+        let others = if site.runs(swarm) {
+            self.run_others(swarm, site, ambience)
+        } else {
+            Wake::default()
+        };
+        ProcessWakes { main, others }
+    }
+
+    /// Runs the detached commands and the health check. Returns when one has to run again.
+    fn run_others(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        ambience: &mut Ambience,
+    ) -> Wake {
+        let mut wake = Wake::default();
         for script in &mut self.detached {
-            wakes.others = wakes.others.or(script.run(swarm, site, ambience));
+            wake = wake.or(script.run(swarm, site, ambience));
         }
         self.detached.retain(|script| !script.is_done());
 
         if let Some(monitor) = &mut self.monitor
             && is_probed(swarm, site)
         {
-            wakes.others = wakes.others.or(monitor.run(swarm, site, ambience));
+            wake = wake.or(monitor.run(swarm, site, ambience));
         }
-        wakes
+        wake
     }
 
     /// Adds what the image of a standalone container has printed to its log. Returns when the next

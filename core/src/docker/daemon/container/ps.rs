@@ -292,6 +292,7 @@ fn matches_filter(
         "since" => {
             find(swarm, at, value).is_ok_and(|other| creation_order(view) > creation_order(&other))
         }
+        // Labels are matched in `passes`, and `check_filter` has refused any other key.
         _ => true,
     }
 }

@@ -13,19 +13,32 @@ use crate::docker::daemon::{
     ContainerProcess, EXIT_NOT_FOUND, Execution, Wait, container_shell, is_shell,
 };
 use crate::manager::control::Refusal;
-use crate::node::agent::{container_id, script_of};
-use crate::shell::{Files, Process, absent_tool, absolute};
-use crate::state::api::{ContainerConfig, HostConfig, Input};
+use crate::node::agent::{ContainerOf, container_id, script_of};
+use crate::shell::{Files, HostShells, Process, absent_tool, absolute};
+use crate::state::api::{ContainerConfig, ContainerSettings, HostConfig, Input};
 use crate::state::engine::Behaviour;
 use crate::state::registry::declared_image;
 use crate::swarm::Swarm;
 
+/// The result of creating a container.
+struct CreationAttempt {
+    /// The progress of the pull and the engine's warnings, which are also printed after a failure.
+    notices: CommandOutput,
+    created: Result<CreatedContainer, CommandOutput>,
+}
+
+#[derive(Clone, Copy)]
+struct CreatedContainer {
+    id: TaskId,
+    /// When the pull of the container's image is complete.
+    ready_at: SimTime,
+}
+
 /// `docker create`
 pub(super) fn create(swarm: &mut Swarm, at: NodeId, command: &ContainerCreate) -> Execution {
-    let mut printed = CommandOutput::default();
-    let result = pull_and_create(swarm, at, command, &mut printed)
-        .map(|(id, ready_at)| print_id(swarm, id, ready_at));
-    prepend_notices(printed, result)
+    let CreationAttempt { notices, created } = pull_and_create(swarm, at, command);
+    let result = created.map(|container| print_id(swarm, container.id, container.ready_at));
+    prepend_notices(notices, result)
 }
 
 /// `docker run`
@@ -34,11 +47,11 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &ContainerCreate) -> E
         return refusal.into();
     }
 
-    let mut printed = CommandOutput::default();
-    let result = pull_and_create(swarm, at, command, &mut printed)
-        .and_then(|(id, ready_at)| Ok(start(swarm, at, command, id, ready_at)?))
+    let CreationAttempt { notices, created } = pull_and_create(swarm, at, command);
+    let result = created
+        .and_then(|container| Ok(start(swarm, at, command, container)?))
         .map_err(|error| with_help("run", error));
-    prepend_notices(printed, result)
+    prepend_notices(notices, result)
 }
 
 /// Refuses to wait for a tool that is not simulated. As an unknown program of its image, the tool
@@ -82,16 +95,42 @@ fn print_id(swarm: &Swarm, id: TaskId, at: SimTime) -> Execution {
     Execution::Waits(CommandOutput::default(), vec![Wait::pause(Some(at), id)])
 }
 
-/// Pulls the image if necessary and creates the container. Returns it, and when its image is
-/// complete. Progress and warnings go to `printed`, also if it fails; the id goes to `--cidfile`.
-fn pull_and_create(
-    swarm: &mut Swarm,
-    at: NodeId,
+/// Pulls the image if necessary and creates the container.
+fn pull_and_create(swarm: &mut Swarm, at: NodeId, command: &ContainerCreate) -> CreationAttempt {
+    let mut notices = CommandOutput::default();
+    let settings = match settings_to_send(&swarm.kernel.client, command) {
+        Ok(settings) => settings,
+        Err(error) => {
+            return CreationAttempt {
+                notices,
+                created: Err(error),
+            };
+        }
+    };
+
+    let pull = image::pull(swarm, at, command);
+    if !command.quiet {
+        notices.stderr = pull.progress;
+    }
+    let created = match pull.ready_at {
+        Ok(ready_at) => {
+            for warning in create::warnings(&settings) {
+                notices.push(true, &format!("WARNING: {warning}\n"));
+            }
+            create_with_id_file(swarm, at, command, settings, ready_at)
+        }
+        Err(refusal) => Err(refusal.into()),
+    };
+    CreationAttempt { notices, created }
+}
+
+/// Completes the settings of a command from the client's environment and directory. Refuses a
+/// `--cidfile` that exists.
+fn settings_to_send(
+    client: &HostShells,
     command: &ContainerCreate,
-    printed: &mut CommandOutput,
-) -> Result<(TaskId, SimTime), CommandOutput> {
+) -> Result<ContainerSettings, CommandOutput> {
     let mut settings = command.settings.clone();
-    let client = &swarm.kernel.client;
     complete_environment(client, &mut settings.config.env, &command.env_files)?;
     make_sources_absolute(&mut settings.host, client.directory());
     if let Some(name) = &command.cid_file
@@ -101,12 +140,17 @@ fn pull_and_create(
             "container ID file found, make sure the other container isn't running or delete {name}"
         )));
     }
+    Ok(settings)
+}
 
-    let ready_at = image::pull(swarm, at, command, printed)?;
-    for warning in create::warnings(&settings) {
-        printed.push(true, &format!("WARNING: {warning}\n"));
-    }
-
+/// Creates the container, and writes its id to the `--cidfile` if there is one.
+fn create_with_id_file(
+    swarm: &mut Swarm,
+    at: NodeId,
+    command: &ContainerCreate,
+    settings: ContainerSettings,
+    ready_at: SimTime,
+) -> Result<CreatedContainer, CommandOutput> {
     let id = create::create(swarm, at, &command.name, settings, ready_at)?;
     if let Some(name) = &command.cid_file {
         swarm
@@ -114,7 +158,7 @@ fn pull_and_create(
             .client
             .write(name, container_id(swarm.kernel.settings.seed, id));
     }
-    Ok((id, ready_at))
+    Ok(CreatedContainer { id, ready_at })
 }
 
 /// Resolves the sources of `--volume` and `--mount` that start with a dot.
@@ -132,22 +176,23 @@ fn make_sources_absolute(host: &mut HostConfig, directory: &str) {
     }
 }
 
-/// Attaches to a new container and starts it once its image is complete, at `ready_at`.
+/// Attaches to a new container and starts it once its image is complete. A detached command prints
+/// only the id.
 fn start(
     swarm: &mut Swarm,
     at: NodeId,
     command: &ContainerCreate,
-    id: TaskId,
-    ready_at: SimTime,
+    container: CreatedContainer,
 ) -> Result<Execution, Refusal> {
+    let CreatedContainer { id, ready_at } = container;
     let config = &command.settings.config;
-    let name = container_id(swarm.kernel.settings.seed, id);
+    let full_id = container_id(swarm.kernel.settings.seed, id);
     let streams = AttachedStreams {
         stdin: config.attach_stdin,
         stdout: config.attach_stdout,
         stderr: config.attach_stderr,
     };
-    let attached = connect(swarm, at, &name, streams, command.sig_proxy)?;
+    let attached = attach_terminal(swarm, at, &full_id, streams, command.sig_proxy)?;
 
     let delay_ns = match (&attached, swarm.standalones().get(id)) {
         (Execution::Waits(..), Some(standalone)) => {
@@ -168,7 +213,7 @@ fn start(
 /// Attaches the terminal to a container and sends it any piped input. Returns an interactive
 /// process if the container's command is a shell that reads the terminal, and otherwise a wait for
 /// its exit.
-fn connect(
+fn attach_terminal(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
@@ -185,24 +230,30 @@ fn connect(
                 close: true,
             };
             send_input(swarm, at, name, &input)?;
-        } else if view.standalone.is_some()
-            && let Some(words) = script_of(&swarm.kernel.settings, view.spec)
-            && is_shell(&words)
-        {
-            // The container's shell reads the lines of the terminal.
-            return Ok(Execution::Process(Box::new(ContainerProcess {
-                process: Process::of_words(words, container_shell(swarm, view.task)),
-                task: view.task,
-                container: super::name_of(swarm, at, &view),
-                is_interactive: true,
-                is_main: true,
-                is_detached: false,
-            })));
+        } else if let Some(shell) = interactive_main_shell(swarm, &view) {
+            return Ok(Execution::Process(Box::new(shell)));
         }
     }
 
     let wait = Attached::wait(attachment, AttachPurpose::Attach { streams, sig_proxy });
     Ok(Execution::Waits(CommandOutput::default(), vec![wait]))
+}
+
+/// The process that reads the terminal, if the command of a standalone container is a shell.
+fn interactive_main_shell(swarm: &Swarm, view: &ContainerOf<'_>) -> Option<ContainerProcess> {
+    let standalone = view.standalone?;
+    let words = script_of(&swarm.kernel.settings, view.spec)?;
+    if !is_shell(&words) {
+        return None;
+    }
+    Some(ContainerProcess {
+        process: Process::of_words(words, container_shell(swarm, view.task)),
+        task: view.task,
+        container: standalone.name.clone(),
+        is_interactive: true,
+        is_main: true,
+        is_detached: false,
+    })
 }
 
 /// `docker start --attach`
@@ -219,7 +270,7 @@ pub(super) fn start_attached(
         stderr: true,
     };
     let sig_proxy = true;
-    let attached = connect(swarm, at, name, streams, sig_proxy)?;
+    let attached = attach_terminal(swarm, at, name, streams, sig_proxy)?;
 
     // The console enters an interactive shell at once.
     if let (Execution::Process(shell), lifecycle::Completion::At(_)) = (&attached, started) {
@@ -244,7 +295,7 @@ pub(super) fn attach(
         stderr: true,
     };
     let why = match ps::state(&find(swarm, at, name)?, swarm.kernel.now) {
-        "running" => return connect(swarm, at, name, streams, sig_proxy),
+        "running" => return attach_terminal(swarm, at, name, streams, sig_proxy),
         "paused" => "a paused container, unpause it first",
         "restarting" => "a restarting container, wait until it is running",
         _ => "a stopped container, start it first",

@@ -213,7 +213,7 @@ impl Supervisor {
         let was_awaited = is_new || watched.is_main_awaited;
 
         // A step enters the swarm of the container's node, so the current one is restored after it.
-        let plane = swarm.plane();
+        let original_swarm = swarm.plane();
         let wake = match swarm.standalones().get(id) {
             Some(standalone) => {
                 let node = node_of(&standalone.host).unwrap_or(NO_NODE);
@@ -226,7 +226,7 @@ impl Supervisor {
         let has_mounts = swarm
             .task_of(id)
             .is_some_and(|task| !task.spec.container.mounts.is_empty());
-        swarm.enter(plane);
+        swarm.enter(original_swarm);
 
         // Arrange the next visit.
         let has_ended = wake.is_none();
@@ -392,11 +392,13 @@ impl SupervisedContainer {
                 Phase::Idle => return None,
                 Phase::Backoff(at) if at > now => return Some(Wake::at(Some(at), is_finite)),
                 Phase::Backoff(_) => {
+                    // A container that fails to start keeps the error, and stays stopped.
                     launch(swarm, id, None).ok()?;
                     continue;
                 }
                 Phase::Started | Phase::Replacing => {}
             }
+            // The engine may still be starting the process.
             if let Some(at) = standalone.container.started_at.filter(|at| *at > now) {
                 return Some(Wake::at(Some(at), is_finite));
             }

@@ -21,7 +21,7 @@ use crate::swarm::Swarm;
 const TOP_COLUMN_GAP: usize = 3;
 const TOP_COLUMN_WIDTH_MIN: usize = 20;
 
-/// The processes of a container, as `ps -ef` lists them.
+/// The only process of a container, as `ps -ef` lists it. The id of its parent is made up.
 pub(in crate::docker) fn processes(
     swarm: &Swarm,
     at: NodeId,
@@ -109,6 +109,7 @@ pub(in crate::docker) fn stats_of(swarm: &Swarm, at: NodeId, view: &ContainerOf<
         pids: runs.into(),
         memory_bytes: while_running(resources.reservations.memory_bytes),
         limit_bytes: while_running(match resources.limits.memory_bytes {
+            // Without a limit, the container may use all memory of its machine.
             0 => machine.memory_bytes,
             limit => limit.min(machine.memory_bytes),
         }),

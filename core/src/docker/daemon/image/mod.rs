@@ -112,7 +112,7 @@ fn inspect(
 
 /// `docker pull`, which blocks the terminal until the image is complete.
 fn run_pull(context: &mut Context, host: &str, image: &str, quiet: bool) -> Execution {
-    let (progress, ready_at) = match pull(context, host, image, None) {
+    let (progress, ready_at) = match pull(context, host, image) {
         Ok(pulled) => pulled,
         Err(refusal) => {
             let shows_notice = refusal.is_not_found() && !quiet;
@@ -207,8 +207,11 @@ pub(in crate::docker) fn listed(
     let keys = ["dangling", "label", "before", "since", "until", "reference"];
     let mut images = filtered(context, host, filters, &keys)?;
 
-    if let Some(wanted) = dangling(filters)? {
-        images.retain(|it| it.tags().next().is_none() == wanted);
+    if let Some(wants_dangling) = dangling(filters)? {
+        images.retain(|image| {
+            let is_dangling = image.tags().next().is_none();
+            is_dangling == wants_dangling
+        });
     }
     if filter::has_key(filters, "reference") {
         for image in &mut images {
@@ -382,6 +385,7 @@ fn build(
 
     let origin = names.first().map_or("<none>", String::as_str);
     let mut image = LocalImage {
+        // Each build gets a new digest.
         content: context.images.build(origin, context.now),
         names: BTreeSet::new(),
         size_bytes: 0,

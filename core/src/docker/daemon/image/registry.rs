@@ -98,16 +98,15 @@ pub(super) fn progress_text(progress: &[Progress]) -> String {
     progress.iter().map(line).collect()
 }
 
-/// Pulls an image, by default with the login of the machine's client. Returns what the client
-/// prints, and the time at which the image is complete.
+/// Pulls an image with the login of the machine's client. Returns what the client prints, and the
+/// time at which the image is complete.
 pub(crate) fn pull(
     context: &mut Context,
     host: &str,
     reference: &str,
-    login: Option<bool>,
 ) -> Result<(String, SimTime), Refusal> {
-    let login = login.unwrap_or_else(|| has_login(context, host, reference));
-    let (progress, ready_at) = pull_with_progress(context, host, reference, login)?;
+    let has_credentials = has_login(context, host, reference);
+    let (progress, ready_at) = pull_with_progress(context, host, reference, has_credentials)?;
     Ok((progress_text(&progress), ready_at))
 }
 
@@ -169,9 +168,9 @@ pub(crate) fn push(
     let Some(mut image) = store.named(&name).cloned() else {
         return Err(missing_image_error(&store, &name));
     };
-    if !has_credentials
-        && registry::declared_image(&context.settings, reference).is_some_and(|it| it.private)
-    {
+    let is_private =
+        registry::declared_image(&context.settings, reference).is_some_and(|it| it.private);
+    if is_private && !has_credentials {
         return Err(Refusal::by_client(DENIED));
     }
 
@@ -186,6 +185,7 @@ pub(crate) fn push(
     let progress = vec![
         status_line(format!("The push refers to repository [{registry}/{path}]")),
         line(short(&layer_id(digest)), layer_status),
+        // Manifests are not simulated, so their size is made up.
         status_line(format!("{tag}: digest: {digest} size: 1000")),
     ];
 

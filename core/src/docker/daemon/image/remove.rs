@@ -41,14 +41,20 @@ pub(crate) fn remove(
         .find(|view| view.container.runs_at(context.now));
     let is_running = running.is_some();
     let user = running.or(users.first());
-    if let Some(why) = conflict(context, &image, text, user, force) {
+    let name = local_name(text);
+    let conflict = if image.names.contains(&name) {
+        conflict_by_name(context, &image, text, user, force)
+    } else {
+        conflict_by_id(context, &image, user, force)
+    };
+    if let Some(why) = conflict {
         return Err(Refusal::new(
             GrpcCode::AlreadyExists,
-            format!("conflict: unable to {why}"),
+            format!("conflict: {why}"),
         ));
     }
 
-    let mut steps = untag(&mut image, &local_name(text));
+    let mut steps = untag(&mut image, &name);
     // The image is put back with its remaining names, or without any for a running container.
     let store = swarm.kernel.images.of_mut(&host, swarm.kernel.now);
     store.images.retain(|other| other.content != image.content);
@@ -61,46 +67,54 @@ pub(crate) fn remove(
     Ok(steps)
 }
 
-/// Returns why the image cannot be removed by `text`, its name or id, as the words that follow
-/// "unable to". `user` is a container of the image, a running one if there is any.
-fn conflict(
+/// Returns why a name has to stay: it is the last one of an image with a container, `user`.
+fn conflict_by_name(
     context: &Context,
     image: &LocalImage,
-    text: &str,
+    name: &str,
     user: Option<&ContainerOf<'_>>,
     force: bool,
 ) -> Option<String> {
-    let image_id = image.id();
-    let short_id = short(&image_id);
-    let is_running = user.is_some_and(|view| view.container.runs_at(context.now));
-    let user_id = user.map(|view| container_id(context.settings.seed, view.task));
-    let short_user_id = user_id.as_deref().map(short);
-
-    // A name can be removed, unless it is the last one of an image in use.
-    if image.names.contains(&local_name(text)) {
-        return match short_user_id {
-            Some(user) if !force && has_single_reference(image) => Some(format!(
-                "remove repository reference {text:?} (must force) - container {user} is using its \
-                 referenced image {short_id}"
-            )),
-            _ => None,
-        };
+    let user = user?;
+    if force || !has_single_reference(image) {
+        return None;
     }
+    Some(format!(
+        "unable to remove repository reference {name:?} (must force) - container {} is using its \
+         referenced image {}",
+        short_container_id(context, user),
+        short(&image.id())
+    ))
+}
 
-    // An id stands for the image with all of its names.
-    match short_user_id {
-        Some(user) if is_running => Some(format!(
-            "delete {short_id} (cannot be forced) - image is being used by running container {user}"
-        )),
-        _ if force => None,
-        _ if !has_single_reference(image) => Some(format!(
-            "delete {short_id} (must be forced) - image is referenced in multiple repositories"
-        )),
-        Some(user) => Some(format!(
-            "delete {short_id} (must be forced) - image is being used by stopped container {user}"
-        )),
-        None => None,
-    }
+/// Returns why an image cannot be removed with all of its names. `user` is a container of the
+/// image, a running one if there is any.
+fn conflict_by_id(
+    context: &Context,
+    image: &LocalImage,
+    user: Option<&ContainerOf<'_>>,
+    force: bool,
+) -> Option<String> {
+    let why = match user {
+        Some(user) if user.container.runs_at(context.now) => format!(
+            "(cannot be forced) - image is being used by running container {}",
+            short_container_id(context, user)
+        ),
+        _ if force => return None,
+        _ if !has_single_reference(image) => {
+            "(must be forced) - image is referenced in multiple repositories".to_owned()
+        }
+        Some(user) => format!(
+            "(must be forced) - image is being used by stopped container {}",
+            short_container_id(context, user)
+        ),
+        None => return None,
+    };
+    Some(format!("unable to delete {} {why}", short(&image.id())))
+}
+
+fn short_container_id(context: &Context, view: &ContainerOf<'_>) -> String {
+    short(&container_id(context.settings.seed, view.task)).to_owned()
 }
 
 /// Takes a name from an image. If it has no such name, it was found by id and loses all names.

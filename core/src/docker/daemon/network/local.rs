@@ -230,11 +230,11 @@ pub(super) fn create(
     check_ranges(&spec.ipam).map_err(Refusal::invalid)?;
 
     let host = context.machine(at).hostname.clone();
-    let mut spec = NetworkSpec {
+    let spec = NetworkSpec {
         driver_name: "bridge".to_owned(),
+        ipam: complete_ipam(context, at, &host, &spec.ipam)?,
         ..spec.clone()
     };
-    complete_ipam(context, at, &host, &mut spec.ipam)?;
 
     let id = engine_id(
         context.settings.seed,
@@ -260,8 +260,8 @@ fn complete_ipam(
     context: &Context,
     at: NodeId,
     host: &str,
-    ranges: &mut Vec<IpamConfig>,
-) -> Result<(), Refusal> {
+    requested: &[IpamConfig],
+) -> Result<Vec<IpamConfig>, Refusal> {
     let taken: Vec<Cidr> = built_in(context, at, host)
         .iter()
         .chain(user_defined(context, host))
@@ -270,6 +270,7 @@ fn complete_ipam(
         .collect();
     let is_free = |subnet: &Cidr| !taken.iter().any(|other| other.overlaps(*subnet));
 
+    let mut ranges = requested.to_vec();
     if ranges.is_empty() {
         let subnet = default_pools(context, at).find(is_free).ok_or_else(|| {
             Refusal::invalid("all predefined address pools have been fully subnetted")
@@ -280,7 +281,7 @@ fn complete_ipam(
         });
     }
 
-    for range in ranges {
+    for range in &mut ranges {
         let Some(subnet) = range.subnet.parse().ok().filter(is_free) else {
             let message =
                 "invalid pool request: Pool overlaps with other one on this address space";
@@ -290,7 +291,7 @@ fn complete_ipam(
             range.gateway = default_gateway(subnet, &range.range).to_string();
         }
     }
-    Ok(())
+    Ok(ranges)
 }
 
 /// The first address of the IP range, or else of the subnet, but never that of the subnet itself.

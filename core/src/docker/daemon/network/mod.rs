@@ -52,7 +52,8 @@ pub(super) fn create(context: &mut Context, at: NodeId, command: &NetworkCreate)
     }
 }
 
-/// Creates a network of the swarm or of one engine. Returns its id.
+/// Creates a network of the swarm or of one engine. Returns its id. `scope` is the value of
+/// `--scope`; if it is empty, the driver decides.
 pub(in crate::docker) fn create_one(
     context: &mut Context,
     at: NodeId,
@@ -421,12 +422,16 @@ fn api_swarm_network(
     network: &Network,
     is_here: bool,
 ) -> ApiNetwork {
-    let mut options: Labels = network.driver_state_options.clone();
-    if options.is_empty() {
-        options.clone_from(&network.spec.driver_options);
-    }
+    // The allocator stores the driver's options with additions of its own, such as the VXLAN id.
+    let options: Labels = if network.driver_state_options.is_empty() {
+        network.spec.driver_options.clone()
+    } else {
+        network.driver_state_options.clone()
+    };
     let labels = &network.spec.annotations.labels;
 
+    // An engine describes a network that it does not have from the managers' record. That leaves
+    // `EnableIPv4` unset, and has `null` for no labels.
     ApiNetwork {
         id: context.ids.text(network.id),
         name: network.name().to_owned(),

@@ -145,7 +145,7 @@ impl Runner {
         let now = swarm.kernel.now;
         let mut cache = ContainerFilesCache::default();
         loop {
-            if let Some(step) = self.poll(swarm, site) {
+            if let Some(step) = self.poll_network_program(swarm, site) {
                 return step;
             }
 
@@ -153,6 +153,7 @@ impl Runner {
             let call_output = self.call_output.take();
             let step = advance_with(swarm, site, &mut self.process, call_output.as_ref(), files);
 
+            // What the process has read decides which changes have to wake it.
             let reads = self.process.take_reads();
             self.usage.files |= reads.files;
             self.usage.clock |= reads.clock;
@@ -240,6 +241,7 @@ impl Runner {
             Execution::Answered(..) | Execution::Process(_) | Execution::Then(..) => return None,
         };
         if let Some(host) = contacts.internet.clone() {
+            // The program fails, unless the caller assumes another result.
             self.call_output = Some(CommandOutput::default().with_exit_code(1));
             let is_endless = call.program == Some(Outside::Ping)
                 && call.options().is_ok_and(|options| !options.has("-c"));
@@ -258,7 +260,11 @@ impl Runner {
     }
 
     /// Lets a network program go on. None if the process can go on.
-    fn poll(&mut self, swarm: &mut Swarm, site: ContainerSite) -> Option<RunnerStep> {
+    fn poll_network_program(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+    ) -> Option<RunnerStep> {
         let (mut wait, contacts) = self.wait.take()?;
         swarm.mesh.contacts = contacts;
         let step = wait.poll(swarm);

@@ -100,7 +100,7 @@ impl HealthMonitor {
             };
 
             let status = if ambience.evidence.passing.contains(&self.check) {
-                assume(swarm, site, "it passes in the snapshot")
+                assume_pass_if_warm(swarm, site, "it passes in the snapshot")
             } else {
                 probe.run(swarm, site, &mut self.has_own_files)
             };
@@ -168,6 +168,7 @@ impl HealthMonitor {
         } else if self.failing_streak >= config.retries {
             HealthState::Unhealthy
         } else {
+            // Too few probes have failed to change the health, so the next one has to run.
             return;
         };
         if old_health != Some(new_health) {
@@ -242,7 +243,7 @@ impl Probe {
     ) -> HealthProbeStatus {
         // Until a probe has passed, a failure may be due to a file that the real image has.
         if !has_own_files && let Some(name) = self.runner.assumed_absent.take() {
-            return assume(swarm, site, &name);
+            return assume_pass_if_warm(swarm, site, &name);
         }
 
         self.runner.note_assumed_absent(swarm, site);
@@ -264,23 +265,29 @@ impl Probe {
             Unknown::Internet {
                 is_endless: true, ..
             } => self.sleeps_until = SimTime::MAX,
+            // The limit has ended the process, whose exit code then decides.
             Unknown::Limit(why) => site.note(swarm, GapKind::Limit, why),
             Unknown::Content { name, .. } => {
+                // Variables are named as in a shell, with their `$`.
                 let is_variable = name.starts_with('$');
                 if is_variable || name.starts_with("/proc/") {
-                    return Some(assume(swarm, site, &name));
+                    return Some(assume_pass_if_warm(swarm, site, &name));
                 }
                 self.runner.continue_without(swarm, site, name);
             }
             Unknown::Answer(image) => {
-                return Some(assume(swarm, site, &format!("the answer of {image}")));
+                return Some(assume_pass_if_warm(
+                    swarm,
+                    site,
+                    &format!("the answer of {image}"),
+                ));
             }
-            Unknown::Syntax(why) => return Some(assume(swarm, site, &why)),
+            Unknown::Syntax(why) => return Some(assume_pass_if_warm(swarm, site, &why)),
             Unknown::Program(what)
             | Unknown::Tool(what)
             | Unknown::Feature(what)
             | Unknown::Internet { host: what, .. } => {
-                let status = assume(swarm, site, &what);
+                let status = assume_pass_if_warm(swarm, site, &what);
                 // The rest of the check still counts, unless it needs the unknown output.
                 if self.runner.process.captures_output() {
                     return Some(status);
@@ -297,7 +304,7 @@ impl Probe {
 }
 
 /// Notes a gap for something unknown, which is taken to pass once the image is warm.
-fn assume(swarm: &mut Swarm, site: ContainerSite, what: &str) -> HealthProbeStatus {
+fn assume_pass_if_warm(swarm: &mut Swarm, site: ContainerSite, what: &str) -> HealthProbeStatus {
     site.note(swarm, GapKind::HealthCheck, what);
     match site.warm_at(swarm) {
         Some(warm_at) if warm_at <= swarm.kernel.now => HealthProbeStatus::Passed,

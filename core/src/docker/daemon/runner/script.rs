@@ -138,35 +138,49 @@ impl ContainerScript {
                 return wake;
             }
 
-            let step = self.runner.run(swarm, site);
-            if let RunnerStep::NeedsUnknown(unknown) = step {
-                self.handle_unknown(swarm, site, unknown);
-                continue;
-            }
-            self.publish(swarm, site);
-
-            // A task must not fail for lack of a file or variable that the real image may have.
-            // Its script is taken to have started a server instead.
-            let fails_task = matches!(step, RunnerStep::Ended(1..))
-                && self.role != ScriptRole::Detached
-                && swarm.kernel.store.task(site.id).is_some();
-            if fails_task && let Some(name) = self.runner.assumed_absent.take() {
-                self.become_server(swarm, site, &format!("needs {name}"));
-                continue;
-            }
-            self.runner.note_assumed_absent(swarm, site);
-
-            match step {
-                RunnerStep::Ended(code) => self.exit(swarm, site, code),
+            match self.runner.run(swarm, site) {
+                RunnerStep::NeedsUnknown(unknown) => self.handle_unknown(swarm, site, unknown),
+                RunnerStep::Ended(code) => self.handle_end(swarm, site, code),
                 RunnerStep::Sleeps(until) => {
+                    self.report_progress(swarm, site);
                     self.state = ScriptPhase::Sleeps(until);
                     if let Some(until) = until {
                         self.rounds.note_pause(swarm, site, &mut self.runner, until);
                     }
                 }
-                RunnerStep::Waits(wake) => return self.unless_endless(wake),
-                RunnerStep::NeedsInput | RunnerStep::NeedsUnknown(_) => return Wake::default(),
+                RunnerStep::Waits(wake) => {
+                    self.report_progress(swarm, site);
+                    return self.unless_endless(wake);
+                }
+                // No timer is needed: input changes the container, which makes it due.
+                RunnerStep::NeedsInput => {
+                    self.report_progress(swarm, site);
+                    return Wake::default();
+                }
             }
+        }
+    }
+
+    /// Logs the output so far, and notes a gap for a file or variable that the script has missed.
+    fn report_progress(&mut self, swarm: &mut Swarm, site: ContainerSite) {
+        self.publish(swarm, site);
+        self.runner.note_assumed_absent(swarm, site);
+    }
+
+    /// Exits with the code of the process. But a task must not fail for lack of a file or variable
+    /// that the real image may have, so its script is then taken to have started a server.
+    fn handle_end(&mut self, swarm: &mut Swarm, site: ContainerSite, code: u8) {
+        self.publish(swarm, site);
+
+        let is_main_of_task =
+            self.role != ScriptRole::Detached && swarm.kernel.store.task(site.id).is_some();
+        if code != 0
+            && is_main_of_task
+            && let Some(name) = self.runner.assumed_absent.take()
+        {
+            self.become_server(swarm, site, &format!("needs {name}"));
+        } else {
+            self.exit(swarm, site, code);
         }
     }
 
@@ -216,6 +230,7 @@ impl ContainerScript {
             return;
         }
 
+        // Clients cannot write to the container of a task.
         let Some(standalone) = view.standalone else {
             return;
         };
@@ -452,6 +467,7 @@ impl ContainerScript {
             hears_sigterm != published.hears_sigterm || awaits_server != published.awaits_server;
 
         let lines = self.route_output(swarm, site, printed);
+        // An edit wakes the terminals that follow containers, so a needless one is avoided.
         if !has_changed && lines.is_empty() {
             return;
         }
@@ -557,6 +573,7 @@ impl Rounds {
             self.cycle = None;
             self.window = self.pauses_since_mark.saturating_mul(2);
         } else {
+            // The round may be longer than the pauses so far, so the mark stays.
             return;
         }
 

@@ -253,6 +253,7 @@ pub(super) fn lacks_program(
     let Some(view) = site.get(swarm) else {
         return false;
     };
+    // A closed lesson lists the programs of its images.
     if let Some(has_program) = is_installed(&swarm.kernel, view.spec, name) {
         return !has_program;
     }
@@ -267,8 +268,10 @@ pub(super) fn lacks_program(
     );
 
     let is_assumed = match WellKnownImage::has_program(container, file_name) {
+        Some(true) => false,
         Some(false) if probes_unlisted_image && uses_well_known(settings) => return true,
-        Some(has_program) => !has_program,
+        Some(false) => true,
+        // The table does not know the image or the program.
         None => probes_unlisted_image && is_network_client,
     };
     if is_assumed {

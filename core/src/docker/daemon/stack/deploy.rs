@@ -36,6 +36,25 @@ const NO_MANAGER: &str = "this node is not a swarm manager. Use \"docker swarm i
 const DETACHED: &str = "Since --detach=false was not specified, tasks will be created in the \
     background.\nIn a future release, --detach=false will become the default.";
 
+/// `--resolve-image`: when to query the registry for the digest of an image.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ResolveImage {
+    Always,
+    Changed,
+    Never,
+}
+
+impl ResolveImage {
+    fn parse(text: &str) -> Result<Self, String> {
+        match text {
+            "always" => Ok(Self::Always),
+            "changed" => Ok(Self::Changed),
+            "never" => Ok(Self::Never),
+            _ => Err(format!("Invalid option {text} for flag --resolve-image")),
+        }
+    }
+}
+
 /// `docker stack deploy`
 pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Execution {
     let context = &swarm.kernel;
@@ -51,11 +70,12 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
     if let Err(error) = compose::require_images(&config) {
         return join([printed, refused(&error)]).into();
     }
-    let resolve = command.resolve_image.as_str();
-    if !matches!(resolve, "always" | "changed" | "never") {
-        let message = format!("Invalid option {resolve} for flag --resolve-image");
-        return join([printed, CommandOutput::refused(message)]).into();
-    }
+    let resolve = match ResolveImage::parse(&command.resolve_image) {
+        Ok(resolve) => resolve,
+        Err(message) => return join([printed, CommandOutput::refused(message)]).into(),
+    };
+    // Without `--detach`, the client detaches and says so.
+    let detaches = command.detach.unwrap_or(true);
     if command.detach.is_none() {
         printed.stderr += DETACHED;
         printed.stderr.push('\n');
@@ -74,7 +94,7 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
         printed,
     };
     match deployment.deploy(&config, command) {
-        Ok(services) if command.detach == Some(false) => {
+        Ok(services) if !detaches => {
             let ids = &deployment.swarm.kernel.ids;
             let waits = services
                 .into_iter()
@@ -94,8 +114,7 @@ struct StackDeployer<'k> {
     changed_endpoints: Vec<String>,
     at: NodeId,
     stack: &'k str,
-    /// `--resolve-image`: when to query the registry for image digests.
-    resolve: &'k str,
+    resolve: ResolveImage,
     with_registry_auth: bool,
     printed: CommandOutput,
 }
@@ -157,8 +176,9 @@ impl StackDeployer<'_> {
             self.record_dependencies(service);
         }
 
-        let file_count = command.files.len();
-        order::arrange(&mut self.swarm.kernel, config, file_count, &mut services);
+        // The client keeps the services in Go maps, so it deploys them in a random order.
+        let is_merged = command.files.len() > 1;
+        order::arrange(&mut self.swarm.kernel, config, is_merged, &mut services);
         services
             .into_iter()
             .map(|service| self.deploy_service(service, config))
@@ -356,6 +376,7 @@ impl StackDeployer<'_> {
             let prefix = format!("failed to {verb} service {name}: {FROM_DAEMON}");
             CommandOutput::from(why.after(prefix))
         };
+        // The conversion has found a value that the client sends, and only the engine refuses.
         if let Some(why) = service.refusal {
             return Err(failed(why));
         }
@@ -395,12 +416,12 @@ impl StackDeployer<'_> {
         let task = Arc::make_mut(&mut spec.task);
         network::resolve(context, &mut task.networks)?;
 
-        let mut resolves_image = self.resolve != "never";
+        let mut resolves_image = self.resolve != ResolveImage::Never;
         if let Some(existing) = existing {
             let old_task = &existing.spec.task;
             let is_same_image = existing.spec.annotations.labels.get(LABEL_IMAGE)
                 == spec.annotations.labels.get(LABEL_IMAGE);
-            if is_same_image && self.resolve != "always" {
+            if is_same_image && self.resolve != ResolveImage::Always {
                 // The service keeps the digest that it is pinned to.
                 resolves_image = false;
                 task.container
@@ -453,14 +474,7 @@ impl StackDeployer<'_> {
         if let Some((holder, conflict_error)) = conflict
             && conflict_error == *error
         {
-            let mut listed = config.services.iter();
-            let is_unlisted = super::belongs(&holder.spec.annotations.labels, self.stack)
-                && listed.all(|it| scoped(self.stack, &it.name) != holder.name());
-            return Some(if is_unlisted {
-                message::prune_port_holder(holder.name())
-            } else {
-                message::free_port(holder.name())
-            });
+            return Some(self.hint_for_port_holder(&holder.spec, config));
         }
 
         let remove = CommandLine::with("docker service rm", &spec.annotations.name);
@@ -472,6 +486,21 @@ impl StackDeployer<'_> {
                 Some(message::recreate_for_mode(remove))
             }
             _ => None,
+        }
+    }
+
+    /// Returns how to free a port. `--prune` does that if the stack no longer lists its holder.
+    fn hint_for_port_holder(&self, holder: &ServiceSpec, config: &StackConfig) -> Message {
+        let name = holder.annotations.name.as_str();
+        let is_in_stack = super::belongs(&holder.annotations.labels, self.stack);
+        let is_listed = config
+            .services
+            .iter()
+            .any(|service| scoped(self.stack, &service.name) == name);
+        if is_in_stack && !is_listed {
+            message::prune_port_holder(name)
+        } else {
+            message::free_port(name)
         }
     }
 }

@@ -163,13 +163,11 @@ pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: b
             continue;
         }
 
-        let removals = join([
-            remove_services(context, &services),
-            remove_data(context, &secrets),
-            remove_data(context, &configs),
-        ]);
-        let has_failed = !removals.stderr.is_empty();
-        printed.append(&removals);
+        let mut removals = remove_services(context, &services);
+        removals.extend(remove_data(context, &secrets));
+        removals.extend(remove_data(context, &configs));
+        let has_failed = removals.iter().any(|removal| removal.result.is_err());
+        printed.append(&join(removals.iter().map(ObjectRemoval::output)));
         networks_by_stack.push((stack.clone(), networks, has_failed));
 
         if !detach {
@@ -210,36 +208,46 @@ fn data_of<T: DataObject>(context: &Context, stack: &str) -> Vec<Arc<T>> {
     objects
 }
 
-fn remove_services(context: &mut Context, services: &[Arc<Service>]) -> CommandOutput {
-    join(services.iter().map(|service| {
-        let removed = control::remove_service(context, service.id);
-        let id = context.ids.text(service.id);
-        removal_output(removed, "service", service.name(), &id)
-    }))
+/// An attempt to remove a service, a secret or a config of a stack.
+struct ObjectRemoval {
+    kind: &'static str,
+    name: String,
+    id: String,
+    result: Result<(), control::ControlError>,
 }
 
-fn remove_data<T: DataObject>(context: &mut Context, objects: &[Arc<T>]) -> CommandOutput {
-    join(objects.iter().map(|object| {
-        let removed = control::remove_data::<T>(context, object.id());
-        let id = context.ids.text(object.id());
-        removal_output(removed, T::WORD, &object.annotations().name, &id)
-    }))
-}
-
-/// The output for one removed object. A failure shows only on standard error.
-fn removal_output(
-    removed: Result<(), control::ControlError>,
-    kind: &str,
-    name: &str,
-    id: &str,
-) -> CommandOutput {
-    let mut outcome = CommandOutput::printed(format!("Removing {kind} {name}\n"));
-    if let Err(error) = removed {
-        // The client prints no line feed here.
-        outcome.stderr =
-            format!("Failed to remove {kind} {id}: Error response from daemon: {error}");
+impl ObjectRemoval {
+    /// What the client prints. A failure shows only on standard error.
+    fn output(&self) -> CommandOutput {
+        let Self { kind, name, id, .. } = self;
+        let mut output = CommandOutput::printed(format!("Removing {kind} {name}\n"));
+        if let Err(error) = &self.result {
+            // The client prints no line feed here.
+            output.stderr =
+                format!("Failed to remove {kind} {id}: Error response from daemon: {error}");
+        }
+        output
     }
-    outcome
+}
+
+fn remove_services(context: &mut Context, services: &[Arc<Service>]) -> Vec<ObjectRemoval> {
+    let remove = |service: &Arc<Service>| ObjectRemoval {
+        kind: "service",
+        name: service.name().to_owned(),
+        id: context.ids.text(service.id),
+        result: control::remove_service(context, service.id),
+    };
+    services.iter().map(remove).collect()
+}
+
+fn remove_data<T: DataObject>(context: &mut Context, objects: &[Arc<T>]) -> Vec<ObjectRemoval> {
+    let remove = |object: &Arc<T>| ObjectRemoval {
+        kind: T::WORD,
+        name: object.annotations().name.clone(),
+        id: context.ids.text(object.id()),
+        result: control::remove_data::<T>(context, object.id()),
+    };
+    objects.iter().map(remove).collect()
 }
 
 /// The last part of `docker stack rm`. For each stack: its name, the names of its networks, and

@@ -14,11 +14,11 @@ use crate::state::context::Context;
 const MAP_COUNT: usize = 4;
 
 /// Reorders the services of a stack as the client's iteration over Go maps may. `services` must be
-/// in the order of `config`, which is by name.
+/// in the order of `config`, which is by name. `is_merged` says that the stack has several files.
 pub(super) fn arrange(
     context: &mut Context,
     config: &StackConfig,
-    file_count: usize,
+    is_merged: bool,
     services: &mut [ConvertedService],
 ) {
     let is_realistic = context.chance.realistic.is_some();
@@ -32,9 +32,10 @@ pub(super) fn arrange(
         }
 
         // Merging files sorts the services by name, so only the last map counts then.
-        let map_count = if file_count > 1 {
+        let map_count = if is_merged {
             1
         } else {
+            // The first map is filled in the order of the file.
             order.order_by_key(|&index| config.services[index].span.start);
             MAP_COUNT
         };

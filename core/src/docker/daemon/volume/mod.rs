@@ -31,7 +31,7 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Com
     match command {
         VolumeCommand::Create(create) => match &create.cluster {
             Some(options) => cluster::create(context, at, create, options),
-            None => match create_one(context, at, create) {
+            None => match create_local(context, at, create) {
                 Ok(name) => CommandOutput::printed(name + "\n"),
                 Err(refusal) => refusal.into(),
             },
@@ -203,8 +203,8 @@ pub(in crate::docker) fn find_any(
     Err(Refusal::not_found(format!("get {name}: no such volume")))
 }
 
-/// Creates a local volume unless it exists. Returns its name.
-pub(in crate::docker) fn create_one(
+/// Creates a local volume unless it exists. Returns its name, which is generated if none is given.
+pub(in crate::docker) fn create_local(
     context: &mut Context,
     at: NodeId,
     create: &VolumeCreate,

@@ -5,8 +5,8 @@
 //! has an up-to-date task.
 
 use super::{
-    BAR_COUNT_MAX, has_known_states, is_node_up, one_task_per, runs, service_key, service_row,
-    up_to_date_tasks,
+    BAR_COUNT_MAX, desired_then_observed_state, has_known_states, is_node_up, lowest_task_per,
+    runs, task_progress_row, up_to_date_tasks,
 };
 use crate::docker::cli::print::{ProgressMessage, Screen, short_id};
 use crate::state::context::Context;
@@ -30,7 +30,7 @@ impl GlobalProgress {
         rolling_back: bool,
     ) -> bool {
         let tasks = up_to_date_tasks(context, service).filter(|task| has_known_states(task));
-        let by_node = one_task_per(tasks, |task| task.node_id, service_key);
+        let by_node = lowest_task_per(tasks, |task| task.node_id, desired_then_observed_state);
         let wanted = by_node.len() as u64;
 
         if !self.has_begun {
@@ -60,7 +60,7 @@ impl GlobalProgress {
                 continue;
             }
             let id = context.ids.text(node);
-            if let Some(message) = service_row(short_id(&id), task) {
+            if let Some(message) = task_progress_row(short_id(&id), task) {
                 screen.show(message);
             }
         }

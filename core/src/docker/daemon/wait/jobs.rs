@@ -4,7 +4,7 @@
 //! replicated job, only tasks of the iteration that was seen first count. A job is not monitored
 //! after it is complete.
 
-use super::{BAR_COUNT_MAX, has_known_states, one_task_per, show_empty_rows, up_to_date_tasks};
+use super::{BAR_COUNT_MAX, has_known_states, lowest_task_per, show_empty_rows, up_to_date_tasks};
 use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::print::{ProgressMessage, Screen};
@@ -104,7 +104,7 @@ fn show_replicated<'t>(
     wanted: u64,
 ) -> bool {
     let tasks = tasks.filter(|task| has_known_states(task));
-    let by_slot = one_task_per(tasks, |task| task.slot, |task| task.status.state);
+    let by_slot = lowest_task_per(tasks, |task| task.slot, |task| task.status.state);
     if wanted <= BAR_COUNT_MAX {
         for (slot, task) in &by_slot {
             screen.show(row(&format!("{}/{wanted}", slot + 1), task));
@@ -130,7 +130,7 @@ fn show_global<'t>(
     screen: &mut Screen,
 ) -> bool {
     let tasks = tasks.filter(|task| task.node_id.is_some_and(|node| nodes.contains(&node)));
-    let by_node = one_task_per(tasks, |task| task.node_id, |task| task.status.state);
+    let by_node = lowest_task_per(tasks, |task| task.node_id, |task| task.status.state);
     let wanted = nodes.len() as u64;
     let done = done_count(by_node.values().map(|task| task.status.state));
 

@@ -128,7 +128,7 @@ impl Wait {
         Self(WaitKind::Attached(Box::new(attached)))
     }
 
-    /// Whether a change of a container concerns it, even if the store does not change.
+    /// Whether a change of a container concerns the wait, even if the store does not change.
     pub fn watches_containers(&self) -> bool {
         matches!(
             self.0,
@@ -148,7 +148,7 @@ impl Wait {
         Self(WaitKind::Events(Box::new(watch)))
     }
 
-    /// Whether it shows output until it is interrupted: `logs --follow`, `watch`.
+    /// Whether the command shows output until it is interrupted: `logs --follow`, `watch`.
     pub fn follows_output(&self) -> bool {
         match &self.0 {
             WaitKind::Logs(_) => true,
@@ -212,7 +212,7 @@ impl Wait {
         Self(WaitKind::Fetch(Box::new(program)))
     }
 
-    /// Whether it is an HTTP request.
+    /// Whether the wait is for an HTTP request.
     pub(crate) fn is_request(&self) -> bool {
         matches!(self.0, WaitKind::Fetch(_))
     }
@@ -417,10 +417,7 @@ impl Convergence {
                 self.reference
             ));
         };
-        let monitor_ns = match service.spec.update.map(|update| update.monitor_ns) {
-            Some(monitor_ns) if monitor_ns != 0 => monitor_ns,
-            _ => MONITOR_DEFAULT_NS,
-        };
+        let monitor_ns = monitoring_period_ns(service);
         if let Some(status) = &service.update_status
             && let Some(end) = self.follow_update(status)
         {
@@ -437,6 +434,7 @@ impl Convergence {
         let is_converged = self.show_progress(context, service);
         if !is_converged {
             self.stop_monitoring();
+            // No timer is needed: the next change of the store causes another poll.
             return WaitStep::Again(None);
         }
 
@@ -531,6 +529,14 @@ impl Convergence {
     }
 }
 
+/// How long the client watches a converged service. A period of 0 in the spec is not set.
+fn monitoring_period_ns(service: &Service) -> u64 {
+    match service.spec.update {
+        Some(update) if update.monitor_ns != 0 => update.monitor_ns,
+        _ => MONITOR_DEFAULT_NS,
+    }
+}
+
 /// The tasks that match the current spec of the service (`manager/controlapi/task.go`, the filter
 /// that the client uses).
 fn up_to_date_tasks<'k>(
@@ -559,7 +565,7 @@ fn show_empty_rows(screen: &mut Screen, wanted: u64) {
 }
 
 /// One task for each slot or node: the one with the lowest key.
-fn one_task_per<'t, P: Ord, K: Ord>(
+fn lowest_task_per<'t, P: Ord, K: Ord>(
     tasks: impl Iterator<Item = &'t Task>,
     place: impl Fn(&Task) -> P,
     key: impl Fn(&Task) -> K,
@@ -574,8 +580,8 @@ fn one_task_per<'t, P: Ord, K: Ord>(
     chosen
 }
 
-/// The sort key for the tasks of long-running services.
-fn service_key(task: &Task) -> (TaskState, TaskState) {
+/// The key by which the client chooses among the tasks of a slot or node in a long-running service.
+fn desired_then_observed_state(task: &Task) -> (TaskState, TaskState) {
     (task.desired_state, task.status.state)
 }
 
@@ -593,7 +599,7 @@ fn runs(task: &Task) -> bool {
 
 /// The progress row of a task of a long-running service. `None` once the task is being stopped or
 /// has ended.
-fn service_row(label: &str, task: &Task) -> Option<ProgressMessage> {
+fn task_progress_row(label: &str, task: &Task) -> Option<ProgressMessage> {
     if !task.status.err.is_empty() {
         return Some(ProgressMessage::error_row(label, &task.status.err));
     }

@@ -4,8 +4,8 @@
 //! numbers new slots in the random order of a Go map; here they are sorted.
 
 use super::{
-    BAR_COUNT_MAX, has_known_states, is_node_up, one_task_per, runs, service_key, service_row,
-    show_empty_rows, up_to_date_tasks,
+    BAR_COUNT_MAX, desired_then_observed_state, has_known_states, is_node_up, lowest_task_per,
+    runs, show_empty_rows, task_progress_row, up_to_date_tasks,
 };
 use crate::docker::cli::print::{ProgressMessage, Screen};
 use crate::state::context::Context;
@@ -32,6 +32,7 @@ impl ReplicatedProgress {
     ) -> bool {
         let wanted = match service.spec.mode {
             ServiceMode::Replicated { replicas } => replicas,
+            // This progress is only used for replicated services, and a mode never changes.
             _ => 0,
         };
         if !self.has_begun {
@@ -42,7 +43,7 @@ impl ReplicatedProgress {
 
         let tasks = up_to_date_tasks(context, service)
             .filter(|task| has_known_states(task) && is_node_up(context, task));
-        let by_slot = one_task_per(tasks, |task| task.slot, service_key);
+        let by_slot = lowest_task_per(tasks, |task| task.slot, desired_then_observed_state);
 
         // The progress is shown again if a task has stopped running since all of them ran.
         self.is_done &= by_slot
@@ -55,7 +56,7 @@ impl ReplicatedProgress {
                 continue;
             }
             let label = format!("{}/{wanted}", row + 1);
-            if let Some(message) = service_row(&label, task) {
+            if let Some(message) = task_progress_row(&label, task) {
                 screen.show(message);
             }
         }

@@ -60,8 +60,8 @@ impl RootRotation {
         let signed = certificates()
             .filter(|certificate| certificate.issuer == roots.signing().number)
             .count() as u64;
-        let is_over = signed == total && roots.rotation.is_none();
-        let trusting = if is_over {
+        let is_root_replaced = signed == total && roots.rotation.is_none();
+        let trusting = if is_root_replaced {
             certificates()
                 .filter(|certificate| certificate.trusts == roots.root.number)
                 .count() as u64
@@ -77,7 +77,7 @@ impl RootRotation {
             .show(ProgressMessage::trusted_roots(trusting, total));
         self.root = ca::root_certificate(seed, roots.root);
 
-        if is_over && trusting == total {
+        if is_root_replaced && trusting == total {
             self.is_done = true;
             self.shows_root = true;
             return WaitStep::Done;
