@@ -86,10 +86,13 @@ impl ArithmeticParser<'_> {
                 _ => true,
             };
             let right = self.expression_if(needs_right, precedence)?;
+            // A skipped operand must not fail, as the division in `n && 4 / n` could.
             if !self.is_skipping {
                 value = apply_binary(value, sign, right)?;
             }
         }
+
+        // `?:` binds least tightly, so its condition is a whole expression.
         if outer_precedence == LOWEST_PRECEDENCE && self.eat("?") {
             value = self.conditional(value)?;
         }

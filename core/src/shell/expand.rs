@@ -384,6 +384,7 @@ impl<'e> Expander<'e> {
                 let length = value.chars().count();
                 self.push_value(&length.to_string(), is_quoted, fields)
             }
+            // `${NAME:+operand}` expands to nothing without a value.
             Expansion::Alternative(has_colon) if is_missing(has_colon) => Ok(()),
             Expansion::Alternative(_) => self.push_operand(operand, fields),
             Expansion::Default(has_colon) if is_missing(has_colon) => {
@@ -407,11 +408,21 @@ impl<'e> Expander<'e> {
             Expansion::Default(_) | Expansion::Assign(_) | Expansion::Require(_) => {
                 self.push_value(&value, is_quoted, fields)
             }
-            Expansion::CutStart(is_longest) | Expansion::CutEnd(is_longest) => {
+            Expansion::CutStart(is_longest) => {
                 let pattern = self.pattern_to_cut(name, &value, operand)?;
-                let is_prefix = matches!(operation, Expansion::CutStart(_));
-                let remainder = cut(&value, &pattern, is_prefix, is_longest);
-                self.push_value(remainder, is_quoted, fields)
+                self.push_value(
+                    without_prefix(&value, &pattern, is_longest),
+                    is_quoted,
+                    fields,
+                )
+            }
+            Expansion::CutEnd(is_longest) => {
+                let pattern = self.pattern_to_cut(name, &value, operand)?;
+                self.push_value(
+                    without_suffix(&value, &pattern, is_longest),
+                    is_quoted,
+                    fields,
+                )
             }
         }
     }
@@ -490,7 +501,8 @@ impl<'e> Expander<'e> {
         Ok(names)
     }
 
-    /// Brace expansion: `{1..3}` and `{a,b}`.
+    /// The words that `{1..3}` and `{a,b}` make of a word in bash. Reserves room for each copy of
+    /// the word on the way. `depth` counts the pairs of braces that are already expanded.
     fn expand_braces(&self, word: &Word, depth: usize) -> Result<Vec<Word>, Stop> {
         if depth > NESTING_MAX {
             // After this refusal, `reserve` fails and so ends the recursion.
@@ -639,26 +651,29 @@ fn split_at_outer_commas(list: &str) -> Vec<String> {
     list.split(is_outer_comma).map(str::to_owned).collect()
 }
 
-/// Removes the prefix or suffix that matches a pattern.
-fn cut<'v>(value: &'v str, pattern: &str, is_prefix: bool, is_longest: bool) -> &'v str {
-    let mut offsets: Vec<usize> = value
-        .char_indices()
-        .map(|(at, _)| at)
-        .chain([value.len()])
-        .collect();
-    // The longest prefix and the shortest suffix are found from the end.
-    if is_prefix == is_longest {
-        offsets.reverse();
-    }
+/// Removes the shortest or the longest prefix that matches a pattern, if any does.
+fn without_prefix<'v>(value: &'v str, pattern: &str, is_longest: bool) -> &'v str {
+    let mut ends = char_boundaries(value).filter(|&end| matches(pattern, &value[..end]));
+    let end = if is_longest {
+        ends.next_back()
+    } else {
+        ends.next()
+    };
+    &value[end.unwrap_or(0)..]
+}
 
-    for offset in offsets {
-        let (prefix, suffix) = value.split_at(offset);
-        if is_prefix && matches(pattern, prefix) {
-            return suffix;
-        }
-        if !is_prefix && matches(pattern, suffix) {
-            return prefix;
-        }
-    }
-    value
+/// Removes the shortest or the longest suffix that matches a pattern, if any does.
+fn without_suffix<'v>(value: &'v str, pattern: &str, is_longest: bool) -> &'v str {
+    let mut starts = char_boundaries(value).filter(|&start| matches(pattern, &value[start..]));
+    let start = if is_longest {
+        starts.next()
+    } else {
+        starts.next_back()
+    };
+    &value[..start.unwrap_or(value.len())]
+}
+
+/// The offsets at which a text can be split, including both ends.
+fn char_boundaries(text: &str) -> impl DoubleEndedIterator<Item = usize> {
+    text.char_indices().map(|(at, _)| at).chain([text.len()])
 }

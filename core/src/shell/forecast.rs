@@ -1,14 +1,14 @@
 //! Tells what a line may call, without running any of it.
 //!
-//! It expands words as the shell will, and follows `sudo`, `xargs`, `sh -c`, scripts and the like.
-//! All branches count. What only a run can tell, such as the output of `$(…)`, expands to
+//! A forecast expands words as the shell will, and follows `sudo`, `xargs`, `sh -c`, scripts and
+//! the like. All branches count. What only a run can tell, such as the output of `$(…)`, expands to
 //! [`UNKNOWN`], and a program whose name has that may be any. Such a value is taken to be one word
 //! without operators.
 
 use std::sync::Arc;
 
 use super::expand::Expander;
-use super::programs::{ParsedOptions, ProgramKind, find, find_script};
+use super::programs::{ParsedOptions, Program, ProgramKind, find, find_script};
 use super::syntax::{
     Command, CommandKind, ListOperator, PartKind, Redirection, Script, Target, Word,
 };
@@ -25,9 +25,9 @@ const DEPTH_MAX: u8 = 8;
 /// What a line will do.
 #[derive(Debug, Default)]
 pub(crate) struct Forecast {
-    /// Whether it may make a call that passes the test.
+    /// Whether the line may make a call that passes the test.
     pub(crate) may_call: bool,
-    /// Whether it reads the exit code of the line before it.
+    /// Whether the line reads the exit code of the line before it.
     pub(crate) reads_status: bool,
     /// For each pipeline, the words of the program with which it begins, without `sudo`. There are
     /// none if it begins with a compound command, a script, or another program that calls one.
@@ -46,6 +46,8 @@ impl Forecast {
 
 impl Line {
     /// What the line will do in a shell. `matches_call` tests the programs outside of the shell.
+    /// `has_input` tells whether the line gets a standard input other than the terminal. The
+    /// forecast for a line with a syntax error is empty.
     pub(crate) fn forecast(
         &self,
         shell: &Shell,
@@ -205,6 +207,7 @@ impl LineReader<'_> {
             }
         }
 
+        // The command itself was read against the old files; only later ones see its output.
         if writes_files {
             self.state.knows_files = false;
         }
@@ -258,7 +261,7 @@ impl LineReader<'_> {
             }
             return match program.kind {
                 ProgramKind::Outside(outside) => self.test_call(Some(outside), words),
-                ProgramKind::Inside(_) => self.read_builtin_call(program.name, words),
+                ProgramKind::Inside(_) => self.read_builtin_call(program, words),
             };
         }
 
@@ -286,10 +289,12 @@ impl LineReader<'_> {
     }
 
     /// Follows a builtin into the commands that it runs. Returns its entry for [`Forecast::heads`].
-    fn read_builtin_call(&mut self, name: &str, words: Vec<String>) -> Vec<String> {
-        let Some(Ok(options)) = find(name).map(|it| it.options.read(&words[1..])) else {
+    fn read_builtin_call(&mut self, program: &Program, words: Vec<String>) -> Vec<String> {
+        let Ok(options) = program.options.read(&words[1..]) else {
+            // With invalid options, the builtin fails before it runs anything.
             return words;
         };
+        let name = program.name;
         let operands = &options.operands;
         let first_operand = operands.first().filter(|it| *it != "-");
 
@@ -310,6 +315,7 @@ impl LineReader<'_> {
                 self.state.knows_files = false;
                 self.read_text(text, ScriptShell::Current)
             }
+            // These options only look a program up.
             ("command", _) if options.has("-v") || options.has("-V") => words,
             ("command" | "env" | "exec" | "sudo" | "xargs", Some(_)) => {
                 self.read_wrapped_call(name, &options)

@@ -48,41 +48,50 @@ fn match_letter(pattern: &[char], letter: char) -> Option<usize> {
 /// The length of the `[...]` at the start of a pattern, and whether a character is in it.
 fn class(pattern: &[char], letter: char) -> Option<(usize, bool)> {
     let is_negated = matches!(pattern.get(1), Some('!' | '^'));
-    let (length, is_listed) = scan_class(pattern, is_negated, letter)?;
-    Some((length, is_listed != is_negated))
+    let scan = scan_class(pattern, is_negated, letter)?;
+    Some((scan.length, scan.is_listed != is_negated))
 }
 
-/// The length of the `[...]` at the start of a pattern, and whether it lists a character. With
-/// `is_negated`, the list begins after the sign of negation.
-pub(super) fn scan_class(
-    pattern: &[char],
-    is_negated: bool,
-    letter: char,
-) -> Option<(usize, bool)> {
-    let first = if is_negated { 2 } else { 1 };
+/// The result of looking for a character in a `[...]`.
+pub(super) struct ClassScan {
+    /// The length of the class, with its brackets.
+    pub(super) length: usize,
+    /// Whether the class lists the character, regardless of negation.
+    pub(super) is_listed: bool,
+}
+
+/// Looks for a character in the `[...]` at the start of a pattern. With `is_negated`, the list
+/// begins after the sign of negation. Returns `None` if the class is not closed.
+pub(super) fn scan_class(pattern: &[char], is_negated: bool, letter: char) -> Option<ClassScan> {
+    let first = if is_negated { "[^".len() } else { "[".len() };
     let mut at = first;
-    let mut is_in = false;
+    let mut is_listed = false;
 
     loop {
         match pattern.get(at..)? {
             // In the first place, `]` is an ordinary member.
-            [']', ..] if at > first => return Some((at + 1, is_in)),
+            [']', ..] if at > first => {
+                return Some(ClassScan {
+                    length: at + 1,
+                    is_listed,
+                });
+            }
             ['[', ':', rest @ ..] => {
                 let end = rest.iter().position(|&letter| letter == ':')?;
                 let name: String = rest[..end].iter().collect();
-                is_in |= is_of_class(&name, letter);
+                is_listed |= is_of_class(&name, letter);
                 at += end + "[::]".len();
             }
             ['\\', escaped, ..] => {
-                is_in |= *escaped == letter;
+                is_listed |= *escaped == letter;
                 at += 2;
             }
             [from, '-', to, ..] if *to != ']' => {
-                is_in |= (*from..=*to).contains(&letter);
+                is_listed |= (*from..=*to).contains(&letter);
                 at += 3;
             }
             [member, ..] => {
-                is_in |= *member == letter;
+                is_listed |= *member == letter;
                 at += 1;
             }
             [] => return None,

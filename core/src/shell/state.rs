@@ -14,16 +14,16 @@ pub struct Shell {
     pub status: u8,
     /// `$0`, `$1`, ...
     pub arguments: Arc<[String]>,
-    /// Whether it is bash, which knows `{1..3}` and `{a,b}`.
+    /// Whether the shell is bash, which knows `{1..3}` and `{a,b}`.
     pub is_bash: bool,
     pub(crate) options: ShellOptions,
     /// The commands of `trap ... EXIT`.
     pub(super) on_exit: Option<Arc<super::syntax::Script>>,
-    /// Whether a `trap` makes SIGTERM end it.
+    /// Whether a `trap` makes SIGTERM end the shell.
     pub hears_sigterm: bool,
     /// The user, optionally with a group; none for root.
     pub user: Option<Arc<str>>,
-    /// The machine that it runs on, if it calls the engine of another one.
+    /// The machine that the shell runs on, if it calls the engine of another one.
     pub(crate) client_host: Option<Arc<str>>,
 }
 
@@ -156,7 +156,8 @@ impl Shell {
         after
     }
 
-    /// The state that a new shell inherits.
+    /// The state of a new shell that this one starts with `arguments`, beginning with `$0`.
+    /// Unexported variables, the options of `set` and the exit trap are not passed on.
     pub(crate) fn inherited(&self, arguments: Vec<String>) -> Self {
         let mut variables = self.variables.clone();
         for (name, variable) in self.variables.iter() {

@@ -34,7 +34,7 @@ impl Parser<'_> {
     }
 
     /// Checks for a parenthesis after the `words` of a simple command.
-    pub(super) fn refuse_definition(&self, words: &[Word]) -> ParseResult<()> {
+    pub(super) fn refuse_function_or_array(&self, words: &[Word]) -> ParseResult<()> {
         if !self.rest().starts_with('(') {
             return Ok(());
         }
@@ -72,7 +72,7 @@ impl Parser<'_> {
     }
 
     /// Checks the end of a command or of a branch, inside `case`.
-    pub(super) fn refuse_fallthrough(&self) -> ParseResult<()> {
+    pub(super) fn refuse_case_fallthrough(&self) -> ParseResult<()> {
         if self.is_in_case
             && self.text[..self.at].ends_with(';')
             && self.rest().starts_with('&')

@@ -252,10 +252,12 @@ impl<'t> Parser<'t> {
         self.descend()?;
 
         let mut items: Vec<Item> = Vec::new();
+        // The operator before the next pipeline. `Then` is `;`, a newline or the start of the list.
         let mut joint = ListOperator::Then;
         loop {
-            // The command after `&&` or `||` may be on the next line.
-            if stops_at_newline && joint == ListOperator::Then {
+            // After `&&` or `||`, a command has to follow, on this line or a later one.
+            let needs_command = joint != ListOperator::Then;
+            if stops_at_newline && !needs_command {
                 self.skip_blanks();
                 if self.peek() == Some(b'\n') {
                     break;
@@ -264,11 +266,8 @@ impl<'t> Parser<'t> {
                 self.skip_blank_lines();
             }
 
-            let is_at_end = matches!(self.peek(), None | Some(b')'))
-                || self.rest().starts_with(";;")
-                || ends.contains(&self.peek_word());
-            if is_at_end {
-                if joint != ListOperator::Then {
+            if self.is_at_end_of_list(ends) {
+                if needs_command {
                     return Err(self.unexpected());
                 }
                 break;
@@ -281,6 +280,12 @@ impl<'t> Parser<'t> {
 
         self.depth -= 1;
         Ok(Script { items })
+    }
+
+    fn is_at_end_of_list(&self, ends: &[&str]) -> bool {
+        matches!(self.peek(), None | Some(b')'))
+            || self.rest().starts_with(";;")
+            || ends.contains(&self.peek_word())
     }
 
     /// Consumes the operator after a pipeline. `&` puts the pipeline in the background.
@@ -315,21 +320,15 @@ impl<'t> Parser<'t> {
         }
 
         let mut commands = Vec::new();
-        loop {
+        let end = loop {
             let mut command = self.command()?;
-            let end = self.at;
+            let command_end = self.at;
             self.skip_blanks();
 
             let has_pipe = !self.rest().starts_with("||") && self.eat("|");
             if !has_pipe {
                 commands.push(Arc::new(command));
-                return Ok(Item {
-                    joint,
-                    is_negated,
-                    is_background: false,
-                    commands: commands.into(),
-                    range: start..end,
-                });
+                break command_end;
             }
 
             // `|&` sends standard error through the pipe, too.
@@ -338,13 +337,22 @@ impl<'t> Parser<'t> {
             }
             commands.push(Arc::new(command));
             self.skip_blank_lines();
-        }
+        };
+
+        Ok(Item {
+            joint,
+            is_negated,
+            // `operator_after` sets this if `&` follows.
+            is_background: false,
+            commands: commands.into(),
+            range: start..end,
+        })
     }
 
     /// Parses a simple or compound command with its redirections.
     fn command(&mut self) -> ParseResult<Command> {
         self.refuse_bash_command()?;
-        self.refuse_fallthrough()?;
+        self.refuse_case_fallthrough()?;
 
         let word = self.peek_word();
         let kind = match word {
@@ -368,22 +376,27 @@ impl<'t> Parser<'t> {
             "do" | "done" | "then" | "elif" | "else" | "fi" | "esac" | "}" => {
                 return Err(self.unexpected());
             }
-            _ if self.eat("(") => {
-                let body = self.body(&[])?;
-                if !self.eat(")") {
-                    return Err(self.unexpected());
-                }
-                CommandKind::Subshell(body)
-            }
+            _ if self.peek() == Some(b'(') => self.subshell()?,
             _ => return self.simple_command(),
         };
 
         let mut redirections = Vec::new();
         self.skip_blanks();
-        while self.eat_redirection(&mut redirections)? {
+        while let Some(parsed) = self.redirection()? {
+            parsed.append_to(&mut redirections);
             self.skip_blanks();
         }
         Ok(Command { kind, redirections })
+    }
+
+    /// Parses `( LIST )`.
+    fn subshell(&mut self) -> ParseResult<CommandKind> {
+        self.eat("(");
+        let body = self.body(&[])?;
+        if !self.eat(")") {
+            return Err(self.unexpected());
+        }
+        Ok(CommandKind::Subshell(body))
     }
 
     /// Parses a list of at least one command.
@@ -421,6 +434,7 @@ impl<'t> Parser<'t> {
         }
     }
 
+    /// Parses `for NAME [in WORD...]; do LIST; done`.
     fn for_loop(&mut self) -> ParseResult<CommandKind> {
         self.eat_keyword("for");
         self.skip_blanks();
@@ -475,7 +489,7 @@ impl<'t> Parser<'t> {
             let patterns = self.case_patterns()?;
             arms.push((patterns, Arc::new(self.list(&["esac"])?)));
             self.eat(";;");
-            self.refuse_fallthrough()?;
+            self.refuse_case_fallthrough()?;
         }
     }
 
@@ -504,7 +518,8 @@ impl<'t> Parser<'t> {
 
         loop {
             self.skip_blanks();
-            if self.eat_redirection(&mut redirections)? {
+            if let Some(parsed) = self.redirection()? {
+                parsed.append_to(&mut redirections);
                 continue;
             }
             if self.peek().is_none_or(is_operator) {
@@ -522,7 +537,7 @@ impl<'t> Parser<'t> {
             }
         }
 
-        self.refuse_definition(&words)?;
+        self.refuse_function_or_array(&words)?;
         if assignments.is_empty() && words.is_empty() && redirections.is_empty() {
             return Err(self.unexpected());
         }
@@ -532,9 +547,8 @@ impl<'t> Parser<'t> {
         })
     }
 
-    /// Consumes a redirection and appends it to `redirections`: `&>` and `>& FILE` as two. Returns
-    /// whether there was one.
-    fn eat_redirection(&mut self, redirections: &mut Vec<Redirection>) -> ParseResult<bool> {
+    /// Parses a redirection such as `2> FILE`. Consumes nothing if none comes next.
+    fn redirection(&mut self) -> ParseResult<Option<ParsedRedirection>> {
         let rest = self.rest();
         let digit_count = rest.bytes().take_while(u8::is_ascii_digit).count();
         let (digits, operator) = rest.split_at(digit_count);
@@ -542,7 +556,7 @@ impl<'t> Parser<'t> {
         if includes_stderr {
             self.eat("&");
         } else if !operator.starts_with(['<', '>']) {
-            return Ok(false);
+            return Ok(None);
         }
         self.refuse_bash_redirection()?;
 
@@ -560,16 +574,17 @@ impl<'t> Parser<'t> {
         self.at += digit_count;
 
         if self.eat(">&") || self.eat("<&") {
-            push_duplication(descriptor, self.operand()?, redirections);
-            return Ok(true);
+            return Ok(Some(ParsedRedirection::duplication(
+                descriptor,
+                self.operand()?,
+            )));
         }
 
         let target = self.redirection_target()?;
-        redirections.push(Redirection { descriptor, target });
-        if includes_stderr {
-            redirections.push(STDERR_TO_STDOUT);
-        }
-        Ok(true)
+        Ok(Some(ParsedRedirection {
+            redirection: Redirection { descriptor, target },
+            includes_stderr,
+        }))
     }
 
     /// Parses a redirection operator other than `>&` and `<&`, with its operand.
@@ -605,29 +620,49 @@ impl<'t> Parser<'t> {
     }
 }
 
-/// Adds the redirections that `>&` or `<&` stands for.
-fn push_duplication(descriptor: u8, operand: Word, redirections: &mut Vec<Redirection>) {
-    let target = match operand.bare() {
-        Some("0") => Target::Copy(0),
-        Some("1") => Target::Copy(1),
-        Some("2") => Target::Copy(2),
-        // A closed descriptor is simulated by one that discards its output.
-        Some("-") => {
-            let mut null = Word::default();
-            null.push_text("/dev/null", true);
-            Target::Write(null)
+/// A redirection as it is written, which may stand for two.
+struct ParsedRedirection {
+    redirection: Redirection,
+    /// Whether `2>&1` is implied, as in `&> FILE`.
+    includes_stderr: bool,
+}
+
+impl ParsedRedirection {
+    /// The meaning of `>&` or `<&` with an operand.
+    fn duplication(descriptor: u8, operand: Word) -> Self {
+        let target = match operand.bare() {
+            Some("0") => Target::Copy(0),
+            Some("1") => Target::Copy(1),
+            Some("2") => Target::Copy(2),
+            // A closed descriptor is simulated by one that discards its output.
+            Some("-") => {
+                let mut null = Word::default();
+                null.push_text("/dev/null", true);
+                Target::Write(null)
+            }
+            // In bash, `>& FILE` means `> FILE 2>&1`.
+            _ => {
+                return Self {
+                    redirection: Redirection {
+                        descriptor: 1,
+                        target: Target::Write(operand),
+                    },
+                    includes_stderr: true,
+                };
+            }
+        };
+        Self {
+            redirection: Redirection { descriptor, target },
+            includes_stderr: false,
         }
-        // In bash, `>& FILE` means `> FILE 2>&1`.
-        _ => {
-            redirections.push(Redirection {
-                descriptor: 1,
-                target: Target::Write(operand),
-            });
+    }
+
+    fn append_to(self, redirections: &mut Vec<Redirection>) {
+        redirections.push(self.redirection);
+        if self.includes_stderr {
             redirections.push(STDERR_TO_STDOUT);
-            return;
         }
-    };
-    redirections.push(Redirection { descriptor, target });
+    }
 }
 
 fn is_operator(byte: u8) -> bool {

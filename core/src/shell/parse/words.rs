@@ -106,7 +106,8 @@ impl<'t> Parser<'t> {
         Ok(word)
     }
 
-    /// Parses the parts of a word up to its end. A closing quote or brace is consumed.
+    /// Appends to `word` the parts up to `end`. A closing quote or brace is consumed, and the
+    /// opening one has been. `is_quoted` holds in double quotes, here-documents and `$((...))`.
     fn parts(&mut self, word: &mut Word, end: WordEnd, is_quoted: bool) -> ParseResult<()> {
         let start = self.at;
         self.descend()?;
@@ -117,7 +118,8 @@ impl<'t> Parser<'t> {
                     WordEnd::Blank | WordEnd::Text => break,
                     WordEnd::Quote => {
                         let message = "unterminated quote: the \" is not closed";
-                        return incomplete(message, start - 1);
+                        let quote_at = start - 1;
+                        return incomplete(message, quote_at);
                     }
                     WordEnd::Brace => return incomplete("`${` without its `}`", start),
                 }
@@ -138,6 +140,7 @@ impl<'t> Parser<'t> {
                 }
                 b'`' => self.backquoted(word, is_quoted)?,
                 b'\'' if !is_quoted => self.single_quoted(word)?,
+                // In a here-document and in `$((...))`, a double quote is an ordinary character.
                 b'"' if end != WordEnd::Text => self.double_quoted(word)?,
                 _ => self.plain_text(word, is_quoted),
             }

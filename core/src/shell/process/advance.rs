@@ -88,6 +88,7 @@ impl Process {
         self.set_time(now_ns);
 
         loop {
+            // The trap adds frames, so the script goes on with them. Ctrl-C skips the trap.
             if self.frames.is_empty() && self.interrupted.is_none() {
                 self.run_exit_trap();
             }
@@ -98,7 +99,9 @@ impl Process {
             // Output that the caller has passed to `resume` is not paid for yet.
             meter.spend(std::mem::take(&mut self.unpaid));
             let Some(frame) = self.frames.pop() else {
-                self.shell.status = self.interrupted.unwrap_or(self.shell.status);
+                if let Some(exit_code) = self.interrupted {
+                    self.shell.status = exit_code;
+                }
                 return Ok(ProcessStep::Ended);
             };
 
@@ -230,9 +233,9 @@ impl Process {
         is_in_pipe
     }
 
-    /// What it has used since the last call.
+    /// What the process has used since the last call.
     pub(crate) fn take_reads(&mut self) -> Reads {
-        std::mem::take(&mut self.reads)
+        std::mem::take(&mut self.depends_on)
     }
 
     /// Whether the script reads the output of the current program.

@@ -9,7 +9,8 @@ use crate::base::budget::Expense;
 use crate::base::classified::Classified;
 use crate::shell::parse::parse_script;
 use crate::shell::programs::{
-    self, InputUse, Io, OptionTable, Outside, ParsedOptions, ProgramKind, ShellEffect,
+    self, InputArrival, InputUse, Io, OptionTable, Outside, ParsedOptions, Program, ProgramKind,
+    ShellEffect,
 };
 use crate::shell::syntax::Script;
 use crate::shell::{Files, SyntaxError, on_stderr};
@@ -28,7 +29,7 @@ struct BuiltinOutcome {
 impl BuiltinOutcome {
     fn new(io: Io<'_>, mut code: u8) -> Self {
         // A program that has refused one operand may have gone on, and succeeded.
-        if matches!(io.snag, Some(Snag::Unsupported(_))) {
+        if io.has_met_unsupported() {
             code = code.max(1);
         }
 
@@ -62,7 +63,7 @@ impl Process {
         match program.kind {
             ProgramKind::Outside(outside) => self.call_outside(Some(outside), words),
             ProgramKind::Inside(run) => {
-                let effect = self.call_builtin(run, program.options, words, files)?;
+                let effect = self.call_builtin(program, run, words, files)?;
                 if self.interrupted.is_some() {
                     return None;
                 }
@@ -74,7 +75,7 @@ impl Process {
     /// Runs the script that the first word names. Without one, the call goes to the caller.
     fn call_unknown(&mut self, words: Vec<String>, files: &mut Files) -> Option<ProcessStep> {
         let name = words.first()?;
-        self.reads.files = true;
+        self.depends_on.files = true;
         if name.contains('/') {
             note_sought(&mut self.noted, &self.shell.directory, name);
         }
@@ -82,7 +83,8 @@ impl Process {
         let Some(text) = programs::find_script(name, &self.shell, files).cloned() else {
             return self.call_outside(None, words);
         };
-        self.start_shell(&text, words, files);
+        let script = self.parse(&text, files)?;
+        self.start_shell(script, words);
         None
     }
 
@@ -112,22 +114,21 @@ impl Process {
     /// the program, if anything.
     fn call_builtin(
         &mut self,
+        program: &Program,
         run: fn(&mut Io<'_>) -> u8,
-        table: OptionTable,
         words: Vec<String>,
         files: &mut Files,
     ) -> Option<ShellEffect> {
         let (name, arguments) = words.split_first()?;
-        let may_wait = self.live_input().is_some_and(|stdin| stdin.is_open);
+        let may_wait = self.input_arrival() == InputArrival::Ongoing;
         let may_undo = may_wait || !self.read_only.is_empty();
         let snapshot = may_undo.then(|| (files.clone(), self.shell.clone()));
 
-        let mut outcome = self.run_builtin(run, table, name, arguments, files)?;
-        // The program may be named by a path, such as `/bin/date`.
-        self.reads.clock |= name.ends_with("date");
+        let mut outcome = self.run_builtin(run, program.options, name, arguments, files)?;
+        self.depends_on.clock |= program.name == "date";
 
         if let Some((old_files, old_shell)) = snapshot {
-            if matches!(outcome.input_use, InputUse::Starved | InputUse::Streams) {
+            if outcome.input_use.waits_for_more() {
                 *files = old_files;
                 self.shell = old_shell;
                 self.retry_after_input(words, &outcome, files);
@@ -143,6 +144,15 @@ impl Process {
         }
 
         self.finish_builtin(outcome, files)
+    }
+
+    /// How the standard input of the current program arrives.
+    fn input_arrival(&self) -> InputArrival {
+        match self.live_input() {
+            None => InputArrival::Upfront,
+            Some(stdin) if stdin.is_open => InputArrival::Ongoing,
+            Some(_) => InputArrival::Ended,
+        }
     }
 
     /// Prints the output of a program that has ended, and takes over its exit code and its snag.
@@ -183,7 +193,7 @@ impl Process {
         };
 
         let allowance = self.allowance();
-        let is_input_open = self.live_input().map(|it| it.is_open);
+        let input_arrival = self.input_arrival();
         let mut io = Io {
             allowance: &allowance,
             read_bytes: 0,
@@ -194,7 +204,7 @@ impl Process {
                 .streams
                 .input
                 .and_then(|index| self.inputs.get_mut(index)),
-            is_input_open,
+            input_arrival,
             input_use: InputUse::Enough,
             shell: &mut self.shell,
             files,
@@ -209,15 +219,16 @@ impl Process {
             effect: None,
         };
 
+        // `echo` prints `--help` like any other word.
         let code = if arguments == ["--help"] && name != "echo" {
             programs::help(&mut io)
         } else if let Some(error) = option_error {
-            io.refuse(error.text())
+            io.fail_unsupported(error.text())
         } else {
             run(&mut io)
         };
 
-        self.reads.files |= !io.paths.get_mut().is_empty();
+        self.depends_on.files |= !io.paths.get_mut().is_empty();
         let outcome = BuiltinOutcome::new(io, code);
         self.charge_allowance(&allowance).then_some(outcome)
     }
@@ -258,14 +269,14 @@ impl Process {
                 arguments,
                 options,
             } => {
-                self.start_shell(&text, arguments, files);
-                // After a snag, no new shell has started.
-                if self.snag.is_none() {
-                    self.shell.options = options;
-                }
+                let script = self.parse(&text, files)?;
+                self.start_shell(script, arguments);
+                self.shell.options = options;
             }
             ShellEffect::Interactive(options) => {
-                self.start_shell("", vec!["sh".to_owned()], files);
+                // The new shell has an empty script, since the prompt feeds it its commands.
+                let script = self.parse("", files)?;
+                self.start_shell(script, vec!["sh".to_owned()]);
                 self.shell.options = options;
                 self.frames.push(Frame::Prompt {
                     has_prompted: false,
@@ -275,7 +286,8 @@ impl Process {
                 let script = self.parse(&text, files)?;
                 self.frames.push(Frame::list(script));
             }
-            ShellEffect::Replace(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
+            // The last frame runs first: the program, and then the exit.
+            ShellEffect::Exec(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
             ShellEffect::Words(words) => self.frames.push(Frame::Words(words)),
             ShellEffect::Xargs {
                 mut calls,
@@ -291,7 +303,8 @@ impl Process {
             }
             ShellEffect::Watch { text, interval_ns } => {
                 let script = self.parse(&text, files)?;
-                self.start_watch_round(script, interval_ns, "".into());
+                let last_output = Arc::default();
+                self.start_watch_round(script, interval_ns, last_output);
             }
         }
         None
@@ -327,11 +340,7 @@ impl Process {
     }
 
     /// Runs a script in a new shell.
-    fn start_shell(&mut self, text: &str, arguments: Vec<String>, files: &mut Files) {
-        let Some(script) = self.parse(text, files) else {
-            return;
-        };
-
+    fn start_shell(&mut self, script: Arc<Script>, arguments: Vec<String>) {
         let replaces_process = self.is_program && self.frames.is_empty();
         if !replaces_process {
             self.frames.push(self.subshell_end());
@@ -375,12 +384,12 @@ impl Process {
         self.has_exited = true;
     }
 
-    /// Whether it has ended by `exit`, and not with its last command.
+    /// Whether the process has ended by `exit`, and not with its last command.
     pub fn has_exited(&self) -> bool {
         self.has_exited
     }
 
-    /// Ends it with an error that its caller has found.
+    /// Ends the process with an error that its caller has found.
     pub fn abort(&mut self, why: &str) -> ProcessStep {
         self.frames.clear();
         self.printed.push(on_stderr(format!("sh: {why}\n")));

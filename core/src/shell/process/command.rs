@@ -10,7 +10,8 @@ use crate::shell::{Files, programs};
 
 impl Process {
     /// Expands a command with the `outputs` of its substitutions so far, and runs it if no output
-    /// is missing.
+    /// is missing. Otherwise the next substitution runs first, and the command is tried again.
+    /// Returns what the caller of the process has to do, if anything.
     pub(super) fn step_command(
         &mut self,
         command: Arc<Command>,
@@ -20,9 +21,10 @@ impl Process {
         let allowance = self.allowance();
         let mut expander = Expander::new(&self.shell, files, &outputs, &allowance);
         let expansion = Expanded::new(&command, &mut expander);
-        self.reads.files |= expander.has_listed_files;
+        self.depends_on.files |= expander.has_listed_files;
         let shell = expander.finish();
         if !self.charge_allowance(&allowance) {
+            // The expansion has met a limit, at which `advance` now ends the process.
             return None;
         }
 
@@ -33,6 +35,7 @@ impl Process {
                 return None;
             }
         };
+        // Assignments such as `${NAME:=value}` take effect only once the expansion is complete.
         self.shell = shell;
 
         // Programs and compound commands can read the previous exit code, and set the next one
@@ -82,7 +85,7 @@ impl Process {
     ) -> Option<ProcessStep> {
         // Redirections, and the variables of `NAME=VALUE program`, last only for this command.
         if !command.redirections.is_empty() || !expanded.assigned.is_empty() {
-            self.frames.push(self.restore_frame(None));
+            self.frames.push(self.command_end());
         }
         for (redirection, target) in command.redirections.iter().zip(expanded.targets) {
             if let Err(why) = self.redirect(redirection, target, files) {
@@ -108,6 +111,7 @@ impl Process {
             }
             CommandKind::If(branches) => self.try_branch(Arc::clone(branches), 0),
             CommandKind::While { .. } => self.frames.push(Frame::WhileEntry(command)),
+            // A `for` or a `case` that runs no command succeeds.
             CommandKind::For { .. } if expanded.words.is_empty() => self.shell.status = 0,
             CommandKind::For { .. } => self.frames.push(Frame::For {
                 command,

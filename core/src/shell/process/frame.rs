@@ -33,7 +33,7 @@ pub(super) enum Frame {
         failure: u8,
     },
     /// `set -o pipefail`: replaces the exit code 0 by this one.
-    OrStatus(u8),
+    PipeFail(u8),
     /// A shell that reads commands as they arrive.
     Prompt {
         has_prompted: bool,
@@ -143,8 +143,8 @@ impl Process {
                 next,
                 failure,
             } => self.step_pipeline(&commands, next, failure),
-            Frame::OrStatus(code) if has_succeeded => self.shell.status = code,
-            Frame::OrStatus(_) => {}
+            Frame::PipeFail(code) if has_succeeded => self.shell.status = code,
+            Frame::PipeFail(_) => {}
             Frame::Prompt { has_prompted } => self.read_command(has_prompted, files),
             Frame::Not => self.shell.status = u8::from(has_succeeded),
             Frame::ExitOnError => self.exit_on_error(),
@@ -164,7 +164,11 @@ impl Process {
                 self.frames.push(Frame::list(Arc::clone(body)));
             }
             Frame::If { branches, index } => self.try_branch(branches, index + 1),
-            Frame::WhileEntry(command) => self.start_loop_condition(command, 0),
+            Frame::WhileEntry(command) => {
+                // A loop whose body never runs succeeds.
+                let body_status = 0;
+                self.start_loop_condition(command, body_status);
+            }
             Frame::While(command) => self.start_loop_condition(command, self.shell.status),
             Frame::WhileCondition {
                 command,
@@ -189,9 +193,10 @@ impl Process {
         None
     }
 
-    /// Starts an item of a list, unless `&&` or `||` skips it.
+    /// Schedules the rest of a list, and starts the item at `index` unless `&&` or `||` skips it.
     fn step_list(&mut self, script: &Arc<Script>, index: usize, files: &mut Files) {
         let Some(item) = script.items.get(index) else {
+            // The list is empty.
             return;
         };
         if index + 1 < script.items.len() {
@@ -211,6 +216,7 @@ impl Process {
             return self.start_in_background(item, files);
         }
 
+        // These frames see the exit code of the pipeline. `set -e` spares a negated one.
         if item.is_negated {
             self.frames.push(Frame::Not);
         } else if self.shell.options.exits_on_error {
@@ -266,7 +272,7 @@ impl Process {
             });
             self.start_capture();
         } else if self.shell.options.pipe_fails {
-            self.frames.push(Frame::OrStatus(failure));
+            self.frames.push(Frame::PipeFail(failure));
         }
 
         self.frames.push(subshell_end);
@@ -386,8 +392,13 @@ impl Process {
         self.restore_frame(Some(self.shell.clone()))
     }
 
+    /// The frame that undoes the redirections and variables of a command which begins now.
+    pub(super) fn command_end(&self) -> Frame {
+        self.restore_frame(None)
+    }
+
     /// The frame that brings back the current streams, and a parent shell if there is one.
-    pub(super) fn restore_frame(&self, parent_shell: Option<Shell>) -> Frame {
+    fn restore_frame(&self, parent_shell: Option<Shell>) -> Frame {
         Frame::Restore(Box::new(Restore {
             streams: self.streams.clone(),
             input_count: self.inputs.len(),

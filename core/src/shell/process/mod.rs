@@ -1,7 +1,7 @@
 //! A running script.
 //!
-//! It is a small-step machine: it returns what it needs next and is resumed with the result. So it
-//! can be copied at any moment, together with the swarm. Frames share the syntax tree.
+//! A process is a small-step machine: it returns what it needs next and is resumed with the result.
+//! So it can be copied at any moment, together with the swarm. Frames share the syntax tree.
 //!
 //! Left out: the commands of a pipeline run one after the other, not concurrently; the only
 //! background command is `sleep N &`, for which `wait` waits.
@@ -49,16 +49,16 @@ pub enum ProcessStep {
 pub struct Call {
     /// The program; none if the name is unknown.
     pub program: Option<Outside>,
-    /// Its name and its arguments.
+    /// The program's name and arguments.
     pub words: Vec<String>,
-    /// Its standard input, unless that is the terminal.
+    /// The program's standard input, unless that is the terminal.
     pub input: Option<Arc<str>>,
     /// The shell that calls it: its exported variables and its directory.
     pub shell: Shell,
 }
 
 impl Call {
-    /// Its options and operands, by the table of its program.
+    /// The options and operands of the call, by the table of its program.
     pub(crate) fn options(&self) -> Result<ParsedOptions, OptionError> {
         let Some((name, arguments)) = self.words.split_first() else {
             return Ok(ParsedOptions::default());
@@ -97,9 +97,9 @@ pub struct Process {
     background_ns: u64,
     /// The exit code after a Ctrl-C.
     interrupted: Option<u8>,
-    /// Whether it is a single program, not a script: a shell that it starts replaces it.
+    /// Whether the process is a single program, not a script: a shell that it starts replaces it.
     is_program: bool,
-    /// Whether `exit` has ended it.
+    /// Whether `exit` has ended the process.
     has_exited: bool,
     /// Whether the last program had invalid arguments or a missing file.
     is_mistaken: bool,
@@ -113,11 +113,12 @@ pub struct Process {
     unpaid: Expense,
     /// What the budget had left before the current step.
     budget_left: Expense,
-    reads: Reads,
+    /// Whether files or the clock were used, so that the same script may do something else later.
+    depends_on: Reads,
     earlier_round: Option<Box<advance::LoopSnapshot>>,
     read_only: ReadOnlyPaths,
     is_on_machine: bool,
-    /// Its standard input, if that arrives while it runs.
+    /// The standard input, if that arrives while the process runs.
     stdin: Option<stdin::Stdin>,
 }
 
@@ -195,6 +196,7 @@ impl Process {
         }
     }
 
+    /// A process with one frame to run, whose streams are those of the terminal.
     fn begin(frame: Frame, shell: Shell) -> Self {
         Self {
             shell,
@@ -221,14 +223,14 @@ impl Process {
             unpaid: Expense::default(),
             budget_left: Expense::default(),
             earlier_round: None,
-            reads: Reads::default(),
+            depends_on: Reads::default(),
             read_only: ReadOnlyPaths::default(),
             is_on_machine: false,
             stdin: None,
         }
     }
 
-    /// Sets its standard input.
+    /// Sets the standard input of the process.
     #[must_use]
     pub fn with_input(mut self, input: Option<Arc<str>>) -> Self {
         self.streams.input = None;
@@ -255,7 +257,7 @@ impl Process {
         self.was_mistaken
     }
 
-    /// Whether its state equals that of another process, so that both behave the same from now on.
+    /// Whether two processes have the same state, so that both behave the same from now on.
     pub fn is_like(&self, other: &Self) -> bool {
         let background_left_ns =
             |process: &Self| process.background_ns.saturating_sub(process.now_ns);
@@ -305,6 +307,7 @@ impl Process {
             OutputDescriptor::Stderr => &self.streams.error,
         };
         self.printed_bytes += text.len();
+        // Files and the terminal hold on to the text, so even a short one costs memory.
         self.unpaid.add(match sink {
             Sink::Null | Sink::Capture(_) => Expense::passing(text.len() as u64),
             Sink::File(_) | Sink::Out | Sink::Error => Expense::kept(text.len() as u64),
@@ -322,6 +325,7 @@ impl Process {
                 self.unpaid.add(expense);
             }
             Sink::Out | Sink::Error => {
+                // Consecutive texts on the same stream make up one entry.
                 let is_error = *sink == Sink::Error;
                 match self.printed.last_mut() {
                     Some((was_error, last)) if *was_error == is_error => last.push_str(text),

@@ -36,6 +36,7 @@ impl Process {
                 let truncates = matches!(target, Target::Write(_));
                 self.open_for_writing(&operand, &path, truncates, files)?
             }
+            // `>&1` and `>&2` lead to wherever that descriptor leads now.
             Target::Copy(1) => self.streams.out.clone(),
             Target::Copy(2) => self.streams.error.clone(),
             Target::Copy(_) => return Err(self.not_simulated("`>&0`")),
@@ -60,13 +61,14 @@ impl Process {
         }
 
         note_read(&mut self.noted, &self.shell.directory, name);
-        self.reads.files = true;
+        self.depends_on.files = true;
         let content = files.read(&path).map(Arc::clone);
         self.snag = content.is_none().then_some(Snag::MissingFile(path));
         content.ok_or_else(|| format!("{name}: No such file or directory"))
     }
 
-    /// Opens the target of `>` or `>>`. `path` is absolute, and `name` is what was typed.
+    /// Opens the target of `>` or `>>`: creates a missing file, and with `truncates` empties an
+    /// existing one. `name` is the operand as it was typed, for messages; `path` is absolute.
     fn open_for_writing(
         &mut self,
         name: &str,
@@ -90,6 +92,7 @@ impl Process {
         if self.read_only.covers(path) {
             return Err(format!("can't create {name}: Read-only file system"));
         }
+        // A write to a system file would reconfigure a real machine, which is not simulated.
         if self.is_on_machine
             && let Err(why) = PathChange::Write.check(path)
         {
@@ -97,7 +100,7 @@ impl Process {
             return Err(why);
         }
 
-        self.reads.files = true;
+        self.depends_on.files = true;
         // A write may copy the table of all files.
         self.unpaid.add(Expense::work(files.count()));
         if truncates || files.read(path).is_none() {

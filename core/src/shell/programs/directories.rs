@@ -24,7 +24,7 @@ pub(super) fn cd(io: &mut Io<'_>) -> u8 {
         Some(name) => name.to_owned(),
     };
 
-    io.note_sought(&format!("{}/", target.trim_end_matches('/')));
+    io.note_file_lookup(&format!("{}/", target.trim_end_matches('/')));
     let path = io.path(&target);
     if !io.files.is_directory(&path) {
         let is_file = io.files.read(&path).is_some();
@@ -52,6 +52,8 @@ struct LsEntry {
     path: String,
 }
 
+/// Lists the files among the operands, and then the contents of each directory. Exits with 2 if an
+/// operand does not exist.
 pub(super) fn ls(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     let mut names = options.operands.clone();
@@ -77,7 +79,7 @@ pub(super) fn ls(io: &mut Io<'_>) -> u8 {
 
     print_entries(io, &files);
     for (index, directory) in directories.iter().enumerate() {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
         if shows_headings {
@@ -177,7 +179,7 @@ pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     let mut code = 0;
     for name in &options.operands {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
 
@@ -200,7 +202,7 @@ pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
 pub(super) fn rmdir(io: &mut Io<'_>) -> u8 {
     let mut code = 0;
     for name in io.arguments {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
 
@@ -220,12 +222,12 @@ pub(super) fn rm(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     let mut code = 0;
     for name in &options.operands {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
 
         let path = io.path(name);
-        if !io.allows(PathChange::Removal, &path) {
+        if !io.allow_or_report(PathChange::Removal, &path) {
             continue;
         }
 
@@ -242,7 +244,7 @@ pub(super) fn rm(io: &mut Io<'_>) -> u8 {
 
 pub(super) fn touch(io: &mut Io<'_>) -> u8 {
     for name in io.arguments {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
 
@@ -285,12 +287,12 @@ fn transfer(io: &mut Io<'_>, mode: TransferMode) -> u8 {
 
     let mut code = 0;
     for name in sources {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
-        io.note_sought(name);
+        io.note_file_lookup(name);
         let source = io.path(name);
-        if moves && !io.allows(PathChange::Removal, &source) {
+        if moves && !io.allow_or_report(PathChange::Removal, &source) {
             continue;
         }
 
@@ -307,8 +309,8 @@ fn transfer(io: &mut Io<'_>, mode: TransferMode) -> u8 {
             code = io.complain(format!("'{name}' and '{target}' are the same file"));
         } else if let Err(why) = copy(io, name, &source, &destination, is_recursive) {
             code = io.complain(why);
-        } else if moves && io.snag.is_none() {
-            // A write that was refused leaves a snag, and then the source stays.
+        } else if moves && !io.has_met_unsupported() {
+            // After a write that is not simulated, there may be no copy, so the source stays.
             io.files.remove(&source);
         }
     }
@@ -316,6 +318,7 @@ fn transfer(io: &mut Io<'_>, mode: TransferMode) -> u8 {
 }
 
 /// Copies a file or a directory between absolute paths. `name` is the source as it was typed.
+/// The error is a message about the source; `io` itself reports a write that is not simulated.
 fn copy(
     io: &mut Io<'_>,
     name: &str,

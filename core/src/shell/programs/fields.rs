@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
-use super::regex::Regex;
+use super::regex::{Regex, RegexFlags};
 use super::{Io, ParsedOptions};
 use crate::base::budget::{Allowance, Expense};
 use crate::shell::pattern::is_of_class;
@@ -13,6 +13,8 @@ const RANGE_LENGTH_MAX: u32 = 1_000;
 /// The work of printing one item in `awk`.
 const AWK_ITEM_WORK: u64 = 8;
 
+/// Prints the fields (`-f`) or characters (`-c`) of each line that a list selects. A line without
+/// the delimiter is printed whole, or with `-s` left out.
 pub(super) fn cut(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     let by_letter = options.has("-c");
@@ -29,6 +31,7 @@ pub(super) fn cut(io: &mut Io<'_>) -> u8 {
 
     let (text, code) = io.read_joined(&options.operands);
     if !io.allowance.spend_product(text.len(), ranges.len()) {
+        // The shell reports that the budget is used up.
         return code;
     }
 
@@ -102,7 +105,9 @@ fn expanded_bytes_max(sets: &[String]) -> usize {
     range_count.saturating_mul(range_bytes_max)
 }
 
-/// Replaces the characters of one set by those at the same positions in another.
+/// Replaces the characters of one set by those at the same positions in another. `-c` selects the
+/// characters outside of `from`, and `-d` deletes instead of replacing. `-s` then squeezes runs of
+/// a character of the last set given, which is `from` if `to` is empty.
 fn translate(text: &str, from: &[char], to: &[char], options: &ParsedOptions) -> String {
     let is_complement = options.has("-c");
     let deletes = options.has("-d");
@@ -217,10 +222,12 @@ impl AwkPattern {
             .trim_start_matches('!')
             .strip_prefix('/')?
             .strip_suffix('/')?;
-        let is_extended = true;
-        let ignores_case = false;
+        let flags = RegexFlags {
+            is_extended: true,
+            ignores_case: false,
+        };
         Some(Self::Matching {
-            regex: Regex::parse(pattern, is_extended, ignores_case, allowance).ok()?,
+            regex: Regex::parse(pattern, flags, allowance).ok()?,
             is_negated: text.starts_with('!'),
         })
     }
@@ -295,18 +302,16 @@ impl AwkItem {
 pub(super) fn awk(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     let Some((program, files)) = options.operands.split_first() else {
-        return io.refuse("give a program such as '{print $1}'");
+        return io.fail_unsupported("give a program such as '{print $1}'");
     };
     let Some((pattern, items)) = parse_awk_program(program, io.allowance) else {
         let supported = "only '{print $1, $NF, \"text\"}' after NR>1 or /PATTERN/";
-        return io.refuse(format!("{program} is not simulated, {supported}"));
+        return io.fail_unsupported(format!("{program} is not simulated, {supported}"));
     };
 
     let separator = options.value("-F").unwrap_or(" ").replace("\\t", "\t");
-    // More than one character is a regular expression.
-    let is_regex = separator.len() > 1 && separator.contains(|it| "\\.[(*+?^$|".contains(it));
-    if separator.is_empty() || is_regex {
-        return io.refuse(format!("-F {separator} is not simulated"));
+    if !is_literal_separator(&separator) {
+        return io.fail_unsupported(format!("-F {separator} is not simulated"));
     }
 
     let (text, code) = io.read_joined(files);
@@ -317,11 +322,13 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
         }
 
         let fields: Vec<&str> = match separator.as_str() {
+            // In awk, a single space stands for any run of blanks.
             " " => line.split_whitespace().collect(),
             separator => line.split(separator).collect(),
         };
         for item in &items {
             if !io.allowance.spend(Expense::work(AWK_ITEM_WORK)) || !io.has_room_for_output() {
+                // The shell reports that the budget is used up.
                 return code;
             }
             item.print(line, line_number, &fields, &mut io.out);
@@ -329,6 +336,12 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
         io.out.push('\n');
     }
     code
+}
+
+/// Whether awk splits at exactly this text. More than one character is a regular expression.
+fn is_literal_separator(separator: &str) -> bool {
+    let is_regex = separator.len() > 1 && separator.contains(|it| "\\.[(*+?^$|".contains(it));
+    !separator.is_empty() && !is_regex
 }
 
 /// Parses `PATTERN {print ITEM, ...}`, where either part may be missing.

@@ -16,9 +16,7 @@ pub(in crate::shell) struct Io<'p> {
     /// The operands, without the options.
     pub(in crate::shell) arguments: &'p [String],
     pub(in crate::shell) input: Option<&'p mut InputBuffer>,
-    /// Whether more input can arrive. None unless the program reads the input of the process, which
-    /// arrives while the process runs.
-    pub(in crate::shell) is_input_open: Option<bool>,
+    pub(in crate::shell) input_arrival: InputArrival,
     pub(in crate::shell) input_use: InputUse,
     /// The paths that the program has used.
     pub(in crate::shell) paths: RefCell<Vec<String>>,
@@ -41,6 +39,17 @@ pub(in crate::shell) struct Io<'p> {
     pub(in crate::shell) effect: Option<ShellEffect>,
 }
 
+/// When the standard input of a program arrives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::shell) enum InputArrival {
+    /// All input is there from the start, as that from a file or a pipe is.
+    Upfront,
+    /// The input arrives while the process runs, and more can come.
+    Ongoing,
+    /// The input has arrived while the process ran, and is closed now.
+    Ended,
+}
+
 /// How much of its standard input a program has needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::shell) enum InputUse {
@@ -54,28 +63,41 @@ pub(in crate::shell) enum InputUse {
     Streams,
 }
 
+impl InputUse {
+    /// Whether the program has to run again once more input has arrived.
+    pub(in crate::shell) fn waits_for_more(self) -> bool {
+        matches!(self, Self::Starved | Self::Streams)
+    }
+}
+
 impl Io<'_> {
-    /// Reports arguments that the real program may understand.
-    pub(in crate::shell) fn refuse(&mut self, why: impl AsRef<str>) -> u8 {
+    /// Reports arguments that the real program may understand. Returns the exit code.
+    pub(in crate::shell) fn fail_unsupported(&mut self, why: impl AsRef<str>) -> u8 {
         self.snag = Some(Snag::Unsupported(format!(
             "{}: {}",
             self.name,
             why.as_ref()
         )));
-        self.reject(why)
+        self.fail_usage(why)
     }
 
-    /// Reports arguments that the real program refuses too.
-    pub(super) fn reject(&mut self, why: impl AsRef<str>) -> u8 {
+    /// Reports arguments that the real program refuses too. Returns the exit code.
+    pub(super) fn fail_usage(&mut self, why: impl AsRef<str>) -> u8 {
         self.complain(why);
         self.is_mistaken = true;
         2
     }
 
-    /// Reports an error.
+    /// Prints an error after the name of the program. Returns the exit code.
     pub(super) fn complain(&mut self, why: impl AsRef<str>) -> u8 {
         let _ = writeln!(self.error, "{}: {}", self.name, why.as_ref());
         1
+    }
+
+    /// Whether the program has run into something that is not simulated, such as a write to a
+    /// system file.
+    pub(in crate::shell) fn has_met_unsupported(&self) -> bool {
+        matches!(self.snag, Some(Snag::Unsupported(_)))
     }
 
     /// Makes a path absolute, pays for it, and records that the program has used it.
@@ -95,16 +117,16 @@ impl Io<'_> {
 
     /// Pays for going through all files, or for changing one, which may copy their list. False if
     /// it cannot.
-    pub(super) fn pay_for_files(&self) -> bool {
+    pub(super) fn pay_for_file_table(&self) -> bool {
         self.allowance.spend(Expense::work(4 * self.files.count())) && self.has_room_for_output()
     }
 
     /// Whether a change is simulated. If not, the program says so and fails.
-    pub(super) fn allows(&mut self, change: PathChange, path: &str) -> bool {
+    pub(super) fn allow_or_report(&mut self, change: PathChange, path: &str) -> bool {
         if self.is_on_machine
             && let Err(why) = change.check(path)
         {
-            self.refuse(why);
+            self.fail_unsupported(why);
             return false;
         }
         true
@@ -115,7 +137,7 @@ impl Io<'_> {
         /// The overhead of an entry in the list of files.
         const ENTRY_BYTES: usize = 64;
 
-        if !self.allows(PathChange::Write, path) {
+        if !self.allow_or_report(PathChange::Write, path) {
             return;
         }
 
@@ -150,7 +172,7 @@ impl Io<'_> {
     }
 
     /// Notes that it looks for a file, or for a folder if the name ends with a slash.
-    pub(super) fn note_sought(&mut self, name: &str) {
+    pub(super) fn note_file_lookup(&mut self, name: &str) {
         note_sought(self.noted, &self.shell.directory, name);
     }
 
@@ -180,7 +202,7 @@ impl Io<'_> {
 
     /// The rest of the input.
     pub(super) fn read_input(&mut self) -> String {
-        if self.is_input_open == Some(true) {
+        if self.input_arrival == InputArrival::Ongoing {
             self.input_use = InputUse::Starved;
             return String::new();
         }
@@ -189,7 +211,7 @@ impl Io<'_> {
 
     /// The input that has arrived. The program runs again when there is more.
     pub(super) fn stream_input(&mut self) -> String {
-        self.input_use = if self.is_input_open == Some(true) {
+        self.input_use = if self.input_arrival == InputArrival::Ongoing {
             InputUse::Streams
         } else {
             InputUse::ToEnd
@@ -210,7 +232,7 @@ impl Io<'_> {
     /// The next line of the input, with its end.
     pub(super) fn read_line(&mut self) -> Option<String> {
         let input = self.input.as_deref_mut()?;
-        if self.is_input_open == Some(true) && !input.unread().contains('\n') {
+        if self.input_arrival == InputArrival::Ongoing && !input.unread().contains('\n') {
             self.input_use = InputUse::Starved;
             return None;
         }

@@ -26,16 +26,16 @@ use super::{Files, Shell, absolute};
 
 use absent::out_of_scope;
 pub(crate) use absent::{absent_tool, machine_tool};
-pub(super) use io::{InputUse, Io};
+pub(super) use io::{InputArrival, InputUse, Io};
 pub(crate) use options::{OptionError, OptionTable, ParsedOptions};
 
 /// A program.
 pub struct Program {
-    /// Its name.
+    /// The name by which the program is called.
     pub name: &'static str,
-    /// Its options and operands.
+    /// The synopsis of the options and operands.
     pub usage: &'static str,
-    /// What it does.
+    /// What the program does.
     pub about: &'static str,
     pub(crate) options: OptionTable,
     pub(super) kind: ProgramKind,
@@ -86,7 +86,7 @@ pub(super) enum ShellEffect {
     /// `eval`
     Evaluate(String),
     /// `exec`
-    Replace(Vec<String>),
+    Exec(Vec<String>),
     /// Run another program.
     Words(Vec<String>),
     /// Run several programs.
@@ -327,7 +327,7 @@ pub static PROGRAMS: &[Program] = &[
         "[-n N | -c N] [FILE...]",
         "# -n= -c= -q",
         "the first lines of files",
-        text::head_or_tail,
+        text::head,
     ),
     inside(
         "hostname",
@@ -482,7 +482,7 @@ pub static PROGRAMS: &[Program] = &[
         "[-n N | -n +N | -c N] [FILE...]",
         "# -n= -c= -q -f|-F",
         "the last lines of files",
-        text::head_or_tail,
+        text::tail,
     ),
     inside(
         "tar",

@@ -87,7 +87,7 @@ fn numeric_escape(text: &str) -> Option<(u32, &str)> {
 
 pub(super) fn printf(io: &mut Io<'_>) -> u8 {
     let Some((format, arguments)) = io.arguments.split_first() else {
-        return io.refuse("usage: printf FORMAT [ARG...]");
+        return io.fail_unsupported("usage: printf FORMAT [ARG...]");
     };
     let mut run = PrintfRun {
         io,
@@ -143,7 +143,7 @@ impl PrintfRun<'_, '_> {
     fn print_conversion(&mut self, conversion: &PrintfConversion<'_>) -> ControlFlow<()> {
         let letter = conversion.letter;
         if conversion.width > WIDTH_MAX {
-            return self.refuse(format!("%{}{letter}: too wide", conversion.modifiers));
+            return self.fail_unsupported(format!("%{}{letter}: too wide", conversion.modifiers));
         }
 
         let text = match letter {
@@ -160,12 +160,13 @@ impl PrintfRun<'_, '_> {
             'b' => {
                 let mut text = String::new();
                 if push_unescaped(self.next_text(), &mut text).is_break() {
+                    // `\c` in the argument ends all output, even the padding.
                     self.io.out += &text;
                     return ControlFlow::Break(());
                 }
                 text
             }
-            _ => return self.refuse(format!("%{letter} is not simulated")),
+            _ => return self.fail_unsupported(format!("%{letter} is not simulated")),
         };
 
         conversion.push_padded(&text, &mut self.io.out);
@@ -198,8 +199,8 @@ impl PrintfRun<'_, '_> {
         })
     }
 
-    fn refuse(&mut self, why: String) -> ControlFlow<()> {
-        self.exit_code = self.io.refuse(why);
+    fn fail_unsupported(&mut self, why: String) -> ControlFlow<()> {
+        self.exit_code = self.io.fail_unsupported(why);
         ControlFlow::Break(())
     }
 }
@@ -259,6 +260,7 @@ impl<'f> PrintfConversion<'f> {
     }
 }
 
+/// Prints the simulated time in UTC, in the default format or that of a `+FORMAT` operand.
 pub(super) fn date(io: &mut Io<'_>) -> u8 {
     let now = SimTime(io.now_ns);
     let fields = DateFields {
@@ -271,7 +273,7 @@ pub(super) fn date(io: &mut Io<'_>) -> u8 {
         return 0;
     };
     let Some(format) = operand.strip_prefix('+') else {
-        return io.refuse("setting the time is not simulated");
+        return io.fail_unsupported("setting the time is not simulated");
     };
 
     let mut letters = format.chars();
@@ -291,9 +293,9 @@ pub(super) fn date(io: &mut Io<'_>) -> u8 {
             }
             Some(letter) => match fields.get(letter) {
                 Some(field) => io.out += field,
-                None => return io.refuse(format!("%{letter} is not simulated")),
+                None => return io.fail_unsupported(format!("%{letter} is not simulated")),
             },
-            None => return io.refuse("% is not simulated"),
+            None => return io.fail_unsupported("% is not simulated"),
         }
     }
 

@@ -26,15 +26,31 @@ pub(super) struct Regex {
     ignores_case: bool,
 }
 
+/// How a pattern is read and matched.
+#[derive(Clone, Copy)]
+pub(super) struct RegexFlags {
+    /// Whether the syntax is the extended one, whose operators need no backslash.
+    pub(super) is_extended: bool,
+    pub(super) ignores_case: bool,
+}
+
+/// A condition on a position between two characters.
+#[derive(Clone, Copy, Debug)]
+enum RegexAnchor {
+    /// `^`
+    Start,
+    /// `$`
+    End,
+    /// `\b`
+    WordBoundary,
+}
+
 #[derive(Clone, Debug)]
 enum Instruction {
     Letter(char),
     Any,
     Class(Vec<char>),
-    Start,
-    End,
-    /// `\b`, `\<`, `\>`: the start or end of a word.
-    WordBoundary,
+    Anchor(RegexAnchor),
     /// Record the position in a slot. Group N has the slots 2N and 2N + 1; group 0 is the whole
     /// match.
     Save(usize),
@@ -65,22 +81,21 @@ enum RegexBacktrack {
 pub(super) type Captures = Vec<Option<(usize, usize)>>;
 
 impl Regex {
-    /// Compiles a pattern, in the extended or the basic syntax. The error is the message for the
-    /// user, which is empty if the allowance is used up.
+    /// Compiles a pattern, and pays for that. The error is the message for the user.
     pub(super) fn parse(
         text: &str,
-        is_extended: bool,
-        ignores_case: bool,
+        flags: RegexFlags,
         allowance: &Allowance,
     ) -> Result<Self, String> {
-        if !allowance.can_continue() {
-            return Err(String::new());
+        if let Some(limit) = allowance.reason() {
+            return Err(limit.to_owned());
         }
 
         let mut parser = RegexParser {
             letters: text.chars().collect(),
             at: 0,
-            is_extended,
+            is_extended: flags.is_extended,
+            // Group 0 is the whole match, whose ends go to the slots 0 and 1.
             groups: 1,
             depth: 0,
             steps: vec![Instruction::Save(0)],
@@ -89,6 +104,8 @@ impl Regex {
         allowance.spend(Expense::passing(parser.steps.len() as u64 * STEP_BYTES));
         // Each operator of the pattern may have moved all the steps before it.
         allowance.spend_product(parser.steps.len(), text.len().min(STEPS_MAX));
+
+        // Only a closing parenthesis stops the parser before the end.
         if parser.at < parser.letters.len() {
             return Err("Unmatched ) or \\)".to_owned());
         }
@@ -98,7 +115,7 @@ impl Regex {
             .extend([Instruction::Save(1), Instruction::Done]);
         Ok(Self {
             steps: parser.steps,
-            ignores_case,
+            ignores_case: flags.ignores_case,
         })
     }
 
@@ -167,7 +184,8 @@ impl Regex {
 
     fn class_accepts(&self, class_text: &[char], letter: char) -> bool {
         let is_negated = is_negated_class(class_text);
-        let lists = |letter| matches!(scan_class(class_text, is_negated, letter), Some((_, true)));
+        let lists =
+            |letter| scan_class(class_text, is_negated, letter).is_some_and(|scan| scan.is_listed);
 
         let mut is_listed = lists(letter);
         if self.ignores_case {
@@ -233,10 +251,11 @@ impl RegexSearch<'_> {
                     }
                     at += 1;
                 }
-                Instruction::Start if at != 0 => return false,
-                Instruction::End if at != end => return false,
-                Instruction::WordBoundary if !self.is_word_boundary(at) => return false,
-                Instruction::Start | Instruction::End | Instruction::WordBoundary => {}
+                Instruction::Anchor(anchor) => {
+                    if !self.anchor_holds(*anchor, at) {
+                        return false;
+                    }
+                }
                 Instruction::Save(slot) => self.save(*slot, offset),
                 Instruction::Split(first, second) => {
                     self.backtrack
@@ -261,13 +280,19 @@ impl RegexSearch<'_> {
             && self.allowance.fits(stack_bytes)
     }
 
-    fn is_word_boundary(&self, at: usize) -> bool {
+    /// Whether an anchor matches just before the character `at`.
+    fn anchor_holds(&self, anchor: RegexAnchor, at: usize) -> bool {
         let is_in_word = |at: usize| {
             let (_, letter) = self.letters[at];
             letter.is_alphanumeric() || letter == '_'
         };
-        let follows_word = at > 0 && is_in_word(at - 1);
-        is_in_word(at) != follows_word
+        let follows_word = || at > 0 && is_in_word(at - 1);
+
+        match anchor {
+            RegexAnchor::Start => at == 0,
+            RegexAnchor::End => at == self.letters.len() - 1,
+            RegexAnchor::WordBoundary => is_in_word(at) != follows_word(),
+        }
     }
 
     fn save(&mut self, slot: usize, offset: usize) {
@@ -322,7 +347,8 @@ impl RegexParser {
         is_next
     }
 
-    /// Compiles `A|B|...`.
+    /// Compiles `A|B|...`. Each alternative but the last gets a split before it, which falls back
+    /// on the next alternative, and a jump to the end after it.
     fn alternatives(&mut self) -> Result<(), String> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
@@ -340,10 +366,13 @@ impl RegexParser {
                 return Err(TOO_LONG.to_owned());
             }
 
-            // The split leads to this alternative, or past itself and the jump to the next one. The
-            // target of the jump is filled in below.
-            self.insert(from, Instruction::Split(from + 1, self.steps.len() + 2));
-            jumps_to_end.push(self.steps.len());
+            // Inserting the split moves the end of this alternative by one step.
+            let jump_at = self.steps.len() + 1;
+            let next_alternative = jump_at + 1;
+            self.insert(from, Instruction::Split(from + 1, next_alternative));
+
+            // The target of the jump is filled in below, once the end is known.
+            jumps_to_end.push(jump_at);
             self.steps.push(Instruction::Jump(0));
         }
 
@@ -378,15 +407,14 @@ impl RegexParser {
         let is_last = self.at == self.letters.len() || self.sees(')') || self.sees('|');
         let step = match letter {
             '.' => Instruction::Any,
-            '^' if self.is_extended || is_first => Instruction::Start,
-            '$' if self.is_extended || is_last => Instruction::End,
+            '^' if self.is_extended || is_first => Instruction::Anchor(RegexAnchor::Start),
+            '$' if self.is_extended || is_last => Instruction::Anchor(RegexAnchor::End),
             '[' => {
                 let rest = &self.letters[self.at - 1..];
                 // Only the length of the class matters here, so any character will do.
-                let (length, _) =
-                    scan_class(rest, is_negated_class(rest), 'x').ok_or("Unmatched [")?;
-                let class_text = rest[..length].to_vec();
-                self.at += length - 1;
+                let scan = scan_class(rest, is_negated_class(rest), 'x').ok_or("Unmatched [")?;
+                let class_text = rest[..scan.length].to_vec();
+                self.at += scan.length - 1;
                 Instruction::Class(class_text)
             }
             '\\' => self.escape()?,
@@ -417,7 +445,7 @@ impl RegexParser {
 
         let class_of = |text: &str| Instruction::Class(text.chars().collect());
         Ok(match escaped {
-            'b' | '<' | '>' => Instruction::WordBoundary,
+            'b' | '<' | '>' => Instruction::Anchor(RegexAnchor::WordBoundary),
             'w' => class_of("[_[:alnum:]]"),
             'W' => class_of("[^_[:alnum:]]"),
             's' => class_of("[[:space:]]"),

@@ -2,27 +2,23 @@
 
 use std::fmt::Write as _;
 
-use super::regex::Regex;
+use super::regex::{Regex, RegexFlags};
 use super::{Io, ParsedOptions};
 use crate::base::budget::Allowance;
 
 /// Exits with 0 if a line is selected, with 1 if none is, and with 2 if a file cannot be read.
 pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     let options = io.options;
-    for name in ["-m", "-A", "-B", "-C"] {
-        if let Some(value) = options.value(name)
-            && numeric_option(options, name).is_none()
-        {
-            return io.refuse(format!("{name} {value} is not simulated"));
-        }
+    if let Err(why) = check_counts(options) {
+        return io.fail_unsupported(why);
     }
 
     let Some((patterns, names)) = patterns_and_files(options) else {
-        return io.refuse("no pattern is given");
+        return io.fail_unsupported("no pattern is given");
     };
     let regexes = match compile_patterns(options, &patterns, io.allowance) {
         Ok(regexes) => regexes,
-        Err(why) => return io.refuse(why),
+        Err(why) => return io.fail_unsupported(why),
     };
 
     let names = if options.has("-r") {
@@ -65,12 +61,35 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     u8::from(!has_match)
 }
 
+/// Fails if an option that takes a number of lines has any other value.
+fn check_counts(options: &ParsedOptions) -> Result<(), String> {
+    for name in ["-m", "-A", "-B", "-C"] {
+        if let Some(value) = options.value(name)
+            && numeric_option(options, name).is_none()
+        {
+            return Err(format!("{name} {value} is not simulated"));
+        }
+    }
+    Ok(())
+}
+
 struct SearchedFile<'t> {
     name: &'t str,
     shows_name: bool,
     lines: Vec<&'t str>,
     /// The indices of the selected lines, in order.
     selected: Vec<usize>,
+}
+
+impl SearchedFile<'_> {
+    /// The `NAME:` before a count or a match, if names are shown.
+    fn name_prefix(&self) -> String {
+        if self.shows_name {
+            format!("{}:", self.name)
+        } else {
+            String::new()
+        }
+    }
 }
 
 /// The indices of the lines that match, or with `-v` of the others.
@@ -90,25 +109,19 @@ fn select_lines(io: &Io<'_>, regexes: &[Regex], lines: &[&str]) -> Vec<usize> {
         .collect()
 }
 
+/// Prints the result for a file: its name (`-l`), the number of selected lines (`-c`), the matches
+/// in them (`-o`), or else the lines themselves.
 fn print_file(io: &mut Io<'_>, regexes: &[Regex], file: &SearchedFile<'_>) {
     let options = io.options;
-    let name_prefix = || {
-        if file.shows_name {
-            format!("{}:", file.name)
-        } else {
-            String::new()
-        }
-    };
-
     if options.has("-l") {
         if !file.selected.is_empty() {
             let _ = writeln!(io.out, "{}", file.name);
         }
     } else if options.has("-c") {
-        let _ = writeln!(io.out, "{}{}", name_prefix(), file.selected.len());
+        let _ = writeln!(io.out, "{}{}", file.name_prefix(), file.selected.len());
     } else if options.has("-o") {
         for &index in &file.selected {
-            let mut prefix = name_prefix();
+            let mut prefix = file.name_prefix();
             if options.has("-n") {
                 let _ = write!(prefix, "{}:", index + 1);
             }
@@ -153,6 +166,11 @@ fn compile_patterns(
     } else {
         ("\\(", "\\)")
     };
+    let flags = RegexFlags {
+        is_extended,
+        ignores_case: options.has("-i"),
+    };
+
     let regexes = patterns.iter().map(|&text| {
         let mut pattern = if options.has("-F") {
             escape_regex(text)
@@ -165,7 +183,7 @@ fn compile_patterns(
         if options.has("-x") {
             pattern = format!("^{open}{pattern}{close}$");
         }
-        Regex::parse(&pattern, is_extended, options.has("-i"), allowance)
+        Regex::parse(&pattern, flags, allowance)
     });
     regexes.collect()
 }
@@ -252,7 +270,8 @@ fn print_line(io: &mut Io<'_>, file: &SearchedFile<'_>, index: usize) {
     let _ = writeln!(io.out, "{}", file.lines[index]);
 }
 
-/// `-r`: replaces each directory among the names by the files below it.
+/// `-r`: replaces each directory among the names by the files below it. Without names, takes the
+/// working directory. The list ends early if the budget is used up.
 fn files_in(io: &Io<'_>, names: &[String]) -> Vec<String> {
     /// The assumed size of a name in the list.
     const NAME_BYTES: usize = 64;
@@ -261,7 +280,7 @@ fn files_in(io: &Io<'_>, names: &[String]) -> Vec<String> {
     let names = if names.is_empty() { &here } else { names };
     let mut files = Vec::new();
     for name in names {
-        if !io.pay_for_files() || !io.allowance.fits(files.len().saturating_mul(NAME_BYTES)) {
+        if !io.pay_for_file_table() || !io.allowance.fits(files.len().saturating_mul(NAME_BYTES)) {
             break;
         }
 
@@ -271,6 +290,7 @@ fn files_in(io: &Io<'_>, names: &[String]) -> Vec<String> {
             continue;
         }
 
+        // The table of files is flat, and has directories as paths with a final slash.
         let inside = format!("{}/", path.trim_end_matches('/'));
         let relative_paths = io
             .files

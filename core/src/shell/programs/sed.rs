@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::ops::{ControlFlow, Range};
 
 use super::Io;
-use super::regex::{Captures, Regex};
+use super::regex::{Captures, Regex, RegexFlags};
 use crate::base::budget::{Allowance, Expense};
 use crate::shell::PathChange;
 
@@ -74,7 +74,7 @@ pub(super) fn sed(io: &mut Io<'_>) -> u8 {
     let (script, names) = match io.arguments {
         names if options.has("-e") => (options.values("-e").join("\n"), names),
         [script, names @ ..] => (script.clone(), names),
-        [] => return io.refuse("no script is given"),
+        [] => return io.fail_unsupported("no script is given"),
     };
     if options.has("-i") {
         return edit_in_place(io, &script, names);
@@ -83,7 +83,7 @@ pub(super) fn sed(io: &mut Io<'_>) -> u8 {
     let (text, code) = io.read_joined(names);
     match run_script(io, &script, &text) {
         Ok(edited) => io.out = edited,
-        Err(why) => return io.refuse(why),
+        Err(why) => return io.fail_unsupported(why),
     }
     code
 }
@@ -92,11 +92,11 @@ pub(super) fn sed(io: &mut Io<'_>) -> u8 {
 fn edit_in_place(io: &mut Io<'_>, script: &str, names: &[String]) -> u8 {
     let mut code = 0;
     for name in names {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
         let path = io.path(name);
-        if !io.allows(PathChange::Write, &path) {
+        if !io.allow_or_report(PathChange::Write, &path) {
             continue;
         }
 
@@ -106,7 +106,7 @@ fn edit_in_place(io: &mut Io<'_>, script: &str, names: &[String]) -> u8 {
         };
         match run_script(io, script, &text) {
             Ok(edited) => io.write_file(&path, edited),
-            Err(why) => return io.refuse(why),
+            Err(why) => return io.fail_unsupported(why),
         }
     }
     code
@@ -122,17 +122,18 @@ fn run_script(io: &Io<'_>, script: &str, text: &str) -> Result<String, String> {
     let mut commands = parser.commands()?;
 
     let prints_lines = !io.options.has("-n");
-    Ok(edit(text, &mut commands, prints_lines, io.allowance))
+    // At a limit, the shell ends the script and says why.
+    Ok(edit(text, &mut commands, prints_lines, io.allowance).unwrap_or_default())
 }
 
-/// Runs the commands on each line of a text, and returns the output. If the allowance runs out,
-/// the output is empty; the shell then reports the limit.
+/// Runs the commands on each line of a text. Returns the output, or `None` if the allowance runs
+/// out. The commands are mutable because each tracks whether the line is inside its range.
 fn edit(
     text: &str,
     commands: &mut [SedCommand],
     prints_lines: bool,
     allowance: &Allowance,
-) -> String {
+) -> Option<String> {
     let lines: Vec<&str> = text.lines().collect();
     let mut out = String::new();
 
@@ -145,7 +146,7 @@ fn edit(
         };
 
         if cycle.run(commands, &mut out, allowance).is_break() {
-            return String::new();
+            return None;
         }
 
         if prints_lines && !cycle.is_deleted {
@@ -161,7 +162,7 @@ fn edit(
     if !text.ends_with('\n') && out.ends_with('\n') {
         out.pop();
     }
-    out
+    Some(out)
 }
 
 fn push_line(out: &mut String, line: &str) {
@@ -195,6 +196,7 @@ impl SedCycle {
         ControlFlow::Continue(())
     }
 
+    /// Applies a command that has selected the line. What it prints at once goes to `out`.
     fn apply(&mut self, command: &SedCommand, out: &mut String, allowance: &Allowance) {
         match &command.action {
             SedAction::Substitute(substitution) => {
@@ -399,7 +401,11 @@ impl<'s> SedParser<'s> {
         }
         if self.eat('/') {
             let pattern = self.take_until('/').ok_or("unterminated address regex")?;
-            let regex = Regex::parse(&pattern, self.is_extended, false, self.allowance)?;
+            let flags = RegexFlags {
+                is_extended: self.is_extended,
+                ignores_case: false,
+            };
+            let regex = Regex::parse(&pattern, flags, self.allowance)?;
             return Ok(Some(SedAddress::Match(regex)));
         }
 
@@ -407,6 +413,7 @@ impl<'s> SedParser<'s> {
         Ok(digits.parse().ok().map(SedAddress::Line))
     }
 
+    /// Reads the letter of a command with its operands, and checks that the command ends there.
     fn action(&mut self) -> Result<SedAction, String> {
         let action = match self.next_char().ok_or("missing command")? {
             // A text takes the rest of its line, so no characters can be left over.
@@ -460,10 +467,13 @@ impl<'s> SedParser<'s> {
             return Err(format!("unknown option to `s': {other}"));
         }
 
-        let ignores_case = flags.contains(['i', 'I']);
+        let regex_flags = RegexFlags {
+            is_extended: self.is_extended,
+            ignores_case: flags.contains(['i', 'I']),
+        };
         let digits: String = flags.chars().filter(char::is_ascii_digit).collect();
         Ok(SedSubstitution {
-            regex: Regex::parse(&pattern, self.is_extended, ignores_case, self.allowance)?,
+            regex: Regex::parse(&pattern, regex_flags, self.allowance)?,
             replacement,
             occurrence: digits.parse().unwrap_or(1),
             is_global: flags.contains('g'),

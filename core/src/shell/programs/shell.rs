@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Io, ShellEffect, find, seconds_ns};
+use super::{InputArrival, Io, ShellEffect, find, seconds_ns};
 use crate::base::budget::NESTING_MAX;
 use crate::base::escape::CLEAR_SCREEN;
 use crate::shell::Snag;
@@ -46,7 +46,7 @@ pub(super) fn whoami(io: &mut Io<'_>) -> u8 {
 
 pub(super) fn hostname(io: &mut Io<'_>) -> u8 {
     if !io.arguments.is_empty() {
-        return io.refuse("only -i is simulated, and no other names");
+        return io.fail_unsupported("only -i is simulated, and no other names");
     }
 
     let name = io
@@ -65,8 +65,9 @@ pub(super) fn hostname(io: &mut Io<'_>) -> u8 {
         words.any(|it| it == name).then_some(address)
     });
     let Some(address) = address else {
-        return io
-            .refuse("the address of a container outside of overlay networks is not simulated");
+        return io.fail_unsupported(
+            "the address of a container outside of overlay networks is not simulated",
+        );
     };
     let _ = writeln!(io.out, "{address}");
     0
@@ -103,7 +104,7 @@ pub(super) fn wait(io: &mut Io<'_>) -> u8 {
             Ok(_) => return NOT_FOUND,
             Err(_) if matches!(job.as_str(), "%1" | "%%" | "%+") => {}
             Err(_) => {
-                return io.refuse(format!(
+                return io.fail_unsupported(format!(
                     "`{job}` is not a process ID; `sleep` lets time pass"
                 ));
             }
@@ -130,7 +131,7 @@ pub(super) fn trap(io: &mut Io<'_>) -> u8 {
     if signals.iter().any(|it| it == "EXIT" || it == "0") {
         match crate::shell::parse(handler) {
             Ok(script) => io.shell.on_exit = (handler != "-").then(|| script.into()),
-            Err(error) => return io.refuse(error.message),
+            Err(error) => return io.fail_unsupported(error.message),
         }
     }
     0
@@ -143,7 +144,7 @@ pub(super) fn exit(io: &mut Io<'_>) -> u8 {
     match code {
         None => status,
         Some(Ok(code)) => u8::try_from(code.rem_euclid(256)).unwrap_or(2),
-        Some(Err(_)) => io.reject("a number is needed"),
+        Some(Err(_)) => io.fail_usage("a number is needed"),
     }
 }
 
@@ -169,7 +170,7 @@ fn apply_options(io: &mut Io<'_>, mut options: ShellOptions) -> Result<ShellOpti
             ("u", _) | ("o", "nounset") => &mut options.refuses_unset,
             ("x", _) | ("o", "xtrace") => &mut options.traces,
             ("o", "pipefail") => &mut options.pipe_fails,
-            ("o", _) => return Err(io.refuse(format!("{name} {value} is not simulated"))),
+            ("o", _) => return Err(io.fail_unsupported(format!("{name} {value} is not simulated"))),
             _ => continue,
         };
         *option = name.starts_with('-');
@@ -271,6 +272,8 @@ pub(super) fn printenv(io: &mut Io<'_>) -> u8 {
     code
 }
 
+/// `env [NAME=VALUE...] [PROGRAM...]`: asks the shell to run a program with further variables.
+/// Without a program, prints the environment and the assignments.
 pub(super) fn env(io: &mut Io<'_>) -> u8 {
     let is_assignment = |text: &String| text.split_once('=').is_some_and(|(name, _)| is_name(name));
     let count = io
@@ -280,7 +283,7 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
         .count();
     let (assignments, program) = io.arguments.split_at(count);
     if let Some(option) = program.first().filter(|word| word.starts_with('-')) {
-        return io.refuse(format!("{option} is not simulated"));
+        return io.fail_unsupported(format!("{option} is not simulated"));
     }
 
     if !program.is_empty() {
@@ -302,7 +305,8 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
     0
 }
 
-/// Starts a new shell on the text of `-c`, on a file, or on standard input.
+/// Asks for a new shell on the text of `-c`, on a file, or on standard input. That shell starts
+/// after this function has returned, and then sets the exit code.
 pub(super) fn sh(io: &mut Io<'_>) -> u8 {
     let options = match apply_options(io, ShellOptions::default()) {
         Ok(options) => options,
@@ -313,7 +317,7 @@ pub(super) fn sh(io: &mut Io<'_>) -> u8 {
     let operands = after_dash(io.arguments);
     let (text, arguments) = if io.options.has("-c") {
         match operands {
-            [] => return io.reject("-c requires an argument"),
+            [] => return io.fail_usage("-c requires an argument"),
             [script] => (script.clone(), vec![io.name.to_owned()]),
             [script, arguments @ ..] => (script.clone(), arguments.to_vec()),
         }
@@ -322,7 +326,7 @@ pub(super) fn sh(io: &mut Io<'_>) -> u8 {
             return NOT_FOUND;
         };
         (text.to_string(), operands.to_vec())
-    } else if io.is_input_open.is_some() {
+    } else if io.input_arrival != InputArrival::Upfront {
         // The commands arrive while the shell runs.
         io.effect = Some(ShellEffect::Interactive(options));
         return 0;
@@ -354,7 +358,7 @@ pub(super) fn source(io: &mut Io<'_>) -> u8 {
 
 pub(super) fn exec(io: &mut Io<'_>) -> u8 {
     if !io.arguments.is_empty() {
-        io.effect = Some(ShellEffect::Replace(io.arguments.to_vec()));
+        io.effect = Some(ShellEffect::Exec(io.arguments.to_vec()));
     }
     0
 }
@@ -440,7 +444,7 @@ pub(super) fn watch(io: &mut Io<'_>) -> u8 {
         return io.complain(format!("failed to parse argument: '{time}'"));
     };
     if io.arguments.is_empty() {
-        return io.refuse("usage: watch [-n SEC] COMMAND...");
+        return io.fail_unsupported("usage: watch [-n SEC] COMMAND...");
     }
 
     io.effect = Some(ShellEffect::Watch {
@@ -453,12 +457,12 @@ pub(super) fn watch(io: &mut Io<'_>) -> u8 {
 pub(super) fn test(io: &mut Io<'_>) -> u8 {
     let mut words: Vec<&str> = io.arguments.iter().map(String::as_str).collect();
     if io.name == "[" && words.pop() != Some("]") {
-        return io.reject("missing ']'");
+        return io.fail_usage("missing ']'");
     }
 
     for pair in words.windows(2) {
         if let ["-e" | "-f" | "-r" | "-s", name] = pair {
-            io.note_sought(name);
+            io.note_file_lookup(name);
         }
     }
 
@@ -474,9 +478,9 @@ pub(super) fn test(io: &mut Io<'_>) -> u8 {
             io.snag = missing.map(Snag::AbsentFile);
             u8::from(!is_true)
         }
-        Ok(_) => io.reject(format!("{}: unexpected operator", unread[0])),
-        Err(why) if is_unary_operator(unread) => io.refuse(why),
-        Err(why) => io.reject(why),
+        Ok(_) => io.fail_usage(format!("{}: unexpected operator", unread[0])),
+        Err(why) if is_unary_operator(unread) => io.fail_unsupported(why),
+        Err(why) => io.fail_usage(why),
     }
 }
 
@@ -510,10 +514,10 @@ fn test_and(io: &Io<'_>, unread: &mut &[&str], depth: usize) -> Result<bool, Str
 /// Evaluates and consumes one condition: a comparison, a negation, a group or a unary test.
 fn test_primary(io: &Io<'_>, unread: &mut &[&str], depth: usize) -> Result<bool, String> {
     if depth > NESTING_MAX {
-        io.allowance
-            .refuse("stopped: `test` is over the limit of nesting, 64 levels");
-        // The shell reports the refusal and drops the output, so the error needs no text.
-        return Err(String::new());
+        let why = "stopped: `test` is over the limit of nesting, 64 levels";
+        // This ends the whole script, and not only `test`.
+        io.allowance.refuse(why);
+        return Err(why.to_owned());
     }
 
     let (is_true, after) = match *unread {

@@ -17,10 +17,10 @@ const FATAL: u8 = 2;
 pub(super) fn tar(io: &mut Io<'_>) -> u8 {
     let options = match OptionTable(OPTIONS).read(&with_dashes(io.options)) {
         Ok(options) if options.values("-C").len() > 1 => {
-            return io.refuse("a second -C is not simulated");
+            return io.fail_unsupported("a second -C is not simulated");
         }
         Ok(options) => options,
-        Err(error) => return io.refuse(error.text()),
+        Err(error) => return io.fail_unsupported(error.text()),
     };
 
     let directory = io.path(options.value("-C").unwrap_or("."));
@@ -31,7 +31,7 @@ pub(super) fn tar(io: &mut Io<'_>) -> u8 {
     match ["-c", "-x", "-t"].map(|it| options.has(it)) {
         [true, false, false] => pack(io, &options, &directory),
         [false, extracts, lists] if extracts != lists => unpack(io, &options, &directory),
-        _ => io.reject("exactly one of -c, -x and -t is needed"),
+        _ => io.fail_usage("exactly one of -c, -x and -t is needed"),
     }
 }
 
@@ -71,9 +71,10 @@ fn fail(io: &mut Io<'_>, name: &str, why: &str) -> u8 {
 /// `tar -c`: archives the operands, which are relative to `directory`. Returns the exit code.
 fn pack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
     if options.operands.is_empty() {
-        return io.reject("Cowardly refusing to create an empty archive");
+        return io.fail_usage("Cowardly refusing to create an empty archive");
     }
     if options.operands.iter().any(|it| it.starts_with('/')) {
+        // This is only a warning.
         io.complain("Removing leading `/' from member names");
     }
 
@@ -81,6 +82,7 @@ fn pack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
     let mut listing = String::new();
     let mut code = 0;
     for operand in &options.operands {
+        // The operand and all below it, each with the part of its path after the operand.
         let tree = io.files.tree(&io.path(&absolute(directory, operand)));
         if tree.is_empty() {
             code = fail(io, operand, "Cannot stat: No such file or directory");
@@ -99,36 +101,41 @@ fn pack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
                 return FATAL;
             }
         }
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             return FATAL;
         }
     }
 
     match write_archive(io, options, archive, &listing) {
-        0 => code,
-        write_code => write_code,
+        Ok(()) => code,
+        Err(write_code) => write_code,
     }
 }
 
 /// Writes an archive to the file of `-f` or to standard output, and prints the listing of `-v`.
-/// Returns the exit code.
-fn write_archive(io: &mut Io<'_>, options: &ParsedOptions, archive: String, listing: &str) -> u8 {
+/// The error is the exit code, after the message has been printed.
+fn write_archive(
+    io: &mut Io<'_>,
+    options: &ParsedOptions,
+    archive: String,
+    listing: &str,
+) -> Result<(), u8> {
     let Some(name) = options.value("-f").filter(|it| *it != "-") else {
         // The archive takes up standard output, so the listing goes to standard error.
         io.out += &archive;
         io.error += listing;
-        return 0;
+        return Ok(());
     };
 
     if !io.files.is_directory(&io.path(&format!("{name}/.."))) {
-        return fail(io, name, "Cannot open: No such file or directory");
+        return Err(fail(io, name, "Cannot open: No such file or directory"));
     }
     if io.files.is_directory(&io.path(name)) {
-        return fail(io, name, "Cannot open: Is a directory");
+        return Err(fail(io, name, "Cannot open: Is a directory"));
     }
     io.write_file(&io.path(name), archive);
     io.out += listing;
-    0
+    Ok(())
 }
 
 /// The names and contents in an archive.
@@ -146,20 +153,22 @@ fn entries(archive: &str) -> Option<Vec<(&str, &str)>> {
     Some(entries)
 }
 
-/// Extracts or lists the entries that the operands name, or all of them.
+/// Extracts (`-x`) or lists (`-t`) the entries that the operands name, or all of them. Returns the
+/// exit code.
 fn unpack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
     let Ok(strip_count) = options
         .value("--strip-components")
         .map_or(Ok(0), str::parse::<usize>)
     else {
-        return io.reject("Invalid number of elements");
+        return io.fail_usage("Invalid number of elements");
     };
 
     let Some(archive) = io.read_file(options.value("-f").unwrap_or("-")) else {
+        // `read_file` has printed why.
         return FATAL;
     };
     let Some(entries) = entries(&archive) else {
-        return io.refuse("an archive that this tar has not made is not simulated");
+        return io.fail_unsupported("an archive that this tar has not made is not simulated");
     };
 
     // Each entry is compared with each operand.
@@ -170,10 +179,9 @@ fn unpack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
         return FATAL;
     }
 
-    let is_in = |name: &str, operand: &String| below(name, operand.trim_end_matches('/')).is_some();
     for &(name, content) in &entries {
         let is_selected =
-            options.operands.is_empty() || options.operands.iter().any(|it| is_in(name, it));
+            options.operands.is_empty() || options.operands.iter().any(|it| is_named_by(name, it));
         if !is_selected {
             continue;
         }
@@ -187,11 +195,16 @@ fn unpack(io: &mut Io<'_>, options: &ParsedOptions, directory: &str) -> u8 {
     }
 
     for operand in &options.operands {
-        if !entries.iter().any(|&(name, _)| is_in(name, operand)) {
+        if !entries.iter().any(|&(name, _)| is_named_by(name, operand)) {
             return fail(io, operand, "Not found in archive");
         }
     }
     0
+}
+
+/// Whether an operand names an entry, or a directory above it.
+fn is_named_by(entry_name: &str, operand: &str) -> bool {
+    below(entry_name, operand.trim_end_matches('/')).is_some()
 }
 
 /// Writes an entry into `directory`, unless nothing is left of its name after stripping.

@@ -26,26 +26,38 @@ pub(super) fn cat(io: &mut Io<'_>) -> u8 {
     code
 }
 
-/// `head` and `tail`: the part of each file before or after a line or a byte.
-pub(super) fn head_or_tail(io: &mut Io<'_>) -> u8 {
-    let options = io.options;
-    if options.has("-f") {
+pub(super) fn head(io: &mut Io<'_>) -> u8 {
+    print_file_ends(io, FileEnd::Head)
+}
+
+pub(super) fn tail(io: &mut Io<'_>) -> u8 {
+    if io.options.has("-f") {
         // The usual way to keep a container running.
         if io.arguments != ["/dev/null"] {
-            return io.refuse("-f is not simulated");
+            return io.fail_unsupported("-f is not simulated");
         }
         io.effect = Some(super::ShellEffect::Sleep(None));
         return 0;
     }
+    print_file_ends(io, FileEnd::Tail)
+}
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FileEnd {
+    Head,
+    Tail,
+}
+
+/// Prints the part of each file before or after a line or a byte. Returns the exit code.
+fn print_file_ends(io: &mut Io<'_>, end: FileEnd) -> u8 {
+    let options = io.options;
     let HeadOrTailArguments {
         count,
         counts_bytes,
         names,
     } = HeadOrTailArguments::read(options, io.arguments);
 
-    let is_head = io.name.ends_with("head");
-    let Some(cut) = CutPoint::parse(count, is_head) else {
+    let Some(cut) = CutPoint::parse(count, end) else {
         return io.complain(format!("invalid number of lines: '{count}'"));
     };
 
@@ -57,10 +69,10 @@ pub(super) fn head_or_tail(io: &mut Io<'_>) -> u8 {
         }
 
         let at = cut.offset_in(text, counts_bytes);
-        io.out += if is_head {
-            &text[..text.floor_char_boundary(at)]
-        } else {
-            &text[text.ceil_char_boundary(at)..]
+        // A character that the cut would split is left out.
+        io.out += match end {
+            FileEnd::Head => &text[..text.floor_char_boundary(at)],
+            FileEnd::Tail => &text[text.ceil_char_boundary(at)..],
         };
     }
     code
@@ -104,12 +116,12 @@ enum CutPoint {
 }
 
 impl CutPoint {
-    fn parse(count: &str, is_head: bool) -> Option<Self> {
+    fn parse(count: &str, end: FileEnd) -> Option<Self> {
         let number: usize = count.trim_start_matches('-').parse().ok()?;
         Some(match count.chars().next() {
             // `head -n -2` leaves out the last two lines.
             Some('-') => Self::FromEnd(number),
-            _ if is_head => Self::FromStart(number),
+            _ if end == FileEnd::Head => Self::FromStart(number),
             // `tail -n +2` begins with the second line.
             Some('+') => Self::FromStart(number.saturating_sub(1)),
             _ => Self::FromEnd(number),
@@ -132,10 +144,12 @@ impl CutPoint {
 }
 
 struct WcRow<'n> {
-    name: &'n str,
+    /// The row for a pipe has no name.
+    name: Option<&'n str>,
     counts: Vec<usize>,
 }
 
+/// Prints a row of counts for each file, and their total if there are several.
 pub(super) fn wc(io: &mut Io<'_>) -> u8 {
     /// The width of a column for input from a pipe, which has no known size.
     const PIPE_WIDTH: usize = 7;
@@ -147,7 +161,11 @@ pub(super) fn wc(io: &mut Io<'_>) -> u8 {
     let mut rows = Vec::new();
     for (name, text) in &texts {
         rows.push(WcRow {
-            name: if reads_pipe { "" } else { name },
+            name: if reads_pipe {
+                None
+            } else {
+                Some(name.as_str())
+            },
             counts: wc_counts(text, options),
         });
     }
@@ -156,7 +174,7 @@ pub(super) fn wc(io: &mut Io<'_>) -> u8 {
             .map(|column| rows.iter().map(|row| row.counts[column]).sum())
             .collect();
         rows.push(WcRow {
-            name: "total",
+            name: Some("total"),
             counts,
         });
     }
@@ -170,9 +188,9 @@ pub(super) fn wc(io: &mut Io<'_>) -> u8 {
     };
 
     for WcRow { name, counts } in rows {
-        let cells: Vec<String> = counts.iter().map(|it| format!("{it:>width$}")).collect();
-        let gap = if name.is_empty() { "" } else { " " };
-        let _ = writeln!(io.out, "{}{gap}{name}", cells.join(" "));
+        let mut cells: Vec<String> = counts.iter().map(|it| format!("{it:>width$}")).collect();
+        cells.extend(name.map(str::to_owned));
+        let _ = writeln!(io.out, "{}", cells.join(" "));
     }
     code
 }
@@ -296,20 +314,23 @@ fn pay_for_sorting(io: &Io<'_>, lines: &[&str], key_count: usize) -> bool {
         .spend_product(lines.len().saturating_mul(key_count), work_per_key)
 }
 
+/// Prints the lines of all files, sorted by their keys. Of lines with equal keys, `-u` keeps the
+/// one that comes first in the input.
 pub(super) fn sort(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     let keys = match sort_keys(options) {
         Ok(keys) => keys,
-        Err(why) => return io.refuse(why),
+        Err(why) => return io.fail_unsupported(why),
     };
     let separator = options.value("-t");
     if separator.is_some_and(|it| it.chars().count() != 1) {
-        return io.reject("the separator must be a single character");
+        return io.fail_usage("the separator must be a single character");
     }
 
     let (text, code) = io.read_joined(&options.operands);
     let mut lines: Vec<&str> = text.lines().collect();
     if !pay_for_sorting(io, &lines, keys.len()) {
+        // The shell reports that the budget is used up.
         return code;
     }
 
@@ -360,7 +381,7 @@ fn leading_number(text: &str) -> i128 {
 pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     if options.operands.len() > 1 {
-        return io.refuse("a file for the output is not simulated");
+        return io.fail_unsupported("a file for the output is not simulated");
     }
 
     let (text, code) = io.read_joined(&options.operands);
@@ -388,7 +409,7 @@ pub(super) fn tee(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     io.out = io.read_input();
     for name in &options.operands {
-        if !io.pay_for_files() {
+        if !io.pay_for_file_table() {
             break;
         }
         let path = io.path(name);
@@ -427,7 +448,7 @@ pub(super) fn seq(io: &mut Io<'_>) -> u8 {
     // A refused call pays for counting up to the limit, or a loop could try that for ever.
     let work = Expense::work(count.min(COUNT_MAX) * NUMBER_BYTES);
     if !io.allowance.spend(work) || count > COUNT_MAX {
-        return io.refuse(format!("more than {COUNT_MAX} numbers"));
+        return io.fail_unsupported(format!("more than {COUNT_MAX} numbers"));
     }
 
     let mut number = first;

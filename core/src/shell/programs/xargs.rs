@@ -78,7 +78,9 @@ impl<'o> XargsSettings<'o> {
                 ("-d", "\\t") => settings.delimiter = Some('\t'),
                 ("-d", _) => match value.parse() {
                     Ok(letter) => settings.delimiter = Some(letter),
-                    Err(_) => return Err(io.refuse(format!("-d {value} is not simulated"))),
+                    Err(_) => {
+                        return Err(io.fail_unsupported(format!("-d {value} is not simulated")));
+                    }
                 },
                 ("-n" | "-L", _) => {
                     let Ok(count @ 1..) = value.parse::<usize>() else {
@@ -87,6 +89,7 @@ impl<'o> XargsSettings<'o> {
                     settings.items_per_call = count;
                     settings.counts_lines = name == "-L";
                 }
+                // The other options do not depend on their order, and are looked up by name.
                 _ => {}
             }
         }
@@ -100,8 +103,8 @@ impl<'o> XargsSettings<'o> {
 
     fn items(&self, io: &mut Io<'_>, input: &str) -> Result<Vec<Vec<String>>, u8> {
         let Some(delimiter) = self.delimiter else {
-            let keeps_blanks = self.placeholder.is_some();
-            return split_at_blanks(input, keeps_blanks, self.counts_lines)
+            return self
+                .split_at_blanks(input)
                 .map_err(|quote| io.complain(format!("unmatched {quote} quote")));
         };
 
@@ -142,52 +145,48 @@ impl<'o> XargsSettings<'o> {
             None => program.iter().cloned().chain(input_words).collect(),
         }
     }
+
+    /// The items of an input without a delimiter: its words, or with `-L` the words of each line.
+    /// With `-I`, a line is one word. The error is the kind of a quote that is left open.
+    fn split_at_blanks(&self, text: &str) -> Result<Vec<Vec<String>>, &'static str> {
+        let keeps_blanks = self.placeholder.is_some();
+        let mut items = Vec::new();
+        let mut item = Vec::new();
+        // None between words, since `""` is an empty word.
+        let mut word: Option<String> = None;
+
+        let mut letters = text.chars().chain(['\n']);
+        while let Some(letter) = letters.next() {
+            match letter {
+                '\'' | '"' => read_quoted(&mut letters, letter, word.get_or_insert_default())?,
+                '\\' => word.get_or_insert_default().extend(letters.next()),
+                ' ' | '\t' if keeps_blanks && word.is_some() => {
+                    word.get_or_insert_default().push(letter);
+                }
+                ' ' | '\t' | '\n' => {
+                    // A line that ends with a blank goes on in the next.
+                    let ends_item = word.is_some() && (letter == '\n' || !self.counts_lines);
+                    item.extend(word.take());
+                    if ends_item {
+                        items.push(std::mem::take(&mut item));
+                    }
+                }
+                _ => word.get_or_insert_default().push(letter),
+            }
+        }
+
+        // Words are left over if the text ends with a backslash, or in a line that would go on.
+        item.extend(word);
+        if !item.is_empty() {
+            items.push(item);
+        }
+        Ok(items)
+    }
 }
 
 fn pay(io: &Io<'_>, bytes: usize) -> Result<(), u8> {
     let has_paid = io.allowance.fits(bytes) && io.allowance.spend(Expense::passing(bytes as u64));
     if has_paid { Ok(()) } else { Err(1) }
-}
-
-/// The items of an input without a delimiter: its words, or with `counts_lines` the words of each
-/// line. With `keeps_blanks`, a line is one word. The error is the kind of a quote that is left
-/// open.
-fn split_at_blanks(
-    text: &str,
-    keeps_blanks: bool,
-    counts_lines: bool,
-) -> Result<Vec<Vec<String>>, &'static str> {
-    let mut items = Vec::new();
-    let mut item = Vec::new();
-    // None between words, since `""` is an empty word.
-    let mut word: Option<String> = None;
-
-    let mut letters = text.chars().chain(['\n']);
-    while let Some(letter) = letters.next() {
-        match letter {
-            '\'' | '"' => read_quoted(&mut letters, letter, word.get_or_insert_default())?,
-            '\\' => word.get_or_insert_default().extend(letters.next()),
-            ' ' | '\t' if keeps_blanks && word.is_some() => {
-                word.get_or_insert_default().push(letter);
-            }
-            ' ' | '\t' | '\n' => {
-                // A line that ends with a blank goes on in the next.
-                let ends_item = word.is_some() && (letter == '\n' || !counts_lines);
-                item.extend(word.take());
-                if ends_item {
-                    items.push(std::mem::take(&mut item));
-                }
-            }
-            _ => word.get_or_insert_default().push(letter),
-        }
-    }
-
-    // Words are left over if the text ends with a backslash, or in a line that would go on.
-    item.extend(word);
-    if !item.is_empty() {
-        items.push(item);
-    }
-    Ok(items)
 }
 
 /// Appends the text up to the closing quote, which must be on the same line.
