@@ -316,3 +316,5 @@ echo hi | tee /dev/stderr 2>&1
 echo 'a , b,, c' | { IFS=' ,' read w x y z; echo "$w|$x|$y|$z"; }
 x=$(echo hi > /dev/stdout); echo "[$x]"; { echo oh > /dev/stderr; } 2>&1
 seq 3 | sed '1,2c x'; seq 3 | sed '2,$c x'
+echo 'ab cd' | sed 's/\</[/g; s/\>/]/g'
+echo 'ab cd' | grep -o '\<.'; echo 'ab cd' | grep -o '.\>'; echo ab | grep -c '\>ab\<'

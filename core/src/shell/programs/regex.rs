@@ -43,6 +43,10 @@ enum RegexAnchor {
     End,
     /// `\b`
     WordBoundary,
+    /// `\<`
+    WordStart,
+    /// `\>`
+    WordEnd,
 }
 
 #[derive(Clone, Debug)]
@@ -292,6 +296,8 @@ impl RegexSearch<'_> {
             RegexAnchor::Start => at == 0,
             RegexAnchor::End => at == self.letters.len() - 1,
             RegexAnchor::WordBoundary => is_in_word(at) != follows_word(),
+            RegexAnchor::WordStart => is_in_word(at) && !follows_word(),
+            RegexAnchor::WordEnd => !is_in_word(at) && follows_word(),
         }
     }
 
@@ -445,7 +451,9 @@ impl RegexParser {
 
         let class_of = |text: &str| Instruction::Class(text.chars().collect());
         Ok(match escaped {
-            'b' | '<' | '>' => Instruction::Anchor(RegexAnchor::WordBoundary),
+            '<' => Instruction::Anchor(RegexAnchor::WordStart),
+            '>' => Instruction::Anchor(RegexAnchor::WordEnd),
+            'b' => Instruction::Anchor(RegexAnchor::WordBoundary),
             'w' => class_of("[_[:alnum:]]"),
             'W' => class_of("[^_[:alnum:]]"),
             's' => class_of("[[:space:]]"),
