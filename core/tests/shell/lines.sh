@@ -318,3 +318,6 @@ x=$(echo hi > /dev/stdout); echo "[$x]"; { echo oh > /dev/stderr; } 2>&1
 seq 3 | sed '1,2c x'; seq 3 | sed '2,$c x'
 echo 'ab cd' | sed 's/\</[/g; s/\>/]/g'
 echo 'ab cd' | grep -o '\<.'; echo 'ab cd' | grep -o '.\>'; echo ab | grep -c '\>ab\<'
+echo "`echo \"a  b\"`"
+echo `echo \"a  b\"`
+echo ${u:-"`echo \"a  b\"`"}

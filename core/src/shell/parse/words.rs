@@ -138,7 +138,7 @@ impl<'t> Parser<'t> {
                     self.at += 1;
                     self.dollar(word, is_quoted)?;
                 }
-                b'`' => self.backquoted(word, is_quoted)?,
+                b'`' => self.backquoted(word, end, is_quoted)?,
                 b'\'' if !is_quoted => self.single_quoted(word)?,
                 // In a here-document and in `$((...))`, a double quote is an ordinary character.
                 b'"' if end != WordEnd::Text => self.double_quoted(word)?,
@@ -308,23 +308,34 @@ impl<'t> Parser<'t> {
         }
     }
 
-    /// `` `...` ``: backslashes are resolved once before the commands are parsed.
-    fn backquoted(&mut self, word: &mut Word, is_quoted: bool) -> ParseResult<()> {
+    /// Takes the text of `` `...` ``, and resolves its backslashes once. `end` is that of the
+    /// enclosing text: as in bash, `\"` is an escape only directly within double quotes.
+    fn take_backquoted_text(&mut self, end: WordEnd) -> ParseResult<String> {
+        let is_escapable = |letter: char| match letter {
+            '`' | '\\' | '$' => true,
+            '"' => end == WordEnd::Quote,
+            _ => false,
+        };
+
         let start = self.at;
         self.at += 1;
         let mut text = String::new();
         loop {
             match self.next_char() {
-                None => {
-                    return incomplete("unterminated quote: the ` is not closed", start);
-                }
-                Some('`') => break,
-                Some('\\') if self.rest().starts_with(['`', '\\', '$']) => {
+                None => return incomplete("unterminated quote: the ` is not closed", start),
+                Some('`') => return Ok(text),
+                Some('\\') if self.rest().starts_with(is_escapable) => {
                     text.extend(self.next_char());
                 }
                 Some(letter) => text.push(letter),
             }
         }
+    }
+
+    /// Parses the command substitution `` `...` ``, and appends it to `word`.
+    fn backquoted(&mut self, word: &mut Word, end: WordEnd, is_quoted: bool) -> ParseResult<()> {
+        let start = self.at;
+        let text = self.take_backquoted_text(end)?;
 
         let mut parser = Parser {
             depth: self.depth + 1,
