@@ -89,11 +89,8 @@ fn exhaustiveness_breaks(
     };
 
     // Some types grew between releases, and taking that back would break the programs of the later
-    // one. The type may have another path there, so it is found by its members.
-    let mut released_items = releases.iter().flat_map(|it| it.items.values());
-    if new_members == old_members
-        || released_items.any(|item| item.exhaustive.as_ref() == Some(new_members))
-    {
+    // one.
+    if new_members == old_members || has_released_members(path, after, releases) {
         return Vec::new();
     }
 
@@ -108,6 +105,17 @@ fn exhaustiveness_breaks(
 
     breaks.extend(growth_breaks(path, before, old_members, new_members));
     breaks
+}
+
+/// Whether some release has this item with the members that it has now. A release may list the
+/// item under any of its paths.
+fn has_released_members(path: &str, item: &Item, releases: &[Listing]) -> bool {
+    std::iter::once(path).chain(item.other_paths()).any(|path| {
+        releases
+            .iter()
+            .filter_map(|release| release.items.get(path))
+            .any(|released| released.exhaustive == item.exhaustive)
+    })
 }
 
 /// Reports the new members of a trait, or of a type that callers build or match.

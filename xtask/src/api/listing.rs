@@ -31,6 +31,11 @@ impl Item {
     pub(super) fn is_named_by_signature(&self) -> bool {
         self.is_hidden && self.facts.is_empty()
     }
+
+    /// The public paths of the item, apart from the one under which it is listed.
+    pub(super) fn other_paths(&self) -> impl Iterator<Item = &str> {
+        self.facts.iter().filter_map(|it| it.strip_prefix("path "))
+    }
 }
 
 const HIDDEN: &str = " (hidden)";
@@ -51,7 +56,7 @@ impl Listing {
         let mut named = self.hidden_types_in_signatures();
         named.extend(earlier.iter().flat_map(Self::hidden_types_in_signatures));
         self.items.retain(|path, item| {
-            let mut aliases = item.facts.iter().filter_map(|it| it.strip_prefix("path "));
+            let mut aliases = item.other_paths();
             !item.is_hidden || named.contains(path) || aliases.any(|it| named.contains(it))
         });
 

@@ -133,6 +133,18 @@ fn a_type_keeps_what_a_later_release_has_added_and_gets_no_more() {
 }
 
 #[test]
+fn only_a_release_of_the_same_type_excuses_new_members() {
+    let stop = "pub enum Stop { Quiet, Cut, Until(u64) }";
+    let later = [listing(stop, &Listing::default())];
+    check(&later, &[("Quiet, ", "Quiet, Cut, ", "matches lack `Cut`")]);
+
+    let released = listing(RELEASED, &Listing::default());
+    let renamed = RELEASED.replace("Quiet, ", "Quiet, Cut, ") + "pub use simulation::End as Stop;";
+    let current = listing(&renamed, &released);
+    assert_eq!(compare::breaks(&released, &current, &later), [""; 0]);
+}
+
+#[test]
 fn a_hidden_type_that_a_released_signature_names_keeps_its_members() {
     let source = "
         #[doc(hidden)] pub mod stats { pub enum Cause { Reset, Timeout } }
