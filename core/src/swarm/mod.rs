@@ -306,7 +306,7 @@ impl Swarm {
 
     /// Ends the run.
     pub(crate) fn finish(&mut self) {
-        self.traffic.close(&mut self.kernel);
+        self.traffic.close_interval(&mut self.kernel);
         self.note_unknown_callers();
 
         if cfg!(debug_assertions) {

@@ -194,6 +194,7 @@ impl Balancer {
     }
 
     /// Builds the balancer of a published port, by replaying the gossip received until `now`.
+    /// `loses_changed_ports` says whether the engine has [`EngineBug::PortChangeLosesTasks`].
     pub(crate) fn of_port(
         candidates: &[BackendCandidate],
         updates: &[GossipUpdate],
@@ -209,6 +210,7 @@ impl Balancer {
             let candidate = &candidates[update.index];
             match update.change {
                 TableChange::Added => is_lost[update.index] = !ingress.add(candidate, position),
+                // A closed backend still counts for its binding.
                 TableChange::Closed => {}
                 TableChange::Removed => ingress.remove(candidate),
             }
@@ -245,7 +247,7 @@ impl Balancer {
 
     /// Why a node has no backend for a new connection, if that is so. `candidates` are the backends
     /// that it should have.
-    pub(crate) fn vacancy<'f>(
+    pub(crate) fn why_no_backend<'f>(
         &self,
         context: &Context,
         mut candidates: impl Iterator<Item = &'f BackendCandidate>,

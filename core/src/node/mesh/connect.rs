@@ -67,16 +67,16 @@ impl DataPlane<'_> {
     /// Literal addresses come first, then the names in a container's networks, its own hostname,
     /// and the hostnames of machines.
     pub fn find(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
-        let local_owner = asker
+        let loopback_owner = asker
             .container
-            .filter(|&id| !self.cluster.is_on_host(id))
+            .filter(|&id| !self.cluster.uses_host_network(id))
             .map_or(Owner::Node(asker.node), Owner::Task);
         if host == "localhost" {
-            return vec![(Ipv4Addr::LOCALHOST, local_owner)];
+            return vec![(Ipv4Addr::LOCALHOST, loopback_owner)];
         }
         if let Ok(address) = host.parse::<Ipv4Addr>() {
             let owner = if address.is_loopback() || address.is_unspecified() {
-                local_owner
+                loopback_owner
             } else {
                 owner(self.cluster, asker, address)
             };
@@ -98,7 +98,7 @@ impl DataPlane<'_> {
             .container
             .is_some_and(|task| has_hostname(self.cluster, task, host))
         {
-            return vec![(Ipv4Addr::LOCALHOST, local_owner)];
+            return vec![(Ipv4Addr::LOCALHOST, loopback_owner)];
         }
 
         // Machines know each other's hostnames, and containers use their machine's resolver.
@@ -143,7 +143,8 @@ impl DataPlane<'_> {
     }
 
     /// Connects to a port of a machine. A task in host mode comes first, then the routing mesh,
-    /// then a standalone container.
+    /// then a standalone container. If the mesh takes the connection, [`Self::balance`] uses and
+    /// updates `last_backend`.
     fn connect_to_node(
         &mut self,
         asker: Asker,
@@ -175,11 +176,13 @@ impl DataPlane<'_> {
             );
         }
 
-        if let Some((container, target)) = cluster.bound_port(asker, node, port, PortProtocol::Tcp)
+        if let Some((container, target)) =
+            cluster.standalone_behind_port(asker, node, port, PortProtocol::Tcp)
         {
             return self.receive(container, target);
         }
 
+        // A killed engine leaves its rules for published ports behind, and they drop packets.
         let context = cluster.context;
         if !candidates.is_empty() && context.absences.drops_packets(node, context.now) {
             ConnectResult::TimedOut
@@ -215,7 +218,7 @@ impl DataPlane<'_> {
     ) -> ConnectResult {
         self.note_balancer_hop(node, side, candidates, balancer);
 
-        let Some(table_index) = self.mesh.program(node, side, candidates, balancer) else {
+        let Some(table_index) = self.mesh.sync_table(node, side, candidates, balancer) else {
             // Without backends, the virtual IP does not exist on the node.
             return ConnectResult::Unreachable;
         };
@@ -282,8 +285,8 @@ impl DataPlane<'_> {
         candidates.retain(|it| it.is_on_ingress(context) && !context.hosts.is_outside(node));
 
         let updates = gossip_updates(context, &candidates, node, &mut GossipDelays::default());
-        let is_faulty = loses_changed_ports(context, node);
-        let balancer = Balancer::of_port(&candidates, &updates, context.now, port, is_faulty);
+        let has_port_bug = loses_changed_ports(context, node);
+        let balancer = Balancer::of_port(&candidates, &updates, context.now, port, has_port_bug);
         (candidates, balancer)
     }
 

@@ -206,6 +206,8 @@ impl GossipGap {
 /// The periods in which the engine on `node` learns nothing of `owner`. Its own absences come
 /// first: an engine that does not run drops no peers.
 fn gossip_gaps(context: &Context, node: NodeId, owner: NodeId) -> Vec<GossipGap> {
+    // An absent engine keeps its entries until the node loses its tables. When it is back, it knows
+    // its own endpoints at once, and those of others after it has synced with them.
     let local_gaps = context.absences.of(node).iter().map(|absence| GossipGap {
         from: absence.from,
         drops_at: absence.wiped_at,
@@ -222,6 +224,7 @@ fn gossip_gaps(context: &Context, node: NodeId, owner: NodeId) -> Vec<GossipGap>
     let silence_ns = silence_ns(context.store.node_count());
     let mut peer_gaps = Vec::new();
     for absence in context.absences.of(owner) {
+        // An engine that has told its peers that it leaves is dropped at once.
         let dead_after_ns = if absence.is_announced { 0 } else { silence_ns };
         let gap = GossipGap::of_silent_peer(absence.from, absence.back_at, dead_after_ns);
         peer_gaps.push(gap);

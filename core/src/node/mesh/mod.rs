@@ -104,7 +104,7 @@ pub enum Side {
 impl Mesh {
     /// Brings a node's table up to date with its balancer, and returns its index. None without
     /// backends.
-    pub(crate) fn program(
+    pub(crate) fn sync_table(
         &mut self,
         node: NodeId,
         side: Side,

@@ -103,6 +103,8 @@ fn look_up_in_service(
     addresses: &mut FlatSet<Ipv4Addr>,
 ) {
     let context = cluster.context;
+
+    // DNS knows the same tasks as the node's balancer: those that gossip has brought so far.
     let candidates: Vec<_> = candidates_of(cluster, service.id)
         .filter(|candidate| candidate.is_on(network))
         .collect();
@@ -173,8 +175,8 @@ pub(crate) struct NamedService {
     pub(crate) resolves_to_tasks: bool,
 }
 
-/// The service that a name stands for in these networks, or in any. It resolves while a node knows
-/// one of its tasks.
+/// Returns the newest service that a name stands for in these networks, or in any. A service has
+/// its names only while the table of endpoints has a row for one of its tasks.
 pub(crate) fn find_service(
     context: &Context,
     name: &str,

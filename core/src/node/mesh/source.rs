@@ -28,11 +28,13 @@ impl DataPlane<'_> {
         let store = &self.cluster.context.store;
         let server = self.cluster.task(server);
         let service = server.and_then(|task| task.service_id);
-        let is_balanced =
+        let is_ingress_port =
             published(store, (port, PortProtocol::Tcp)).is_some_and(|(id, _)| Some(id) == service);
 
         match owner {
-            Owner::Node(node) if is_balanced => self.balancer_address(node, |it| it.spec.ingress),
+            Owner::Node(node) if is_ingress_port => {
+                self.balancer_address(node, |it| it.spec.ingress)
+            }
             // From the machine's loopback and from its containers, `docker-proxy` relays the
             // connection.
             Owner::Node(node)
@@ -46,7 +48,9 @@ impl DataPlane<'_> {
                     BRIDGE_GATEWAY
                 })
             }
+            // A port in host mode keeps the address of the client's machine.
             Owner::Node(_) => store.node(asker.node)?.status.addr.parse().ok(),
+            // The client's own node balances a connection to a virtual IP.
             Owner::Service(_, network) => self.balancer_address(asker.node, |it| it.id == network),
             Owner::Task(_) if address.is_loopback() => Some(Ipv4Addr::LOCALHOST),
             Owner::Task(task) => match asker.container {

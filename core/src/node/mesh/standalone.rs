@@ -148,7 +148,7 @@ impl<'s> MeshView<'s> {
         let hosts = &self.context.hosts;
         let machine = &self.context.machine(asker.node).hostname;
         let reachable: Vec<&LocalEndpoint> = match asker.container {
-            Some(id) if !self.is_on_host(id) => self.neighbours(id).collect(),
+            Some(id) if !self.uses_host_network(id) => self.neighbours(id).collect(),
             _ => hosts
                 .endpoints
                 .iter()
@@ -173,7 +173,7 @@ impl<'s> MeshView<'s> {
     }
 
     /// Whether a standalone container shares the network of its machine.
-    pub(super) fn is_on_host(self, id: TaskId) -> bool {
+    pub(super) fn uses_host_network(self, id: TaskId) -> bool {
         self.context
             .hosts
             .endpoints_of(id)
@@ -193,14 +193,15 @@ impl<'s> MeshView<'s> {
     }
 
     /// The standalone container behind a port of a machine, and its own port.
-    pub(super) fn bound_port(
+    pub(super) fn standalone_behind_port(
         self,
         asker: Asker,
         node: NodeId,
         port: u32,
         protocol: PortProtocol,
     ) -> Option<(TaskId, u32)> {
-        let is_local = asker.node == node && asker.container.is_none_or(|id| self.is_on_host(id));
+        let is_local =
+            asker.node == node && asker.container.is_none_or(|id| self.uses_host_network(id));
         let outside = self.context.hosts.outside_name(node);
         let host = outside.unwrap_or(&self.context.machine(node).hostname);
 
@@ -222,7 +223,7 @@ impl<'s> MeshView<'s> {
 
     /// Whether a container shares the network of its machine, and is known to listen on a port.
     fn listens_on_host(self, task: &Task, port: u32) -> bool {
-        if !self.is_on_host(task.id) {
+        if !self.uses_host_network(task.id) {
             return false;
         }
         let container = self.any_container(task.id);

@@ -45,7 +45,7 @@ pub(super) enum ScheduledAction {
     /// The server's kernel sends its answer, or repeats it.
     Answer(PendingAnswer),
     /// The task of this relay goes on with it.
-    Work(u64),
+    AdvanceRelay(u64),
     /// The client of this relay times out.
     GiveUp(u64),
     /// The request times out.
@@ -55,6 +55,8 @@ pub(super) enum ScheduledAction {
 /// An answer that has not reached its client yet.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PendingAnswer {
+    pub(super) entry_point: u32,
+    pub(super) backend: u32,
     /// When its connection was last used.
     pub(super) used_ns: u64,
     /// Whether its connection depends on the table of the entry point.
@@ -86,8 +88,10 @@ impl Traffic {
         let is_last = attempt.retries >= client.setup.retries;
 
         // A proxy passes on an error that it has been answered with.
-        if attempt.parent.is_some() && (is_last || outcome == RequestResult::Error) {
-            self.fail_parent(attempt, outcome, fault, now_ns);
+        if let Some(relay_id) = attempt.parent
+            && (is_last || outcome == RequestResult::Error)
+        {
+            self.fail_relay(relay_id, attempt, outcome, fault, now_ns);
         } else if is_last {
             self.count_failure(attempt, outcome, fault, now_ns);
         } else {
@@ -187,7 +191,7 @@ impl Traffic {
             return self.expire_later(attempt.because(Cause::Busy));
         }
         if let Some(id) = attempt.parent {
-            self.schedule(answered_ns, ScheduledAction::Work(id), *attempt);
+            self.schedule(answered_ns, ScheduledAction::AdvanceRelay(id), *attempt);
             return;
         }
 

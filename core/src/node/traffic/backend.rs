@@ -72,8 +72,9 @@ pub(super) struct ActiveRequest {
     pub(super) client: u32,
     pub(super) entry_point: u32,
     pub(super) retries: u32,
-    /// Its answer is not counted here: the client no longer waits for it, or it takes another way.
-    pub(super) is_abandoned: bool,
+    /// Whether a relay or a scheduled action decides the request's result. The request then only
+    /// occupies the process, and is not counted when it is done.
+    pub(super) is_decided_elsewhere: bool,
     /// Whether the entry point has balanced its connection.
     pub(super) is_balanced: bool,
 }
@@ -90,7 +91,8 @@ pub(super) enum Admission {
 }
 
 impl Backend {
-    /// Creates the backend of a task, without any requests yet.
+    /// Creates the backend of a task, without any requests yet. [`Self::update`] then sets what
+    /// depends on the outages of its node.
     pub(super) fn of(
         cluster: MeshView<'_>,
         candidate: &BackendCandidate,
@@ -139,7 +141,7 @@ impl Backend {
     }
 
     /// Whether it keeps a connection that it accepted earlier.
-    pub(super) fn keeps_at(&self, now_ns: u64) -> bool {
+    pub(super) fn keeps_connections_at(&self, now_ns: u64) -> bool {
         SimTime(now_ns) < self.reception.closes_at
     }
 
@@ -150,7 +152,7 @@ impl Backend {
     }
 
     /// Why it refuses a connection.
-    pub(super) fn refusal(&self, now_ns: u64) -> Cause {
+    pub(super) fn why_refused(&self, now_ns: u64) -> Cause {
         if SimTime(now_ns) < self.reception.listens_at {
             Cause::NotReady
         } else {
@@ -159,7 +161,7 @@ impl Backend {
     }
 
     /// Why there is no answer.
-    pub(super) fn silence(&self, now_ns: u64) -> Cause {
+    pub(super) fn why_silent(&self, now_ns: u64) -> Cause {
         if self.runs_at(now_ns) {
             Cause::Busy
         } else if self.is_up {
@@ -218,11 +220,11 @@ impl Backend {
         let is_up = self.is_up;
         self.requests
             .iter_mut()
-            .filter(|request| !request.is_abandoned)
+            .filter(|request| !request.is_decided_elsewhere)
             .filter(|request| {
                 !is_up
                     || !paths.is_intact(request.entry_point, node)
-                    || paths.entry_points[request.entry_point as usize].wipes(request)
+                    || paths.entry_points[request.entry_point as usize].loses_connection_of(request)
             })
             .collect()
     }

@@ -40,7 +40,7 @@ pub(super) struct Client {
     pub(super) last_check: Option<SteadyCheck>,
     /// The place in `entry_points` of the one whose turn is next.
     next_place: u32,
-    /// The time of the next health check.
+    /// The time of the next health check; `u64::MAX` if there is none.
     pub(super) check_at_ns: u64,
     /// The slots for its persistent connections.
     pub(super) connections: Vec<Option<Connection>>,
@@ -49,13 +49,13 @@ pub(super) struct Client {
     pub(super) dns_cache: Option<(u64, BackendPath)>,
     /// Until when it needs no DNS server, because it has cached the name.
     pub(super) resolved_until_ns: u64,
-    /// From when it is running: a client in a container depends on its node.
+    /// From when the client runs; `u64::MAX` for never. One in a container depends on its node.
     pub(super) up_from_ns: u64,
     /// Results in the current interval.
     pub(super) counts: Counts,
     pub(super) latencies: Histogram,
     /// Requests sent to each entry point in the current interval.
-    pub(super) entered: Vec<u64>,
+    pub(super) sent_by_entry_point: Vec<u64>,
     /// Requests sent in the current interval to entry points that it no longer uses.
     sent_to_former_nodes: BTreeMap<NodeId, u64>,
     /// Causes of failures in the current interval.
@@ -132,7 +132,7 @@ impl Client {
             up_from_ns: u64::MAX,
             counts: Counts::default(),
             latencies: Histogram::default(),
-            entered: Vec::new(),
+            sent_by_entry_point: Vec::new(),
             sent_to_former_nodes: BTreeMap::new(),
             causes: BTreeMap::new(),
             upstream: FlatMap::new(),
@@ -153,14 +153,14 @@ impl Client {
             return;
         }
 
-        for (&entry_point, count) in self.entry_points.iter().zip(&self.entered) {
+        for (&entry_point, count) in self.entry_points.iter().zip(&self.sent_by_entry_point) {
             *self
                 .sent_to_former_nodes
                 .entry(node_of(entry_point))
                 .or_default() += count;
         }
 
-        self.entered = vec![0; entry_points.len()];
+        self.sent_by_entry_point = vec![0; entry_points.len()];
         self.has_failed_check = vec![false; entry_points.len()];
         self.usable = (0..entry_points.len()).collect();
         self.last_check = None;
@@ -168,7 +168,7 @@ impl Client {
     }
 
     /// Runs a health check of each entry point.
-    pub(super) fn check(&mut self, mut answers: impl FnMut(u32) -> bool) {
+    pub(super) fn check_entry_points(&mut self, mut answers: impl FnMut(u32) -> bool) {
         self.usable.clear();
         for (place, &entry_point) in self.entry_points.iter().enumerate() {
             let passes = answers(entry_point);
@@ -219,12 +219,12 @@ impl Client {
     /// Counts a request sent over a persistent connection.
     pub(super) fn count_reuse(&mut self, connection: Connection) {
         if self.entry_points.get(connection.place) == Some(&connection.entry_point) {
-            self.entered[connection.place] += 1;
+            self.sent_by_entry_point[connection.place] += 1;
         }
     }
 
     /// Schedules the next health check.
-    pub(super) fn plan_check(&mut self) {
+    pub(super) fn schedule_next_check(&mut self) {
         let every = self.setup.check_every.unwrap_or(Duration(u64::MAX));
         let next_ns = self.check_at_ns.saturating_add(every.0);
         self.check_at_ns = if next_ns < self.setup.until.0 {
@@ -299,15 +299,17 @@ impl Client {
         self.ended.clear();
     }
 
-    /// Ends the interval and returns its statistics.
+    /// Ends the interval and returns its statistics. `tasks` has the number of requests that each
+    /// task has answered, which the backends count.
     pub(super) fn close_interval(
         &mut self,
         client_index: u32,
         from: SimTime,
+        tasks: Vec<(TaskId, NodeId, u64)>,
         node_of: impl Fn(u32) -> NodeId,
     ) -> Interval {
         let mut nodes = std::mem::take(&mut self.sent_to_former_nodes);
-        for (&entry_point, count) in self.entry_points.iter().zip(&mut self.entered) {
+        for (&entry_point, count) in self.entry_points.iter().zip(&mut self.sent_by_entry_point) {
             if *count > 0 {
                 *nodes.entry(node_of(entry_point)).or_default() += *count;
             }
@@ -327,7 +329,7 @@ impl Client {
             from_ns: from,
             counts: std::mem::take(&mut self.counts),
             latencies: self.latencies.take(),
-            tasks: Vec::new(),
+            tasks,
             nodes: nodes.into_iter().filter(|(_, count)| *count > 0).collect(),
             causes: std::mem::take(&mut self.causes).into_iter().collect(),
             upstream: std::mem::take(&mut self.upstream).into_iter().collect(),

@@ -5,7 +5,7 @@ use super::backend::{ActiveRequest, Admission};
 use super::client::{Client, Connection};
 use super::destination::Address;
 use super::entry_point::{BackendPath, EntryPoint, Forwarding, RoutingContext};
-use super::{SwarmAccess, Traffic, TrafficTarget, count_answers};
+use super::{SwarmAccess, Traffic, TrafficTarget, finish_requests};
 use crate::base::time::{SECOND, SimTime};
 use crate::state::request_stats::{Cause, RequestResult};
 
@@ -40,7 +40,8 @@ impl Traffic {
             None
         };
 
-        // The place of the entry point in the client's list, for a connection that is kept.
+        // The place of the entry point in the client's list. Only a connection that is kept needs
+        // it, so it stays 0 for a repeated SYN.
         let mut place = 0;
         if let Some(slot) = slot
             && let Some(connection) = client.connections[slot]
@@ -59,7 +60,7 @@ impl Traffic {
             chosen
         } else if let Some(picked) = client.pick_entry_point() {
             place = picked;
-            client.entered[place] += 1;
+            client.sent_by_entry_point[place] += 1;
             client.entry_points[place]
         } else {
             return self.refuse(&attempt, Cause::NoNode, now_ns);
@@ -81,7 +82,7 @@ impl Traffic {
                 path,
                 used_ns: times.done_ns,
             };
-            self.keep(attempt.client, slot, connection, now_ns);
+            self.keep_connection(attempt.client, slot, connection, now_ns);
         }
         self.accept(&attempt, path, times, swarm);
     }
@@ -124,7 +125,8 @@ impl Traffic {
         swarm: &SwarmAccess<'_>,
     ) -> Option<AcceptedTimes> {
         let Some(latency_ns) = path.latency_ns else {
-            let cause = self.obstacle(entry_point, path.backend, &swarm.cluster.context.network);
+            let cause =
+                self.why_unreachable(entry_point, path.backend, &swarm.cluster.context.network);
             self.resend_syn_later(attempt.because(cause), now_ns);
             return None;
         };
@@ -136,8 +138,9 @@ impl Traffic {
             return None;
         }
 
+        // Finished requests leave the queue first, so that the new one does not wait for them.
         let backend = &mut self.backends[path.backend as usize];
-        count_answers(backend, &mut self.clients, now_ns);
+        finish_requests(backend, &mut self.clients, now_ns);
         match backend.admit(now_ns) {
             Admission::DoneAt(done_ns) if backend.has_port(path.port) => {
                 // The request takes a round trip, and so does the handshake of TCP.
@@ -151,7 +154,7 @@ impl Traffic {
             }
             Admission::DoneAt(_) => self.refuse(attempt, Cause::NoPort, now_ns),
             Admission::Refused => {
-                let cause = backend.refusal(now_ns);
+                let cause = backend.why_refused(now_ns);
                 self.refuse(attempt, cause, now_ns);
             }
             Admission::Silent => self.on_silent_backend(attempt, path, now_ns),
@@ -160,7 +163,7 @@ impl Traffic {
     }
 
     fn on_silent_backend(&mut self, attempt: &RequestAttempt, path: BackendPath, now_ns: u64) {
-        let cause = self.backends[path.backend as usize].silence(now_ns);
+        let cause = self.backends[path.backend as usize].why_silent(now_ns);
 
         // A task in the same network finds out that no container has the address; a load balancer
         // does not tell.
@@ -168,7 +171,7 @@ impl Traffic {
             attempt.parent.is_some() && !path.is_balanced && now_ns >= attempt.began_ns + SEARCH_NS;
         if cause == Cause::Gone && has_searched {
             let destination = self.clients[attempt.client as usize].destination;
-            let cause = self.destinations[destination as usize].absence(now_ns);
+            let cause = self.destinations[destination as usize].why_task_is_gone(now_ns);
             self.refuse(attempt, cause, now_ns);
         } else {
             self.resend_syn_later(attempt.because(cause), now_ns);
@@ -232,12 +235,12 @@ impl Traffic {
                 let task = client.pick_address();
                 match task.and_then(|task| self.backend_indices.get(&task)) {
                     Some(&backend) => Forwarding::To(entry_point.direct_path(backend, &routing)),
-                    None => Forwarding::Refused(destination.absence(now_ns)),
+                    None => Forwarding::Refused(destination.why_task_is_gone(now_ns)),
                 }
             }
             // In all other cases, the node picks the backend.
             (Address::Port(_) | Address::Name { .. } | Address::Service { .. }, _) => {
-                entry_point.open(now_ns, &mut routing)
+                entry_point.pick_backend(now_ns, &mut routing)
             }
         }
     }
@@ -261,19 +264,19 @@ impl Traffic {
             client: attempt.client,
             entry_point: attempt.entry_point.unwrap_or(0),
             retries: attempt.retries,
-            is_abandoned: false,
+            is_decided_elsewhere: true,
             is_balanced: path.is_balanced,
         };
 
         // A relay sends the answer, but the request still occupies the process.
         let may_relay = attempt.parent.is_some() || !swarm.proxies.is_empty();
         if may_relay && self.try_start_relay(attempt, path, times, swarm) {
-            request.is_abandoned = true;
             return self.backends[path.backend as usize].accept(request);
         }
 
+        // The backend counts the answer itself only if the client will get it.
         let loss = self.certain_loss(attempt, path, &request);
-        request.is_abandoned = loss.is_some();
+        request.is_decided_elsewhere = loss.is_some();
         self.backends[path.backend as usize].accept(request);
         if let Some(cause) = loss {
             self.expire_later(attempt.because(cause));
@@ -296,7 +299,9 @@ impl Traffic {
             return Some(Cause::Idle);
         }
         let entry_point = &self.entry_points[request.entry_point as usize];
-        entry_point.wipes(request).then_some(Cause::NoEngine)
+        entry_point
+            .loses_connection_of(request)
+            .then_some(Cause::NoEngine)
     }
 }
 
@@ -322,7 +327,7 @@ fn forward_by_name(
     }
 
     // Without a virtual IP, the cached address ties the client to one task.
-    let forwarding = entry_point.open(now_ns, routing);
+    let forwarding = entry_point.pick_backend(now_ns, routing);
     if routing.destinations[client.destination as usize].resolves_to_tasks
         && let Forwarding::To(path) = forwarding
     {

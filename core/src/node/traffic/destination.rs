@@ -99,7 +99,7 @@ impl Destination {
     }
 
     /// Why a task that a proxy still lists is gone.
-    pub(super) fn absence(&self, now_ns: u64) -> Cause {
+    pub(super) fn why_task_is_gone(&self, now_ns: u64) -> Cause {
         let is_open = |task: &BackendCandidate| task.is_open_at(SimTime(now_ns));
         if self.is_off_network {
             Cause::NoNetwork
@@ -127,6 +127,8 @@ impl Destination {
                 is_direct,
             } => resolve_services(cluster, services, *network, *is_direct),
         };
+        // A published port has no network here, and an address that has lost its own keeps the
+        // last one.
         if let Some(network) = resolved.network {
             self.network = network;
         }

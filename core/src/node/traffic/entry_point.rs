@@ -164,7 +164,8 @@ impl EntryPoint {
 
         // A port in host mode has an entry point on every node, and no table on any.
         if candidates.is_empty() && matches!(destination.address, Address::Port(_)) {
-            let cause = Balancer::default().vacancy(context, candidates.iter(), self.node, now);
+            let cause =
+                Balancer::default().why_no_backend(context, candidates.iter(), self.node, now);
             self.vacancy = Forwarding::Refused(cause);
             self.table = None;
             self.listed.clear();
@@ -183,13 +184,16 @@ impl EntryPoint {
 
         let (side, balancer) = match destination.published() {
             Some(port) => {
-                let is_faulty = mesh::loses_changed_ports(context, self.node);
-                let balancer = Balancer::of_port(candidates, &self.updates, now, port, is_faulty);
+                let has_port_bug = mesh::loses_changed_ports(context, self.node);
+                let balancer =
+                    Balancer::of_port(candidates, &self.updates, now, port, has_port_bug);
                 (Side::Ingress, balancer)
             }
             None => (Side::Inside(destination.network), service_balancer),
         };
-        self.table = routing.mesh.program(self.node, side, candidates, &balancer);
+        self.table = routing
+            .mesh
+            .sync_table(self.node, side, candidates, &balancer);
         self.paths = self.table_paths(destination, &balancer, routing);
         self.vacancy = self.forwarding_without_backend(destination, &balancer, context, now);
     }
@@ -262,17 +266,19 @@ impl EntryPoint {
         let cause = if destination.is_off_network {
             Cause::NoNetwork
         } else {
-            balancer.vacancy(context, expected, self.node, now)
+            balancer.why_no_backend(context, expected, self.node, now)
         };
 
         let has_candidates = !destination.candidates.is_empty();
         let has_virtual_ip = !balancer.backends.is_empty() && !destination.resolves_to_tasks;
         match destination.address {
+            // A killed engine has left its rules for the port behind, but no balancer.
             Address::Port(_)
                 if has_candidates && context.absences.drops_packets(self.node, now) =>
             {
                 Forwarding::Silent(cause)
             }
+            // DNS has neither a virtual IP nor a task to answer with.
             Address::Name { .. } if !has_virtual_ip => Forwarding::Unresolved(cause),
             // Packets for a foreign network leave through the gateway.
             Address::Service { network: None, .. } => Forwarding::Silent(Cause::NoNetwork),
@@ -282,7 +288,11 @@ impl EntryPoint {
 
     /// Picks the backend for a new connection. The backend table must be up to date.
     #[inline]
-    pub(super) fn open(&mut self, now_ns: u64, routing: &mut RoutingContext<'_>) -> Forwarding {
+    pub(super) fn pick_backend(
+        &mut self,
+        now_ns: u64,
+        routing: &mut RoutingContext<'_>,
+    ) -> Forwarding {
         let destination = &routing.destinations[self.destination as usize];
         if let Some(host) = self.running_host(now_ns, routing.backends) {
             return Forwarding::To(BackendPath {
@@ -337,7 +347,11 @@ impl EntryPoint {
     }
 
     /// Whether an external health check succeeds.
-    pub(super) fn answers(&mut self, now_ns: u64, routing: &mut RoutingContext<'_>) -> bool {
+    pub(super) fn passes_health_check(
+        &mut self,
+        now_ns: u64,
+        routing: &mut RoutingContext<'_>,
+    ) -> bool {
         if !self.is_reached {
             return false;
         }
@@ -391,13 +405,13 @@ impl EntryPoint {
 
     /// Whether the node loses the connection of a request before the answer.
     #[inline]
-    pub(super) fn wipes(&self, request: &ActiveRequest) -> bool {
+    pub(super) fn loses_connection_of(&self, request: &ActiveRequest) -> bool {
         request.is_balanced && (request.accepted_ns..request.done_ns).contains(&self.wiped_ns)
     }
 
     /// Whether the node has lost its tables with their connections in a period, limits included.
     #[inline]
-    pub(super) fn was_wiped(&self, from_ns: u64, until_ns: u64) -> bool {
+    pub(super) fn has_lost_tables_between(&self, from_ns: u64, until_ns: u64) -> bool {
         (from_ns..=until_ns).contains(&self.wiped_ns)
     }
 
@@ -405,7 +419,7 @@ impl EntryPoint {
     /// The table must be up to date.
     #[inline]
     pub(super) fn has_dropped(&self, backend: u32, used_ns: u64, now_ns: u64) -> bool {
-        self.was_wiped(used_ns, now_ns) || !self.listed.contains(&backend)
+        self.has_lost_tables_between(used_ns, now_ns) || !self.listed.contains(&backend)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::attempt::{PendingAnswer, RequestAttempt, ScheduledAction};
 use super::entry_point::ReturnPaths;
-use super::{Traffic, count_answers};
+use super::{Traffic, finish_requests};
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::node::agent::Agents;
 use crate::node::mesh::MeshView;
@@ -15,7 +15,7 @@ const LOOK_AGAIN_NS: u64 = 100 * MILLISECOND;
 
 impl Traffic {
     /// When the next process drops its requests.
-    pub(super) fn next_cut_ns(&self) -> u64 {
+    pub(super) fn next_exit_ns(&self) -> u64 {
         self.live
             .iter()
             .map(|&number| &self.backends[number as usize])
@@ -28,7 +28,7 @@ impl Traffic {
 
     /// Handles the processes whose exit is due. Those that finish their requests first go on; the
     /// requests of the others fail.
-    pub(super) fn end_processes(&mut self, context: &mut Context, agents: &mut Agents) {
+    pub(super) fn handle_due_exits(&mut self, context: &mut Context, agents: &mut Agents) {
         let mut is_any_delayed = false;
         for &number in &self.live {
             if self.is_exit_due(number)
@@ -41,7 +41,7 @@ impl Traffic {
             }
         }
         if is_any_delayed {
-            self.update(MeshView { context, agents });
+            self.update_from_cluster(MeshView { context, agents });
         }
 
         for index in 0..self.live.len() {
@@ -72,11 +72,11 @@ impl Traffic {
     /// Fails the requests of a process that has exited.
     fn drop_requests(&mut self, number: u32, network: &HostNetwork) {
         let backend = &mut self.backends[number as usize];
-        count_answers(backend, &mut self.clients, self.now_ns);
+        finish_requests(backend, &mut self.clients, self.now_ns);
         backend.has_dropped_requests = true;
 
         for request in std::mem::take(&mut backend.requests) {
-            if !request.is_abandoned {
+            if !request.is_decided_elsewhere {
                 self.lose_process(RequestAttempt::of(&request, number), network);
             }
         }
@@ -126,7 +126,7 @@ impl Traffic {
                 network,
             };
             for request in backend.lost(&paths) {
-                request.is_abandoned = true;
+                request.is_decided_elsewhere = true;
                 lost.push((*request, number));
             }
         }
@@ -136,9 +136,11 @@ impl Traffic {
             let cause = if self.is_path_intact(request.entry_point, backend, network) {
                 Cause::NoEngine
             } else {
-                self.obstacle(request.entry_point, backend, network)
+                self.why_unreachable(request.entry_point, backend, network)
             };
             let action = ScheduledAction::Answer(PendingAnswer {
+                entry_point: request.entry_point,
+                backend,
                 used_ns: request.accepted_ns,
                 is_balanced: request.is_balanced,
             });

@@ -41,7 +41,7 @@ impl Traffic {
             if client.check_at_ns > now_ns {
                 continue;
             }
-            client.plan_check();
+            client.schedule_next_check();
 
             // Skip the check if nothing that its last results depend on has changed.
             let destination = &self.destinations[client.destination as usize];
@@ -59,9 +59,9 @@ impl Traffic {
             }
 
             let mut until_ns = next_process_change_ns(destination, now_ns);
-            client.check(|index| {
+            client.check_entry_points(|index| {
                 let entry_point = &mut self.entry_points[index as usize];
-                let answers = entry_point.answers(now_ns, &mut routing);
+                let answers = entry_point.passes_health_check(now_ns, &mut routing);
                 until_ns = until_ns.min(entry_point.steady_until_ns());
                 answers
             });

@@ -277,9 +277,9 @@ impl Traffic {
     /// The total statistics of a client, including the current interval.
     fn sums_at(&self, number: u32) -> Sums {
         let mut client = self.clients[number as usize].clone();
-        let mut interval =
-            client.close_interval(number, SimTime(self.interval_ns), |it| self.node_of(it));
-        interval.tasks = answered(&self.backends, number);
+        let tasks = answered(&self.backends, number);
+        let from = SimTime(self.interval_ns);
+        let interval = client.close_interval(number, from, tasks, |it| self.node_of(it));
         client.sums.add(&interval);
         client.sums
     }
@@ -312,7 +312,7 @@ impl Traffic {
     fn is_busy(&self) -> bool {
         let has_open_request = |&number: &u32| {
             let requests = &self.backends[number as usize].requests;
-            requests.iter().any(|request| !request.is_abandoned)
+            requests.iter().any(|request| !request.is_decided_elsewhere)
         };
         self.scheduled
             .values()
@@ -321,7 +321,8 @@ impl Traffic {
             || self.live.iter().any(has_open_request)
     }
 
-    /// Processes all requests before a moment.
+    /// Processes all requests before a moment, and records their statistics. Open requests can
+    /// delay the exit of a container that is being stopped.
     pub(crate) fn play(
         &mut self,
         context: &mut Context,
@@ -336,14 +337,16 @@ impl Traffic {
         }
 
         if std::mem::take(&mut self.is_stale) {
-            self.update(MeshView { context, agents });
-            self.end_processes(context, agents);
+            self.update_from_cluster(MeshView { context, agents });
+            self.handle_due_exits(context, agents);
         }
 
         if !self.is_busy() {
             // The remaining calls have no caller waiting.
             self.scheduled.clear();
             self.relays.clear();
+
+            // Skip the intervals without traffic, since they have nothing to record.
             if self.is_silent_before(to_ns) {
                 self.now_ns = to_ns;
                 self.interval_ns = interval_start_ns(to_ns);
@@ -381,7 +384,7 @@ impl Traffic {
             let check_ns = checks.min().unwrap_or(u64::MAX).max(self.now_ns);
             let stop_ns = interval_end_ns
                 .min(check_ns)
-                .min(self.next_cut_ns())
+                .min(self.next_exit_ns())
                 .min(proxies.due_at().0);
 
             let limit_ns = stop_ns.min(to_ns);
@@ -391,6 +394,7 @@ impl Traffic {
                 cluster: MeshView { context, agents },
             };
             if let SendingEnd::NewBackends { at_ns } = self.send_until(limit_ns, &mut swarm) {
+                // One of the new backends may exit before the limit, so find the next stop again.
                 self.now_ns = at_ns;
                 continue;
             }
@@ -399,12 +403,12 @@ impl Traffic {
                 return;
             }
 
-            self.end_processes(context, agents);
+            self.handle_due_exits(context, agents);
             if check_ns <= stop_ns {
                 self.run_health_checks(MeshView { context, agents }, mesh);
             }
             if interval_end_ns == stop_ns {
-                self.close(context);
+                self.close_interval(context);
             }
         }
     }
@@ -438,6 +442,8 @@ impl Traffic {
             let client = &mut self.clients[client_index as usize];
             client.arrivals.advance();
             senders.update(client, client_index);
+
+            // A client in a container skips the requests that are due while it is down.
             if request_ns >= client.up_from_ns {
                 client.counts.sent += 1;
                 self.send(
@@ -457,7 +463,7 @@ impl Traffic {
         swarm: &mut SwarmAccess<'_>,
     ) {
         match action {
-            ScheduledAction::Work(id) => self.advance_relay(id, now_ns, swarm),
+            ScheduledAction::AdvanceRelay(id) => self.advance_relay(id, now_ns, swarm),
             ScheduledAction::GiveUp(id) => self.give_up(id, now_ns),
             _ if self.is_orphan(&attempt) => {}
             ScheduledAction::Retry | ScheduledAction::ResendSyn => {
@@ -466,13 +472,15 @@ impl Traffic {
             ScheduledAction::Resend(connection) => {
                 self.send_on(attempt, connection, now_ns, swarm);
             }
-            ScheduledAction::Answer(answer) => self.answer(attempt, answer, now_ns, swarm),
+            ScheduledAction::Answer(answer) => {
+                self.send_delayed_answer(attempt, answer, now_ns, swarm)
+            }
             ScheduledAction::Expire => self.fail(&attempt, RequestResult::TimedOut, now_ns),
         }
     }
 
     /// Ends the current interval of statistics, records it, and begins the next one.
-    pub(crate) fn close(&mut self, context: &mut Context) {
+    pub(crate) fn close_interval(&mut self, context: &mut Context) {
         self.count_all_answers();
         self.record_interval(context);
         self.interval_ns = self.now_ns;
@@ -495,9 +503,9 @@ impl Traffic {
             }
 
             let node_of = |entry_point: u32| entry_points[entry_point as usize].node;
-            let mut interval =
-                client.close_interval(client_index, SimTime(self.interval_ns), node_of);
-            interval.tasks = answered(&self.backends, client_index);
+            let tasks = answered(&self.backends, client_index);
+            let interval =
+                client.close_interval(client_index, SimTime(self.interval_ns), tasks, node_of);
             client.sums.add(&interval);
             let record = RecordKind::Traffic(Arc::new(interval));
             context.trace.record(SimTime(self.now_ns), record);
@@ -522,7 +530,7 @@ impl Traffic {
 
     fn count_all_answers(&mut self) {
         for &number in &self.live {
-            count_answers(
+            finish_requests(
                 &mut self.backends[number as usize],
                 &mut self.clients,
                 self.now_ns,
@@ -558,13 +566,13 @@ fn answered(backends: &[Backend], client: u32) -> Vec<(TaskId, NodeId, u64)> {
     tasks
 }
 
-/// Counts the requests that a backend has answered by now.
+/// Removes the requests that a backend has finished by now, and counts their answers.
 #[inline]
-fn count_answers(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
+fn finish_requests(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
     while let Some(request) = backend.requests.front()
         && request.done_ns <= now_ns
     {
-        if !request.is_abandoned {
+        if !request.is_decided_elsewhere {
             let client = &mut clients[request.client as usize];
             let times = RequestTimes {
                 sent_at: SimTime(request.first_ns),

@@ -12,7 +12,7 @@ use super::backend::Admission;
 use super::client::Connection;
 use super::connection::AcceptedTimes;
 use super::entry_point::{BackendPath, ReturnPaths};
-use super::{SwarmAccess, Traffic, count_answers};
+use super::{SwarmAccess, Traffic, finish_requests};
 use crate::base::time::{SECOND, SimTime};
 use crate::state::network::HostNetwork;
 use crate::state::request_stats::{Cause, RequestResult};
@@ -39,14 +39,25 @@ impl Traffic {
     }
 
     /// Keeps a connection for the next request, unless the answer to this one is lost.
-    pub(super) fn keep(&mut self, client: u32, slot: usize, connection: Connection, now_ns: u64) {
+    pub(super) fn keep_connection(
+        &mut self,
+        client: u32,
+        slot: usize,
+        connection: Connection,
+        now_ns: u64,
+    ) {
         let idle_ns = connection.used_ns.saturating_sub(now_ns);
         let is_lost = self.ipvs_forgets(client, connection.path, idle_ns);
         self.clients[client as usize].connections[slot] = (!is_lost).then_some(connection);
     }
 
     /// Why nothing gets from an entry point to a backend.
-    pub(super) fn obstacle(&self, entry_point: u32, backend: u32, network: &HostNetwork) -> Cause {
+    pub(super) fn why_unreachable(
+        &self,
+        entry_point: u32,
+        backend: u32,
+        network: &HostNetwork,
+    ) -> Cause {
         let from = &self.entry_points[entry_point as usize];
         let to = &self.backends[backend as usize];
         if from.is_reached && to.is_up && network.blocks_data(from.node, to.node) {
@@ -90,7 +101,8 @@ impl Traffic {
         backend.is_up && paths.is_intact(entry_point, backend.node)
     }
 
-    /// Sends a request over a persistent connection. False if the client knows that it is closed.
+    /// Sends a request over a persistent connection, which is reset if IPVS has forgotten it.
+    /// Returns false, and only frees the slot, if the client knows that the connection is closed.
     pub(super) fn try_reuse_connection(
         &mut self,
         attempt: &RequestAttempt,
@@ -121,7 +133,7 @@ impl Traffic {
                 used_ns,
                 ..connection
             };
-            self.keep(attempt.client, slot, used, now_ns);
+            self.keep_connection(attempt.client, slot, used, now_ns);
         }
         true
     }
@@ -142,7 +154,7 @@ impl Traffic {
     fn is_seen_closed(&self, connection: Connection, network: &HostNetwork, now_ns: u64) -> bool {
         let backend_index = connection.path.backend;
         let backend = &self.backends[backend_index as usize];
-        let has_closed = !backend.keeps_at(now_ns) && !backend.has_vanished;
+        let has_closed = !backend.keeps_connections_at(now_ns) && !backend.has_vanished;
         // A backend that is down and has not vanished closed its connections while it was up.
         has_closed
             && (!backend.is_up
@@ -164,36 +176,25 @@ impl Traffic {
 
         let (entry_point, mut routing) = self.entry_point(entry_point_index, swarm);
         entry_point.update_table(now_ns, &mut routing);
-        let is_dropped = entry_point.is_reached
-            && path.is_balanced
-            && entry_point.has_dropped(path.backend, connection.used_ns, now_ns);
-        let is_wiped = entry_point.was_wiped(connection.used_ns, now_ns);
         let is_path_intact = self.is_path_intact(entry_point_index, path.backend, network);
 
+        // Finished requests leave the queue first, so that the new one does not wait for them.
         let backend = &mut self.backends[path.backend as usize];
-        count_answers(backend, &mut self.clients, now_ns);
-        let is_open = backend.keeps_at(now_ns);
+        finish_requests(backend, &mut self.clients, now_ns);
 
-        // The entry point or the server no longer knows the connection, and resets it.
-        if is_dropped || (is_path_intact && !is_open) {
-            let cause = if !is_open {
-                Cause::Gone
-            } else if is_wiped {
-                Cause::NoEngine
-            } else {
-                Cause::Gossip
-            };
+        if let Some(cause) = self.reset_cause(connection, is_path_intact, now_ns) {
             self.fail(&attempt.because(cause), RequestResult::Reset, now_ns);
             return None;
         }
 
         if !is_path_intact {
-            let cause = self.obstacle(entry_point_index, path.backend, network);
+            let cause = self.why_unreachable(entry_point_index, path.backend, network);
             let action = ScheduledAction::Resend(connection);
             self.resend_later(attempt.because(cause), action, now_ns);
             return None;
         }
 
+        let backend = &mut self.backends[path.backend as usize];
         if let Admission::DoneAt(done_ns) = backend.queue(now_ns)
             && let Some(latency_ns) = path.latency_ns
         {
@@ -206,37 +207,64 @@ impl Traffic {
             self.accept(&attempt, path, times, swarm);
             Some(done_ns)
         } else {
+            // The process is paused, or its backlog is full.
             self.expire_later(attempt.because(Cause::Busy));
             None
         }
     }
 
+    /// Returns why the entry point or the server resets a connection that it no longer knows, if
+    /// either does. The table of the entry point must be up to date.
+    #[inline]
+    fn reset_cause(
+        &self,
+        connection: Connection,
+        is_path_intact: bool,
+        now_ns: u64,
+    ) -> Option<Cause> {
+        let Connection { path, used_ns, .. } = connection;
+        let entry_point = &self.entry_points[connection.entry_point as usize];
+        let balancer_resets = entry_point.is_reached
+            && path.is_balanced
+            && entry_point.has_dropped(path.backend, used_ns, now_ns);
+
+        if !self.backends[path.backend as usize].keeps_connections_at(now_ns) {
+            return (balancer_resets || is_path_intact).then_some(Cause::Gone);
+        }
+        if !balancer_resets {
+            return None;
+        }
+
+        if entry_point.has_lost_tables_between(used_ns, now_ns) {
+            Some(Cause::NoEngine)
+        } else {
+            Some(Cause::Gossip)
+        }
+    }
+
     /// Sends the answer to a request whose path was cut while the process worked on it.
-    pub(super) fn answer(
+    pub(super) fn send_delayed_answer(
         &mut self,
         attempt: RequestAttempt,
         answer: PendingAnswer,
         now_ns: u64,
         swarm: &mut SwarmAccess<'_>,
     ) {
-        let (Some(entry_point_index), Some(backend)) = (attempt.entry_point, attempt.backend)
-        else {
-            return;
-        };
-
+        let backend = answer.backend;
         let network = &swarm.cluster.context.network;
-        let (entry_point, mut routing) = self.entry_point(entry_point_index, swarm);
+        let (entry_point, mut routing) = self.entry_point(answer.entry_point, swarm);
         entry_point.update_table(now_ns, &mut routing);
-        let latency_ns = entry_point
-            .direct_path(backend, &routing)
-            .latency_ns
-            .unwrap_or(0);
-        let is_wiped = answer.is_balanced && entry_point.was_wiped(answer.used_ns, now_ns);
-        let was_dropped = self.backends[backend as usize].reception.cuts_at.0 < now_ns;
+        let path = entry_point.direct_path(backend, &routing);
 
-        if is_wiped || was_dropped {
+        // The answer is lost for good once the balancer or the process has dropped the connection.
+        let is_lost_by_balancer =
+            answer.is_balanced && entry_point.has_lost_tables_between(answer.used_ns, now_ns);
+        let drops_requests_at = self.backends[backend as usize].reception.cuts_at;
+        if is_lost_by_balancer || drops_requests_at < SimTime(now_ns) {
             self.expire_later(attempt);
-        } else if self.is_path_intact(entry_point_index, backend, network) {
+        } else if self.is_path_intact(answer.entry_point, backend, network)
+            && let Some(latency_ns) = path.latency_ns
+        {
             self.succeed(&attempt, backend, now_ns.saturating_add(latency_ns));
         } else {
             self.resend_later(attempt, ScheduledAction::Answer(answer), now_ns);

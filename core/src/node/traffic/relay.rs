@@ -88,7 +88,7 @@ impl Traffic {
 
         // The count of scheduled actions never repeats, so it also serves as the ID of the relay.
         let id = self.scheduled_count;
-        self.schedule(times.done_ns, ScheduledAction::Work(id), *attempt);
+        self.schedule(times.done_ns, ScheduledAction::AdvanceRelay(id), *attempt);
         let give_up_ns = self.deadline_ns(attempt).max(times.accepted_at.0);
         let timeout = self.schedule(give_up_ns, ScheduledAction::GiveUp(id), *attempt);
 
@@ -156,6 +156,7 @@ impl Traffic {
 
     /// Lets a task go on with a request: it makes the next call, or answers.
     pub(super) fn advance_relay(&mut self, id: u64, now_ns: u64, swarm: &mut SwarmAccess<'_>) {
+        // The relay is gone if its client has given up, or its process has exited.
         let Some(relay) = self.relays.get_mut(&id) else {
             return;
         };
@@ -183,6 +184,7 @@ impl Traffic {
                     return self.answer_with(id, fault, now_ns, swarm);
                 }
 
+                // The end of the call, with or without success, advances this relay again.
                 let request = call.target(&self.clients[attempt.client as usize].request);
                 let client = self.ensure_hidden_client(backend, call, &request, swarm);
                 let call_attempt = RequestAttempt {
@@ -205,17 +207,20 @@ impl Traffic {
         let network = &swarm.cluster.context.network;
 
         let is_wiped = path.is_balanced
-            && self.entry_points[entry_point as usize].was_wiped(relay.accepted_ns, now_ns);
+            && self.entry_points[entry_point as usize]
+                .has_lost_tables_between(relay.accepted_ns, now_ns);
         if self.is_path_intact(entry_point, path.backend, network) && !is_wiped {
             let answered_ns = now_ns.saturating_add(relay.network_ns);
             return self.succeed(&attempt, path.backend, answered_ns);
         }
 
         let action = ScheduledAction::Answer(PendingAnswer {
+            entry_point,
+            backend: path.backend,
             used_ns: relay.accepted_ns,
             is_balanced: path.is_balanced,
         });
-        let cause = self.obstacle(entry_point, path.backend, network);
+        let cause = self.why_unreachable(entry_point, path.backend, network);
         self.resend_later(attempt.because(cause), action, now_ns);
     }
 
@@ -283,6 +288,7 @@ impl Traffic {
             self.clients.len() - 1
         });
 
+        // A proxy's list of tasks changes, so an existing client gets the current one too.
         let tasks: &[TaskId] = match &call.upstream {
             Upstream::Tasks { tasks, .. } => tasks,
             Upstream::Name(_) | Upstream::VirtualIp(..) => &[],
@@ -291,19 +297,10 @@ impl Traffic {
         u32::try_from(index).unwrap_or(0)
     }
 
-    /// The fault for which a call is to blame.
-    fn fault_of(&self, attempt: &RequestAttempt, status: u16) -> UpstreamFault {
-        let setup = &self.clients[attempt.client as usize].setup;
-        UpstreamFault {
-            status,
-            service: setup.name.as_str().into(),
-            cause: attempt.cause,
-        }
-    }
-
     /// Tells the requests that depend on a call why it has to wait.
     pub(super) fn note_obstacle(&mut self, attempt: &RequestAttempt) {
-        let fault = self.fault_of(attempt, NO_STATUS);
+        let client = &self.clients[attempt.client as usize];
+        let fault = blame_called_service(client, NO_STATUS, attempt.cause);
         let waiting: Vec<u64> = self.chain(attempt.parent).map(|(id, _)| id).collect();
         for id in waiting {
             if let Some(relay) = self.relays.get_mut(&id) {
@@ -338,40 +335,37 @@ impl Traffic {
         );
     }
 
-    /// Fails the request for which a call was made, with the fault that the call has met further
-    /// on, if any.
-    pub(super) fn fail_parent(
+    /// Fails the relay `id`, because the call that it has made in `attempt` has failed. `fault` is
+    /// what that call has met further on, if anything.
+    pub(super) fn fail_relay(
         &mut self,
+        id: u64,
         attempt: &RequestAttempt,
         outcome: RequestResult,
         fault: Option<UpstreamFault>,
         now_ns: u64,
     ) {
-        let Some(id) = attempt.parent else {
+        // The relay is gone if its client has given up, or its process has exited.
+        let Some(relay) = self.relays.get_mut(&id) else {
             return;
         };
-        let Some(relay) = self.relays.get(&id) else {
-            return;
-        };
-
         let status = relay.status_after(outcome, fault.as_ref());
 
         // The called service is to blame, unless the fault names another one.
+        let client = &self.clients[attempt.client as usize];
         let fault = match fault {
             Some(fault) if !fault.service.is_empty() => UpstreamFault { status, ..fault },
-            Some(fault) => self.fault_of(&attempt.because(fault.cause), status),
-            None => self.fault_of(attempt, status),
+            Some(fault) => blame_called_service(client, status, fault.cause),
+            None => blame_called_service(client, status, attempt.cause),
         };
 
         // `advance_relay` sends the error, because that needs access to the swarm.
-        if let Some(relay) = self.relays.get_mut(&id) {
-            relay.handling = Arc::new(Handling::Fails(fault));
-            self.schedule(
-                now_ns,
-                ScheduledAction::Work(id),
-                RequestAttempt::new(attempt.client, now_ns),
-            );
-        }
+        relay.handling = Arc::new(Handling::Fails(fault));
+        self.schedule(
+            now_ns,
+            ScheduledAction::AdvanceRelay(id),
+            RequestAttempt::new(attempt.client, now_ns),
+        );
     }
 
     /// Answers a request with an error.
@@ -385,8 +379,21 @@ impl Traffic {
         if self.is_path_intact(entry_point, path.backend, network) {
             self.fail_with_fault(&attempt, RequestResult::Error, Some(fault), now_ns);
         } else {
-            self.expire_later(attempt.because(self.obstacle(entry_point, path.backend, network)));
+            self.expire_later(attempt.because(self.why_unreachable(
+                entry_point,
+                path.backend,
+                network,
+            )));
         }
+    }
+}
+
+/// Returns a fault of the service that a hidden client calls, and is named after.
+fn blame_called_service(client: &Client, status: u16, cause: Cause) -> UpstreamFault {
+    UpstreamFault {
+        status,
+        service: client.setup.name.as_str().into(),
+        cause,
     }
 }
 

@@ -59,7 +59,7 @@ impl EntryNodeFinder<'_> {
 impl Backend {
     fn update(&mut self, cluster: MeshView<'_>, candidate: &BackendCandidate, now_ns: u64) {
         let has_lost_power = self.is_up && !candidate.is_up;
-        self.has_vanished |= has_lost_power && self.keeps_at(now_ns);
+        self.has_vanished |= has_lost_power && self.keeps_connections_at(now_ns);
 
         self.peers_known_from_ns = cluster.context.absences.knows_peers_at(candidate.node).0;
         self.reception = candidate.reception;
@@ -70,7 +70,7 @@ impl Backend {
 
 impl Traffic {
     /// Updates destinations, backends and entry points.
-    pub(super) fn update(&mut self, cluster: MeshView<'_>) {
+    pub(super) fn update_from_cluster(&mut self, cluster: MeshView<'_>) {
         let network = &cluster.context.network;
         let node_count = cluster.context.store.node_count();
         let changes = Some(network.changes() + cluster.context.absences.changes());
@@ -99,22 +99,23 @@ impl Traffic {
         let mut present = BTreeSet::new();
         for destination in &self.destinations {
             for candidate in destination.candidates.iter().chain(&destination.hosts) {
-                let new_index = u32::try_from(self.backends.len()).unwrap_or(u32::MAX);
                 let index = *self
                     .backend_indices
                     .entry(candidate.task.id)
-                    .or_insert(new_index);
-                if index == new_index {
-                    let backend = Backend::of(cluster, candidate, self.sender_count);
-                    self.backends.push(backend);
-                    self.live.push(index);
-                }
+                    .or_insert_with(|| {
+                        let index = u32::try_from(self.backends.len()).unwrap_or(u32::MAX);
+                        let backend = Backend::of(cluster, candidate, self.sender_count);
+                        self.backends.push(backend);
+                        self.live.push(index);
+                        index
+                    });
 
                 let backend = &mut self.backends[index as usize];
                 backend.update(cluster, candidate, self.now_ns);
 
                 // A container whose start was interrupted by a crash can start again.
-                if backend.has_dropped_requests && candidate.reception.cuts_at.0 > self.now_ns {
+                let drops_requests_at = candidate.reception.cuts_at;
+                if backend.has_dropped_requests && drops_requests_at > SimTime(self.now_ns) {
                     backend.has_dropped_requests = false;
                     backend.has_vanished = false;
                     if !self.live.contains(&index) {
