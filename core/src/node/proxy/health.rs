@@ -44,26 +44,35 @@ impl ProbedServer {
     }
 }
 
+/// The routes of a Traefik after its health checks.
+pub(super) struct ProbedRoutes {
+    /// The table without the servers that fail.
+    pub(super) healthy: Arc<RouteTable>,
+    /// When the next probe is due, or one times out.
+    pub(super) next_at: SimTime,
+}
+
 /// What the probes of one Traefik have found, by task and port.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ServerHealth(FlatMap<(TaskId, u32), ProbedServer>);
 
 impl ServerHealth {
     /// Makes the due probes of the Traefik on the node `from`, which first read `table` at
-    /// `read_at`. Returns the table without the servers that fail, and when that can change.
+    /// `read_at`. Forgets the servers that `table` no longer has.
     pub(super) fn probe(
         &mut self,
         cluster: MeshView<'_>,
         from: NodeId,
         read_at: SimTime,
         table: &Arc<RouteTable>,
-    ) -> (Arc<RouteTable>, SimTime) {
+    ) -> ProbedRoutes {
         let context = cluster.context;
         let previous = std::mem::take(&mut self.0);
         let mut healthy = Arc::clone(table);
         let mut next_at = SimTime::MAX;
 
         for (index, route) in table.routes.iter().enumerate() {
+            // Only routes with a health check and a list of tasks are probed, not virtual IPs.
             let (Some(check), Handling::Forwards(call)) = (route.check, &*route.handling) else {
                 continue;
             };
@@ -103,7 +112,7 @@ impl ServerHealth {
                 Arc::make_mut(&mut healthy).routes[index].handling = Arc::new(handling);
             }
         }
-        (healthy, next_at)
+        ProbedRoutes { healthy, next_at }
     }
 }
 

@@ -89,7 +89,10 @@ impl TraefikLabels {
     }
 
     /// The labels that are not understood for a version of Traefik.
-    pub(super) fn odd(&self, version: TraefikVersion) -> Cow<'_, [(String, KeyStanding)]> {
+    pub(super) fn not_understood(
+        &self,
+        version: TraefikVersion,
+    ) -> Cow<'_, [(String, KeyStanding)]> {
         let find = || -> OddLabels {
             self.keys
                 .iter()

@@ -87,7 +87,7 @@ struct Proxy {
     /// When it next reads its routes.
     reads_at: SimTime,
     /// The version of the store that Traefik has its table from.
-    read_from: Option<Version>,
+    table_version: Option<Version>,
     /// When it next reads its routes or probes a server.
     next_at: SimTime,
     /// How often it reads its routes.
@@ -195,9 +195,9 @@ impl ProxyView {
 
     /// Whether it is not known which labels it reads.
     pub(crate) fn is_opaque(&self) -> bool {
-        self.traefik
-            .as_ref()
-            .is_some_and(|traefik| traefik.is_opaque() || traefik.options.refusal.is_some())
+        self.traefik.as_ref().is_some_and(|traefik| {
+            traefik.has_unknown_options() || traefik.options.refusal.is_some()
+        })
     }
 
     pub(crate) fn may_read_containers(&self) -> bool {
@@ -224,7 +224,7 @@ impl Proxy {
             healthy: None,
             health: ServerHealth::default(),
             reads_at: SimTime::ZERO,
-            read_from: None,
+            table_version: None,
             next_at: SimTime::ZERO,
             turn: 0,
         })
@@ -252,7 +252,7 @@ impl Proxy {
     }
 
     /// Whether a Traefik would get an answer from the managers.
-    fn is_answered(&self, context: &Context) -> bool {
+    fn reaches_leader(&self, context: &Context) -> bool {
         let raft = &context.raft;
         if raft.is_empty() {
             return true;
@@ -269,7 +269,7 @@ impl Proxy {
 
     /// Its table, if a sibling would read the same one from this version of the store.
     fn table_for(&self, sibling: &Task, version: Version) -> Option<Arc<RouteTable>> {
-        let is_alike = self.read_from == Some(version)
+        let is_alike = self.table_version == Some(version)
             && self.task.spec == sibling.spec
             && networks_of(&self.task) == networks_of(sibling);
         if is_alike { self.table.clone() } else { None }
@@ -277,7 +277,7 @@ impl Proxy {
 
     /// Returns the proxy's routes. An nginx reads them only once. A Traefik reads them again if it
     /// gets the labels of the services and the store has changed.
-    fn read(
+    fn read_routes(
         &self,
         cluster: MeshView<'_>,
         labels: &mut dyn FnMut() -> Arc<ServiceLabels>,
@@ -285,11 +285,11 @@ impl Proxy {
         let context = cluster.context;
         // A Traefik whose node has never given it the services gets the labels anyway, so that its
         // table can say why each of their routes is missing.
-        let has_labels =
-            self.is_answered(context) || (self.read_from.is_none() && self.is_blind(context));
+        let has_labels = self.reaches_leader(context)
+            || (self.table_version.is_none() && self.is_blind(context));
         let is_kept = self.traefik.is_none()
             || !has_labels
-            || self.read_from == Some(context.store.version());
+            || self.table_version == Some(context.store.version());
         if is_kept && let Some(table) = &self.table {
             return Arc::clone(table);
         }
@@ -330,6 +330,7 @@ impl Proxy {
             self.update_table(context, agents, shared);
         }
 
+        // Nothing is probed before the first reading, or between two due times.
         let Some(table) = &self.table else {
             return false;
         };
@@ -340,9 +341,9 @@ impl Proxy {
         // In an idle swarm, many readings pass unseen. The first of them has begun the probes.
         let first_read_at = due_at.min(last_read_at);
         let cluster = MeshView { context, agents };
-        let (healthy, probes_at) = self.health.probe(cluster, self.node, first_read_at, table);
-        self.healthy = Some(healthy);
-        self.next_at = probes_at.min(self.reads_at);
+        let probed = self.health.probe(cluster, self.node, first_read_at, table);
+        self.healthy = Some(probed.healthy);
+        self.next_at = probed.next_at.min(self.reads_at);
         true
     }
 
@@ -355,16 +356,16 @@ impl Proxy {
         shared: &mut SharedReading<'_>,
     ) {
         let version = context.store.version();
-        let is_answered = self.is_answered(context);
+        let is_answered = self.reaches_leader(context);
         let gets_new_answer =
-            is_answered && self.traefik.is_some() && self.read_from != Some(version);
+            is_answered && self.traefik.is_some() && self.table_version != Some(version);
 
         let table =
             if gets_new_answer && let Some(table) = shared.table_of_sibling(&self.task, version) {
                 table
             } else {
                 let cluster = MeshView { context, agents };
-                self.read(cluster, &mut || shared.current_labels(&context.store))
+                self.read_routes(cluster, &mut || shared.current_labels(&context.store))
             };
 
         let old_table = self.table.as_ref();
@@ -374,13 +375,14 @@ impl Proxy {
 
         self.table = Some(table);
         if is_answered {
-            self.read_from = Some(version);
+            self.table_version = Some(version);
         }
         if gets_new_answer && let Some(service) = self.task.service_id {
             shared.last_read.insert(service, self.clone());
         }
     }
 
+    /// Notes what a table only assumes as gaps of the model, which reports list.
     fn note_doubts(&self, context: &mut Context, agents: &Agents, table: &RouteTable) {
         let container = agents
             .get(self.node)
@@ -492,7 +494,7 @@ impl Proxies {
                 .filter(|task| task.is_wanted() && task.status.state == TaskState::Running)
                 .filter_map(|task| self.tasks.get(&task.id));
             for proxy in running.take(task_count_max) {
-                let table = proxy.read(cluster, &mut || self.labels.current(store));
+                let table = proxy.read_routes(cluster, &mut || self.labels.current(store));
                 views.push(ProxyView {
                     service,
                     table,
@@ -531,9 +533,11 @@ impl Proxies {
             if proxy.traefik.is_none() || proxy.next_at <= now {
                 let agent = agents.get(proxy.node);
                 let Some(agent) = agent.filter(|it| it.is_at_work_on(id, now)) else {
+                    // The task has ended, so forget its proxy.
                     return false;
                 };
                 let Some(started_at) = agent.container(id).and_then(|it| it.started_at) else {
+                    // The container may still start, so look again at the next refresh.
                     self.has_unstarted = true;
                     return true;
                 };
@@ -557,7 +561,7 @@ impl Proxies {
         routes: ProxyRoutes,
     ) -> Option<Arc<RouteTable>> {
         let read = |proxy: &Proxy| {
-            proxy.read(cluster, &mut || self.labels.current(&cluster.context.store))
+            proxy.read_routes(cluster, &mut || self.labels.current(&cluster.context.store))
         };
         match self.tasks.get(&task.id) {
             Some(Proxy {

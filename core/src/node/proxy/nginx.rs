@@ -48,7 +48,7 @@ pub(super) fn table(cluster: MeshView<'_>, task: &Task) -> Result<RouteTable, Me
     };
 
     reader.check_start(&config.http);
-    reader.read(&config.http);
+    reader.add_routes(&config.http);
     if reader.is_partial {
         reader.table.ports.clear();
         reader.table.add_default(Vec::new(), Handling::Unknown);
@@ -200,6 +200,25 @@ fn is_resolved_late(server: &Directive) -> bool {
     server.words.iter().any(|word| word == "resolve")
 }
 
+/// How the directive that decides a block's answer handles requests.
+struct BlockAnswer {
+    handling: Handling,
+    /// What is not understood about that directive.
+    doubts: Vec<String>,
+    /// The mistake for which nginx answers with an error.
+    refusal: Option<Message>,
+}
+
+impl BlockAnswer {
+    fn new(handling: Handling, doubts: Vec<String>) -> Self {
+        Self {
+            handling,
+            doubts,
+            refusal: None,
+        }
+    }
+}
+
 /// The answer of a `return` directive.
 fn return_handling(directive: &Directive) -> Handling {
     match directive.word(1).parse() {
@@ -212,7 +231,7 @@ fn return_handling(directive: &Directive) -> Handling {
 }
 
 /// The answer of a block that serves files.
-fn file_handling(scope: NginxScope<'_>, doubts: &mut Vec<String>) -> Handling {
+fn file_answer(scope: NginxScope<'_>) -> BlockAnswer {
     let block = scope.block;
     let has_usual_index = scope
         .inherited("index")
@@ -221,12 +240,12 @@ fn file_handling(scope: NginxScope<'_>, doubts: &mut Vec<String>) -> Handling {
 
     let root = scope.inherited("root");
     match root.map(|it| it.word(1).trim_end_matches('/')) {
-        Some(DEFAULT_ROOT) if is_plain => Handling::Own,
+        Some(DEFAULT_ROOT) if is_plain => BlockAnswer::new(Handling::Own, Vec::new()),
         // The image lacks the folder that nginx is built with.
-        None if is_plain => Handling::not_found("", Cause::NoRoute),
+        None if is_plain => BlockAnswer::new(Handling::not_found("", Cause::NoRoute), Vec::new()),
         _ => {
-            doubts.push(format!("the files of {}", block.words.join(" ")));
-            Handling::Unknown
+            let doubt = format!("the files of {}", block.words.join(" "));
+            BlockAnswer::new(Handling::Unknown, vec![doubt])
         }
     }
 }
@@ -416,8 +435,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Checks the `listen` directives of a server. `default_addresses` collects the addresses that
-    /// have a default server.
+    /// Notes a doubt for each `listen` directive of a server that nginx may refuse, or that clients
+    /// may not get through. `default_addresses` collects the addresses that have a default server.
     fn check_listens<'d>(
         &mut self,
         http: &Directive,
@@ -459,8 +478,9 @@ impl Reader<'_> {
         self.is_partial = true;
     }
 
-    /// Adds a route for each host and location of each server.
-    fn read(&mut self, http: &Directive) {
+    /// Adds the ports of each server, and a route for each of its hosts and locations. If that
+    /// makes no routes or too many, the table gets none and is marked as partial.
+    fn add_routes(&mut self, http: &Directive) {
         let mut routes = Vec::new();
         for server in http.all("server") {
             let ports = ports_of(server);
@@ -494,8 +514,8 @@ impl Reader<'_> {
         }
     }
 
-    /// The locations of a server: exact ones, then prefixes, the longest first, then the server
-    /// itself.
+    /// Returns the routes of a server: exact locations, then prefixes, the longest first, then the
+    /// server itself. Notes in the table the URLs that may keep nginx from starting.
     fn read_locations(&mut self, http: &Directive, server: &Directive) -> Vec<ProxyRoute> {
         let outer_doubts: Vec<String> = unmodelled(http).chain(unmodelled(server)).collect();
         let server_scope = NginxScope {
@@ -551,49 +571,45 @@ impl Reader<'_> {
         outer_doubts: &[String],
     ) -> ProxyRoute {
         let block = scope.block;
+        let answer = if let Some(directive) = block.first("return") {
+            BlockAnswer::new(return_handling(directive), Vec::new())
+        } else if let Some(pass) = block.block.iter().find(|it| is_pass(it)) {
+            self.read_pass(scope, pass)
+        } else {
+            file_answer(scope)
+        };
+
         let mut doubts = outer_doubts.to_vec();
         doubts.extend(unmodelled(block));
-
-        let mut refusal = None;
-        let mut handling = if let Some(directive) = block.first("return") {
-            return_handling(directive)
-        } else if let Some(pass) = block.block.iter().find(|it| is_pass(it)) {
-            if block.first("try_files").is_some() {
-                doubts.push("the directive try_files".to_owned());
-            }
-            self.pass(scope, pass, &mut doubts).unwrap_or_else(|host| {
-                refusal = Some(message::no_resolver(&host));
-                Handling::error(BAD_GATEWAY, &host, Cause::NoRoute)
-            })
-        } else {
-            file_handling(scope, &mut doubts)
-        };
+        doubts.extend(answer.doubts);
 
         // A failure is only predicted if nothing is in doubt, or its mistake is known.
         let may_fail = matches!(
-            handling,
+            answer.handling,
             Handling::Own | Handling::Fails(_) | Handling::Closed
         );
         let is_in_doubt = self.is_partial || !doubts.is_empty();
-        if may_fail && is_in_doubt && refusal.is_none() {
-            handling = Handling::Unknown;
-        }
+        let handling = if may_fail && is_in_doubt && answer.refusal.is_none() {
+            Handling::Unknown
+        } else {
+            answer.handling
+        };
 
         ProxyRoute {
             doubts: Arc::new(doubts),
-            refusal,
+            refusal: answer.refusal,
             ..ProxyRoute::new(vec![matcher], Vec::new(), handling)
         }
     }
 
-    /// Reads a directive such as `proxy_pass`, and returns where it sends requests. The error is a
-    /// host that nginx cannot look up, because it has no `resolver`.
-    fn pass(
-        &mut self,
-        scope: NginxScope<'_>,
-        pass: &Directive,
-        doubts: &mut Vec<String>,
-    ) -> Result<Handling, String> {
+    /// Reads a directive such as `proxy_pass`. Notes in the table if its URL may keep nginx from
+    /// starting.
+    fn read_pass(&mut self, scope: NginxScope<'_>, pass: &Directive) -> BlockAnswer {
+        let mut doubts = Vec::new();
+        if scope.block.first("try_files").is_some() {
+            doubts.push("the directive try_files".to_owned());
+        }
+
         let url = scope.expand(pass.word(1));
         let target = PassTarget::new(scope, pass, &url);
         if target
@@ -610,17 +626,23 @@ impl Reader<'_> {
         }
 
         let Some((service, upstream)) = resolved else {
-            return Ok(Handling::Unknown);
+            return BlockAnswer::new(Handling::Unknown, doubts);
         };
+
+        // A part of the configuration that was not read may have the `resolver`.
         if target.needs_resolver() && scope.inherited("resolver").is_none() && !self.is_partial {
-            return Err(service);
+            return BlockAnswer {
+                handling: Handling::error(BAD_GATEWAY, &service, Cause::NoRoute),
+                doubts,
+                refusal: Some(message::no_resolver(&service)),
+            };
         }
 
         let call = target.call(service, upstream);
         if call.retries > 0 && scope.inherited("proxy_connect_timeout").is_some() {
             doubts.push("the directive proxy_connect_timeout".to_owned());
         }
-        Ok(Handling::Forwards(call))
+        BlockAnswer::new(Handling::Forwards(call), doubts)
     }
 
     /// Resolves the host of a URL, and notes a doubt if the URL may keep nginx from starting.

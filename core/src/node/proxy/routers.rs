@@ -18,6 +18,10 @@ use crate::state::message::{Message, proxy as message};
 
 const HTTP_PORT: u32 = 80;
 const HTTPS_PORT: u32 = 443;
+/// A route without ports applies on all of them.
+const ALL_PORTS: &[u32] = &[];
+/// Stands for the port of an entry point whose address is not understood.
+const UNKNOWN_PORT: u32 = 0;
 /// Maximum number of middlewares of a route; chains can form a cycle.
 const MIDDLEWARE_COUNT_MAX: usize = 64;
 /// Maximum of `retry.attempts`.
@@ -53,13 +57,30 @@ struct RouterEffect<'s> {
     doubts: Vec<String>,
 }
 
-impl RouterEffect<'_> {
+impl<'s> RouterEffect<'s> {
     fn new(handling: Handling, doubts: Vec<String>) -> Self {
         Self {
             handling,
             check: None,
             prefixes: Vec::new(),
             doubts,
+        }
+    }
+
+    fn apply(&mut self, action: MiddlewareAction<'s>, has_tls: bool) {
+        match action {
+            MiddlewareAction::StripPrefixes(prefixes) => self.prefixes.extend(prefixes),
+            MiddlewareAction::RedirectToHttps { is_permanent } => {
+                if !has_tls {
+                    self.handling = Handling::redirection(is_permanent);
+                }
+            }
+            MiddlewareAction::Retry { attempts } => {
+                if let Handling::Forwards(call) = &mut self.handling {
+                    call.retries = attempts - 1;
+                }
+            }
+            MiddlewareAction::PassOn => {}
         }
     }
 }
@@ -91,7 +112,7 @@ pub(super) fn table(proxy: TraefikTask<'_>, labels: Option<&ServiceLabels>) -> R
         add_label_routes(&mut table, proxy, labels, blindness.as_ref());
     }
 
-    let may_have_other_routes = traefik.is_opaque()
+    let may_have_other_routes = traefik.has_unknown_options()
         || !traefik.other_providers.is_empty()
         || traefik.options.of_provider("defaultrule").is_some();
     if may_have_other_routes {
@@ -100,8 +121,8 @@ pub(super) fn table(proxy: TraefikTask<'_>, labels: Option<&ServiceLabels>) -> R
     table
 }
 
-/// Adds the routers in the labels of all services. If the Traefik cannot see the services,
-/// `blindness` says why, and all routers are dropped.
+/// Adds the routers in the labels of all services to a table, with their routes, doubts and risks.
+/// If the Traefik cannot see the services, `blindness` says why, and all routers are dropped.
 fn add_label_routes(
     table: &mut RouteTable,
     proxy: TraefikTask<'_>,
@@ -126,7 +147,18 @@ fn add_label_routes(
 
         for (name, keys) in &owner.labels.routers {
             let router = LabelSection { owner, name, keys };
-            let refusal = config.add_router(&mut routes, router, blindness);
+            let refusal = match config.admit_router(router, blindness) {
+                Ok(effects) => {
+                    for (ports, effect) in effects {
+                        routes.extend(routes_of(router, &ports, effect));
+                    }
+                    None
+                }
+                Err(omission) => {
+                    routes.extend(routes_of_dropped(router, &omission));
+                    omission.mistake
+                }
+            };
             table.routers.push(RouterFate {
                 service: owner.service.id,
                 name: name.clone(),
@@ -161,13 +193,24 @@ fn priority_of(router: LabelSection<'_>, rule: &str) -> Option<i64> {
     }
 }
 
-/// Adds a route for each alternative of a router's rule.
-fn add_routes(
-    routes: &mut Vec<(RouteRank, ProxyRoute)>,
+/// Returns routes that explain the 404 for the requests of a router that Traefik drops.
+fn routes_of_dropped(
+    router: LabelSection<'_>,
+    omission: &RouteOmission,
+) -> Vec<(RouteRank, ProxyRoute)> {
+    let owner = router.owner;
+    let handling = Handling::not_found(owner.service.name(), omission.cause);
+    let effect = RouterEffect::new(handling, owner.doubts.clone());
+    routes_of(router, ALL_PORTS, effect)
+}
+
+/// Returns a route for each alternative of a router's rule. A router whose effect is an error
+/// ranks as dropped.
+fn routes_of(
     router: LabelSection<'_>,
     ports: &[u32],
     mut effect: RouterEffect<'_>,
-) {
+) -> Vec<(RouteRank, ProxyRoute)> {
     let text = router.keys.get("rule").unwrap_or_default();
     let priority = priority_of(router, text);
 
@@ -179,6 +222,7 @@ fn add_routes(
     }
     let doubts = Arc::new(effect.doubts);
 
+    let mut routes = Vec::new();
     for matchers in alternatives {
         let is_rule_unknown = matchers.contains(&Matcher::Unknown);
         // A dropped router only explains the 404 of requests that are known to match it.
@@ -207,6 +251,7 @@ fn add_routes(
         };
         routes.push((rank, route));
     }
+    routes
 }
 
 impl<'s> DynamicConfig<'s> {
@@ -233,40 +278,22 @@ impl<'s> DynamicConfig<'s> {
         config
     }
 
-    /// Adds the routes of a router. If Traefik drops it, they answer with 404, and the mistake is
-    /// returned, if there is one.
-    fn add_router(
+    /// Returns what a router does on which ports, or why Traefik lacks it.
+    fn admit_router(
         &self,
-        routes: &mut Vec<(RouteRank, ProxyRoute)>,
         router: LabelSection<'s>,
         blindness: Option<&Message>,
-    ) -> Option<Message> {
-        let owner = router.owner;
-        let effects = if let Some(why) = blindness {
-            Err(RouteOmission::for_mistake(why.clone()))
-        } else if let Some(omission) = &owner.skipped {
-            Err(omission.clone())
-        } else {
-            self.effects(router).map_err(RouteOmission::for_mistake)
-        };
-
-        match effects {
-            Ok(effects) => {
-                for (ports, effect) in effects {
-                    add_routes(routes, router, &ports, effect);
-                }
-                None
-            }
-            Err(omission) => {
-                let handling = Handling::not_found(owner.service.name(), omission.cause);
-                let effect = RouterEffect::new(handling, owner.doubts.clone());
-                add_routes(routes, router, &[], effect);
-                omission.mistake
-            }
+    ) -> Result<Vec<(Vec<u32>, RouterEffect<'s>)>, RouteOmission> {
+        if let Some(why) = blindness {
+            return Err(RouteOmission::for_mistake(why.clone()));
         }
+        if let Some(omission) = &router.owner.skipped {
+            return Err(omission.clone());
+        }
+        self.effects(router).map_err(RouteOmission::for_mistake)
     }
 
-    /// What a router does on which ports, or why Traefik drops it.
+    /// Returns what a router that Traefik sees does on which ports, or the mistake in its labels.
     fn effects(
         &self,
         router: LabelSection<'s>,
@@ -276,11 +303,10 @@ impl<'s> DynamicConfig<'s> {
         self.check_rule(router, &mut doubts)?;
 
         // If the entry points are not known, the router counts for all ports, as if they had TLS.
-        if self.traefik.is_opaque() {
+        if self.traefik.has_unknown_options() {
             let has_tls = true;
-            let all_ports = Vec::new();
             let effect = self.effect(router, None, has_tls, doubts)?;
-            return Ok(vec![(all_ports, effect)]);
+            return Ok(vec![(ALL_PORTS.to_vec(), effect)]);
         }
 
         // Entry points with the same effect share an item. The router is dropped only if it works
@@ -293,7 +319,7 @@ impl<'s> DynamicConfig<'s> {
                 continue;
             }
 
-            let port = port_of(entry_point).unwrap_or(0);
+            let port = port_of(entry_point).unwrap_or(UNKNOWN_PORT);
             match self.effect_on(router, entry_point, port, doubts.clone()) {
                 Err(why) => refusal = Some(why),
                 Ok(effect) => match effects.iter_mut().find(|(_, other)| *other == effect) {
@@ -437,21 +463,7 @@ impl<'s> DynamicConfig<'s> {
         has_tls: bool,
         doubts: Vec<String>,
     ) -> Result<RouterEffect<'s>, Message> {
-        let mut effect = RouterEffect::new(Handling::Unknown, doubts);
-
-        let Some(service) = router.keys.get("service") else {
-            return Err(message::several_services(router.name));
-        };
-        if let Some(name) = self.local_name(service) {
-            let Some(group) = self.groups.get(name) else {
-                return Err(message::no_service(router.name, service));
-            };
-            effect.handling = group.handling.clone();
-            effect.check = group.check;
-            effect.doubts.extend_from_slice(&group.doubts);
-        } else {
-            effect.doubts.push(format!("the answers of {service}"));
-        }
+        let mut effect = self.effect_without_middlewares(router, doubts)?;
 
         if items(entry_middlewares).any(|it| !it.contains('@')) {
             effect
@@ -463,8 +475,33 @@ impl<'s> DynamicConfig<'s> {
         Ok(effect)
     }
 
+    /// Returns the effect of sending requests straight to the service of a router.
+    fn effect_without_middlewares(
+        &self,
+        router: LabelSection<'s>,
+        mut doubts: Vec<String>,
+    ) -> Result<RouterEffect<'s>, Message> {
+        // If the labels define only one service, the router has got it by default.
+        let Some(service) = router.keys.get("service") else {
+            return Err(message::several_services(router.name));
+        };
+        let Some(name) = self.local_name(service) else {
+            doubts.push(format!("the answers of {service}"));
+            return Ok(RouterEffect::new(Handling::Unknown, doubts));
+        };
+        let Some(group) = self.groups.get(name) else {
+            return Err(message::no_service(router.name, service));
+        };
+
+        doubts.extend_from_slice(&group.doubts);
+        Ok(RouterEffect {
+            check: group.check,
+            ..RouterEffect::new(group.handling.clone(), doubts)
+        })
+    }
+
     /// Applies the middlewares of a router in turn. A chain adds its members to the end of the
-    /// list.
+    /// list. A middleware that is not understood adds a doubt, and an undefined one is an error.
     fn apply_middlewares(
         &self,
         router: &str,
@@ -484,8 +521,13 @@ impl<'s> DynamicConfig<'s> {
 
                 effect.doubts.extend_from_slice(&middleware.owner.doubts);
                 references.extend(items(middleware.keys.get("chain.middlewares")));
-                let works = apply_middleware(middleware.keys, has_tls, effect);
-                works && self.is_unambiguous(*middleware, duplicates)
+                match MiddlewareAction::from_labels(middleware.keys) {
+                    Some(action) => {
+                        effect.apply(action, has_tls);
+                        self.is_unambiguous(*middleware, duplicates)
+                    }
+                    None => false,
+                }
             } else {
                 // The chains may form a cycle, or another provider defines the middleware.
                 false
@@ -515,52 +557,61 @@ impl<'s> DynamicConfig<'s> {
     /// Whether a middleware has a label that is not understood.
     fn has_odd_labels(&self, middleware: LabelSection<'_>) -> bool {
         let prefix = format!("http.middlewares.{}.", middleware.name);
-        let odd = middleware.owner.labels.odd(self.traefik.options.version);
+        let odd = middleware
+            .owner
+            .labels
+            .not_understood(self.traefik.options.version);
         odd.iter()
             .any(|(key, _)| strip_prefix_fold(key, &prefix).is_some())
     }
 }
 
-/// Applies a middleware. False if its labels do not make up one that works.
-fn apply_middleware<'s>(
-    keys: &'s TraefikKeys,
-    has_tls: bool,
-    effect: &mut RouterEffect<'s>,
-) -> bool {
-    // The first part of each key names the kind, and a middleware has only one.
-    let mut kinds = keys.iter().filter_map(|(key, _)| key.split('.').next());
-    let kind = kinds.next().unwrap_or_default();
-    if kinds.any(|other| other != kind) {
-        return false;
-    }
+/// What a middleware does to requests.
+enum MiddlewareAction<'s> {
+    StripPrefixes(Vec<&'s str>),
+    RedirectToHttps {
+        is_permanent: bool,
+    },
+    Retry {
+        attempts: u32,
+    },
+    /// The middleware has no simulated effect.
+    PassOn,
+}
 
-    match kind {
-        "stripprefix" => effect
-            .prefixes
-            .extend(items(keys.get("stripprefix.prefixes"))),
-        "redirectscheme" if keys.get("redirectscheme.scheme") != Some("https") => return false,
-        "redirectscheme" if !has_tls => {
-            effect.handling =
-                Handling::redirection(keys.get("redirectscheme.permanent").is_some_and(is_true));
+impl<'s> MiddlewareAction<'s> {
+    /// Returns `None` unless the labels make up a middleware that is known to work.
+    fn from_labels(keys: &'s TraefikKeys) -> Option<Self> {
+        // The first part of each key names the kind, and a middleware has only one.
+        let mut kinds = keys.iter().filter_map(|(key, _)| key.split('.').next());
+        let kind = kinds.next().unwrap_or_default();
+        if kinds.any(|other| other != kind) {
+            return None;
         }
-        "retry" => {
-            let Some(Ok(attempts @ 1..=ATTEMPT_COUNT_MAX)) =
-                keys.get("retry.attempts").map(str::parse)
-            else {
-                return false;
-            };
-            if let Handling::Forwards(call) = &mut effect.handling {
-                call.retries = attempts - 1;
+
+        match kind {
+            "stripprefix" => {
+                let prefixes = items(keys.get("stripprefix.prefixes"));
+                Some(Self::StripPrefixes(prefixes.collect()))
             }
+            "redirectscheme" => {
+                let is_to_https = keys.get("redirectscheme.scheme") == Some("https");
+                let is_permanent = keys.get("redirectscheme.permanent").is_some_and(is_true);
+                is_to_https.then_some(Self::RedirectToHttps { is_permanent })
+            }
+            "retry" => {
+                let attempts: u32 = keys.get("retry.attempts")?.parse().ok()?;
+                let is_in_range = (1..=ATTEMPT_COUNT_MAX).contains(&attempts);
+                is_in_range.then_some(Self::Retry { attempts })
+            }
+            // Traefik refuses a `headers` middleware that changes nothing.
+            "headers" => {
+                let changes_headers = keys.iter().any(|(key, value)| {
+                    key.contains("headers.custom") || !["", "0", "false"].contains(&value)
+                });
+                changes_headers.then_some(Self::PassOn)
+            }
+            _ => Some(Self::PassOn),
         }
-        // Traefik refuses a `headers` middleware that changes nothing.
-        "headers" => {
-            return keys.iter().any(|(key, value)| {
-                key.contains("headers.custom") || !["", "0", "false"].contains(&value)
-            });
-        }
-        // Any other middleware has no simulated effect.
-        _ => {}
     }
-    true
 }

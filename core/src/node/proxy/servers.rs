@@ -150,6 +150,73 @@ fn mixes_providers(labels: &TraefikLabels) -> bool {
     labels.keys.has_below("docker.") && labels.keys.has_below("swarm.")
 }
 
+/// What follows from the labels of a service that are not understood.
+struct LabelReview {
+    /// A field that Traefik certainly lacks, which makes it skip the service.
+    mistake: Option<Message>,
+    doubts: Vec<String>,
+}
+
+fn review_labels(traefik: &Traefik, service: &Service, labels: &TraefikLabels) -> LabelReview {
+    let options = &traefik.options;
+    let name = service.name();
+    let mut mistake = None;
+    let mut doubts = Vec::new();
+
+    for (key, standing) in labels.not_understood(options.version).iter() {
+        let label = format!("traefik.{key}");
+        // Traefik fails on an unknown field only in a section that it decodes.
+        let is_decoded = key
+            .split_once('.')
+            .is_some_and(|(section, _)| section == "http" || section == options.version.provider());
+        let is_constraint = traefik
+            .constraint()
+            .is_some_and(|(constrained, _)| constrained.eq_ignore_ascii_case(&label));
+
+        match standing {
+            KeyStanding::Absent if is_decoded && !options.is_version_guessed => {
+                mistake = Some(message::no_field(name, &label));
+            }
+            // The doubt about a middleware belongs to the routers that use it.
+            KeyStanding::Unmodelled if key.starts_with("http.middlewares.") => {}
+            // The label only selects the service for this Traefik.
+            _ if is_constraint => {}
+            _ => doubts.push(format!("the label {label} of {name}")),
+        }
+    }
+
+    if mixes_providers(labels) {
+        doubts.push(format!(
+            "{name} may have both traefik.docker.* and traefik.swarm.*"
+        ));
+    }
+    LabelReview { mistake, doubts }
+}
+
+/// The network in which Traefik takes the addresses of a service.
+#[derive(Clone, Copy)]
+struct PickedNetwork {
+    id: NetworkId,
+    /// Whether Traefik is in this network, while the real one could pick another that it is not in.
+    is_lucky: bool,
+}
+
+/// Where the requests for a swarm service go.
+struct DiscoveredServers {
+    handling: Handling,
+    /// None if the service has no address.
+    network: Option<PickedNetwork>,
+}
+
+impl DiscoveredServers {
+    fn missing(service: &Service, cause: Cause) -> Self {
+        Self {
+            handling: Handling::not_found(service.name(), cause),
+            network: None,
+        }
+    }
+}
+
 impl<'s> Exposed<'s> {
     /// None if the Traefik does not look at the service.
     pub(super) fn of(
@@ -161,51 +228,17 @@ impl<'s> Exposed<'s> {
             return None;
         }
 
+        let review = review_labels(proxy.traefik, service, labels);
         let mut exposed = Self {
             service,
             labels,
-            skipped: None,
-            doubts: Vec::new(),
+            skipped: review.mistake.map(RouteOmission::for_mistake),
+            doubts: review.doubts,
         };
-        exposed.check_labels(proxy.traefik);
         if exposed.skipped.is_none() {
             exposed.skipped = exposed.missing_port_or_server(proxy);
         }
         Some(exposed)
-    }
-
-    /// Notes a doubt for each label that is not understood. A field that Traefik certainly lacks
-    /// makes it skip the service.
-    fn check_labels(&mut self, traefik: &Traefik) {
-        let options = &traefik.options;
-        let name = self.service.name();
-
-        for (key, standing) in self.labels.odd(options.version).iter() {
-            let label = format!("traefik.{key}");
-            let is_decoded = key.split_once('.').is_some_and(|(section, _)| {
-                section == "http" || section == options.version.provider()
-            });
-            let is_constraint = traefik
-                .constraint()
-                .is_some_and(|(constrained, _)| constrained.eq_ignore_ascii_case(&label));
-
-            match standing {
-                KeyStanding::Absent if is_decoded && !options.is_version_guessed => {
-                    let mistake = message::no_field(name, &label);
-                    self.skipped = Some(RouteOmission::for_mistake(mistake));
-                }
-                // The doubt about a middleware belongs to the routers that use it.
-                KeyStanding::Unmodelled if key.starts_with("http.middlewares.") => {}
-                _ if is_constraint => {}
-                _ => self.doubts.push(format!("the label {label} of {name}")),
-            }
-        }
-
-        if mixes_providers(self.labels) {
-            self.doubts.push(format!(
-                "{name} may have both traefik.docker.* and traefik.swarm.*"
-            ));
-        }
     }
 
     fn missing_port_or_server(&self, proxy: TraefikTask<'_>) -> Option<RouteOmission> {
@@ -263,8 +296,12 @@ impl<'s> Exposed<'s> {
 
             let is_merged = match keys.get(PORT).and_then(|it| it.parse().ok()) {
                 Some(port) => {
-                    let servers = self.discover_servers(&mut group.doubts, risks, proxy, port);
-                    group.merge(servers)
+                    let servers = self.discover_servers(proxy, port);
+                    if servers.network.is_some_and(|it| it.is_lucky) {
+                        group.doubts.push(self.random_network_doubt());
+                        risks.extend(self.random_network_risk(proxy.traefik));
+                    }
+                    group.merge(servers.handling)
                 }
                 None => false,
             };
@@ -283,6 +320,23 @@ impl<'s> Exposed<'s> {
         }
     }
 
+    fn random_network_doubt(&self) -> String {
+        let name = self.service.name();
+        format!("of the networks of {name}, it picks the one that it shares, not a random one")
+    }
+
+    /// Returns `None` if a configuration that is not read may name the network.
+    fn random_network_risk(&self, traefik: &Traefik) -> Option<RouteRisk> {
+        if traefik.has_unknown_options() {
+            return None;
+        }
+        Some(RouteRisk {
+            service: self.service.id,
+            what: finding::random_network(self.service.name()),
+            remedy: finding::name_network(),
+        })
+    }
+
     /// Whether its image is known to answer at the path of a group's health check.
     fn answers_health_check(&self, context: &Context, keys: &TraefikKeys) -> bool {
         let Some(path) = keys.get("loadbalancer.healthcheck.path") else {
@@ -295,13 +349,7 @@ impl<'s> Exposed<'s> {
     }
 
     /// Where the requests for a service go: to its virtual IP, or to its running tasks.
-    fn discover_servers(
-        &self,
-        doubts: &mut Vec<String>,
-        risks: &mut Vec<RouteRisk>,
-        proxy: TraefikTask<'_>,
-        port: u32,
-    ) -> Handling {
+    fn discover_servers(&self, proxy: TraefikTask<'_>, port: u32) -> DiscoveredServers {
         let service = self.service;
         let store = &proxy.context.store;
         let tasks: Vec<&Arc<Task>> = store
@@ -319,11 +367,12 @@ impl<'s> Exposed<'s> {
             let attachments = newest.networks.iter().filter(|it| it.address.is_some());
             attachments.map(|it| it.network.id).collect()
         } else {
-            return Handling::not_found(service.name(), Cause::NoTask);
+            return DiscoveredServers::missing(service, Cause::NoTask);
         };
-        let Some(network) = self.pick_network(doubts, risks, proxy, &networks) else {
-            return Handling::not_found(service.name(), Cause::NoNetwork);
+        let Some(picked) = self.pick_network(proxy, &networks) else {
+            return DiscoveredServers::missing(service, Cause::NoNetwork);
         };
+        let network = picked.id;
 
         let upstream = if uses_vip {
             Upstream::VirtualIp(service.id, network)
@@ -338,7 +387,7 @@ impl<'s> Exposed<'s> {
                 tasks: attached.collect(),
             }
         };
-        Handling::Forwards(UpstreamCall {
+        let call = UpstreamCall {
             service: service.name().into(),
             upstream,
             port: Some(port),
@@ -346,47 +395,37 @@ impl<'s> Exposed<'s> {
             rewrite: PathRewrite::default(),
             timeout_ns: DIAL_NS,
             retries: 0,
-        })
+        };
+        DiscoveredServers {
+            handling: Handling::Forwards(call),
+            network: Some(picked),
+        }
     }
 
     /// The network of the service in which Traefik takes its addresses: the one that a label or an
     /// option names, else one that Traefik is in, else the first.
-    /// Notes a doubt and a risk if the real Traefik could pick one that it is not in.
     fn pick_network(
         &self,
-        doubts: &mut Vec<String>,
-        risks: &mut Vec<RouteRisk>,
         proxy: TraefikTask<'_>,
         networks: &[NetworkId],
-    ) -> Option<NetworkId> {
-        if let Some(named) = self.named_network(proxy, networks) {
-            return Some(named);
+    ) -> Option<PickedNetwork> {
+        if let Some(id) = self.named_network(proxy, networks) {
+            return Some(PickedNetwork {
+                id,
+                is_lucky: false,
+            });
         }
 
         let is_shared = |id: &NetworkId| {
             let mut attachments = proxy.task.networks.iter();
             attachments.any(|it| it.network.id == *id && !it.network.spec.ingress)
         };
-        let Some(shared) = networks.iter().copied().find(is_shared) else {
-            return networks.first().copied();
-        };
-
-        // Upstream takes the first of a Go map, anew at each refresh.
-        if !networks.iter().all(is_shared) {
-            let name = self.service.name();
-            doubts.push(format!(
-                "of the networks of {name}, it picks the one that it shares, not a random one"
-            ));
-            // A configuration file may name the network.
-            if !proxy.traefik.is_opaque() {
-                risks.push(RouteRisk {
-                    service: self.service.id,
-                    what: finding::random_network(name),
-                    remedy: finding::name_network(),
-                });
-            }
-        }
-        Some(shared)
+        let shared = networks.iter().copied().find(is_shared);
+        Some(PickedNetwork {
+            id: shared.or(networks.first().copied())?,
+            // Upstream takes the first of a Go map, anew at each refresh.
+            is_lucky: shared.is_some() && !networks.iter().all(is_shared),
+        })
     }
 
     /// Returns the one of `networks` that the service's label names, or without a label, Traefik's

@@ -122,7 +122,8 @@ fn is_known_parameter(kinds: &str, word: &str) -> bool {
     is_of(kinds, key) && is_of(value_kind, value)
 }
 
-/// Checks what the table cannot say about the arguments of a directive.
+/// Checks what the table cannot say about the arguments of a directive. Kinds are separated by `|`,
+/// and each is a literal word or a class of values, such as `port`.
 fn has_usual_form(row: &DirectiveRow, directive: &Directive) -> bool {
     let first = directive.word(1);
     let argument_count = directive.words.len() - 1;
@@ -201,7 +202,8 @@ impl<'a> NginxCheck<'a> {
         Ok(check.doubts)
     }
 
-    /// Checks the directives of a block, and of the blocks in it. `place` is the name of the block.
+    /// Checks the directives of a block named `place`, and of the blocks in it. Notes doubts, and
+    /// marks the directives that are not simulated. The error is why nginx certainly exits.
     fn check_block(&mut self, block: &mut [Directive], place: &str) -> Result<(), Message> {
         let mut seen = BTreeSet::new();
         for directive in block {

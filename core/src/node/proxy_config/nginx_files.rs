@@ -63,6 +63,7 @@ impl NginxConfig {
     /// The configuration of a task, or why nginx refuses it.
     pub(crate) fn of(context: &Context, task: &Task) -> Result<Self, Message> {
         let container = &task.spec.container;
+        // The content of a mount is not known, unlike that of a config or a secret.
         if let Some(mount) = container.mounts.iter().find(|it| is_site(&it.target)) {
             return Ok(Self::unknown(format!("the mount at {}", mount.target)));
         }

@@ -80,11 +80,11 @@ pub(super) fn parse(text: &str) -> Result<Vec<Directive>, NginxSyntaxError> {
                 tree.words.push(after[..end].replace("\\n", "\n"));
                 after = &after[end + 1..];
             }
-            ';' | '{' if tree.words.is_empty() => return Err(error_at(unread)),
+            ';' | '{' if !tree.is_in_directive() => return Err(error_at(unread)),
             ';' => tree.end_directive(),
-            '{' if tree.outer.len() >= DEPTH_MAX => return Err(NginxSyntaxError::TooDeep),
+            '{' if tree.depth() >= DEPTH_MAX => return Err(NginxSyntaxError::TooDeep),
             '{' => tree.open_block(),
-            '}' if !tree.words.is_empty() => return Err(error_at(unread)),
+            '}' if tree.is_in_directive() => return Err(error_at(unread)),
             '}' => tree.close_block().ok_or_else(|| error_at(unread))?,
             _ => {
                 let end = word_length(unread, None).unwrap_or(unread.len());
@@ -95,7 +95,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Directive>, NginxSyntaxError> {
         unread = after.trim_ascii_start();
     }
 
-    if tree.outer.is_empty() && tree.words.is_empty() {
+    if tree.depth() == 0 && !tree.is_in_directive() {
         Ok(tree.current.block)
     } else {
         Err(error_at(unread))
@@ -114,6 +114,16 @@ struct DirectiveTree {
 }
 
 impl DirectiveTree {
+    /// The number of open blocks.
+    fn depth(&self) -> usize {
+        self.outer.len()
+    }
+
+    /// Whether a directive has begun, and still lacks its `;` or `{`.
+    fn is_in_directive(&self) -> bool {
+        !self.words.is_empty()
+    }
+
     fn end_directive(&mut self) {
         self.current.block.push(Directive {
             words: std::mem::take(&mut self.words),

@@ -33,12 +33,18 @@ fn runs_traefik(container: &ContainerSpec) -> bool {
         || words.any(|it| it.starts_with("--providers."))
 }
 
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum OptionSource {
+    #[default]
+    Arguments,
+    Variables,
+}
+
 /// The options that a container gives to Traefik.
 #[derive(Default)]
 struct GivenOptions {
     keys: TraefikKeys,
-    /// Whether the keys are from arguments, and not from variables.
-    are_arguments: bool,
+    source: OptionSource,
     /// Whether some arguments are no options. Traefik stops reading at those.
     has_other_words: bool,
 }
@@ -49,8 +55,8 @@ impl GivenOptions {
         given.read_arguments(container);
 
         // Traefik takes its options from one source only.
-        given.are_arguments = !given.keys.is_empty();
-        if !given.are_arguments {
+        if given.keys.is_empty() {
+            given.source = OptionSource::Variables;
             given.read_variables(container);
         }
         given
@@ -165,10 +171,12 @@ impl TraefikOptions {
             options.doubt("its image is older than Traefik 3, which would refuse these options");
         }
 
-        // An unknown option predicts an exit only if nothing else is in doubt.
-        let is_certain = is_official && options.doubts.is_empty();
-        if options.check_version() {
-            options.check_keys(is_certain, given.are_arguments);
+        if let Some(doubt) = options.version_doubt() {
+            options.doubts.push(doubt);
+        } else {
+            // An unknown option predicts an exit only if nothing else is in doubt.
+            let is_certain = is_official && options.doubts.is_empty();
+            options.check_keys(given.source, is_certain);
         }
         Some(options)
     }
@@ -192,7 +200,7 @@ impl TraefikOptions {
         let mut options = Self::new(TraefikKeys::default(), tagged);
         options.has_unread_file = true;
         options.doubt("its configuration file is not read");
-        options.check_version();
+        options.doubts.extend(options.version_doubt());
         options
     }
 
@@ -200,22 +208,21 @@ impl TraefikOptions {
         self.doubts.push(text.to_owned());
     }
 
-    /// Returns whether the tables cover its version, and notes a doubt if they do not.
-    fn check_version(&mut self) -> bool {
-        let major = self.version.major();
-        let is_covered = (2..=3).contains(&major);
-        if !is_covered {
-            self.doubts.push(format!("version {major} of Traefik"));
+    /// Returns a doubt if the tables of options do not cover the version.
+    fn version_doubt(&self) -> Option<String> {
+        match self.version.major() {
+            2 | 3 => None,
+            major => Some(format!("version {major} of Traefik")),
         }
-        is_covered
     }
 
-    /// Looks up each option. `is_certain` if the official program gets just these.
-    fn check_keys(&mut self, is_certain: bool, are_arguments: bool) {
+    /// Notes a doubt for each option that is not understood, or the refusal for one that Traefik
+    /// lacks. `is_certain` if the official program gets just these options.
+    fn check_keys(&mut self, source: OptionSource, is_certain: bool) {
         let major = self.version.major();
         for (key, value) in self.keys.iter() {
             // Traefik skips the variables that start with none of its sections.
-            let is_seen = are_arguments || key.starts_with("providers.");
+            let is_seen = source == OptionSource::Arguments || key.starts_with("providers.");
             match self.version.option(key, value) {
                 KeyStanding::Understood => {}
                 KeyStanding::Absent if is_certain && is_seen && !self.is_version_guessed => {
