@@ -165,8 +165,9 @@ impl Container {
             .then_some(serves_at)
     }
 
-    /// Starts the process, which will be running at `at`. A script that depends on nothing is run
-    /// ahead of time, as a [`Preview`].
+    /// Starts the process, which will be running at `at`, and plans its health. A script of the
+    /// simulated shell is run ahead of time as a [`Preview`] if it depends on nothing, not even on
+    /// an open standard input, and otherwise step by step.
     pub(super) fn start(
         &mut self,
         context: &mut Context,
@@ -353,6 +354,7 @@ impl Container {
             return;
         }
 
+        // A process reacts to any other stop signal as it does to SIGTERM.
         let handles_signal = self.handles_sigterm(settings, spec);
         if handles_signal {
             self.handles_stop_at.get_or_insert(at);
@@ -532,28 +534,7 @@ impl Container {
         };
         let ended_at = self.end.map_or(now, |(at, _)| at.min(now));
 
-        // The newest lines, each as its time and its index in `output`, with the oldest on top.
-        let mut newest = BinaryHeap::new();
-        for (index, line) in output.iter().enumerate() {
-            let first_at = started_at + line.after.0;
-            let step_ns = line.every.map_or(0, |every| every.0);
-            let Some(repeats) = repeats_between(first_at, step_ns, from, ended_at) else {
-                continue;
-            };
-
-            for repeat in repeats.rev() {
-                let entry = Reverse((first_at + repeat * step_ns, index));
-                newest.push(entry);
-                // If this repetition is too old to be kept, so are those before it.
-                if newest.len() > OUTPUT_LINES_MAX && newest.pop() == Some(entry) {
-                    break;
-                }
-            }
-        }
-
-        let mut lines: Vec<_> = newest.into_iter().map(|Reverse(entry)| entry).collect();
-        lines.order();
-        lines
+        newest_lines(output, started_at, from, ended_at)
             .into_iter()
             .filter(|(at, _)| !self.pauses.iter().any(|pause| pause.silences(*at)))
             .map(|(at, index)| (at, output[index].line.clone()))
@@ -613,6 +594,38 @@ fn declared_end(
             crashes.then(|| (started_at + after.0, i32::from(code)))
         }
     }
+}
+
+/// Returns the last [`OUTPUT_LINES_MAX`] lines that a process prints in a period, limits included.
+/// Each is given by its time and its index in `output`, and they are in that order.
+fn newest_lines(
+    output: &[OutputLine],
+    started_at: SimTime,
+    from: SimTime,
+    until: SimTime,
+) -> Vec<(SimTime, usize)> {
+    // The oldest line is on top of the heap, so that it is the first to make room.
+    let mut newest = BinaryHeap::new();
+    for (index, line) in output.iter().enumerate() {
+        let first_at = started_at + line.after.0;
+        let step_ns = line.every.map_or(0, |every| every.0);
+        let Some(repeats) = repeats_between(first_at, step_ns, from, until) else {
+            continue;
+        };
+
+        for repeat in repeats.rev() {
+            let entry = Reverse((first_at + repeat * step_ns, index));
+            newest.push(entry);
+            // If this repetition is too old to be kept, so are those before it.
+            if newest.len() > OUTPUT_LINES_MAX && newest.pop() == Some(entry) {
+                break;
+            }
+        }
+    }
+
+    let mut lines: Vec<_> = newest.into_iter().map(|Reverse(entry)| entry).collect();
+    lines.order();
+    lines
 }
 
 /// Which repetitions of a line are printed in a period, limits included. Repetition 0 is printed at

@@ -4,6 +4,7 @@
 //! volumes.
 
 use super::container::{Container, StopRequest, UNSEEN};
+use super::pull::PullEnd;
 use super::{
     ContainerOf, ContainerProgram, EngineEnd, check_program, health, note_image_program, pull,
     script_of, timing, use_image, volume,
@@ -47,15 +48,17 @@ pub(super) struct Controller {
     /// Why the container cannot start, if the node has not received one of the task's secrets or
     /// configs.
     undelivered: Option<String>,
-    /// How tasks like it end in the real cluster.
-    failure: Option<Arc<ObservedFailure>>,
+    /// How tasks like this one end in the real cluster.
+    observed_failure: Option<Arc<ObservedFailure>>,
     pub(super) owner: TaskOwner,
     /// Whether it is attached to a network other than the node's own.
     is_on_network: bool,
     /// When the engine has its networks, once it has begun to join them.
     pub(super) networks_at: Option<SimTime>,
-    /// Whether it shares the network of its machine, or why its networks conflict.
-    is_host_network: Result<bool, &'static str>,
+    /// Whether the container shares the network of its machine.
+    is_host_network: bool,
+    /// Why the container cannot be on all of the task's networks, if it cannot.
+    network_conflict: Option<&'static str>,
     pub(super) machine: Arc<NodeDescription>,
     /// Its ports after the start, if some are in host mode.
     ports: Option<Arc<Vec<PortConfig>>>,
@@ -88,7 +91,7 @@ impl TaskOwner {
     }
 
     /// Notes that stopping a task behind a virtual IP can trigger [`EngineBug::GracePeriodDrops`].
-    fn note_grace_period(&self, context: &mut Context) {
+    fn note_grace_period_bug(&self, context: &mut Context) {
         let endpoint = self.endpoint.as_ref();
         let is_balanced = endpoint.is_some_and(|it| it.spec.mode == EndpointMode::Vip);
         if is_balanced && let Some(service) = self.service {
@@ -133,6 +136,7 @@ impl Controller {
             Ok(spec) => (spec, None),
             Err(why) => (Arc::clone(&task.spec), Some(why)),
         };
+        let host_network_check = engine::check_networks(&task.networks);
 
         Self {
             node,
@@ -140,14 +144,15 @@ impl Controller {
             spec,
             refusal,
             undelivered: payload::undelivered(context, node, task),
-            failure: context
+            observed_failure: context
                 .observed
                 .failure(task.service_id, &task.spec, node)
                 .cloned(),
             owner: TaskOwner::of(context, task),
             is_on_network: is_on_network(task),
             networks_at: None,
-            is_host_network: engine::check_networks(&task.networks),
+            is_host_network: host_network_check.unwrap_or(false),
+            network_conflict: host_network_check.err(),
             machine,
             ports: None,
             container: None,
@@ -209,8 +214,8 @@ impl Controller {
             return context.now + failure.after_ns;
         }
         let image_at = match pulled {
-            Ok(at) => at,
-            Err(refused_at) => return refused_at,
+            PullEnd::Available { at } => at,
+            PullEnd::Missing { refused_at } => return refused_at,
         };
 
         let networks_at = self
@@ -272,8 +277,10 @@ impl Controller {
         });
 
         // Conflicting networks fail only now, so the container stays.
-        self.is_host_network?;
-        Ok(())
+        match self.network_conflict {
+            Some(conflict) => Err(conflict.to_owned()),
+            None => Ok(()),
+        }
     }
 
     /// Fails as the creation did in a real cluster: for this task in a recording, or else for tasks
@@ -291,12 +298,14 @@ impl Controller {
     }
 
     fn failure_at(&self, stage: FailureStage) -> Option<&Arc<ObservedFailure>> {
-        self.failure.as_ref().filter(|it| it.stage == stage)
+        self.observed_failure
+            .as_ref()
+            .filter(|it| it.stage == stage)
     }
 
     /// Lets the process end as those of its spec do in the real cluster.
     fn end_as_observed(&mut self) {
-        let (Some(failure), Some(container)) = (&self.failure, &mut self.container) else {
+        let (Some(failure), Some(container)) = (&self.observed_failure, &mut self.container) else {
             return;
         };
         if !matches!(failure.stage, FailureStage::Health | FailureStage::Run) {
@@ -388,7 +397,7 @@ impl Controller {
         for &port in self.wanted_ports() {
             if !is_host_mode(&port) {
                 ports.push(port);
-            } else if self.is_host_network != Ok(true) {
+            } else if !self.is_host_network {
                 wanted.retain(|earlier| {
                     earlier.port.target_port != port.target_port
                         || earlier.port.protocol != port.protocol
@@ -455,7 +464,7 @@ impl Controller {
             self.bind(context, busy).map_err(not_started)?;
         }
         self.check_files(context).map_err(not_started)?;
-        engine::check_start(&self.spec, self.is_host_network == Ok(true)).map_err(not_started)?;
+        engine::check_start(&self.spec, self.is_host_network).map_err(not_started)?;
 
         let script = self.container.as_ref().and_then(Container::script);
         let program_check = if script.is_some() {
@@ -581,9 +590,11 @@ impl Controller {
         let Some(container) = &mut self.container else {
             return stop_at;
         };
+
+        // The container gets no new connections from now on.
         container.leaves_at.get_or_insert(context.now);
         if self.is_on_network {
-            self.owner.note_grace_period(context);
+            self.owner.note_grace_period_bug(context);
         }
 
         // A process that is still starting is stopped once it is running.

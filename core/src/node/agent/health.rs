@@ -116,22 +116,12 @@ impl Container {
             return false;
         };
 
-        let default = HealthConfig::default();
-        let config = health_config(spec.container.healthcheck.as_ref().unwrap_or(&default));
-        let probe = registry::image_of(settings, spec).and_then(|image| image.probe);
-        let probe_ns = probe.map_or(0, |duration| duration.0);
-        let step_ns = config.interval_ns.saturating_add(probe_ns);
-
-        // Probes follow the first one that passed at regular intervals.
         let healthy_ns = plan.healthy_ns.unwrap_or(0);
-        let passed_count = (now.since(started_at) - healthy_ns) / step_ns;
-        let probe_count = passed_count.saturating_add(config.retries);
-        let unhealthy_age_ns = healthy_ns.saturating_add(probe_count.saturating_mul(step_ns));
+        let forced_ns = unhealthy_age_ns(settings, spec, healthy_ns, now.since(started_at));
 
-        plan.unhealthy_ns = Some(
-            plan.unhealthy_ns
-                .map_or(unhealthy_age_ns, |it| it.min(unhealthy_age_ns)),
-        );
+        // The container may be about to become unhealthy anyway.
+        let planned_ns = plan.unhealthy_ns.unwrap_or(u64::MAX);
+        plan.unhealthy_ns = Some(planned_ns.min(forced_ns));
         self.is_forced_unhealthy = true;
         true
     }
@@ -157,6 +147,21 @@ impl Container {
             ready_after_ns,
         })
     }
+}
+
+/// Returns the age at which a container becomes unhealthy, if it has been healthy since the age
+/// `healthy_ns`, and all probes after the age `failing_ns` fail.
+fn unhealthy_age_ns(settings: &Settings, spec: &TaskSpec, healthy_ns: u64, failing_ns: u64) -> u64 {
+    let default = HealthConfig::default();
+    let config = health_config(spec.container.healthcheck.as_ref().unwrap_or(&default));
+    let probe = registry::image_of(settings, spec).and_then(|image| image.probe);
+    let probe_ns = probe.map_or(0, |duration| duration.0);
+    let step_ns = config.interval_ns.saturating_add(probe_ns);
+
+    // Probes follow the first one that passed at regular intervals.
+    let passed_count = (failing_ns - healthy_ns) / step_ns;
+    let probe_count = passed_count.saturating_add(config.retries);
+    healthy_ns.saturating_add(probe_count.saturating_mul(step_ns))
 }
 
 /// A health check that stops a container before its process is ready.

@@ -473,7 +473,7 @@ impl Agent {
     /// are lost: when the tasks are assigned again, the agent finds no containers for them.
     fn forget_all(&mut self, context: &mut Context) {
         for mut manager in std::mem::take(&mut self.tasks).into_values() {
-            manager.abandon(&mut context.queue);
+            manager.cancel_operation(&mut context.queue);
             manager.controller.release_endpoint(context);
         }
     }

@@ -50,8 +50,8 @@ impl Preview {
         }
     }
 
-    /// Runs a command. None if it depends on anything, or prints anything but whole lines on
-    /// standard output.
+    /// Runs a command. Returns `None` if it depends on anything, prints anything but whole lines on
+    /// standard output, or neither ends nor repeats within its budget and [`SLEEPS_MAX`] pauses.
     pub(super) fn of(words: Vec<String>, shell: Shell, hostname: &str) -> Option<Self> {
         let mut files = Files::default();
         files.write("/etc/hostname", format!("{hostname}\n"));
@@ -63,7 +63,8 @@ impl Preview {
         let mut pauses: Vec<PausedScript> = Vec::new();
         while pauses.len() < SLEEPS_MAX {
             let step = process.advance(&mut files, age_ns, &mut meter).ok()?;
-            if process.take_reads() != Reads::default() {
+            let depends_on_surroundings = process.take_reads() != Reads::default();
+            if depends_on_surroundings {
                 return None;
             }
             preview.take_output(&mut process, age_ns)?;
@@ -76,6 +77,7 @@ impl Preview {
                     });
                     return Some(preview);
                 }
+                // A program outside of the shell cannot be run ahead of time.
                 ProcessStep::Run(_) => return None,
                 ProcessStep::Sleep(ns) => ns,
                 ProcessStep::Watch(ns) => Some(ns),

@@ -147,26 +147,38 @@ pub(super) fn find<'s>(store: &'s ImageStore, container: &ContainerSpec) -> Opti
     }
 }
 
-/// Pulls the image of a task, unless it is pinned to a digest that the machine has. Returns when
-/// the image is available. The error is the time at which the registry refuses the pull.
+/// How the agent's pull for a task ends.
+#[derive(Clone, Copy)]
+pub(super) enum PullEnd {
+    Available {
+        at: SimTime,
+    },
+    /// The registry refuses the pull, and the machine has no image to fall back on.
+    Missing {
+        refused_at: SimTime,
+    },
+}
+
+/// Pulls the image of a task, unless it is pinned to a digest that the machine has.
 pub(super) fn ensure_image(
     context: &mut Context,
     host: &str,
     container: &ContainerSpec,
     owner: &TaskOwner,
-) -> Result<SimTime, SimTime> {
+) -> PullEnd {
     let now = context.now;
     let is_present = find(&context.images.of(host, now), container).is_some();
     if is_present && container.pull.digest.is_some() {
-        return Ok(now);
+        return PullEnd::Available { at: now };
     }
 
     let refused_at = now + timing::refuse_ns(&context.settings);
     let reference = container.reference();
     match pull(context, host, &reference, container.pull.has_login) {
-        Ok((_, at)) => Ok(at),
+        Ok((_, at)) => PullEnd::Available { at },
         // The agent falls back on the image that the machine has.
         Err(why) if is_present => {
+            // Some engines reject the task instead. That bug is not modelled, only noted.
             if why == PullError::Denied
                 && let Some(service) = owner.service
             {
@@ -176,9 +188,9 @@ pub(super) fn ensure_image(
                     &owner.service_name,
                 );
             }
-            Ok(refused_at)
+            PullEnd::Available { at: refused_at }
         }
-        Err(_) => Err(refused_at),
+        Err(_) => PullEnd::Missing { refused_at },
     }
 }
 

@@ -193,6 +193,7 @@ pub(crate) enum Phase {
 }
 
 impl Standalone {
+    /// Creates a container on the machine `host`, without starting it.
     pub(crate) fn new(
         task: Task,
         host: String,

@@ -66,6 +66,14 @@ impl TaskOperation {
     }
 }
 
+/// Whether an operation that watches the container goes on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum WatchState {
+    Waiting,
+    /// The task has reached another state, or has no container to watch.
+    Over,
+}
+
 impl TaskManager {
     pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
         Self {
@@ -108,9 +116,10 @@ impl TaskManager {
             // Stopping and starting a container are never interrupted.
             Some(TaskOperation::Shutdown | TaskOperation::Start | TaskOperation::StartAgain) => {}
             Some(TaskOperation::Pause) | None => {
-                self.abandon(&mut context.queue);
+                self.cancel_operation(&mut context.queue);
                 self.proceed(context, reports);
             }
+            // The same assignment again lets the operation go on.
             Some(_) if !has_changed => {}
             // A new desired state cancels any other operation.
             Some(operation) => {
@@ -146,7 +155,7 @@ impl TaskManager {
     }
 
     /// Cancels the current operation.
-    pub(super) fn abandon(&mut self, queue: &mut EventQueue<Event>) {
+    pub(super) fn cancel_operation(&mut self, queue: &mut EventQueue<Event>) {
         self.operation = None;
         if let Some(timer) = self.timer.take() {
             queue.cancel(timer);
@@ -155,7 +164,7 @@ impl TaskManager {
 
     /// Drops the task and removes its container.
     pub(super) fn remove(mut self, context: &mut Context) -> Controller {
-        self.abandon(&mut context.queue);
+        self.cancel_operation(&mut context.queue);
         self.controller.release_endpoint(context);
         self.controller.remove(context.now);
         self.controller.notify_runner(context);
@@ -221,8 +230,7 @@ impl TaskManager {
                 self.reach(context, TaskState::Running, "started", reports);
             }
             Some(operation @ (TaskOperation::AwaitHealth | TaskOperation::Wait)) => {
-                self.watch(context, operation, reports);
-                if self.operation.is_some() {
+                if self.watch(context, operation, reports) == WatchState::Waiting {
                     return ControlFlow::Break(());
                 }
             }
@@ -235,6 +243,7 @@ impl TaskManager {
                 }
                 self.reach(context, TaskState::Shutdown, "shutdown", reports);
             }
+            // A pause has no result.
             Some(TaskOperation::Pause) | None => {}
         }
         ControlFlow::Continue(())
@@ -276,39 +285,23 @@ impl TaskManager {
     }
 
     /// Checks the running container, stops it if it has become unhealthy, and waits for its next
-    /// change. If the task has reached another state, no operation is left.
+    /// change, unless the task reaches another state.
     fn watch(
         &mut self,
         context: &mut Context,
         operation: TaskOperation,
         reports: &mut Vec<StatusReport>,
-    ) {
+    ) -> WatchState {
         let now = context.now;
+        // If the process exits at once, chance decides whether the managers see the task running.
         self.exit_race = self.exit_race.decided(context, &self.controller);
         let Some(container) = &mut self.controller.container else {
-            return;
+            return WatchState::Over;
         };
-        let awaits_health = operation == TaskOperation::AwaitHealth;
 
         if let Some(code) = container.exit_code_at(now) {
-            // The report of the exit waits until the managers have seen the task running.
-            if let ExitRace::Seen { until } = self.exit_race
-                && now < until
-            {
-                return self.begin(context, operation, until);
-            }
-
-            self.operation = None;
-            if code != 0 {
-                let err = exit_error(container, code);
-                self.fail(context, TaskState::Failed, err, reports);
-            } else if awaits_health {
-                // The start counts as a success. The next operation finds the task complete.
-                self.reach(context, TaskState::Running, "started", reports);
-            } else {
-                self.reach(context, TaskState::Complete, "finished", reports);
-            }
-            return;
+            let error = (code != 0).then(|| exit_error(container, code));
+            return self.on_exit(context, operation, error, reports);
         }
 
         let has_reached = |age_ns: Option<u64>| match (container.started_at, age_ns) {
@@ -316,9 +309,10 @@ impl TaskManager {
             _ => false,
         };
         let health = container.health.unwrap_or_default();
-        if awaits_health && has_reached(health.healthy_ns) {
+        if operation == TaskOperation::AwaitHealth && has_reached(health.healthy_ns) {
             self.operation = None;
-            return self.reach(context, TaskState::Running, "started", reports);
+            self.reach(context, TaskState::Running, "started", reports);
+            return WatchState::Over;
         }
         if has_reached(health.unhealthy_ns) && !container.is_unhealthy {
             container.is_unhealthy = true;
@@ -328,8 +322,38 @@ impl TaskManager {
         let container = self.controller.container.as_ref();
         match container.and_then(|container| container.next_change(now)) {
             Some(at) => self.begin(context, operation, at),
+            // No change is in sight, so the operation waits without a timer.
             None => self.operation = Some(operation),
         }
+        WatchState::Waiting
+    }
+
+    /// Handles the exit of the watched container. `error` is `None` after an exit with 0.
+    fn on_exit(
+        &mut self,
+        context: &mut Context,
+        operation: TaskOperation,
+        error: Option<String>,
+        reports: &mut Vec<StatusReport>,
+    ) -> WatchState {
+        // The report of the exit waits until the managers have seen the task running.
+        if let ExitRace::Seen { until } = self.exit_race
+            && context.now < until
+        {
+            self.begin(context, operation, until);
+            return WatchState::Waiting;
+        }
+
+        self.operation = None;
+        if let Some(error) = error {
+            self.fail(context, TaskState::Failed, error, reports);
+        } else if operation == TaskOperation::AwaitHealth {
+            // The start counts as a success. The next operation finds the task complete.
+            self.reach(context, TaskState::Running, "started", reports);
+        } else {
+            self.reach(context, TaskState::Complete, "finished", reports);
+        }
+        WatchState::Over
     }
 
     /// Kills the process of the container. False if none is running.
@@ -407,7 +431,7 @@ impl TaskManager {
 
     /// Handles the end of the engine while the machine stays on.
     pub(super) fn end_engine(&mut self, context: &mut Context, how: EngineEnd) {
-        self.abandon(&mut context.queue);
+        self.cancel_operation(&mut context.queue);
         context
             .incidents
             .end_network_wait(self.controller.task, context.now);
@@ -417,7 +441,7 @@ impl TaskManager {
 
     /// Handles a power loss of the machine.
     pub(super) fn crash(&mut self, context: &mut Context) {
-        self.abandon(&mut context.queue);
+        self.cancel_operation(&mut context.queue);
         context
             .incidents
             .end_network_wait(self.controller.task, context.now);
@@ -425,7 +449,8 @@ impl TaskManager {
         self.controller.notify_runner(context);
     }
 
-    /// Starts the next operation, as upstream's `exec.Do`.
+    /// Moves the task towards its desired state, as upstream's `exec.Do`. Reports each state that
+    /// takes no time, until an operation has begun or nothing is left to do.
     pub(super) fn proceed(&mut self, context: &mut Context, reports: &mut Vec<StatusReport>) {
         loop {
             let state = self.status.state;
@@ -454,8 +479,7 @@ impl TaskManager {
                 }
                 TaskState::Starting => return self.start(context),
                 TaskState::Running => {
-                    self.watch(context, TaskOperation::Wait, reports);
-                    if self.operation.is_some() {
+                    if self.watch(context, TaskOperation::Wait, reports) == WatchState::Waiting {
                         return;
                     }
                 }
@@ -502,7 +526,7 @@ impl TaskManager {
 
     /// Replaces the current operation. [`Self::on_step`] is called at `until`.
     fn begin(&mut self, context: &mut Context, operation: TaskOperation, until: SimTime) {
-        self.abandon(&mut context.queue);
+        self.cancel_operation(&mut context.queue);
         self.operation = Some(operation);
         let event = Event::AgentStep {
             node: self.controller.node,

@@ -106,6 +106,7 @@ fn left_behind(
     let store = &context.store;
     let task = store.task(task)?;
     let service = store.service(task.service_id?)?;
+    // The task of a global service has no slot, and never moves to another node.
     let SlotKey::Slot(slot) = task.slot_key() else {
         return None;
     };
