@@ -436,8 +436,6 @@ fn is_likely_password(value: &str) -> bool {
 /// The password in `scheme://USER:VALUE@host` or `USER:VALUE@tcp(host)`, or a token in place of the
 /// user. `colon` is the place of the first colon.
 fn in_url(text: &str, colon: usize) -> Option<Range<usize>> {
-    /// No user has a name this long.
-    const TOKEN_BYTES_MIN: usize = 16;
     /// Searches end here, so that a long text takes linear time.
     const URL_BYTES_MAX: usize = 1024;
 
@@ -445,15 +443,24 @@ fn in_url(text: &str, colon: usize) -> Option<Range<usize>> {
     let after_colon = tail[..tail.floor_char_boundary(URL_BYTES_MAX)]
         .split([' ', '\t', '\n', BREAK])
         .next()?;
-    let Some(address) = after_colon.strip_prefix("//") else {
+
+    if let Some(address) = after_colon.strip_prefix("//") {
+        in_user_info(address, colon + "://".len())
+    } else {
         let start = colon + 1;
-        return Some(start..start + after_colon.find("@tcp(")?);
-    };
+        Some(start..start + after_colon.find("@tcp(")?)
+    }
+}
+
+/// The password or token before the `@` of a URL. `address` is what follows its `://`, and begins
+/// at byte `start` of the text.
+fn in_user_info(address: &str, start: usize) -> Option<Range<usize>> {
+    /// No user has a name this long.
+    const TOKEN_BYTES_MIN: usize = 16;
 
     // A password may contain `@` and `/`, so it reaches to the last `@` of this URL.
     let before_next_url = address.split("://").next()?;
     let (user_info, _) = before_next_url.rsplit_once('@')?;
-    let start = colon + "://".len();
     let end = start + user_info.len();
 
     if let Some((user, password)) = user_info.split_once(':')

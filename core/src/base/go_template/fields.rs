@@ -91,6 +91,7 @@ pub(super) fn field<'t>(
     let mut type_name = root_type;
 
     for name in path {
+        // The JSON has the fields of an embedded struct directly in its owner.
         if is_embedded(type_name, name) {
             continue;
         }

@@ -5,6 +5,7 @@ use super::{Block, BlockKind, TemplatePart, TemplateUse};
 use crate::base::budget::NESTING_MAX;
 use crate::base::classified::Classified;
 
+/// Parses a template. `usage` decides what it may contain, and the wording of errors.
 pub(super) fn parse_parts(usage: TemplateUse, text: &str) -> Result<Vec<TemplatePart>, Classified> {
     let mut parser = TemplateParser {
         usage,
@@ -31,7 +32,8 @@ pub(super) fn parse_parts(usage: TemplateUse, text: &str) -> Result<Vec<Template
             action = before_marker;
             unread = unread.trim_start();
         }
-        parser.add_action(action, text.len() - inside.len())?;
+        let action_start = text.len() - inside.len();
+        parser.add_action(action, action_start)?;
     }
 
     if !parser.open_blocks.is_empty() {

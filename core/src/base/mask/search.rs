@@ -261,7 +261,7 @@ impl Needles {
     }
 
     /// Adds the places of the needles that begin at `at`. A whole needle counts only if it ends
-    /// after `kept_end`.
+    /// after `kept_end`, the end of the last name or path so far that has to stay readable.
     fn find_at<'n>(
         &'n self,
         text: &str,

@@ -129,6 +129,8 @@ impl<'a> TreeBuilder<'a> {
         }
     }
 
+    /// Builds the tree of a text. Duplicate keys go to `diagnostics`, and any other error ends the
+    /// parsing.
     fn read_events(&mut self, text: &str) -> BuildResult<()> {
         let mut documents = 0;
         for event in Parser::new_from_str(text) {
@@ -347,6 +349,7 @@ impl<'a> TreeBuilder<'a> {
                 value: name, style, ..
             } = &self.nodes[key as usize].kind
             else {
+                // `attach` has refused every other kind of key.
                 continue;
             };
             if name == "<<" && *style == ScalarStyle::Plain {

@@ -4,6 +4,7 @@ use serde::de::DeserializeOwned;
 
 use super::de::{NodeDeserializer, UnknownKeyErrors};
 use super::error::{DecodeFailure, DecodeProblem, Segment};
+use super::scalar::{Scalar, shorten};
 use super::tree::{NodeRef, YamlDocument};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, nearest, quoted_list};
 
@@ -48,7 +49,8 @@ impl YamlDocument<'_> {
         (value, unknown_keys)
     }
 
-    /// Decodes the document again and again, each time without the value that failed before.
+    /// Decodes the document again and again, each time without the value that failed before. Passes
+    /// each failure to `report`. Gives up if a value cannot be dropped, or after [`ATTEMPTS_MAX`].
     fn decode_with<T: DeserializeOwned>(
         &mut self,
         diagnostics: &mut Diagnostics,
@@ -125,7 +127,7 @@ fn to_diagnostic(failure: &DecodeFailure, node: NodeRef<'_>, span: Span) -> Diag
         DecodeProblem::Expected(expected) => {
             let found = node.describe();
             diagnostic(&format!("expected {expected}, found {found}"))
-                .maybe_help(type_hint(expected, &found))
+                .maybe_help(type_hint(expected, node))
         }
         DecodeProblem::UnknownKey { key, expected } => {
             diagnostic(&format!("unknown key `{key}`")).help(spelling_hint(key, expected))
@@ -150,25 +152,23 @@ fn spelling_hint(word: &str, expected: &[&str]) -> String {
 }
 
 /// Hints for scalars whose type differs from what the author probably expected.
-fn type_hint(expected: &str, found: &str) -> Option<String> {
-    if expected.contains("`true`") {
-        let word = found.strip_prefix("the text `")?.strip_suffix('`')?;
-        let boolean = match word.to_ascii_lowercase().as_str() {
-            "yes" | "on" | "y" => "true",
-            "no" | "off" | "n" => "false",
-            _ => return None,
-        };
-        return Some(format!("did you mean `{boolean}`?"));
+fn type_hint(expected: &str, node: NodeRef<'_>) -> Option<String> {
+    match node.scalar()? {
+        Scalar::Text(text) if expected.contains("`true`") => {
+            let boolean = match shorten(text).to_ascii_lowercase().as_str() {
+                "yes" | "on" | "y" => "true",
+                "no" | "off" | "n" => "false",
+                _ => return None,
+            };
+            Some(format!("did you mean `{boolean}`?"))
+        }
+        Scalar::Text(text) if expected.starts_with("a whole number") => {
+            let is_number = shorten(text).trim_end_matches('`').parse::<u64>().is_ok();
+            is_number.then(|| "write it without quotes and leading zeros".to_owned())
+        }
+        Scalar::Null if expected == "text" => Some("write \"\" for an empty text".to_owned()),
+        _ => None,
     }
-
-    if expected.starts_with("a whole number")
-        && let Some(text) = found.strip_prefix("the text `")
-        && text.trim_end_matches('`').parse::<u64>().is_ok()
-    {
-        return Some("write it without quotes and leading zeros".to_owned());
-    }
-
-    (expected == "text" && found == "nothing").then(|| "write \"\" for an empty text".to_owned())
 }
 
 /// The path as a message prefix, such as `` `cluster.nodes[1].cpus`: ``; empty for the root.
