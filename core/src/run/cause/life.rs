@@ -165,8 +165,10 @@ fn read(
 
     let last = Arc::clone(reader.slot_tasks.get(&task)?);
     let mut chapters = std::mem::take(&mut reader.chapters);
-    if let Some(chapter) = reader.end_chapter.and_then(|index| chapters.get_mut(index)) {
-        chapter.set_cause(Some(reader.describe_replacement(&last, ids)));
+    if let Some(end) = &reader.spontaneous_end
+        && let Some(chapter) = chapters.get_mut(end.chapter_index)
+    {
+        chapter.set_cause(Some(reader.describe_replacement(&last, end, ids)));
         chapter.is_end = true;
     }
     Some((reader, chapters))
@@ -212,21 +214,38 @@ struct TaskHistoryReader {
     /// node move to `slot_tasks`.
     others: FlatMap<TaskId, Arc<Task>>,
     chapters: Vec<Chapter>,
-    /// The index of the event in which the task ended by itself.
-    end_chapter: Option<usize>,
-    /// The service as it was when the task ended by itself.
-    service_at_end: Option<Arc<Service>>,
+    spontaneous_end: Option<SpontaneousEnd>,
+}
+
+/// The end of a task that nobody had asked to stop. Only later records show whether the task was
+/// replaced, so its event gets a cause after all of them have been read.
+struct SpontaneousEnd {
+    chapter_index: usize,
+    /// The service as it was at that time.
+    service: Option<Arc<Service>>,
+}
+
+impl SpontaneousEnd {
+    /// Returns whether the restart policy has created `next` for the task that has ended, and not
+    /// an update. A restart takes the current spec of the service, so another spec counts only if
+    /// it is from that very moment.
+    fn is_restart(&self, ended: &Task, next: &Task) -> bool {
+        let version = self.service.as_ref().map(|it| it.spec_version);
+        let at_once = ended.status_time()..=ended.status_time() + SECOND;
+        next.spec == ended.spec
+            || (next.spec_version == version && at_once.contains(&next.meta.created_at))
+    }
 }
 
 impl TaskHistoryReader {
     /// Says whether and how a task that has ended by itself was replaced.
-    fn describe_replacement(&self, ended: &Task, ids: &IdTexts) -> Message {
+    fn describe_replacement(&self, ended: &Task, end: &SpontaneousEnd, ids: &IdTexts) -> Message {
         let policy = restart_policy(ended);
         let successor = self
             .successor(ended.id)
             .and_then(|id| self.slot_tasks.get(&id));
         match successor {
-            Some(next) if self.is_restart(ended, next) => {
+            Some(next) if end.is_restart(ended, next) => {
                 let delay_ns = ended.spec.restart.unwrap_or_default().delay_ns;
                 message::replaced(&ids.text(next.id), Duration(delay_ns), policy)
             }
@@ -237,16 +256,6 @@ impl TaskHistoryReader {
             None if may_give_up(ended) => message::given_up(policy),
             None => message::not_replaced_yet(),
         }
-    }
-
-    /// Returns whether the restart policy has created `next` for the task that has ended, and not
-    /// an update. A restart takes the current spec of the service, so another spec counts only if
-    /// it is from that very moment.
-    fn is_restart(&self, ended: &Task, next: &Task) -> bool {
-        let version = self.service_at_end.as_ref().map(|it| it.spec_version);
-        let at_once = ended.status_time()..=ended.status_time() + SECOND;
-        next.spec == ended.spec
-            || (next.spec_version == version && at_once.contains(&next.meta.created_at))
     }
 
     /// Returns the task that came after `task` in its slot, or on its node for a global service.
@@ -333,37 +342,41 @@ impl TaskHistoryReader {
         self.push(at, message::deleted(), Some(why));
     }
 
-    /// Adds an event if the task has a new state or a new error. If the task has ended by itself,
-    /// remembers that event, because only later records show whether the task was replaced.
+    /// Adds an event if the task has a new state or a new error, and notes if that is its
+    /// [`SpontaneousEnd`].
     fn add_status_change(&mut self, at: SimTime, old: &Task, new: &Task) {
+        let Some(what) = self.describe_status_change(old, new) else {
+            return;
+        };
+
+        if ends_by_itself(old, new) {
+            self.spontaneous_end = Some(SpontaneousEnd {
+                chapter_index: self.chapters.len(),
+                service: self.service_of(new).cloned(),
+            });
+        }
+        self.push(at, what, None);
+    }
+
+    /// Describes the new state or the new error of a task. Returns `None` if it has neither.
+    fn describe_status_change(&self, old: &Task, new: &Task) -> Option<Message> {
         let state = new.status.state;
         let err = new.status.err.as_str();
         if old.status.state == state {
-            if old.status.err != new.status.err && !err.is_empty() {
-                self.push(at, message::with_error(message::state(state), err), None);
-            }
-            return;
+            let has_new_error = old.status.err != new.status.err && !err.is_empty();
+            return has_new_error.then(|| message::with_error(message::state(state), err));
         }
 
         let node = new.node_id.map_or("no node", |node| self.hostname(node));
-        let mut what = match state {
+        let what = match state {
             TaskState::Assigned => message::assigned(node),
             TaskState::Running => message::running(node),
             _ => message::state(state),
         };
-        if !err.is_empty() {
-            what = message::with_error(what, err);
-        }
-        self.push(at, what, None);
-
-        let has_ended_by_itself = old.desired_state <= TaskState::Running
-            && matches!(
-                state,
-                TaskState::Complete | TaskState::Failed | TaskState::Rejected
-            );
-        if has_ended_by_itself {
-            self.end_chapter = Some(self.chapters.len() - 1);
-            self.service_at_end = self.service_of(new).cloned();
+        if err.is_empty() {
+            Some(what)
+        } else {
+            Some(message::with_error(what, err))
         }
     }
 
@@ -432,6 +445,15 @@ impl TaskHistoryReader {
             reason: None,
         });
     }
+}
+
+/// Whether a change ends a task that nobody had asked to stop.
+fn ends_by_itself(old: &Task, new: &Task) -> bool {
+    let has_ended = matches!(
+        new.status.state,
+        TaskState::Complete | TaskState::Failed | TaskState::Rejected
+    );
+    has_ended && old.status.state != new.status.state && old.desired_state <= TaskState::Running
 }
 
 /// Whether two tasks belong to the same slot, or to the same node for a global service.

@@ -16,6 +16,7 @@ use crate::run::report::document::{
 use crate::run::report::finding::FindingKind;
 use crate::run::report::finding::{FindingSeverity, OUTAGE_MIN_NS, untested};
 use crate::run::report::routes::RouteResult;
+use crate::run::report::verdict::brief::PartsForm;
 use crate::state::model::TaskName;
 
 /// The maximum number of rows of the timeline.
@@ -117,14 +118,17 @@ fn add_outcome(parts: &mut Vec<DocumentPart>, plan: &DeploymentPlan) {
 }
 
 /// Returns the parts of a plan that the short report keeps: docker's warnings and the changes. New
-/// objects share a line. With `is_tight`, so do changed and removed objects, unless they are few.
-pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<DocumentPart> {
+/// objects share a line. In the compact form, so do changed and removed ones, unless they are few.
+pub(crate) fn folded_parts(plan: &DeploymentPlan, form: PartsForm) -> Vec<DocumentPart> {
     let mut items = Vec::new();
     for action in [ChangeKind::Create, ChangeKind::Change, ChangeKind::Remove] {
-        items.extend(folded_changes(plan, action, is_tight));
+        items.extend(folded_changes(plan, action, form));
     }
 
-    let warning_count = if is_tight { 1 } else { NAMES_SHOWN };
+    let warning_count = match form {
+        PartsForm::Usual => NAMES_SHOWN,
+        PartsForm::Compact => 1,
+    };
     for warning in plan.warnings.iter().take(warning_count) {
         items.push(ListItem::new(format!("Docker warns: {warning}")));
     }
@@ -136,7 +140,7 @@ pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<Documen
 }
 
 /// Returns the lines of the short report for the objects to which a deployment does `action`.
-fn folded_changes(plan: &DeploymentPlan, action: ChangeKind, is_tight: bool) -> Vec<ListItem> {
+fn folded_changes(plan: &DeploymentPlan, action: ChangeKind, form: PartsForm) -> Vec<ListItem> {
     let changes: Vec<&ObjectChange> = plan
         .changes
         .iter()
@@ -146,13 +150,14 @@ fn folded_changes(plan: &DeploymentPlan, action: ChangeKind, is_tight: bool) -> 
         return Vec::new();
     }
 
+    let is_compact = form == PartsForm::Compact;
     let are_new = action == ChangeKind::Create;
-    let shares_line = are_new || (is_tight && changes.len() > CHANGES_SHOWN);
+    let shares_line = are_new || (is_compact && changes.len() > CHANGES_SHOWN);
     if !shares_line {
         return changes.into_iter().filter_map(change_item).collect();
     }
 
-    let only_counts = is_tight && are_new;
+    let only_counts = is_compact && are_new;
     let objects = objects_by_kind(&changes, only_counts);
     vec![ListItem::new(format!("{} {objects}", diff_sign(action)))]
 }

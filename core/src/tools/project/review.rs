@@ -10,6 +10,7 @@ use crate::run::report::document::{Document, DocumentPart, FileLocation, ListIte
 use crate::run::report::finding::{
     FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind, SwarmObserver,
 };
+use crate::run::report::verdict::brief::PartsForm;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{FailedLine, RunOptions, Simulation};
@@ -531,14 +532,13 @@ impl<'p> StackReview<'p> {
         self.note_refusals_in_headline(&mut document);
         self.place_test_cases(&mut document);
 
-        // The short report asks for tight parts if it needs a more compact form.
-        let kept_parts = |is_tight| match subject {
-            ReportSubject::Plan(plan) => plan::folded_parts(plan, is_tight),
+        let kept_parts = |form: PartsForm| match subject {
+            ReportSubject::Plan(plan) => plan::folded_parts(plan, form),
             ReportSubject::Size(sizing) => sizing::folded_parts(sizing),
             ReportSubject::Other(_, "") => Vec::new(),
             ReportSubject::Other(_, note) => vec![DocumentPart::Paragraph(note.to_owned())],
         };
-        let short = verdict.folded(document.clone(), &kept_parts);
+        let short = verdict.short_report(&document, &kept_parts);
         let full = if self.project.stacks.is_empty() {
             document
         } else {

@@ -24,33 +24,46 @@ const OPEN_QUESTION_COUNT_MAX: usize = 2;
 /// A finding without an explanation names at most this many similar ones, and else counts them.
 const SIMILAR_NAME_COUNT_MAX: usize = 2;
 
+/// How much room the parts that a command adds to its short report may take.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PartsForm {
+    Usual,
+    Compact,
+}
+
 /// How much a short report shows.
 struct BriefLayout {
     /// The number of findings that are explained.
     explained_count: usize,
-    /// Whether the parts of the command have their compact form.
-    is_compact: bool,
+    parts_form: PartsForm,
 }
 
 /// The layouts that are tried in order until the report fits [`LINE_COUNT_MAX`].
 const LAYOUTS: [BriefLayout; 4] = [
     BriefLayout {
         explained_count: WORST_COUNT,
-        is_compact: false,
+        parts_form: PartsForm::Usual,
     },
     BriefLayout {
         explained_count: WORST_COUNT,
-        is_compact: true,
+        parts_form: PartsForm::Compact,
     },
     BriefLayout {
         explained_count: 2,
-        is_compact: true,
+        parts_form: PartsForm::Compact,
     },
     BriefLayout {
         explained_count: 1,
-        is_compact: true,
+        parts_form: PartsForm::Compact,
     },
 ];
+
+/// A short report in one of the [`LAYOUTS`].
+struct BriefDraft {
+    document: Document,
+    /// The number of lines that count towards [`LINE_COUNT_MAX`].
+    line_count: usize,
+}
 
 /// The assumptions that even the short report spells out, because they mean that the simulated
 /// input may not be what the user thinks.
@@ -144,40 +157,51 @@ impl Verdict {
         });
     }
 
-    /// Returns the short form of a document that has been through [`Self::append_to`].
-    /// `command_parts` returns the command-specific parts to keep, in a more compact form if its
-    /// argument is true.
-    pub(crate) fn folded(
+    /// Returns the short form of a document that has been through [`Self::append_to`], in the first
+    /// layout that fits, or else in the tightest. `command_parts` returns the command-specific
+    /// parts to keep.
+    pub(crate) fn short_report(
         &self,
-        mut document: Document,
-        command_parts: &dyn Fn(bool) -> Vec<DocumentPart>,
+        full: &Document,
+        command_parts: &dyn Fn(PartsForm) -> Vec<DocumentPart>,
     ) -> Document {
-        let reserved_line_count = if self.fails_only_for_trade_offs() {
-            OFFER_LINE_COUNT
+        let line_limit = if self.fails_only_for_trade_offs() {
+            LINE_COUNT_MAX - OFFER_LINE_COUNT
         } else {
-            0
+            LINE_COUNT_MAX
         };
-        let original_headline = document.headline.clone();
-        let original_rating = document.verdict;
 
-        // Use the first layout that fits, or else the last one.
-        for layout in LAYOUTS {
-            let list = self.opening_list(ReportLength::Short {
-                explained_count: layout.explained_count,
-            });
-            let line_limit = LINE_COUNT_MAX - reserved_line_count + code_line_count(&list.items);
-
-            // `set_headline` builds on what is there, so undo the previous attempt first.
-            document.headline.clone_from(&original_headline);
-            document.verdict = original_rating;
-            self.set_headline(&mut document, &list.items);
-            document.parts = self.short_parts(list, command_parts(layout.is_compact));
-
-            if text(&document, WIDTH).lines().count() <= line_limit {
-                break;
+        let [roomier @ .., tightest] = &LAYOUTS;
+        for layout in roomier {
+            let draft = self.draft_short_report(full, layout, command_parts);
+            if draft.line_count <= line_limit {
+                return draft.document;
             }
         }
-        document
+        self.draft_short_report(full, tightest, command_parts)
+            .document
+    }
+
+    fn draft_short_report(
+        &self,
+        full: &Document,
+        layout: &BriefLayout,
+        command_parts: &dyn Fn(PartsForm) -> Vec<DocumentPart>,
+    ) -> BriefDraft {
+        let list = self.opening_list(ReportLength::Short {
+            explained_count: layout.explained_count,
+        });
+        let uncounted_lines = code_line_count(&list.items);
+
+        let mut document = full.clone();
+        self.set_headline(&mut document, &list.items);
+        document.parts = self.short_parts(list, command_parts(layout.parts_form));
+
+        let total_lines = text(&document, WIDTH).lines().count();
+        BriefDraft {
+            document,
+            line_count: total_lines.saturating_sub(uncounted_lines),
+        }
     }
 
     /// Returns the parts of a short report in their order.

@@ -105,6 +105,17 @@ pub(crate) struct SequenceViolation<'f> {
     pub(crate) counterexample: &'f Counterexample,
 }
 
+/// What the runs of a search have shown as a whole, before each requirement is looked at.
+struct PlayedSequences<'r> {
+    results: &'r [SequenceResult],
+    coverage: Coverage,
+    /// The worst finding of each kind and subject, with the operations that led to it.
+    origins: Vec<FindingOrigin>,
+    is_interrupted: bool,
+    /// Whether the runs cover every sequence, with every choice that the search enumerates.
+    is_exhaustive: bool,
+}
+
 impl SequenceFindings {
     /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and
     /// nothing interrupted it.
@@ -214,7 +225,7 @@ impl SequenceBatch {
     /// Returns `results`, or the search tree's own results if it has more, since it runs short
     /// sequences to list the longer ones. Drops the further results after the point at which every
     /// requirement is broken.
-    fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
+    fn results_to_report<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
         let results = if results.len() < self.tree.results.len() {
             &self.tree.results
         } else {
@@ -269,7 +280,7 @@ impl SequenceBatch {
         results: &[SequenceResult],
         extent: Extent,
     ) {
-        let results = self.counted(results);
+        let results = self.results_to_report(results);
         let mut finder = CounterexampleFinder::new(self.runner(results));
         loop {
             findings.note_odds();
@@ -284,42 +295,6 @@ impl SequenceBatch {
         }
     }
 
-    /// Sets the certainty of each requirement, and the overall certainty of the verdict.
-    fn assign_certainty(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
-        let coverage = findings.coverage;
-        // Without a symmetry, the seeds decide ties and timing, so the runs are only a sample.
-        let is_seeded = self.space.symmetry.is_none();
-        let is_exhaustive =
-            self.tree.has_every_choice(results) && coverage.covered == coverage.sequences;
-
-        let mut evidence_list = Vec::new();
-        for (index, finding) in findings.requirements.iter_mut().enumerate() {
-            // A doubt is a reason why an untried run could exceed the requirement's time limit.
-            let has_doubt =
-                |doubt| !is_seeded && results.iter().any(|it| it.doubts.contains(&(index, doubt)));
-            let evidence = match finding.counterexample {
-                Some(_) => SearchEvidence::Broken,
-                None if findings.is_interrupted || !finding.is_tested => SearchEvidence::Undecided,
-                None => SearchEvidence::holds(&[
-                    (CoverageGap::Choices, !is_exhaustive || is_seeded),
-                    (CoverageGap::SplitVotes, has_doubt(ToleranceDoubt::Election)),
-                    (CoverageGap::Margin, has_doubt(ToleranceDoubt::Margin)),
-                ]),
-            };
-            finding.certainty = evidence.certainty();
-            evidence_list.push(evidence);
-        }
-
-        let random_count = results.len() - self.tree.directed(results).len();
-        let seed_count = is_seeded.then_some(findings.seeds.len());
-        let requirements = findings.requirements.iter().map(|it| &it.requirement);
-        coverage::assign_certainty(
-            &mut findings.verdict,
-            Certainty::new(is_exhaustive, coverage.runs, random_count, seed_count),
-            requirements.zip(&evidence_list),
-        );
-    }
-
     /// Returns the findings. Unless `extent` is full, most counterexamples only name their
     /// operations and failures.
     pub(crate) fn findings_for(
@@ -328,10 +303,9 @@ impl SequenceBatch {
         extent: Extent,
     ) -> SequenceFindings {
         let space = &self.space;
-        let tree = &self.tree;
-        let results = self.counted(results);
-        let coverage = tree.coverage(space, results);
-        let origins = self.worst_findings(results);
+        let played = self.sum_up(results);
+        let (requirements, evidence) = self.requirement_findings(&played, extent);
+        let verdict = self.search_verdict(&played, &requirements, &evidence);
 
         let operations = space
             .operations
@@ -342,7 +316,7 @@ impl SequenceBatch {
             _ => space.search.kinds().to_vec(),
         };
 
-        let mut findings = SequenceFindings {
+        SequenceFindings {
             schema_version: SCHEMA_VERSION,
             title: space.scenario.title.clone(),
             operations: operations.collect(),
@@ -350,22 +324,87 @@ impl SequenceBatch {
             fault_count_max: space.search.fault_count_max,
             kinds,
             ties: space.scenario.ties,
-            seeds: tree.starts().map(|run| run.seed).collect(),
+            seeds: self.tree.starts().map(|run| run.seed).collect(),
+            coverage: played.coverage,
+            is_interrupted: played.is_interrupted,
+            requirements,
+            verdict,
+            origins: played.origins,
+        }
+    }
+
+    fn sum_up<'r>(&'r self, results: &'r [SequenceResult]) -> PlayedSequences<'r> {
+        let results = self.results_to_report(results);
+        let coverage = self.tree.coverage(&self.space, results);
+        PlayedSequences {
+            results,
             coverage,
-            is_interrupted: tree.is_interrupted || self.lacks_results(results),
-            requirements: self.requirement_findings(results, &origins, coverage, extent),
-            verdict: space.baseline_verdict.clone(),
-            origins,
+            origins: self.worst_findings(results),
+            is_interrupted: self.tree.is_interrupted || self.lacks_results(results),
+            is_exhaustive: self.tree.has_every_choice(results)
+                && coverage.covered == coverage.sequences,
+        }
+    }
+
+    /// Returns the verdict on the set-up, extended by what the search has found. `evidence` has an
+    /// item for each of `requirements`.
+    fn search_verdict(
+        &self,
+        played: &PlayedSequences<'_>,
+        requirements: &[SequenceFinding],
+        evidence: &[SearchEvidence],
+    ) -> Verdict {
+        // The report lists the notes in the order in which they are added here.
+        let mut verdict = self.space.baseline_verdict.clone();
+        self.rate_violations(&mut verdict, requirements, &played.origins);
+        self.note_gaps(&mut verdict, requirements, played);
+        self.note_spare_node(&mut verdict, requirements);
+
+        // The certainty depends on the rated findings, and on whether a gap has aborted the search.
+        let evidence_by_requirement = requirements.iter().map(|it| &it.requirement).zip(evidence);
+        coverage::assign_certainty(
+            &mut verdict,
+            self.certainty_of_runs(played),
+            evidence_by_requirement,
+        );
+
+        self.note_irregular_runs(&mut verdict, played.results);
+        verdict
+    }
+
+    /// Whether seeds decide ties and timing, so that the runs are only a sample. The search
+    /// enumerates those choices only if it has a symmetry.
+    fn leaves_choices_to_seeds(&self) -> bool {
+        self.space.symmetry.is_none()
+    }
+
+    fn certainty_of_runs(&self, played: &PlayedSequences<'_>) -> Certainty {
+        let random_count = played.results.len() - self.tree.directed(played.results).len();
+        let seed_count = self
+            .leaves_choices_to_seeds()
+            .then(|| self.tree.starts().count());
+        Certainty::new(
+            played.is_exhaustive,
+            played.coverage.runs,
+            random_count,
+            seed_count,
+        )
+    }
+
+    /// Returns the evidence for the requirement at `index`, which was tested and never broke.
+    fn evidence_for_unbroken(&self, played: &PlayedSequences<'_>, index: usize) -> SearchEvidence {
+        let is_seeded = self.leaves_choices_to_seeds();
+        // A doubt is a reason why an untried run could exceed the requirement's time limit.
+        let has_doubt = |doubt| {
+            let mut results = played.results.iter();
+            !is_seeded && results.any(|it| it.doubts.contains(&(index, doubt)))
         };
 
-        // Extend the verdict on the set-up. The report has the notes in this order. The certainty
-        // depends on the rated findings, and on whether a gap has marked the verdict as aborted.
-        self.rate_violations(&mut findings);
-        self.note_gaps(&mut findings, results);
-        self.note_spare_node(&mut findings);
-        self.assign_certainty(&mut findings, results);
-        self.note_irregular_runs(&mut findings.verdict, results);
-        findings
+        SearchEvidence::holds(&[
+            (CoverageGap::Choices, !played.is_exhaustive || is_seeded),
+            (CoverageGap::SplitVotes, has_doubt(ToleranceDoubt::Election)),
+            (CoverageGap::Margin, has_doubt(ToleranceDoubt::Margin)),
+        ])
     }
 
     /// Whether runs are left unplayed, although the search had no reason to stop early.
@@ -374,20 +413,21 @@ impl SequenceBatch {
         !has_stopped_early && results.len() < self.tree.run_count()
     }
 
-    /// Returns each requirement with its counterexample, and the untested ones last.
+    /// Returns each requirement with its counterexample, the untested ones last, and in the same
+    /// order the evidence for each.
     fn requirement_findings(
         &self,
-        results: &[SequenceResult],
-        origins: &[FindingOrigin],
-        coverage: Coverage,
+        played: &PlayedSequences<'_>,
         extent: Extent,
-    ) -> Vec<SequenceFinding> {
+    ) -> (Vec<SequenceFinding>, Vec<SearchEvidence>) {
         let space = &self.space;
-        let mut finder = CounterexampleFinder::new(self.runner(results));
+        let origins = &played.origins;
+        let mut finder = CounterexampleFinder::new(self.runner(played.results));
 
         let mut requirements = Vec::new();
+        let mut evidence_list = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
-            let runs = self.shortest_runs(results, index);
+            let runs = self.shortest_runs(played.results, index);
             // Skip building the full counterexample, and only name its operations and failures, if
             // a finding of some run explains the violation. Otherwise the report has to quote the
             // effect of the full counterexample.
@@ -403,22 +443,29 @@ impl SequenceBatch {
             });
 
             let applies_to_operations = index < space.requirements.len();
-            let is_covered = applies_to_operations && coverage.covered > 0;
+            let is_covered = applies_to_operations && played.coverage.covered > 0;
+            let evidence = match counterexample {
+                Some(_) => SearchEvidence::Broken,
+                None if played.is_interrupted || !is_covered => SearchEvidence::Undecided,
+                None => self.evidence_for_unbroken(played, index),
+            };
+
             requirements.push(SequenceFinding {
                 requirement: monitored.requirement.clone(),
                 text: monitored.requirement.title().to_string(),
                 is_tested: counterexample.is_some() || is_covered,
                 counterexample,
                 remedy: None,
-                certainty: None,
+                certainty: evidence.certainty(),
                 is_outline,
                 repeats: space
                     .requirements
                     .iter()
                     .position(|other| monitored.repeats(other)),
             });
+            evidence_list.push(evidence);
         }
-        requirements
+        (requirements, evidence_list)
     }
 
     /// Notes in the verdict the runs in which a worker lost its manager, or an operation did not go
@@ -521,10 +568,15 @@ impl SequenceBatch {
     }
 
     /// Adds the violated requirements and the worst findings of the runs to the verdict.
-    fn rate_violations(&self, findings: &mut SequenceFindings) {
+    fn rate_violations(
+        &self,
+        verdict: &mut Verdict,
+        requirements: &[SequenceFinding],
+        origins: &[FindingOrigin],
+    ) {
         let space = &self.space;
         let mut violated = Vec::new();
-        for (monitored, finding) in space.requirements.iter().zip(&findings.requirements) {
+        for (monitored, finding) in space.requirements.iter().zip(requirements) {
             if let Some(counterexample) = &finding.counterexample {
                 let effect = counterexample.cost.clone().unwrap_or_else(check::nothing);
                 // Version 0.2 rated every outage in a counterexample as a long one, hence the
@@ -534,27 +586,23 @@ impl SequenceBatch {
         }
 
         let baseline = space.baseline_findings.as_deref().unwrap_or_default();
-        let reported: Vec<_> = findings.origins.iter().map(|it| &it.reported).collect();
+        let reported: Vec<_> = origins.iter().map(|it| &it.reported).collect();
         let rated = rating::rate_findings(baseline, &reported, &violated);
-        findings
-            .verdict
-            .set_findings("sequences", rated.into_iter().chain(space.unmet.clone()));
+        verdict.set_findings("sequences", rated.into_iter().chain(space.unmet.clone()));
     }
 
     /// Notes in the verdict what the search has left untested. Marks the verdict as aborted if the
     /// search was interrupted or has tested nothing.
-    fn note_gaps(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
-        let SequenceFindings {
-            verdict,
-            requirements,
-            coverage,
-            ..
-        } = findings;
-
+    fn note_gaps(
+        &self,
+        verdict: &mut Verdict,
+        requirements: &[SequenceFinding],
+        played: &PlayedSequences<'_>,
+    ) {
         // Runs that were stored before version 0.3 have no findings. That is a gap unless only the
         // scenario's expectations count.
         if self.space.baseline_findings.is_some() {
-            let unobserved = results.iter().filter(|it| it.findings.is_none());
+            let unobserved = played.results.iter().filter(|it| it.findings.is_none());
             rating::note_unobserved(verdict, unobserved.count());
         }
         for monitored in &self.space.untested {
@@ -565,14 +613,14 @@ impl SequenceBatch {
         }
 
         let has_unbroken = requirements.iter().any(|it| it.counterexample.is_none());
-        if findings.is_interrupted {
+        if played.is_interrupted {
             verdict.abort("the search was interrupted".to_owned());
         } else if !requirements.iter().any(|it| it.is_tested) {
             verdict.abort(format!(
                 "nothing was tested, because {}",
                 self.why_untested()
             ));
-        } else if coverage.covered < coverage.sequences && has_unbroken {
+        } else if played.coverage.covered < played.coverage.sequences && has_unbroken {
             verdict.cut_short.push(
                 "only a sample of the sequences was tested, so raise `--runs` to test more"
                     .to_owned(),
@@ -581,16 +629,13 @@ impl SequenceBatch {
     }
 
     /// Adds an assumption if a counterexample uses the generated spare node.
-    fn note_spare_node(&self, findings: &mut SequenceFindings) {
-        let spare_uses = findings
-            .requirements
+    fn note_spare_node(&self, verdict: &mut Verdict, requirements: &[SequenceFinding]) {
+        let spare_uses = requirements
             .iter()
             .filter_map(|finding| finding.counterexample.as_ref())
             .flat_map(Counterexample::operations)
             .map(|operation| &operation.subject)
             .filter(|&name| self.space.spare.as_ref() == Some(name));
-        findings
-            .verdict
-            .assume(AssumptionKind::NewNode, spare_uses.cloned());
+        verdict.assume(AssumptionKind::NewNode, spare_uses.cloned());
     }
 }
