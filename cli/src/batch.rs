@@ -27,8 +27,8 @@ const CHUNKS_PER_THREAD: usize = 256;
 /// The exit code that shells report for a process that Ctrl-C ended.
 const KILLED_BY_CTRL_C: i32 = 130;
 
-/// Parses a scenario with its overrides, and reads the files that it names. `None` if it is
-/// invalid; the errors have been printed.
+/// Parses a scenario with its overrides, reads the files that it names, and prints its warnings.
+/// Its values are masked from then on. `None` if it is invalid; the errors have been printed.
 pub(crate) fn parse(
     text: String,
     path: &Path,
@@ -38,7 +38,8 @@ pub(crate) fn parse(
     parse_varied(text, path, overrides, &[], color)
 }
 
-/// Parses a scenario with its overrides. `None` if it has errors, which have been printed.
+/// Like [`parse`], for a scenario that may only be valid together with `varied`, the settings of a
+/// variant. These do not become part of the batch's input.
 pub(crate) fn parse_varied(
     text: String,
     path: &Path,
@@ -59,7 +60,7 @@ pub(crate) fn parse_varied(
     }
 
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
-    input::report_with(
+    input::eprint_diagnostics_with(
         &overrides.set,
         diagnostics,
         &text,
@@ -159,21 +160,16 @@ pub(crate) fn run<B: Batch>(
     })
 }
 
-/// Runs a whole batch that has no records, with a bar that counts `unit`. Ctrl-C ends it early.
-pub(crate) fn run_plain<B: Batch>(
+/// Runs a whole batch, with a bar that counts `unit`. Of `parts`, only `--jobs` applies. Ctrl-C or
+/// an invalid run ends the batch early without an error, so `on_run` may not get every run.
+pub(crate) fn run_without_records<B: Batch>(
     batch: &B,
     parts: &Parts,
     unit: String,
     mut on_run: impl FnMut(B::Summary) -> RunFeedback,
 ) -> io::Result<()> {
     let total = batch.run_count();
-    let work = Work {
-        batch,
-        shard: Shard::ALL,
-        has_records: false,
-        untaken: Mutex::new(0..total),
-        is_stopped: AtomicBool::new(false),
-    };
+    let work = Work::new(batch, Shard::ALL, 0..total);
     let counter = Counter::with_unit(unit, total);
 
     work.on_threads(job_count(parts).min(total), |chunks| {
@@ -186,7 +182,7 @@ pub(crate) fn run_plain<B: Batch>(
                     return Ok(());
                 }
             }
-            if !chunk.is_complete {
+            if !matches!(chunk.end, ChunkEnd::Complete) {
                 break;
             }
         }
@@ -218,18 +214,15 @@ pub(crate) fn run_with_feedback<B: Batch>(
     if let Some(path) = &parts.resume {
         writer.resume(path, batch, &mut cursor, &mut on_run)?;
     }
-    if let Some(warning) = cursor.warning() {
-        complain!("warning: {warning}");
+    if let Some(version_warning) = cursor.warning() {
+        complain!("warning: {version_warning}");
     }
 
     catch_ctrl_c()?;
     let done = cursor.position();
     let work = Work {
-        batch,
-        shard,
         has_records: writer.has_output(),
-        untaken: Mutex::new(done..total),
-        is_stopped: AtomicBool::new(false),
+        ..Work::new(batch, shard, done..total)
     };
     let end = work.on_threads(job_count(parts).min(total - done), |chunks| {
         read_chunks(chunks, &mut writer, done, total, &mut on_run)
@@ -240,6 +233,7 @@ pub(crate) fn run_with_feedback<B: Batch>(
         End::Interrupted { missing_run_count } => {
             eprint_interrupted(parts, missing_run_count, total);
         }
+        // The caller has the scenario's text, which is needed to print the diagnostics.
         End::Invalid(_) => {}
     }
     Ok(end)
@@ -274,11 +268,10 @@ fn read_chunks<B: Batch>(
             }
         }
 
-        if let Some(invalid) = chunk.invalid {
-            return Ok(End::Invalid(invalid));
-        }
-        if !chunk.is_complete {
-            break;
+        match chunk.end {
+            ChunkEnd::Complete => {}
+            ChunkEnd::Stopped => break,
+            ChunkEnd::Invalid(invalid) => return Ok(End::Invalid(invalid)),
         }
     }
 
@@ -401,12 +394,31 @@ struct Work<'b, B> {
 struct Chunk<B: Batch> {
     summaries: Vec<B::Summary>,
     records: String,
-    /// False if the batch was stopped, or a run was invalid, before the end of the chunk.
-    is_complete: bool,
-    invalid: Option<Invalid>,
+    end: ChunkEnd,
 }
 
-impl<B: Batch> Work<'_, B> {
+/// Why a chunk has no further runs.
+enum ChunkEnd {
+    /// All runs that the thread had taken were played.
+    Complete,
+    /// Ctrl-C was pressed, or no more results are wanted.
+    Stopped,
+    /// The scenario is invalid with the settings of the next run.
+    Invalid(Invalid),
+}
+
+impl<'b, B: Batch> Work<'b, B> {
+    /// Prepares to play the runs at these positions of a shard, without records.
+    fn new(batch: &'b B, shard: Shard, positions: Range<usize>) -> Self {
+        Self {
+            batch,
+            shard,
+            has_records: false,
+            untaken: Mutex::new(positions),
+            is_stopped: AtomicBool::new(false),
+        }
+    }
+
     /// Hands the chunks to `read` in order, and stops the threads when it returns.
     ///
     /// A thread that takes a chunk queues the channel on which the chunk will arrive. So the
@@ -476,31 +488,30 @@ impl<B: Batch> Work<'_, B> {
     }
 
     fn play(&self, player: &mut B::Player, positions: Range<usize>) -> Chunk<B> {
-        let count = positions.len();
-        let mut summaries = Vec::with_capacity(count);
+        let mut summaries = Vec::with_capacity(positions.len());
         let mut records = String::new();
-        let mut invalid = None;
+        let mut end = ChunkEnd::Complete;
 
         for position in positions {
             if !self.goes_on() {
+                end = ChunkEnd::Stopped;
                 break;
             }
             let number = self.shard.number(position);
             let wanted_records = self.has_records.then_some(&mut records);
             match self.batch.play(player, number, wanted_records) {
                 Ok(summary) => summaries.push(summary),
-                Err(error) => {
-                    invalid = Some(error);
+                Err(invalid) => {
+                    end = ChunkEnd::Invalid(invalid);
                     break;
                 }
             }
         }
 
         Chunk {
-            is_complete: summaries.len() == count,
             summaries,
             records,
-            invalid,
+            end,
         }
     }
 }

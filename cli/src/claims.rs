@@ -12,7 +12,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use same_file::Handle;
 
-use crate::files::target;
+use crate::files::follow_links;
 use crate::mask;
 use crate::writable::{self, WriteMode};
 
@@ -183,7 +183,7 @@ fn is_same(a: &Path, b: &Path) -> bool {
 
 /// Resolves the links in a path and in its folder. The file need not exist.
 fn resolve_links(path: &Path) -> PathBuf {
-    let path = target(&Path::new(".").join(path));
+    let path = follow_links(&Path::new(".").join(path));
     let folder = path.parent().and_then(|folder| folder.canonicalize().ok());
     match (folder, path.file_name()) {
         (Some(folder), Some(name)) => folder.join(name),

@@ -68,14 +68,18 @@ pub(crate) fn imported(
     let imported = import(&inputs, redact);
 
     for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
-        input::report(diagnostics, text, name, color);
+        input::eprint_diagnostics(diagnostics, text, name, color);
     }
     imported.scenario.map(ParsedScenario::from)
 }
 
 /// Points the cases of a document that have no place at the file of their cluster: at the line of
 /// their node, or at the first. Without a file, no case has a place.
-pub(crate) fn place_cases(document: &mut Document, file: Option<&Path>, scenario: &ParsedScenario) {
+pub(crate) fn locate_test_cases(
+    document: &mut Document,
+    file: Option<&Path>,
+    scenario: &ParsedScenario,
+) {
     let file = file.filter(|path| *path != Path::new("-"));
     for case in &mut document.cases {
         let Some(file) = file else {

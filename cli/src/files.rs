@@ -278,7 +278,7 @@ pub(crate) fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result
         return std::fs::write(path, bytes);
     }
 
-    let path = target(path);
+    let path = follow_links(path);
     let mut temporary = match temporary_file_in(folder_of(&path), readers) {
         Ok(temporary) => temporary,
         // The file may be writable where its folder is not.
@@ -331,7 +331,7 @@ fn overwrite_in_place(path: &Path, bytes: &[u8], readers: Readers) -> io::Result
 }
 
 /// The path of a file that is kept between sessions.
-pub(crate) fn state(name: &str) -> Option<PathBuf> {
+pub(crate) fn state_path(name: &str) -> Option<PathBuf> {
     let state_home = match std::env::var_os("XDG_STATE_HOME") {
         Some(path) if !path.is_empty() => PathBuf::from(path),
         _ => std::env::home_dir()?.join(".local").join("state"),
@@ -343,7 +343,7 @@ pub(crate) fn state(name: &str) -> Option<PathBuf> {
 const LINKS_MAX: usize = 40;
 
 /// The file that a path leads to through symbolic links, whether or not it exists.
-pub(crate) fn target(path: &Path) -> PathBuf {
+pub(crate) fn follow_links(path: &Path) -> PathBuf {
     if let Ok(path) = path.canonicalize() {
         return path;
     }

@@ -76,10 +76,18 @@ impl FolderSearch {
         }
     }
 
-    /// Searches a folder that is `depth` levels below the one that the user has named.
+    /// Lists the entries of a folder that the search looks at, sorted by name.
+    fn searched_entries(&self, folder: &Path) -> io::Result<Vec<DirEntry>> {
+        let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
+        entries.retain(|entry| is_searched(entry) && !self.excluded.contains(&entry.path()));
+        entries.sort_by_key(DirEntry::file_name);
+        Ok(entries)
+    }
+
+    /// Searches a folder that is `depth` levels below the one that the user has named. Adds its
+    /// possible stack files to `folders`, after those of its subfolders. No link is followed.
     fn enter(&mut self, folder: &Path, depth: usize, yaml_count: &mut usize) -> io::Result<()> {
-        let entries = fs::read_dir(folder).and_then(Iterator::collect::<io::Result<Vec<_>>>);
-        let mut entries = match entries {
+        let entries = match self.searched_entries(folder) {
             Ok(entries) => entries,
             Err(error) if depth == 0 => return Err(files::explained(folder, &error)),
             // The data of a container often belongs to another user.
@@ -88,8 +96,6 @@ impl FolderSearch {
                 return Ok(());
             }
         };
-        entries.retain(|entry| is_searched(entry) && !self.excluded.contains(&entry.path()));
-        entries.sort_by_key(DirEntry::file_name);
 
         let mut candidates = Vec::new();
         for entry in entries {
@@ -188,13 +194,14 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
 
     // A file that is plainly no stack file is not blamed for its size or its encoding.
     let is_read_whole = size < INSPECTED_BYTES_MAX;
-    let rules_out_stack =
-        |text: &str| is_read_whole && !is_stack_candidate(&path.to_string_lossy(), text);
-    let is_something_else = match &decoded {
-        Ok(text) => rules_out_stack(text),
-        Err(_) => lossy_text(&bytes).is_some_and(|text| rules_out_stack(&text)),
+    let readable_text = match &decoded {
+        Ok(text) => Some(Cow::Borrowed(text.as_str())),
+        Err(_) => lossy_text(&bytes),
     };
-    if is_something_else {
+    if is_read_whole
+        && let Some(text) = readable_text
+        && !is_stack_candidate(&path.to_string_lossy(), &text)
+    {
         return Ok(None);
     }
 

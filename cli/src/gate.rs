@@ -57,7 +57,7 @@ impl<'a> Gate<'a> {
     }
 
     /// Decides which findings fail, after adding them to the file if the caller asks for that.
-    pub(crate) fn apply(&self, verdict: &mut Verdict) -> io::Result<()> {
+    pub(crate) fn decide_what_fails(&self, verdict: &mut Verdict) -> io::Result<()> {
         let mut written = None;
         if let Some(path) = &self.arguments.accepted
             && let Some(reason) = &self.arguments.write_accepted
@@ -157,7 +157,7 @@ fn masked_word(word: &str) -> String {
 /// Parses the file of accepted findings, and returns its entries as of today.
 fn parse(text: &str, path: &Path, color: Color) -> io::Result<AcceptedFindings> {
     let accepted = AcceptedFindings::parse(text).map_err(|mistakes| {
-        input::report(&mistakes, text, &path.to_string_lossy(), color);
+        input::eprint_diagnostics(&mistakes, text, &path.to_string_lossy(), color);
         io::Error::other(format!(
             "{}: expected lines such as `- {{id: check/served/db, severity: high, reason: TEXT}}`",
             path.display()

@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 use swarmlab_core::console::{self, Console};
 use swarmlab_core::course::Exercise;
 use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::batch;
+use swarmlab_core::explore::batch::{self, Invalid};
 use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Budget, Options, RunOptions, Simulation};
@@ -78,8 +78,9 @@ pub(crate) fn load(
         .ok()?;
 
     let name = path.to_string_lossy();
-    let report =
-        |diagnostics: &Diagnostics| report_with(&settings, diagnostics, &text, &name, color);
+    let report = |diagnostics: &Diagnostics| {
+        eprint_diagnostics_with(&settings, diagnostics, &text, &name, color);
+    };
     let (scenario, warnings) = parsed.inspect_err(report).ok()?;
     report(&warnings);
 
@@ -94,11 +95,11 @@ pub(crate) fn load(
 pub(crate) fn parse(text: &str, name: &str, color: Color) -> Option<ParsedScenario> {
     match ParsedScenario::parse(text) {
         Ok((scenario, warnings)) => {
-            report(&warnings, text, name, color);
+            eprint_diagnostics(&warnings, text, name, color);
             Some(scenario)
         }
         Err(mistakes) => {
-            report(&mistakes, text, name, color);
+            eprint_diagnostics(&mistakes, text, name, color);
             None
         }
     }
@@ -126,14 +127,14 @@ pub(crate) fn parse_beside(
     });
 
     if let Ok((scenario, _)) = &mut parsed {
-        mask::learn(|values| values.add_scenario(scenario));
+        mask::update(|values| values.add_scenario(scenario));
         // The file may also have written out a value that a setting replaces.
         if !settings.is_empty()
             && let Ok((mut written, _)) = ParsedScenario::parse(text)
             && written.environment != scenario.environment
         {
             written.files.clone_from(&scenario.files);
-            mask::learn(|values| values.add_scenario(&written));
+            mask::update(|values| values.add_scenario(&written));
         }
         scenario.set_mask(mask::current());
     }
@@ -188,7 +189,7 @@ pub(crate) fn console_from(
     match Console::start(scenario, swarm.limits.budget()) {
         Ok(console) => Ok(Some(console)),
         Err(mistakes) => {
-            report(&mistakes, &text, &name, color);
+            eprint_diagnostics(&mistakes, &text, &name, color);
             Ok(None)
         }
     }
@@ -255,13 +256,18 @@ pub(crate) fn flags(overrides: &Overrides) -> String {
 }
 
 /// Prints diagnostics about a text.
-pub(crate) fn report(diagnostics: &Diagnostics, text: &str, name: &str, color: Color) {
-    report_with(&[], diagnostics, text, name, color);
+pub(crate) fn eprint_diagnostics(diagnostics: &Diagnostics, text: &str, name: &str, color: Color) {
+    eprint_diagnostics_with(&[], diagnostics, text, name, color);
 }
 
-/// Like [`report`], for a text with `--set` values. Errors in those values are printed without a
-/// source line, because they have none.
-pub(crate) fn report_with(
+/// Prints why the scenario in `text` is invalid with the settings of one variant.
+pub(crate) fn eprint_invalid_variant(invalid: &Invalid, text: &str, name: &str, color: Color) {
+    eprint_diagnostics_with(&invalid.settings, &invalid.diagnostics, text, name, color);
+}
+
+/// Prints diagnostics about a text with `--set` values, and masks what they quote. Errors in those
+/// values come first, without a source line, because they have none.
+pub(crate) fn eprint_diagnostics_with(
     settings: &[Setting],
     diagnostics: &Diagnostics,
     text: &str,

@@ -3,7 +3,7 @@
 //! `args` defines the arguments, `commands` has one file per command, `exit_code` lists the exit
 //! codes. No swarm logic belongs here.
 //!
-//! It is a library only so that the Python wheel can carry the program. Use `swarmlab-core` to
+//! This crate is a library only so that the Python wheel can carry it. Use `swarmlab-core` to
 //! simulate swarms in Rust.
 
 mod args;
@@ -81,7 +81,8 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
         }
     };
 
-    // A host such as Python does not flush Rust's buffer when it exits.
+    // A host such as Python does not flush Rust's buffer when it exits. A pipe that has been closed
+    // by now does not change the exit code.
     let flushed = result.and_then(|code| {
         output::unless_closed(io::stdout().flush(), ())?;
         Ok(code)
@@ -146,6 +147,7 @@ fn run_command(arguments: Arguments, command_line: &[String]) -> io::Result<Exit
     output::unless_closed(result, code_if_closed)
 }
 
+/// Sets up `--show-values` and `--allow-read` for the whole process, and calls the command.
 fn dispatch(arguments: Arguments, command_line: &[String]) -> io::Result<ExitCode> {
     mask::begin(arguments.show_values);
     input::allow(&arguments.allow_read)?;

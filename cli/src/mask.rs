@@ -44,7 +44,7 @@ pub(crate) fn begin(shows_values: bool) {
 }
 
 /// Forgets the values before the next file of a command.
-pub(crate) fn next_file() {
+pub(crate) fn forget_values() {
     if let Some(command) = lock().as_mut() {
         command.values = command.paths.clone();
         command.mask = None;
@@ -55,7 +55,7 @@ pub(crate) fn next_file() {
 pub(crate) fn show_path(path: &Path) {
     let path = path.to_string_lossy();
     lock().get_or_insert_default().paths.show_path(&path);
-    learn(|values| values.show_path(&path));
+    update(|values| values.show_path(&path));
 }
 
 /// Whether the caller has asked to see values.
@@ -64,7 +64,7 @@ pub(crate) fn is_off() -> bool {
 }
 
 /// Changes what is hidden from now on.
-pub(crate) fn learn(add: impl FnOnce(&mut KnownValues)) {
+pub(crate) fn update(add: impl FnOnce(&mut KnownValues)) {
     let mut guard = lock();
     let command = guard.get_or_insert_default();
     add(&mut command.values);
@@ -98,8 +98,8 @@ pub(crate) fn with_file(text: &str) -> ValueMask {
 }
 
 /// The values of `--vary` name the variants, so they stay visible.
-pub(crate) fn show_varied(variations: &[Variation]) {
-    learn(|values| {
+pub(crate) fn keep_varied_visible(variations: &[Variation]) {
+    update(|values| {
         for variation in variations {
             variation.show_in(values);
         }

@@ -60,6 +60,7 @@ pub(crate) fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Erro
     // The words become a command line of swarmlab, which has to begin with the program's name.
     let Words::Any(words) = &mut docker.words;
     let mut words = std::mem::take(words);
+    // clap gives an external subcommand at least one word: its name.
     match words[0].to_str() {
         Some(METADATA) => {
             write_metadata()?;
@@ -69,6 +70,7 @@ pub(crate) fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Erro
             write_completions(&words[1..])?;
             return Ok(None);
         }
+        // `docker swarmlab plan` has the name in place already.
         Some("swarmlab") => {}
         // `docker help swarmlab plan`
         Some("help") if words.len() > 1 => words.swap(0, 1),

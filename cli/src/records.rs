@@ -100,6 +100,7 @@ fn read_records(
                 .map_err(|_| invalid(path, number, "expected text in UTF-8"))?;
             read(&format!("{}\n", record.trim())).map_err(|why| invalid(path, number, &why))?;
         }
+        // A record could not be appended after this line.
         if !has_line_break {
             return Err(invalid(path, number, "expected a line break at the end"));
         }
@@ -200,43 +201,68 @@ impl fmt::Display for Place<'_> {
 /// Checks that the files hold exactly one batch, and returns its records in order. They are copied
 /// to a temporary file first, because the inputs may be pipes, or larger than the memory.
 pub fn merge(paths: &[PathBuf]) -> io::Result<impl Iterator<Item = io::Result<String>>> {
-    let mut copy = BufWriter::new(tempfile::tempfile().map_err(|error| copy_error(&error))?);
+    let mut spool = RecordSpool::new()?;
     let mut merge = Merge::default();
-    let mut offset = 0;
     for path in paths {
         for_each_record(path, |line, record| {
-            let length = record.len() + "\n".len();
             let place = Place {
                 path,
                 line,
-                offset,
-                length,
+                offset: spool.written_bytes,
+                length: record.len() + "\n".len(),
             };
             merge
                 .add(record, place)
                 .map_err(|why| invalid(path, line, &why))?;
-            writeln!(copy, "{record}").map_err(|error| copy_error(&error))?;
-            offset += length as u64;
-            Ok(())
+            spool.append_line(record)
         })?;
     }
 
-    if let Some(warning) = merge.warning() {
-        complain!("warning: {warning}");
+    if let Some(version_warning) = merge.warning() {
+        complain!("warning: {version_warning}");
     }
     let places = merge
         .finish()
         .map_err(|why| io::Error::new(io::ErrorKind::InvalidData, why))?;
 
-    let mut copy = copy
-        .into_inner()
-        .map_err(|error| copy_error(error.error()))?;
-    Ok(places.map(move |place| {
-        let mut record = vec![0; place.length];
-        copy.seek(SeekFrom::Start(place.offset))?;
-        copy.read_exact(&mut record)?;
-        String::from_utf8(record).map_err(io::Error::other)
-    }))
+    let mut copy = spool.into_file()?;
+    Ok(places.map(move |place| read_copied_record(&mut copy, place)))
+}
+
+/// The temporary file with a copy of all records, in the order in which they were read.
+struct RecordSpool {
+    file: BufWriter<File>,
+    written_bytes: u64,
+}
+
+impl RecordSpool {
+    fn new() -> io::Result<Self> {
+        let file = tempfile::tempfile().map_err(|error| copy_error(&error))?;
+        Ok(Self {
+            file: BufWriter::new(file),
+            written_bytes: 0,
+        })
+    }
+
+    fn append_line(&mut self, record: &str) -> io::Result<()> {
+        writeln!(self.file, "{record}").map_err(|error| copy_error(&error))?;
+        self.written_bytes += (record.len() + "\n".len()) as u64;
+        Ok(())
+    }
+
+    /// Flushes the records, and returns the file to read them from.
+    fn into_file(self) -> io::Result<File> {
+        self.file
+            .into_inner()
+            .map_err(|error| copy_error(error.error()))
+    }
+}
+
+fn read_copied_record(copy: &mut File, place: Place<'_>) -> io::Result<String> {
+    let mut record = vec![0; place.length];
+    copy.seek(SeekFrom::Start(place.offset))?;
+    copy.read_exact(&mut record)?;
+    String::from_utf8(record).map_err(io::Error::other)
 }
 
 /// Adds the folder of the temporary copy to an error about that file, which has no name.

@@ -50,7 +50,7 @@ fn lock(path: &Path) -> Option<File> {
         return None;
     }
 
-    let folder = File::open(files::folder_of(&files::target(path))).ok()?;
+    let folder = File::open(files::folder_of(&files::follow_links(path))).ok()?;
     let started_at = Instant::now();
     loop {
         match folder.try_lock() {

@@ -57,7 +57,7 @@ pub(crate) fn read(
     let scenarios = match (&inputs.compose_file[..], &inputs.files[..]) {
         ([], files) => reader.add_arguments(files, inputs.name.as_deref(), plain)?,
         (paths, [name]) => {
-            reader.take_facts_for(paths)?;
+            reader.load_facts_file_for(paths)?;
             reader.add_stack(name.to_str(), paths)?;
             Vec::new()
         }
@@ -163,14 +163,14 @@ impl StackReader {
             if path.is_dir() {
                 self.add_folder(path)?;
             } else if let Some(group) = StackFileGroup::parse(path) {
-                self.take_facts_for(&group.paths)?;
+                self.load_facts_file_for(&group.paths)?;
                 self.add_stack(group.name, &group.paths)?;
             } else if let Some(text) = self.read_named(path)? {
                 // An unclear file that follows a stack file may be its override.
                 let is_stack_by_default = plain != PlainFiles::Scenario || !plain_files.is_empty();
                 if is_stack_file(&text).unwrap_or(is_stack_by_default) {
-                    self.take_facts_for(std::slice::from_ref(path))?;
-                    plain_files.push(self.trusted(path, text));
+                    self.load_facts_file_for(std::slice::from_ref(path))?;
+                    plain_files.push(self.trust_file(path, text));
                 } else {
                     scenarios.push(ClusterText {
                         text,
@@ -230,7 +230,7 @@ impl StackReader {
     }
 
     /// Lets the loader read beside a file, and returns the file as the project takes it.
-    fn trusted(&mut self, path: &Path, text: String) -> ProjectFile {
+    fn trust_file(&mut self, path: &Path, text: String) -> ProjectFile {
         self.loader.trust(path);
         (path.to_string_lossy().into_owned(), text)
     }
@@ -242,22 +242,22 @@ impl StackReader {
             let Some(text) = self.read_named(path)? else {
                 return Ok(());
             };
-            files.push(self.trusted(path, text));
+            files.push(self.trust_file(path, text));
         }
         self.project.add_stack(name, files);
         Ok(())
     }
 
     /// Takes the stated nodes and ignored kinds for stack files that the user has named.
-    fn take_facts_for(&mut self, files: &[PathBuf]) -> io::Result<()> {
+    fn load_facts_file_for(&mut self, files: &[PathBuf]) -> io::Result<()> {
         if let Some(folder) = files.first().and_then(|it| folder_of(it)) {
-            self.take_facts(&Path::new(".").join(folder))?;
+            self.load_facts_file(&Path::new(".").join(folder))?;
         }
         Ok(())
     }
 
     /// Gives the project the `.swarmlab.yaml` that applies to a folder, and returns it.
-    fn take_facts(&mut self, folder: &Path) -> io::Result<Option<FactsFile>> {
+    fn load_facts_file(&mut self, folder: &Path) -> io::Result<Option<FactsFile>> {
         let Some(file) = FactsFile::find(folder)? else {
             return Ok(None);
         };
@@ -278,7 +278,7 @@ impl StackReader {
 
     /// Adds the stacks that the owner has stated for a folder, or else those that a search finds.
     fn add_folder(&mut self, path: &Path) -> io::Result<()> {
-        let Some(file) = self.take_facts(path)? else {
+        let Some(file) = self.load_facts_file(path)? else {
             return self.search(path, Vec::new());
         };
 
@@ -338,7 +338,7 @@ impl StackReader {
             let mut files = Vec::new();
             for (path, text) in candidates {
                 claims::input(&path)?;
-                files.push(self.trusted(&path, text));
+                files.push(self.trust_file(&path, text));
             }
             self.project.add_folder(files);
         }

@@ -26,7 +26,8 @@ pub(crate) struct Sources {
 }
 
 impl Sources {
-    /// Reads the inputs. `None` if the errors have been printed.
+    /// Reads the files, and asks the engine of `--from-docker`. Fails if they give more than one
+    /// cluster. `None` if the errors have been printed.
     pub(crate) fn read(
         inputs: &Inputs,
         plain: PlainFiles,
@@ -42,21 +43,19 @@ impl Sources {
         }
         refuse_several_clusters(&clusters, inputs)?;
 
-        if inputs.engine.from_docker {
+        let cluster = if inputs.engine.from_docker {
             let redact = false;
             let Some(snapshot) = cluster::snapshot(&inputs.engine, redact, color)? else {
                 return Ok(None);
             };
-            clusters.push(ClusterText {
+            Some(ClusterText {
                 text: snapshot.to_yaml(),
                 path: None,
-            });
-        }
-
-        Ok(Some(Self {
-            cluster: clusters.pop(),
-            project,
-        }))
+            })
+        } else {
+            clusters.pop()
+        };
+        Ok(Some(Self { cluster, project }))
     }
 
     /// Returns the cluster before the stacks are deployed, with their files. `generate` gives one
@@ -75,6 +74,7 @@ impl Sources {
                     return Ok(None);
                 };
                 if let Some(project) = project {
+                    // The cluster gets the project's files and variables, but no step yet.
                     project.place_on(&mut scenario);
                 }
                 scenario
@@ -84,12 +84,7 @@ impl Sources {
         };
 
         if let Some(project) = &mut self.project {
-            mask::learn(|values| {
-                project.add_values_to(values);
-                values.add_used_by(&scenario);
-            });
-            project.mask_refusals(&mask::current());
-            scenario.set_mask(mask::current());
+            mask_stack_values(project, &mut scenario);
         }
         Ok(Some(scenario))
     }
@@ -129,6 +124,17 @@ impl Sources {
     }
 }
 
+/// Adds the values of the stack files and the cluster to the command's mask, and applies that to
+/// what the project and the scenario report.
+fn mask_stack_values(project: &mut StackProject, scenario: &mut ParsedScenario) {
+    mask::update(|values| {
+        project.add_values_to(values);
+        values.add_used_by(scenario);
+    });
+    project.mask_refusals(&mask::current());
+    scenario.set_mask(mask::current());
+}
+
 /// Fails if the scenario files and `--from-docker` are more than one cluster.
 fn refuse_several_clusters(clusters: &[ClusterText], inputs: &Inputs) -> io::Result<()> {
     let mut names: Vec<String> = clusters
@@ -155,6 +161,15 @@ impl GeneratedClusterArgs {
     }
 }
 
+/// The text of a [`Subject`], before the settings are applied.
+struct SubjectText {
+    text: String,
+    /// What messages call the scenario. Its commands read the files beside this path.
+    name: PathBuf,
+    /// The file that has the text.
+    file: Option<PathBuf>,
+}
+
 /// A scenario to play: the user's own, or one that deploys stack files.
 pub(crate) struct Subject {
     pub(crate) input: BatchInput,
@@ -177,7 +192,7 @@ impl Subject {
         budget: Budget,
         color: Color,
     ) -> io::Result<Option<Self>> {
-        Self::read_with(
+        Self::read_adjusted(
             |_, _| Ok(()),
             inputs,
             generated,
@@ -188,10 +203,10 @@ impl Subject {
         )
     }
 
-    /// Like [`Self::read`]. `finish` changes the scenario that deploys stack files, before the
-    /// settings do.
-    pub(crate) fn read_with(
-        finish: fn(&mut ParsedScenario, &RunOptions) -> Result<(), Diagnostics>,
+    /// Like [`Self::read`]. If there are stack files, `adjust_deployment` changes the scenario that
+    /// deploys them, before the settings do.
+    pub(crate) fn read_adjusted(
+        adjust_deployment: fn(&mut ParsedScenario, &RunOptions) -> Result<(), Diagnostics>,
         inputs: &Inputs,
         generated: GeneratedClusterArgs,
         overrides: &Overrides,
@@ -206,19 +221,27 @@ impl Subject {
         };
         sources.refuse_beside_cluster(generated.nodes.is_some(), "--nodes")?;
 
-        let (text, name, file) = if sources.project.is_none()
+        let SubjectText { text, name, file } = if sources.project.is_none()
             && let Some(given) = sources.cluster.take()
         {
-            let name = given.name().to_owned();
-            (given.text, name, given.path)
+            // Without stack files, the user's scenario is played as it is written.
+            SubjectText {
+                name: given.name().to_owned(),
+                text: given.text,
+                file: given.path,
+            }
         } else {
             let Some(mut scenario) = sources.deployment(generated, &settings, budget, color)?
             else {
                 return Ok(None);
             };
-            finish(&mut scenario, &budget.into()).map_err(mask::error_of)?;
+            adjust_deployment(&mut scenario, &budget.into()).map_err(mask::error_of)?;
             // Settings are applied to a scenario's text, and the text identifies a batch.
-            (scenario.to_yaml(), PathBuf::from(DEPLOYMENT), None)
+            SubjectText {
+                text: scenario.to_yaml(),
+                name: PathBuf::from(DEPLOYMENT),
+                file: None,
+            }
         };
 
         let parsed = batch::parse_varied(text, &name, overrides, varied, color)?;
@@ -267,7 +290,7 @@ impl Subject {
     /// Prints diagnostics about the scenario.
     pub(crate) fn eprint_diagnostics(&self, diagnostics: &Diagnostics, color: Color) {
         let BatchInput { settings, text, .. } = &self.input;
-        input::report_with(settings, diagnostics, text, &self.name, color);
+        input::eprint_diagnostics_with(settings, diagnostics, text, &self.name, color);
     }
 }
 

@@ -37,7 +37,7 @@ pub(crate) fn check(path: &Path, mode: WriteMode) -> io::Result<()> {
 
 fn check_file(path: &Path, mode: WriteMode) -> io::Result<()> {
     let folder_error = || io::Error::new(ErrorKind::IsADirectory, "this is a folder; name a file");
-    let target = files::target(path);
+    let target = files::follow_links(path);
     let parent = files::folder_of(&target);
 
     match std::fs::metadata(path) {

@@ -58,7 +58,7 @@ pub(crate) struct Check {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
-    pub(crate) made_up: super::GeneratedClusterArgs,
+    pub(crate) generated_cluster: super::GeneratedClusterArgs,
     #[command(flatten)]
     pub(crate) overrides: Overrides,
     #[command(flatten)]

@@ -32,7 +32,7 @@ pub(crate) struct Maintain {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
-    pub(crate) made_up: super::GeneratedClusterArgs,
+    pub(crate) generated_cluster: super::GeneratedClusterArgs,
     #[command(flatten)]
     pub(crate) detail: super::Detail,
     /// How long each node is away

@@ -290,7 +290,7 @@ pub(crate) struct Images {
 
 impl Images {
     /// Describes these images in a scenario.
-    pub(crate) fn put_into(&self, scenario: &mut Scenario) {
+    pub(crate) fn set_as_defaults_of(&self, scenario: &mut Scenario) {
         if self.image_size.is_some() || self.start_time.is_some() {
             let image = Image {
                 size: self.image_size,

@@ -44,6 +44,7 @@ impl Command {
             }
             Self::Man(man) => outputs.add(man.out_dir.as_ref(), WriteMode::Folder),
             Self::Playground(page) => outputs.add(page.export.as_ref(), WriteMode::Folder),
+            // No argument of the other commands names an output.
             _ => {}
         }
         outputs.paths

@@ -41,7 +41,7 @@ pub(crate) struct Plan {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
-    pub(crate) made_up: super::GeneratedClusterArgs,
+    pub(crate) generated_cluster: super::GeneratedClusterArgs,
     #[command(flatten)]
     pub(crate) detail: super::Detail,
     /// Time in the scenario to deploy at; default: its end

@@ -26,7 +26,7 @@ pub(crate) struct Sweep {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
-    pub(crate) made_up: super::GeneratedClusterArgs,
+    pub(crate) generated_cluster: super::GeneratedClusterArgs,
     /// Parameter and its values; repeat it for all combinations
     #[arg(long, value_name = "NAME=VALUES", required_unless_present = "seeds")]
     pub(crate) vary: Vec<Variation>,

@@ -9,6 +9,7 @@ use crate::exit_code::ExitCode;
 use crate::input::{self, HistoryRetention};
 use crate::output::{self, complain};
 
+/// Plays a scenario up to `--at` or its end, and explains a task, a service or a node at that time.
 pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
     let loaded = input::load(
         &arguments.file,
@@ -27,13 +28,14 @@ pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
             simulation.run_to_end();
         }
     }
-    if let Some((at, why)) = simulation.over_budget() {
-        complain!("swarmlab: at {at}, {why}");
+    if let Some((at, reason)) = simulation.over_budget() {
+        complain!("swarmlab: at {at}, {reason}");
         return Ok(ExitCode::Failed);
     }
 
-    for part in why::unplayed_parts(&simulation) {
-        complain!("warning: {part}");
+    // Failed steps and unplayed variants may make this another cluster than the user expects.
+    for warning in why::unplayed_parts(&simulation) {
+        complain!("warning: {warning}");
     }
 
     let explanation = match why::ask_about(&simulation, &arguments.name) {

@@ -19,6 +19,7 @@ use crate::{cluster, files, input};
 /// Maximum number of variables named in a warning.
 const PASSWORDS_SHOWN_MAX: usize = 3;
 
+/// Writes the scenario of a real cluster, from its engine or from saved output of `docker inspect`.
 pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode> {
     let imported = if arguments.engine.from_docker {
         cluster::snapshot(&arguments.engine, arguments.redact, color)?
@@ -31,20 +32,11 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     if let Some(title) = &arguments.title {
         scenario.title = Some(title.clone());
     }
-    arguments.images.put_into(&mut scenario);
+    arguments.images.set_as_defaults_of(&mut scenario);
 
     let text = scenario.to_yaml();
-    let name = match &arguments.output {
-        Some(path) => path.to_string_lossy(),
-        None => "the scenario".into(),
-    };
-    // Report what a simulation would refuse, but write the scenario all the same, so that it can be
-    // fixed.
-    let (diagnostics, code) = match try_starting(&text) {
-        Ok(warnings) => (warnings, ExitCode::Ok),
-        Err(mistakes) => (mistakes, ExitCode::Input),
-    };
-    input::report(&diagnostics, &text, &name, color);
+    // A scenario with mistakes is written all the same, so that it can be fixed.
+    let code = validate(&text, arguments.output.as_deref(), color);
 
     match &arguments.output {
         Some(path) => {
@@ -55,6 +47,21 @@ pub(crate) fn run(arguments: &args::Import, color: Color) -> io::Result<ExitCode
     }
     summarize(&ImportSummary::of(&scenario), arguments);
     Ok(code)
+}
+
+/// Prints the warnings or the mistakes that a simulation finds in the scenario for the file
+/// `output`. Returns the exit code of the import.
+fn validate(text: &str, output: Option<&Path>, color: Color) -> ExitCode {
+    let name = match output {
+        Some(path) => path.to_string_lossy(),
+        None => "the scenario".into(),
+    };
+    let (diagnostics, code) = match try_starting(text) {
+        Ok(warnings) => (warnings, ExitCode::Ok),
+        Err(mistakes) => (mistakes, ExitCode::Input),
+    };
+    input::eprint_diagnostics(&diagnostics, text, &name, color);
+    code
 }
 
 /// Parses a scenario and starts its simulation. Returns its warnings, or else its mistakes.

@@ -19,36 +19,35 @@ use crate::output::{self, complain};
 use solved::SolvedLessons;
 use teacher::Teacher;
 
+/// Starts a session with the named lesson, or lists the lessons if none is named.
 pub(crate) fn run(arguments: &Learn, color: Color) -> io::Result<ExitCode> {
     let language = arguments
         .language
         .clone()
         .unwrap_or_else(environment_language);
-    let mut lessons = lessons::built_in();
+    let lessons = lessons::built_in();
     let Some(wanted) = &arguments.lesson else {
         let mut out = output::stdout(color);
-        write!(out, "{}", list(&lessons, &language))?;
+        write!(out, "{}", list(&lessons, &read_progress(), &language))?;
         out.flush()?;
         return Ok(ExitCode::Ok);
     };
 
-    let index = match lessons.iter().position(|lesson| is_called(lesson, wanted)) {
-        Some(index) => index,
-        // A lesson from a file is a course by itself.
-        None if Path::new(wanted).is_file() => {
-            let Some(lesson) = lessons::read(Path::new(wanted), color)? else {
-                return Ok(ExitCode::Input);
-            };
-            lessons = vec![lesson];
-            0
-        }
-        None => {
-            complain_of_unknown_lesson(wanted, &lessons);
+    let built_in_index = lessons.iter().position(|lesson| is_called(lesson, wanted));
+    let (course, start_index) = if let Some(index) = built_in_index {
+        (lessons, index)
+    } else if Path::new(wanted).is_file() {
+        let Some(lesson) = lessons::read(Path::new(wanted), color)? else {
             return Ok(ExitCode::Input);
-        }
+        };
+        // A lesson from a file is a course by itself.
+        (vec![lesson], 0)
+    } else {
+        complain_of_unknown_lesson(wanted, &lessons);
+        return Ok(ExitCode::Input);
     };
 
-    match Teacher::new(lessons, index, language, arguments.limits.budget()) {
+    match Teacher::new(course, start_index, language, arguments.limits.budget()) {
         Ok(mut teacher) => {
             shell::run_session(teacher.start(), &mut teacher, OnFailedLine::Continue)
         }
@@ -92,12 +91,16 @@ fn is_called(lesson: &NamedLesson, wanted: &str) -> bool {
     lesson.short_name() == id || number.trim_start_matches('0') == wanted.trim_start_matches('0')
 }
 
-/// The lessons by chapter, with a mark after those that are solved.
-fn list(lessons: &[NamedLesson], language: &str) -> String {
-    let solved = SolvedLessons::read().unwrap_or_else(|error| {
+/// Reads the learner's progress. If that fails, prints why, and counts no lesson as solved.
+fn read_progress() -> SolvedLessons {
+    SolvedLessons::read().unwrap_or_else(|error| {
         complain!("swarmlab: your progress cannot be read: {error}");
         SolvedLessons::default()
-    });
+    })
+}
+
+/// The lessons by chapter, with a mark after those that are solved.
+fn list(lessons: &[NamedLesson], solved: &SolvedLessons, language: &str) -> String {
     let width = lessons
         .iter()
         .map(|lesson| lesson.short_name().len())
@@ -107,6 +110,7 @@ fn list(lessons: &[NamedLesson], language: &str) -> String {
     let mut text = String::new();
     let mut previous_chapter = None;
     for (number, lesson) in (1..).zip(lessons) {
+        // A scenario without a lesson has nothing to list.
         let Ok(view) = lesson.exercise.view(language) else {
             continue;
         };

@@ -7,6 +7,7 @@ use swarmlab_core::course::{Error, LANGUAGES, LessonReport};
 
 use crate::args::{Color, Lesson, LessonCommand, LessonTest};
 use crate::exit_code::ExitCode;
+use crate::lessons::NamedLesson;
 use crate::{lessons, many, output};
 
 const GOOD: Style = AnsiColor::Green.on_default();
@@ -21,18 +22,13 @@ pub(crate) fn run(arguments: &Lesson, color: Color) -> io::Result<ExitCode> {
 
 /// Tests the named lesson files, or the built-in course if there are none.
 fn test_lessons(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
-    let mut lessons = Vec::new();
-    let mut code = ExitCode::Ok;
-    for path in &arguments.files {
-        match lessons::read(path, color)? {
-            Some(lesson) => lessons.push(lesson),
-            None => code = ExitCode::Input,
-        }
-    }
     let is_course = arguments.files.is_empty();
-    if is_course {
-        lessons = lessons::built_in();
-    }
+    let lessons = if is_course {
+        lessons::built_in()
+    } else {
+        read_valid_lessons(arguments, color)?
+    };
+    let has_invalid_file = lessons.len() < arguments.files.len();
 
     // The built-in course needs every translation, and may have no warning.
     let languages: &[&str] = if is_course { &LANGUAGES } else { &[] };
@@ -44,18 +40,32 @@ fn test_lessons(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
     });
 
     let mut out = output::stdout(color);
+    let mut has_faults = false;
     for (lesson, result) in lessons.iter().zip(results) {
         let mut remarks = LessonRemarks::new(result);
         if is_strict {
             remarks.faults.append(&mut remarks.warnings);
         }
-        if !remarks.faults.is_empty() {
-            code = code.max(ExitCode::Failed);
-        }
+        has_faults |= !remarks.faults.is_empty();
         remarks.write(&mut out, &lesson.name)?;
     }
     out.flush()?;
-    Ok(code)
+
+    if has_invalid_file {
+        return Ok(ExitCode::Input);
+    }
+    Ok(ExitCode::ok_if(!has_faults))
+}
+
+/// Reads the named files. An invalid one is left out, after its errors have been printed.
+fn read_valid_lessons(arguments: &LessonTest, color: Color) -> io::Result<Vec<NamedLesson>> {
+    let mut valid = Vec::new();
+    for path in &arguments.files {
+        if let Some(lesson) = lessons::read(path, color)? {
+            valid.push(lesson);
+        }
+    }
+    Ok(valid)
 }
 
 /// What the test of a lesson has found, by severity.

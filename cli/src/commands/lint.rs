@@ -18,7 +18,7 @@ pub(crate) fn run(arguments: &args::Lint, color: Color) -> io::Result<ExitCode> 
         project,
         is_complete,
     } = stacks::read_stacks(&arguments.files)?;
-    mask::learn(|values| project.add_values_to(values));
+    mask::update(|values| project.add_values_to(values));
 
     let mut options = LintOptions::default();
     options.nodes = arguments.nodes;

@@ -6,6 +6,7 @@ use std::path::Path;
 use swarmlab_core::maintenance::{self, Error, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use swarmlab_core::project::{ReportSubject, StackReview};
 use swarmlab_core::report::document::{Document, DocumentPart};
+use swarmlab_core::simulation::RunOptions;
 
 use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
@@ -25,7 +26,7 @@ pub(crate) fn run(
     let budget = arguments.limits.budget();
     let Some(mut subject) = Subject::read(
         &arguments.inputs,
-        arguments.made_up,
+        arguments.generated_cluster,
         &arguments.overrides,
         &[],
         budget,
@@ -39,12 +40,12 @@ pub(crate) fn run(
             "--script needs your own cluster: add --against or --from-docker",
         ));
     }
-    arguments.images.put_into(&mut subject.scenario);
+    arguments.images.set_as_defaults_of(&mut subject.scenario);
 
     rehearse_and_report(&subject, &gate, arguments, color)
 }
 
-/// Plays each order of the nodes, and judges and reports the best one.
+/// Plays each order of the nodes, judges the best one, and writes its report and its script.
 fn rehearse_and_report(
     subject: &Subject,
     gate: &Gate<'_>,
@@ -55,16 +56,8 @@ fn rehearse_and_report(
     let scenario = &subject.scenario;
     let review = subject.review(budget)?;
     let options = subject.input.run_options(budget);
-    let rehearsal = match Rehearsal::prepare(scenario, &options, &maintenance_options(arguments)) {
-        Ok(rehearsal) => rehearsal,
-        Err(Error::Scenario(mistakes)) => {
-            subject.eprint_diagnostics(&mistakes, color);
-            return Ok(ExitCode::Input);
-        }
-        Err(error) => {
-            complain!("swarmlab: {}: {error}", subject.name);
-            return Ok(ExitCode::Input);
-        }
+    let Some(rehearsal) = prepare_rehearsal(subject, &options, arguments, color) else {
+        return Ok(ExitCode::Input);
     };
 
     let played = many::map(rehearsal.orders(), |(ordered_by, nodes)| {
@@ -72,19 +65,21 @@ fn rehearse_and_report(
     });
     let (mut best, others) = maintenance::best(played);
 
+    // The review adds the findings about the stack files, so it has to come before the gate.
     if let Some(review) = &review {
         review.judge(&mut best.verdict, scenario);
     }
-    gate.apply(&mut best.verdict)?;
+    gate.decide_what_fails(&mut best.verdict)?;
     if !arguments.detail.no_remedies
         && let Some(review) = &review
     {
+        // Repeats the maintenance with remedies for the worst findings, and adds the results.
         review.test_maintenance(&mut best, scenario, &options);
     }
 
     let accept_command =
         gate.accepting_command(&best.verdict, &arguments.inputs, subject.project.as_ref());
-    let report = build_report(
+    let report = write_script_and_build_report(
         arguments,
         subject,
         review.as_ref(),
@@ -94,6 +89,26 @@ fn rehearse_and_report(
     )?;
     report::write("Maintenance", &report, &best, &arguments.reports, color)?;
     Ok(ExitCode::ok_if(best.succeeds()))
+}
+
+/// Lets the cluster settle, and chooses the orders to try. `None` if the errors have been printed.
+fn prepare_rehearsal(
+    subject: &Subject,
+    options: &RunOptions,
+    arguments: &args::Maintain,
+    color: Color,
+) -> Option<Rehearsal> {
+    match Rehearsal::prepare(&subject.scenario, options, &maintenance_options(arguments)) {
+        Ok(rehearsal) => Some(rehearsal),
+        Err(Error::Scenario(mistakes)) => {
+            subject.eprint_diagnostics(&mistakes, color);
+            None
+        }
+        Err(error) => {
+            complain!("swarmlab: {}: {error}", subject.name);
+            None
+        }
+    }
 }
 
 fn maintenance_options(arguments: &args::Maintain) -> MaintenanceOptions {
@@ -108,7 +123,7 @@ fn maintenance_options(arguments: &args::Maintain) -> MaintenanceOptions {
 }
 
 /// Returns the report on the best order of nodes, after writing the file of `--script`.
-fn build_report(
+fn write_script_and_build_report(
     arguments: &args::Maintain,
     subject: &Subject,
     review: Option<&StackReview<'_>>,
@@ -125,7 +140,7 @@ fn build_report(
     // The review of stack files places the cases and folds the report itself.
     let mut shorter = None;
     if review.is_none() {
-        cluster::place_cases(&mut document, subject.file.as_deref(), &subject.scenario);
+        cluster::locate_test_cases(&mut document, subject.file.as_deref(), &subject.scenario);
         shorter = folded_document(arguments, best, others);
     }
 

@@ -9,6 +9,7 @@ use crate::exit_code::ExitCode;
 use crate::files;
 use crate::output::complain;
 
+/// Prints the manual page of the program or of one command, or writes all pages to `--out-dir`.
 pub(crate) fn run(arguments: &Man) -> io::Result<ExitCode> {
     let mut command = Arguments::command();
     if let Some(directory) = &arguments.out_dir {
@@ -18,6 +19,7 @@ pub(crate) fn run(arguments: &Man) -> io::Result<ExitCode> {
         return Ok(ExitCode::Ok);
     }
 
+    // Building gives the subcommands their full names and the global options.
     command.build();
     if let Some(name) = &arguments.command {
         let Some(subcommand) = command.find_subcommand(name) else {

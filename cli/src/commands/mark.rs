@@ -14,6 +14,8 @@ use crate::exit_code::ExitCode;
 use crate::output::complain;
 use crate::{files, lessons, many, output, report};
 
+/// Marks saved sessions against the lessons of `--lesson`, or else the built-in ones. Fails if a
+/// file cannot be marked, but not if its lesson is unsolved.
 pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> {
     let mut lessons: Vec<Exercise> = Vec::new();
     for path in &arguments.lesson {
@@ -35,27 +37,36 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
             Err(error) => Mark::unmarked(&name, error.to_string()).into(),
         }
     });
+    // Notes in each session whether another one has the same lines.
     MarkedSession::compare(&mut sessions);
-
-    let mut out = output::stdout(color);
-    match arguments.format {
-        MarkFormat::Text => {
-            let document = document(&sessions, &lessons);
-            write!(out, "{}", text(&document, report::width()))?;
-        }
-        MarkFormat::Json => {
-            let value = serde_json::to_value(&sessions).map_err(io::Error::other)?;
-            writeln!(out, "{value:#}")?;
-        }
-        MarkFormat::Csv => {
-            write_csv(&mut out, &sessions)?;
-            eprint_not_simulated(&sessions);
-        }
-    }
-    out.flush()?;
+    print_marks(&sessions, &lessons, arguments, color)?;
 
     let is_all_marked = sessions.iter().all(|session| session.mark.lesson.is_some());
     Ok(ExitCode::ok_if(is_all_marked))
+}
+
+fn print_marks(
+    sessions: &[MarkedSession],
+    lessons: &[Exercise],
+    arguments: &args::Mark,
+    color: Color,
+) -> io::Result<()> {
+    let mut out = output::stdout(color);
+    match arguments.format {
+        MarkFormat::Text => {
+            let document = document(sessions, lessons);
+            write!(out, "{}", text(&document, report::width()))?;
+        }
+        MarkFormat::Json => {
+            let value = serde_json::to_value(sessions).map_err(io::Error::other)?;
+            writeln!(out, "{value:#}")?;
+        }
+        MarkFormat::Csv => {
+            write_csv(&mut out, sessions)?;
+            eprint_not_simulated(sessions);
+        }
+    }
+    out.flush()
 }
 
 /// Names a session after its file. The playground gives every learner's file the same name; then
@@ -123,6 +134,7 @@ fn table(sessions: &[MarkedSession], lessons: &[Exercise]) -> Table {
         let signs = (0..goal_count).map(|index| match mark.goals.get(index) {
             Some(goal) if goal.state == GoalState::Reached => "✓".to_owned(),
             Some(_) => "✗".to_owned(),
+            // The lesson of another file has more goals.
             None => String::new(),
         });
         table.row(cells.into_iter().chain(signs));

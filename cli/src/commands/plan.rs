@@ -15,6 +15,7 @@ use crate::stacks::PlainFiles;
 use crate::subject::Sources;
 use crate::{files, mask};
 
+/// Rehearses the deployment of stack files, and reports what it changes and risks.
 pub(crate) fn run(
     arguments: &args::Plan,
     command_line: &[String],
@@ -36,12 +37,14 @@ pub(crate) fn run(
         .plan(scenario, &run_options, plan_options(arguments))
         .map_err(mask::error_of)?;
     for verdict in plans.verdicts() {
-        gate.apply(verdict)?;
+        gate.decide_what_fails(verdict)?;
     }
     if let Some(path) = &arguments.save {
-        files::write_scenario(path, &plans.rehearsal(), arguments.force)?;
+        let scenario_with_deployment = plans.rehearsal();
+        files::write_scenario(path, &scenario_with_deployment, arguments.force)?;
     }
 
+    // Each stack has a plan of its own so far, and the report is about all of them together.
     let tries_remedies = !arguments.detail.no_remedies;
     let (plan, review) = plans.joined(tries_remedies).ok_or_else(no_stack_error)?;
     let accept_command = gate.accepting_command(&plan.verdict, &arguments.inputs, Some(&project));
@@ -71,9 +74,10 @@ fn read_inputs(
     else {
         return Ok(None);
     };
-    sources.refuse_beside_cluster(arguments.made_up.nodes.is_some(), "--nodes")?;
-    let Some(mut scenario) =
-        sources.base_cluster(color, |project| arguments.made_up.cluster(project))?
+    sources.refuse_beside_cluster(arguments.generated_cluster.nodes.is_some(), "--nodes")?;
+    let Some(mut scenario) = sources.base_cluster(color, |project| {
+        arguments.generated_cluster.cluster(project)
+    })?
     else {
         return Ok(None);
     };
@@ -82,7 +86,7 @@ fn read_inputs(
     if arguments.prune == Some(true) {
         project.prune();
     }
-    arguments.images.put_into(&mut scenario);
+    arguments.images.set_as_defaults_of(&mut scenario);
     Ok(Some((project, scenario)))
 }
 

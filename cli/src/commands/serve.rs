@@ -68,6 +68,22 @@ impl State {
 }
 
 impl Served {
+    /// Takes over a console, whose time passes with the real time from now on.
+    fn new(console: Console, arguments: &Serve) -> Self {
+        let now = console.simulation().moment().time;
+        Self {
+            state: Mutex::new(State {
+                console,
+                execs: Execs::default(),
+                clock: Clock::starting(arguments.speed, now),
+            }),
+            output: Output::new(),
+            changed: Notify::new(),
+            address: arguments.listen.address,
+            allowed_hosts: arguments.allow_host.clone(),
+        }
+    }
+
     /// Locks the state, advances the swarm to the present, and prints what happened.
     fn lock_at_present(&self) -> MutexGuard<'_, State> {
         // A request that panics gets an error response; the other requests continue.
@@ -90,18 +106,7 @@ pub(crate) fn run(arguments: &Serve, color: Color) -> io::Result<ExitCode> {
     };
 
     let nodes = console.node_names();
-    let now = console.simulation().moment().time;
-    let served = Arc::new(Served {
-        state: Mutex::new(State {
-            console,
-            execs: Execs::default(),
-            clock: Clock::starting(arguments.speed, now),
-        }),
-        output: Output::new(),
-        changed: Notify::new(),
-        address: arguments.listen.address,
-        allowed_hosts: arguments.allow_host.clone(),
-    });
+    let served = Arc::new(Served::new(console, arguments));
     if !served.address.is_loopback() {
         crate::output::complain!(
             "warning: anyone who can reach {} can read and change this swarm, its secrets included",
@@ -182,9 +187,10 @@ async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> i
         if !arguments.no_publish {
             ports.update(served).await;
         }
-        // Taking the lock at each tick advances the swarm and prints its events.
         tokio::select! {
+            // Taking the lock advances the swarm and prints its events.
             _ = ticks.tick() => drop(served.lock_at_present()),
+            // A change may have published a port, which the next round binds.
             () = served.changed.notified() => {}
             ended = &mut interrupt => return ended,
             _ = exits.recv() => return Ok(()),

@@ -24,7 +24,7 @@ use swarmlab_core::{escape, shell};
 use crate::args::{Color, Shell};
 use crate::exit_code::ExitCode;
 use crate::files::Readers;
-use crate::output::complain;
+use crate::output::{SafeStdout, complain};
 use crate::{files, input, output};
 use clock::TerminalClock;
 use editor::EditorCall;
@@ -67,10 +67,17 @@ pub(super) fn run_session(
     }
 }
 
+/// Where the lines of a session come from.
+#[derive(Clone, Copy)]
+pub(super) enum LineSource {
+    Terminal,
+    FileOrPipe,
+}
+
 /// What accompanies a session, such as a lesson.
 pub(super) trait Guide {
     /// The text above the first prompt.
-    fn greeting(&self, console: &Console, is_terminal: bool) -> String;
+    fn greeting(&self, console: &Console, source: LineSource) -> String;
 
     /// Runs a command of the guide. `None` if the line is for the console.
     fn answer(&mut self, console: &mut Console, line: &str) -> Option<String>;
@@ -89,11 +96,10 @@ pub(super) trait Guide {
 struct Unguided;
 
 impl Guide for Unguided {
-    fn greeting(&self, console: &Console, is_terminal: bool) -> String {
-        if is_terminal {
-            greeting(console)
-        } else {
-            String::new()
+    fn greeting(&self, console: &Console, source: LineSource) -> String {
+        match source {
+            LineSource::Terminal => greeting(console),
+            LineSource::FileOrPipe => String::new(),
         }
     }
 
@@ -193,12 +199,10 @@ pub(super) fn enter(
         None => console.type_line(line),
     };
     // What the line has printed before it asks for a file or ends the session.
-    output::write_shown(&mut out, &answer.text)?;
-    out.flush()?;
+    print_now(&mut out, &answer.text)?;
 
-    let mut succeeds = answer.exit_code == 0;
-    let reply = match answer.request {
-        None => String::new(),
+    let succeeds = match answer.request {
+        None => answer.exit_code == 0,
         Some(CallerRequest::Exit) => return Ok(Next::Exit),
         Some(CallerRequest::Save {
             path,
@@ -211,19 +215,21 @@ pub(super) fn enter(
             } else {
                 FileReply::failure(format!("{path} exists; `save! {path}` overwrites it\n"))
             };
-            succeeds &= saved.succeeds;
-            saved.text
+            print_now(&mut out, &saved.text)?;
+            answer.exit_code == 0 && saved.succeeds
         }
         Some(CallerRequest::Load { path }) => {
             let loaded = load(console, &path);
-            succeeds = loaded.succeeds;
-            loaded.text
+            print_now(&mut out, &loaded.text)?;
+            loaded.succeeds
         }
     };
-
-    output::write_shown(&mut out, &reply)?;
-    out.flush()?;
     Ok(if succeeds { Next::Line } else { Next::Failed })
+}
+
+fn print_now(out: &mut SafeStdout, text: &str) -> io::Result<()> {
+    output::write_shown(out, text)?;
+    out.flush()
 }
 
 /// Whether a plain `save` may write a file: a new one, or one that the user agrees to overwrite.
@@ -301,7 +307,7 @@ fn transcribe(
     guide: &mut impl Guide,
     on_failure: OnFailedLine,
 ) -> io::Result<ExitCode> {
-    let greeting = guide.greeting(&console, false);
+    let greeting = guide.greeting(&console, LineSource::FileOrPipe);
     write!(output::stdout(Color::Auto), "{greeting}")?;
 
     let mut pending = String::new();
@@ -396,12 +402,12 @@ fn run_interactive(
     let greeting = format!(
         "{}\n{}",
         clock.greeting(guide.holds_clock(&console)),
-        guide.greeting(&console, true)
+        guide.greeting(&console, LineSource::Terminal)
     );
 
     let console = Rc::new(RefCell::new(console));
     let mut editor = line_editor(&console, &clock)?;
-    let history = files::state("history");
+    let history = files::state_path("history");
     if let Some(path) = &history {
         // The file does not exist on first use.
         let _ = editor.load_history(path);
@@ -449,6 +455,8 @@ fn prompt_loop(
     let mut pending = String::new();
     loop {
         let prompt = prompt(&console.borrow(), &pending);
+
+        // The real time that the user spends at the prompt passes in the swarm at `catch_up`.
         let is_held = guide.holds_clock(&console.borrow());
         clock.start(&console.borrow(), is_held);
 

@@ -2,9 +2,9 @@
 
 use std::io;
 
-use swarmlab_core::project::{ReportSubject, StackProject};
+use swarmlab_core::project::{ReportSubject, StackProject, StackReview};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::sizing::{self, Lose, ResizableCluster};
+use swarmlab_core::sizing::{self, Lose, ResizableCluster, Sizing};
 
 use crate::args::{self, Color};
 use crate::cluster;
@@ -20,6 +20,7 @@ const DEFAULT_MANAGER_COUNT: u32 = 3;
 const DEFAULT_CPUS: &str = "4";
 const DEFAULT_MEMORY: &str = "16GB";
 
+/// Reports how many workers a cluster needs to survive the loss that `--lose` names.
 pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> {
     let gate = Gate::read(&arguments.gate, color)?;
     let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::Stacks, &[], color)?
@@ -36,38 +37,45 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     };
 
     let cluster = resizable_cluster(&scenario, &sources, arguments);
-    let (mut sizing, review) = match &sources.project {
-        Some(project) => {
-            let (sizing, review) = project
-                .size(&cluster, &arguments.lose)
-                .map_err(|error| subject::refusal(project, &error.to_string()))?;
-            (sizing, Some(review))
-        }
-        None => {
-            let sizing = sizing::size(&cluster, &[], &arguments.lose).map_err(mask::error_of)?;
-            (sizing, None)
-        }
-    };
+    let (mut sizing, review) = find_size(&cluster, sources.project.as_ref(), &arguments.lose)?;
 
-    gate.apply(&mut sizing.verdict)?;
+    gate.decide_what_fails(&mut sizing.verdict)?;
     if !arguments.detail.no_remedies
         && let Some(review) = &review
     {
+        // Sizes the cluster again with remedies for the worst findings, and adds the results.
         review.test_size(&mut sizing, &cluster, &arguments.lose);
     }
 
     let mut document = sizing::document(&sizing);
-    // A review of stack files places the cases itself.
+    // With stack files, the review points the test cases at lines of those instead.
     if review.is_none()
         && let Some(given) = &sources.cluster
     {
-        cluster::place_cases(&mut document, given.path.as_deref(), &scenario);
+        cluster::locate_test_cases(&mut document, given.path.as_deref(), &scenario);
     }
     let report_subject = ReportSubject::Size(&sizing);
     let report = Report::new(document, review.as_ref(), report_subject, arguments.detail);
     let suite = &report.whole.title;
     report::write(suite, &report, &sizing, &arguments.reports, color)?;
     Ok(ExitCode::ok_if(sizing.succeeds()))
+}
+
+/// Sizes a cluster. If there are stack files, they are deployed to it and get a review.
+fn find_size<'p>(
+    cluster: &ResizableCluster,
+    project: Option<&'p StackProject>,
+    lose: &Lose,
+) -> io::Result<(Sizing, Option<StackReview<'p>>)> {
+    let Some(project) = project else {
+        let sizing = sizing::size(cluster, &[], lose).map_err(mask::error_of)?;
+        return Ok((sizing, None));
+    };
+
+    let (sizing, review) = project
+        .size(cluster, lose)
+        .map_err(|error| subject::refusal(project, &error.to_string()))?;
+    Ok((sizing, Some(review)))
 }
 
 /// Returns the cluster to resize, with the client that deploys the stack files, if there are any.

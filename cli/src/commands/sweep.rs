@@ -22,17 +22,18 @@ const BAD: Style = AnsiColor::Red.on_default();
 const HEADING: Style = Style::new().bold();
 const DIM: Style = Style::new().dimmed();
 
+/// Plays a scenario with each combination of the varied values and seeds, and prints the runs.
 pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode> {
     let sweep = Sweep::new(arguments.vary.clone(), arguments.seeds).map_err(io::Error::other)?;
     check_shard(arguments)?;
-    mask::show_varied(&arguments.vary);
+    mask::keep_varied_visible(&arguments.vary);
     batch::check_snapshot(&arguments.parts, &arguments.inputs.engine)?;
 
     let budget = arguments.limits.budget();
     // The inputs need a value for each parameter, so they are read with those of the first run.
     let Some(subject) = Subject::read(
         &arguments.inputs,
-        arguments.made_up,
+        arguments.generated_cluster,
         &arguments.overrides,
         &sweep.settings(0),
         budget,
@@ -52,20 +53,15 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         SweepBatch::prepare(subject.input.clone(), sweep, budget).masked_by(mask::current());
     let played = play(&batch, arguments)?;
     if let End::Invalid(invalid) = &played.end {
-        input::report_with(
-            &invalid.settings,
-            &invalid.diagnostics,
-            &subject.input.text,
-            &subject.name,
-            color,
-        );
+        input::eprint_invalid_variant(invalid, &subject.input.text, &subject.name, color);
         return Ok(ExitCode::Input);
     }
 
     write_result(arguments, &subject, batch.sweep(), &played, color)?;
 
-    let is_complete = matches!(played.end, End::Complete) && !subject.has_refused_stacks();
-    Ok(ExitCode::ok_if(is_complete && !played.has_failed_run))
+    let is_complete = matches!(played.end, End::Complete);
+    let has_failure = played.has_failed_run || subject.has_refused_stacks();
+    Ok(ExitCode::ok_if(is_complete && !has_failure))
 }
 
 /// Refuses `--shard` if it does not go with the output format.
@@ -130,7 +126,10 @@ fn play(batch: &SweepBatch, arguments: &args::Sweep) -> io::Result<PlayedSweep> 
         for assumption in std::mem::take(&mut run.assumed) {
             assumption.merge_into(&mut assumed);
         }
-        has_failed_run |= !run.mistakes.is_empty() || (arguments.strict && !run.failed.is_empty());
+
+        let has_wrong_command = !run.mistakes.is_empty();
+        let fails_strictly = arguments.strict && !run.failed.is_empty();
+        has_failed_run |= has_wrong_command || fails_strictly;
         if has_table {
             runs.push(run);
         }
@@ -243,7 +242,8 @@ struct Varied<'s> {
     values: Vec<Value>,
 }
 
-/// The command that repeats one of the runs: one that fails, if there is one.
+/// Returns the command that repeats the first run that fails, or else the first run. A scenario
+/// that is in no file has to be saved first, and the text then says how.
 fn rerun_command(
     arguments: &args::Sweep,
     subject: &Subject,
@@ -257,7 +257,7 @@ fn rerun_command(
 
     let mut overrides = arguments.overrides.clone();
     overrides.set.extend(sweep.settings(run_index));
-    // `--seeds` runs with the tie rule for odds, which a single run has to be told.
+    // With `--seeds`, a sweep draws the ties that a plain run would break by name.
     if arguments.seeds.is_some() && overrides.ties.is_none() {
         let variant = subject.input.parse(&sweep.settings(run_index)).ok();
         overrides.ties = variant.and_then(|it| args::Ties::of(it.tie_rule_for_odds()));

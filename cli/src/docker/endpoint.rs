@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
-use super::tls::Tls;
+use super::tls::{Tls, TlsVerification};
 use crate::files;
 
 const DEFAULT_HOST: &str = "unix:///var/run/docker.sock";
@@ -91,20 +91,19 @@ impl Endpoint {
             None => variable("DOCKER_CONTEXT").or_else(|| current_context(&config)),
         };
         let headers = headers(&config, variable("DOCKER_CUSTOM_HEADERS"))?;
-        if let Some(name) = context
+
+        let endpoint = if let Some(name) = context
             && name != DEFAULT_CONTEXT
         {
-            return Ok(Self {
-                headers,
-                ..endpoint_of_context(&config, &name)?
-            });
-        }
-
-        // The environment describes the default context.
-        let tls = tls_of_environment(variable, config)?;
+            endpoint_of_context(&config, &name)?
+        } else {
+            // The environment describes the default context.
+            let tls = tls_of_environment(variable, config)?;
+            Self::new(host.as_deref().unwrap_or(DEFAULT_HOST), tls, None)?
+        };
         Ok(Self {
             headers,
-            ..Self::new(host.as_deref().unwrap_or(DEFAULT_HOST), tls, None)?
+            ..endpoint
         })
     }
 
@@ -231,13 +230,15 @@ fn tls_of_environment(
     variable: impl Fn(&str) -> Option<String>,
     config: PathBuf,
 ) -> io::Result<Option<Tls>> {
-    let verifies = variable("DOCKER_TLS_VERIFY").is_some();
-    if !verifies && variable("DOCKER_TLS").is_none() {
+    let verification = if variable("DOCKER_TLS_VERIFY").is_some() {
+        TlsVerification::Required
+    } else if variable("DOCKER_TLS").is_some() {
+        TlsVerification::Skipped
+    } else {
         return Ok(None);
-    }
+    };
     let folder = variable("DOCKER_CERT_PATH").map_or(config, PathBuf::from);
-    let accepts_any = !verifies;
-    Tls::read(&folder, accepts_any).map(Some)
+    Tls::read(&folder, verification).map(Some)
 }
 
 /// Splits `NAME:PORT`. IPv6 addresses are in brackets if there is a port.
@@ -349,24 +350,31 @@ fn stored_contexts(contexts: &Path) -> impl Iterator<Item = (OsString, Context)>
 /// and one of the same name for its certificates.
 fn endpoint_of_context(config: &Path, name: &str) -> io::Result<Endpoint> {
     let contexts = config.join("contexts");
-    let mut other_names = Vec::new();
-    for (folder, context) in stored_contexts(&contexts) {
-        if context.name != name {
-            other_names.push(context.name);
-            continue;
-        }
+    let (folder, context) = find_context(&contexts, name)?;
+    let docker = context
+        .endpoints
+        .docker
+        .ok_or_else(|| io::Error::other(format!("the context `{name}` has no docker host")))?;
 
-        let docker = context
-            .endpoints
-            .docker
-            .ok_or_else(|| io::Error::other(format!("the context `{name}` has no docker host")))?;
-        let tls_folder = contexts.join("tls").join(folder).join("docker");
-        let tls = if tls_folder.is_dir() || docker.skips_verification {
-            Some(Tls::read(&tls_folder, docker.skips_verification)?)
-        } else {
-            None
-        };
-        return Endpoint::new(&docker.host, tls, Some(name.to_owned()));
+    let tls_folder = contexts.join("tls").join(folder).join("docker");
+    let tls = if docker.skips_verification {
+        Some(Tls::read(&tls_folder, TlsVerification::Skipped)?)
+    } else if tls_folder.is_dir() {
+        Some(Tls::read(&tls_folder, TlsVerification::Required)?)
+    } else {
+        None
+    };
+    Endpoint::new(&docker.host, tls, Some(name.to_owned()))
+}
+
+/// Returns a stored context with the name of its folder. The error lists the contexts that exist.
+fn find_context(contexts: &Path, name: &str) -> io::Result<(OsString, Context)> {
+    let mut other_names = Vec::new();
+    for (folder, context) in stored_contexts(contexts) {
+        if context.name == name {
+            return Ok((folder, context));
+        }
+        other_names.push(context.name);
     }
 
     other_names.push(DEFAULT_CONTEXT.to_owned());

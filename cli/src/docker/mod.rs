@@ -60,9 +60,10 @@ pub(crate) fn ask(endpoint: &Endpoint) -> io::Result<EngineAnswers> {
 }
 
 /// Fetches each of [`KINDS`]. An optional kind that the engine forbids is noted and skipped.
+/// Fails if `info` shows that the engine is no manager.
 async fn ask_all(endpoint: &Endpoint) -> io::Result<EngineAnswers> {
     let mut connection = Connection::open(endpoint).await?;
-    connection.negotiate().await?;
+    connection.negotiate_api_version().await?;
 
     let mut answers = Vec::new();
     let mut refused_kinds = Vec::new();
@@ -140,7 +141,7 @@ impl<'e> Connection<'e> {
 
     /// Uses the version of the engine in paths, as the docker client does: some proxies allow no
     /// others.
-    async fn negotiate(&mut self) -> io::Result<()> {
+    async fn negotiate_api_version(&mut self) -> io::Result<()> {
         let answer = self.send("/_ping").await?;
         let version = answer
             .headers()

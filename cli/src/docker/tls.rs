@@ -28,20 +28,26 @@ pub(super) struct Tls {
     pub(super) config: Arc<ClientConfig>,
 }
 
+/// Whether the certificate of the engine is checked.
+#[derive(Clone, Copy)]
+pub(super) enum TlsVerification {
+    Required,
+    /// The user has asked to accept any certificate.
+    Skipped,
+}
+
 impl Tls {
-    /// Reads `ca.pem`, and `cert.pem` and `key.pem` if they exist. With `accepts_any`, any
-    /// certificate of the engine is accepted, which the user has asked for.
-    pub(super) fn read(folder: &Path, accepts_any: bool) -> io::Result<Self> {
+    /// Reads `ca.pem` if the engine is to be verified, and `cert.pem` and `key.pem` if they exist.
+    pub(super) fn read(folder: &Path, verification: TlsVerification) -> io::Result<Self> {
         #[expect(deprecated, reason = "the newer provider needs CMake to be compiled")]
         let provider = Arc::new(ring::default_provider());
         let builder = ClientConfig::builder_with_provider(Arc::clone(&provider))
             .with_safe_default_protocol_versions()
             .map_err(io::Error::other)?;
 
-        let trust = if accepts_any {
-            None
-        } else {
-            Some(Trust::read(&folder.join("ca.pem"))?)
+        let trust = match verification {
+            TlsVerification::Required => Some(Trust::read(&folder.join("ca.pem"))?),
+            TlsVerification::Skipped => None,
         };
         let verifier = EngineVerifier {
             provider: Arc::clone(&provider),

@@ -78,13 +78,28 @@ impl Trust {
             ));
         }
 
+        self.verify_chain(certificate, &fields, chain, now, algorithms)
+            .map_err(|error| refusal(&self.describe_flaw(&error, chain)))?;
+        verify_server_name(&ParsedCertificate::try_from(certificate)?, name)
+    }
+
+    /// Checks the dates and the purpose of a certificate, and that it is a root or leads to one.
+    /// Revocation is not checked.
+    fn verify_chain(
+        &self,
+        certificate: &CertificateDer<'_>,
+        fields: &CertificateFields,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+        algorithms: &[&dyn SignatureVerificationAlgorithm],
+    ) -> Result<(), webpki::Error> {
         // webpki gets a copy without `CA:TRUE`, whose signature is checked against the original.
-        let shown = ShownCertificate::new(certificate, &fields);
+        let patched = PatchedCertificate::new(certificate, fields);
         let verifiers: Vec<_> = algorithms
             .iter()
             .map(|&algorithm| OriginalSignatureVerifier {
                 algorithm,
-                shown: &shown,
+                patched: &patched,
             })
             .collect();
         let algorithms: Vec<&dyn SignatureVerificationAlgorithm> =
@@ -98,20 +113,14 @@ impl Trust {
             (&self.anchors.roots[..], chain)
         };
 
-        let verified = EndEntityCert::try_from(&shown.whole).and_then(|end_entity| {
-            let usage = KeyUsage::server_auth();
-            end_entity
-                .verify_for_usage(&algorithms, anchors, issuers, now, usage, None, None)
-                .map(drop)
-        });
-        match verified {
-            Ok(()) => {}
+        let end_entity = EndEntityCert::try_from(&patched.whole)?;
+        let usage = KeyUsage::server_auth();
+        match end_entity.verify_for_usage(&algorithms, anchors, issuers, now, usage, None, None) {
+            Ok(_path) => Ok(()),
             // webpki looks for an issuer only after it has checked the certificate itself.
-            Err(webpki::Error::UnknownIssuer) if is_root => {}
-            Err(error) => return Err(refusal(&self.cause(&error, chain))),
+            Err(webpki::Error::UnknownIssuer) if is_root => Ok(()),
+            Err(error) => Err(error),
         }
-
-        verify_server_name(&ParsedCertificate::try_from(certificate)?, name)
     }
 
     /// Describes the first key that swarmlab cannot use among the issuers that the engine has sent
@@ -129,7 +138,7 @@ impl Trust {
     }
 
     /// What is wrong with the certificate of the engine, worded for [`refusal`].
-    fn cause(&self, error: &webpki::Error, chain: &[CertificateDer<'_>]) -> String {
+    fn describe_flaw(&self, error: &webpki::Error, chain: &[CertificateDer<'_>]) -> String {
         use webpki::Error as Flaw;
 
         match (error, self.unusable_issuer_key(chain)) {
@@ -183,14 +192,14 @@ pub(super) fn refusal(why: &str) -> Error {
 /// The certificate as webpki gets it: with `CA:FALSE`, which it demands of a server, and otherwise
 /// unchanged.
 #[derive(Debug)]
-struct ShownCertificate {
+struct PatchedCertificate {
     whole: CertificateDer<'static>,
     signed: Vec<u8>,
     /// What the issuer has really signed.
     original: Vec<u8>,
 }
 
-impl ShownCertificate {
+impl PatchedCertificate {
     fn new(certificate: &[u8], fields: &CertificateFields) -> Self {
         const FALSE: u8 = 0;
 
@@ -210,11 +219,11 @@ impl ShownCertificate {
     }
 }
 
-/// An algorithm that checks the signature of a shown certificate against its original.
+/// An algorithm that checks the signature of a patched certificate against its original.
 #[derive(Debug)]
 struct OriginalSignatureVerifier<'a> {
     algorithm: &'a dyn SignatureVerificationAlgorithm,
-    shown: &'a ShownCertificate,
+    patched: &'a PatchedCertificate,
 }
 
 impl SignatureVerificationAlgorithm for OriginalSignatureVerifier<'_> {
@@ -224,9 +233,9 @@ impl SignatureVerificationAlgorithm for OriginalSignatureVerifier<'_> {
         message: &[u8],
         signature: &[u8],
     ) -> Result<(), InvalidSignature> {
-        let Self { algorithm, shown } = self;
-        let message = if message == shown.signed {
-            &shown.original
+        let Self { algorithm, patched } = self;
+        let message = if message == patched.signed {
+            &patched.original
         } else {
             message
         };

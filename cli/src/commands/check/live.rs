@@ -92,6 +92,8 @@ impl<S: ListedSearch> Batch for Level<'_, S> {
 
 /// Plays the runs that the search needs to list the others. They come in levels: the runs of a
 /// level (its turns) are played in parallel, and their results decide the next level.
+///
+/// Ctrl-C leaves a level with missing results, after which the search offers no further one.
 pub(super) fn list_runs(
     search: &mut impl ListedSearch,
     arguments: &args::Check,
@@ -107,7 +109,7 @@ pub(super) fn list_runs(
         let unit = format!("runs, after {first_turn} earlier ones");
 
         let mut played = Vec::new();
-        batch::run_plain(&level, &arguments.parts, unit, |turn| {
+        batch::run_without_records(&level, &arguments.parts, unit, |turn| {
             let violations = search.turn_violations(first_turn + played.len(), &turn);
             let lines = live.lines(violations.into_iter());
             played.push(turn);
@@ -117,8 +119,9 @@ pub(super) fn list_runs(
             }
         })?;
 
-        if let Some((count, outlook)) = search.add_level(played) {
-            live.begin(count, &outlook);
+        // A search of sequences announces its size once, as soon as a level has revealed it.
+        if let Some((search_size, outlook)) = search.add_level(played) {
+            live.begin(search_size, &outlook);
         }
     }
     Ok(())

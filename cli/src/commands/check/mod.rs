@@ -38,6 +38,8 @@ const SEQUENCE_RUN_COUNT: u32 = 100_000;
 /// A full search of sequences takes minutes, and a sample is enough for a generated cluster.
 const GENERATED_SEQUENCE_RUN_COUNT: u32 = 10_000;
 
+/// Searches for the failures, or with `--depth` the sequences of operations, that break a
+/// requirement.
 pub(crate) fn run(
     arguments: &args::Check,
     command_line: &[String],
@@ -49,7 +51,7 @@ pub(crate) fn run(
     let budget = arguments.limits.budget();
     let Some(subject) = Subject::read(
         &arguments.inputs,
-        arguments.made_up,
+        arguments.generated_cluster,
         &arguments.overrides,
         &[],
         budget,
@@ -78,13 +80,18 @@ pub(crate) fn run(
         color,
     };
 
-    let first_record = match &arguments.parts.resume {
+    match arguments.depth {
+        Some(depth) => report.search_sequences(depth),
+        None => report.search_failures(),
+    }
+}
+
+/// Returns the first record in the file of `--resume`, from which the core tells how an earlier
+/// version has listed its runs. The core takes an empty text for a new search.
+fn first_resumed_record(arguments: &args::Check) -> String {
+    match &arguments.parts.resume {
         Some(path) => records::first_record(path),
         None => String::new(),
-    };
-    match arguments.depth {
-        Some(depth) => report.search_sequences(depth, &first_record),
-        None => report.search_failures(&first_record),
     }
 }
 
@@ -214,7 +221,7 @@ impl ReportRequest for CheckReport<'_> {
         if let Some(review) = &self.review {
             review.judge(verdict, &self.subject.scenario);
         }
-        self.gate.apply(verdict)
+        self.gate.decide_what_fails(verdict)
     }
 
     fn input(&self) -> Option<ReviewedInput<'_>> {
@@ -223,14 +230,14 @@ impl ReportRequest for CheckReport<'_> {
 }
 
 impl CheckReport<'_> {
-    /// Searches the sequences of up to `depth` operations. `first_record` is that of the file to
-    /// resume.
-    fn search_sequences(&self, depth: u8, first_record: &str) -> io::Result<ExitCode> {
+    /// Searches the sequences of up to `depth` operations, and reports the result.
+    fn search_sequences(&self, depth: u8) -> io::Result<ExitCode> {
         let Subject {
             input, scenario, ..
         } = self.subject;
         let search = sequence_search(self.arguments, self.subject, depth);
-        let mut batch = match SequenceBatch::begin(input, scenario, &search, first_record) {
+        let first_record = first_resumed_record(self.arguments);
+        let mut batch = match SequenceBatch::begin(input, scenario, &search, &first_record) {
             Ok(batch) => batch,
             Err(mistakes) => {
                 self.subject.eprint_diagnostics(&mistakes, self.color);
@@ -243,8 +250,8 @@ impl CheckReport<'_> {
         self.run(&batch, live)
     }
 
-    /// Injects failures into the scenario. `first_record` is that of the file to resume.
-    fn search_failures(&self, first_record: &str) -> io::Result<ExitCode> {
+    /// Plays the scenario with each case of injected failures, and reports the result.
+    fn search_failures(&self) -> io::Result<ExitCode> {
         let arguments = self.arguments;
         let search = failure_search(arguments, self.subject);
         let random_run_count = arguments.random_runs.map(|count| count as usize);
@@ -253,7 +260,7 @@ impl CheckReport<'_> {
             &self.subject.input,
             &self.subject.scenario,
             (&search, random_run_count),
-            first_record,
+            &first_resumed_record(arguments),
             arguments.limits.budget(),
         );
         let mut batch = match begun {
@@ -270,11 +277,14 @@ impl CheckReport<'_> {
 
         let mut live = LiveFindings::new(arguments);
         live::list_runs(&mut batch, arguments, &mut live)?;
-        if let Some(shortfall) = batch.check().shortfall(&search) {
+
+        let check = batch.check();
+        // The limit of runs may exclude seeds or combinations of faults that were asked for.
+        if let Some(shortfall) = check.shortfall(&search) {
             complain!("swarmlab: warning: {shortfall} with --runs");
         }
 
-        live.begin(batch.check().cases().len(), &batch.check().outlook());
+        live.begin(check.cases().len(), &check.outlook());
         self.run(&batch, live)
     }
 
@@ -310,7 +320,8 @@ impl CheckReport<'_> {
     ) -> io::Result<ExitCode> {
         let mut results = Vec::new();
         let is_complete = self.play(search, |result| {
-            let lines = live.lines(search.violations(results.len(), &result));
+            let run_number = results.len();
+            let lines = live.lines(search.violations(run_number, &result));
             results.push(result);
             RunFeedback {
                 lines,
@@ -318,15 +329,10 @@ impl CheckReport<'_> {
             }
         })?;
 
+        // Through `ReportRequest`, this also applies the review and the gate, and tests remedies.
         let findings = conclude(search, &results, self)?;
         let verdict = findings.verdict();
-        let has_fixed_draws = verdict.certainty.is_some_and(|it| it.seeds.is_some());
-        if has_fixed_draws && self.arguments.random_runs.is_some_and(|count| count > 0) {
-            complain!(
-                "swarmlab: warning: --random-runs has no effect, because --ties, the key `ties` or \
-                 --seeds fixes the draws"
-            );
-        }
+        warn_of_unused_random_runs(self.arguments, verdict);
 
         if self.is_written {
             self.write(&findings)?;
@@ -370,7 +376,7 @@ impl CheckReport<'_> {
         let file_name = file.map(Path::to_string_lossy).unwrap_or_default();
         let mut document = findings.to_document(&file_name, self.printed_extent());
         if project.is_none() {
-            cluster::place_cases(&mut document, file, &self.subject.scenario);
+            cluster::locate_test_cases(&mut document, file, &self.subject.scenario);
         }
 
         let review = if project.is_none() && arguments.quiet {
@@ -417,6 +423,17 @@ impl CheckReport<'_> {
             }
             None => Ok(()),
         }
+    }
+}
+
+fn warn_of_unused_random_runs(arguments: &args::Check, verdict: &Verdict) {
+    let wants_random_runs = arguments.random_runs.is_some_and(|count| count > 0);
+    let has_fixed_draws = verdict.certainty.is_some_and(|it| it.seeds.is_some());
+    if wants_random_runs && has_fixed_draws {
+        complain!(
+            "swarmlab: warning: --random-runs has no effect, because --ties, the key `ties` or \
+             --seeds fixes the draws"
+        );
     }
 }
 

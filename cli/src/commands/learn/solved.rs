@@ -22,7 +22,7 @@ pub(super) struct SolvedLessons {
 impl SolvedLessons {
     /// Reads the file. On first use, no lesson is solved.
     pub(super) fn read() -> io::Result<Self> {
-        let Some(path) = files::state(FILE) else {
+        let Some(path) = files::state_path(FILE) else {
             return Ok(Self::default());
         };
         match files::read(&path) {
@@ -45,7 +45,7 @@ impl SolvedLessons {
         }
         progress.solved.push(id.to_owned());
 
-        let path: PathBuf = files::state(FILE)
+        let path: PathBuf = files::state_path(FILE)
             .ok_or_else(|| io::Error::other("neither XDG_STATE_HOME nor HOME is set"))?;
         if let Some(folder) = path.parent() {
             std::fs::create_dir_all(folder).map_err(|why| files::explained(folder, &why))?;

@@ -14,7 +14,7 @@ use swarmlab_core::time::{HOUR, SECOND};
 use super::pager::{Pager, prose};
 use super::phrases::{self, Phrases};
 use super::solved::SolvedLessons;
-use crate::commands::shell::Guide;
+use crate::commands::shell::{Guide, LineSource};
 use crate::lessons::NamedLesson;
 use crate::output::complain;
 
@@ -443,7 +443,7 @@ impl Teacher {
 }
 
 impl Guide for Teacher {
-    fn greeting(&self, _: &Console, _: bool) -> String {
+    fn greeting(&self, _: &Console, _: LineSource) -> String {
         self.first_page.clone()
     }
 

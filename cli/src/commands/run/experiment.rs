@@ -36,7 +36,8 @@ fn conflicts_with_variants(arguments: &Run) -> bool {
     arguments.what_if || (needs_one_run && arguments.replay.is_none())
 }
 
-/// Plays the variants of a file, and writes them side by side. Adds their files to `source`.
+/// Plays the variants of an input and writes them side by side, or plays only the run of
+/// `--replay`. Adds the files that the variants read to `source`.
 pub(super) fn run(
     source: &mut RunInput,
     arguments: &Run,
@@ -52,7 +53,7 @@ pub(super) fn run(
         return Ok(ExitCode::Input);
     }
 
-    mask::show_varied(&arguments.vary);
+    mask::keep_varied_visible(&arguments.vary);
     let variations = arguments.variations();
     bring_varied_files(source, &variations)?;
 
@@ -61,13 +62,8 @@ pub(super) fn run(
     let experiment = match prepared {
         Ok(experiment) => experiment,
         Err(invalid) => {
-            input::report_with(
-                &invalid.settings,
-                &invalid.diagnostics,
-                &source.batch.text,
-                &source.path.to_string_lossy(),
-                color,
-            );
+            let name = source.path.to_string_lossy();
+            input::eprint_invalid_variant(&invalid, &source.batch.text, &name, color);
             return Ok(ExitCode::Input);
         }
     };
@@ -87,7 +83,7 @@ fn bring_varied_files(source: &mut RunInput, variations: &[Variation]) -> io::Re
     for setting in settings.take(Experiment::VARIANT_COUNT_MAX) {
         if let Ok(mut variant) = source.batch.parse(&[setting]) {
             input::bring_files(&mut variant, &source.path)?;
-            mask::learn(|values| values.add_scenario(&variant));
+            mask::update(|values| values.add_scenario(&variant));
             source.batch.files = variant.scenario.files;
         }
     }

@@ -65,7 +65,7 @@ fn run_files(arguments: &Run, color: Color, out: &mut SafeStdout) -> io::Result<
 
     let mut tally = Tally::default();
     for (index, path) in files.iter().enumerate() {
-        mask::next_file();
+        mask::forget_values();
         let code = if page::is_page(path) {
             page::run(path, arguments, color, out)?
         } else if let Some(source) =

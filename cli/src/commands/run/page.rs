@@ -58,7 +58,9 @@ fn play_and_report(
         &|yaml| start_console(yaml, path, arguments).ok()?.ok(),
         &|page, console| play(page, path, console, arguments.repair),
     );
-    mask::learn(|values| {
+
+    // Hide the values that the session has used, but not the page's own paths and shell words.
+    mask::update(|values| {
         values.add_scenario(&session);
         page.show_in(values);
     });
@@ -69,6 +71,7 @@ fn play_and_report(
         .as_ref()
         .map(|target| (target, marked_copy(&page, &text, path, &start, &runs)));
     if !arguments.repair {
+        // Plays the page again with repairs, and notes in `runs` those that help.
         page.suggest_repairs(&start, &mut page_file_loader(path), &mut runs);
     }
     for run in &mut runs {
@@ -82,21 +85,22 @@ fn play_and_report(
         cluster: start.source(),
         arguments,
     };
-    let code = report.write(out)?;
+    let verdict_code = report.write(out)?;
 
-    let Some((target, copy)) = copy else {
-        return Ok(code);
-    };
-    out.flush()?;
     match copy {
-        Ok(copy) => copy.write(out, path, target)?,
-        Err(why) => {
+        None => Ok(verdict_code),
+        Some((target, Ok(copy))) => {
+            out.flush()?;
+            copy.write(out, path, target)?;
+            Ok(verdict_code)
+        }
+        Some((target, Err(why))) => {
+            out.flush()?;
             let why = mask::current().text(&why).into_owned();
             complain!("swarmlab: {} is not written: {why}", target.display());
-            return Ok(ExitCode::Input);
+            Ok(ExitCode::Input)
         }
     }
-    Ok(code)
 }
 
 /// A page with all its marks.
@@ -111,45 +115,54 @@ impl MarkedCopy {
     fn write(&self, out: &mut SafeStdout, original: &Path, target: &Path) -> io::Result<()> {
         files::write(target, &self.text)?;
 
+        let differences = self.file_differences(original, target);
+        let target = target.display();
+        if differences.is_empty() {
+            return writeln!(
+                out,
+                "wrote {target}, which gives the same transcript from its marks alone"
+            );
+        }
+
+        for difference in differences {
+            writeln!(out, "! {target}: {difference}")?;
+        }
+        writeln!(
+            out,
+            "wrote {target}, which needs the files of {} beside it",
+            original.display()
+        )
+    }
+
+    /// Returns a sentence for each file of the page that differs between the folders of `original`
+    /// and `target`. A file that cannot be read counts as missing.
+    fn file_differences(&self, original: &Path, target: &Path) -> Vec<String> {
         let old_folder = input::loader().beside(original);
         let new_folder = input::loader().beside(target);
-        let target = target.display();
-        let mut has_same_files = true;
+
+        let mut differences = Vec::new();
         for name in &self.file_names {
             let beside_copy = new_folder.read(name).ok().flatten();
             if beside_copy == old_folder.read(name).ok().flatten() {
                 continue;
             }
 
-            has_same_files = false;
             let problem = if beside_copy.is_some() {
                 "is not the same in"
             } else {
                 "is missing from"
             };
             let name = mask::current().text(name).into_owned();
-            writeln!(
-                out,
-                "! {target}: the page reads {name}, which {problem} the folder of the copy"
-            )?;
+            differences.push(format!(
+                "the page reads {name}, which {problem} the folder of the copy"
+            ));
         }
-
-        if has_same_files {
-            writeln!(
-                out,
-                "wrote {target}, which gives the same transcript from its marks alone"
-            )
-        } else {
-            writeln!(
-                out,
-                "wrote {target}, which needs the files of {} beside it",
-                original.display()
-            )
-        }
+        differences
     }
 }
 
-/// Returns the copy of a page with all its marks, once a run of it has given the same transcript.
+/// Returns a copy of a page in which marks state all that was inferred for `runs`. The copy is
+/// played from `start`, the console before the first block, and refused if its transcript differs.
 fn marked_copy(
     page: &MarkdownPage,
     text: &str,
@@ -289,7 +302,7 @@ fn open(path: &Path, arguments: &Run, color: Color) -> Option<OpenedPage> {
         }),
         Err(mistakes) => {
             let name = format!("the cluster of {}", path.display());
-            input::report_with(&arguments.overrides.set, &mistakes, yaml, &name, color);
+            input::eprint_diagnostics_with(&arguments.overrides.set, &mistakes, yaml, &name, color);
             None
         }
     }

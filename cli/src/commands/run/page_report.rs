@@ -22,11 +22,28 @@ pub(super) struct PageReport<'a> {
     pub(super) arguments: &'a Run,
 }
 
-/// A warning, a note or a suggested repair.
+/// A line below the transcript, about a line of the page.
 struct PageRemark {
     line: u32,
-    sign: &'static str,
+    kind: PageRemarkKind,
     text: String,
+}
+
+#[derive(Clone, Copy)]
+enum PageRemarkKind {
+    Warning,
+    Suggestion,
+    Note,
+}
+
+impl PageRemarkKind {
+    fn sign(self) -> &'static str {
+        match self {
+            Self::Warning => "!",
+            Self::Suggestion => "→",
+            Self::Note => "note:",
+        }
+    }
 }
 
 impl PageReport<'_> {
@@ -105,11 +122,16 @@ impl PageReport<'_> {
             notes.push(format!("<!-- swarmlab {} -->", marks.join(" ")));
         }
 
-        if run.has_moved && run.nodes.len() > 1 && !block.is_exact {
+        // An exact block runs only where its marks say, so its nodes are not inferred.
+        let has_inferred_nodes = run.has_moved && !block.is_exact;
+        if has_inferred_nodes && run.nodes.len() > 1 {
             notes.push(format!("the block runs on {}", run.nodes.join(", then ")));
         }
-        for (name, values) in run.values().iter().filter(|(_, values)| values.len() > 1) {
-            notes.push(format!("{name} stands for {}", values.join(", then for ")));
+        for (placeholder, values) in run.values().iter().filter(|(_, values)| values.len() > 1) {
+            notes.push(format!(
+                "{placeholder} stands for {}",
+                values.join(", then for ")
+            ));
         }
         if run.waited_seconds > 0 {
             notes.push(format!(
@@ -141,31 +163,39 @@ impl PageReport<'_> {
                 Some(_) => true,
                 None => !self.arguments.quiet,
             };
-            if !is_shown {
-                continue;
+            if is_shown {
+                self.write_block(out, block, run)?;
             }
+        }
+        Ok(())
+    }
 
-            for command in &run.commands {
-                writeln!(out, "{}{}", command.prompt, command.line)?;
-                if !command.text.is_empty() {
-                    writeln!(out, "{}", command.text.trim_end())?;
-                }
+    /// Writes the transcript of a block, and then why it has failed or which file it has become.
+    fn write_block(
+        &self,
+        out: &mut SafeStdout,
+        block: &PageBlock,
+        run: &BlockRun,
+    ) -> io::Result<()> {
+        for command in &run.commands {
+            writeln!(out, "{}{}", command.prompt, command.line)?;
+            if !command.text.is_empty() {
+                writeln!(out, "{}", command.text.trim_end())?;
             }
+        }
 
-            let place = format!("{}:{}", self.path.display(), block.line);
-            match (&run.failure, &block.file) {
-                (Some(failure), _) => writeln!(out, "✗ {place}: {failure}")?,
-                (None, Some(name)) => writeln!(out, "{place}: saved as {name}")?,
-                (None, None) => {}
-            }
-            if run.failure.is_some() && !self.arguments.repair {
+        let place = format!("{}:{}", self.path.display(), block.line);
+        if let Some(failure) = &run.failure {
+            writeln!(out, "✗ {place}: {failure}")?;
+            if !self.arguments.repair {
                 for repair in suggestions(block, run) {
                     writeln!(out, "  → {repair}")?;
                 }
             }
-            writeln!(out)?;
+        } else if let Some(name) = &block.file {
+            writeln!(out, "{place}: saved as {name}")?;
         }
-        Ok(())
+        writeln!(out)
     }
 
     /// Writes the warnings, the notes, and the repairs for blocks that have not failed, in the
@@ -176,7 +206,7 @@ impl PageReport<'_> {
             if let Some(warning) = &shown.warning {
                 remarks.push(PageRemark {
                     line: shown.line,
-                    sign: "!",
+                    kind: PageRemarkKind::Warning,
                     text: mask::current().text(&warning.to_string()).into_owned(),
                 });
             }
@@ -186,7 +216,8 @@ impl PageReport<'_> {
         }
 
         remarks.sort_by_key(|remark| remark.line);
-        for PageRemark { line, sign, text } in remarks {
+        for PageRemark { line, kind, text } in remarks {
+            let sign = kind.sign();
             writeln!(out, "{sign} {}:{line}: {text}", self.path.display())?;
         }
         Ok(())
@@ -195,15 +226,15 @@ impl PageReport<'_> {
     fn remarks_on_block(&self, block: &PageBlock, run: &BlockRun) -> Vec<PageRemark> {
         let line = block.line;
         let mut remarks = Vec::new();
-        let mut add = |sign, text| remarks.push(PageRemark { line, sign, text });
+        let mut add = |kind, text| remarks.push(PageRemark { line, kind, text });
 
         for warning in &run.warnings {
-            add("!", warning.clone());
+            add(PageRemarkKind::Warning, warning.clone());
         }
-        // `write_blocks` puts the suggestions for a failed block below its output.
+        // `write_block` puts the suggestions for a failed block below its output.
         if run.failure.is_none() && !self.arguments.repair {
             for suggestion in suggestions(block, run) {
-                add("→", suggestion);
+                add(PageRemarkKind::Suggestion, suggestion);
             }
         }
 
@@ -212,14 +243,14 @@ impl PageReport<'_> {
                 "`{command}` does not work here, and is left out because it only shows machines or \
                  addresses"
             );
-            add("note:", text);
+            add(PageRemarkKind::Note, text);
         }
         for key in block.unused_marks() {
             let text = format!(
                 "the mark for {} matches nothing in the block",
                 mask::current().text(key)
             );
-            add("note:", text);
+            add(PageRemarkKind::Note, text);
         }
         remarks
     }

@@ -345,6 +345,7 @@ fn write_traffic(out: &mut impl Write, client: &TrafficView, is_quiet: bool) -> 
     for failure in &client.failures {
         writeln!(out, "    {TROUBLE}{failure}{TROUBLE:#}")?;
     }
+    // Failures in a proxy, or in a service that another one has called, are indented further.
     for failure in &client.upstream {
         writeln!(out, "      {TROUBLE}{failure}{TROUBLE:#}")?;
     }

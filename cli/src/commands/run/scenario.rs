@@ -36,8 +36,10 @@ pub(super) fn play(
 ) -> io::Result<ExitCode> {
     let is_text = arguments.format == Format::Text;
     let mut timeline = TimelineSink::new(arguments);
+
+    // The simulation keeps no history, and hands each record over once. Only text without a
+    // timeline needs no records at all.
     options.forget_past = true;
-    // Only text without a timeline can do without the records.
     options.hand_over_records = !is_text || timeline.is_wanted();
     options.notes_choices = arguments.show.contains(&Show::Choices);
 
@@ -46,11 +48,11 @@ pub(super) fn play(
         Err(mistakes) => {
             let settings = &arguments.overrides.set;
             let name = source.path.to_string_lossy();
-            input::report_with(settings, &mistakes, &source.batch.text, &name, color);
+            input::eprint_diagnostics_with(settings, &mistakes, &source.batch.text, &name, color);
             return Ok(ExitCode::Input);
         }
     };
-    draw(&arguments.picture, scenario, &simulation)?;
+    write_pictures(&arguments.picture, scenario, &simulation)?;
 
     if is_text {
         write_head(out, scenario, &source.words, arguments)?;
@@ -66,7 +68,7 @@ pub(super) fn play(
         what_if: play_what_if(arguments, source),
     };
     played.write(out, arguments)?;
-    if timeline.keeps {
+    if timeline.keeps_for_report {
         played.write_reports(out, &timeline.kept, arguments)?;
     }
     Ok(ExitCode::ok_if(played.outcome.verdict.passes))
@@ -107,10 +109,12 @@ fn follow_to_end(
         out.flush()?;
         progress.show(simulation);
     };
+    // Remove the bar before the last lines are printed.
     drop(progress);
     timeline.write_entries(out, timeline_builder.finish())?;
 
     let services = availability.services(simulation.moment().time);
+    // The watch has only the details for JSON. The totals come from the simulation.
     let clients = traffic.with_sums(simulation);
     Ok(Outcome::of(scenario, simulation, end, services, clients))
 }
@@ -124,7 +128,7 @@ fn progress_bar(format: Format, timeline: &TimelineSink) -> Progress {
 
 /// Returns a watch that keeps its series only for JSON and reports, since it grows with the run.
 fn availability_watch(format: Format, timeline: &TimelineSink) -> AvailabilityWatch {
-    if format == Format::Json || timeline.keeps {
+    if format == Format::Json || timeline.keeps_for_report {
         AvailabilityWatch::default()
     } else {
         AvailabilityWatch::without_series()
@@ -153,7 +157,7 @@ fn play_what_if(arguments: &Run, source: &RunInput) -> Option<WhatIfResult> {
 }
 
 /// Writes the pictures. They show a copy of the simulation, so that they do not interrupt the run.
-fn draw(
+fn write_pictures(
     pictures: &[Picture],
     scenario: &ParsedScenario,
     simulation: &Simulation,

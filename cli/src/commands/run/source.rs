@@ -48,7 +48,7 @@ pub(super) fn is_one_cluster(arguments: &Run) -> bool {
     (has_stacks && non_stack_count <= 1)
         || files.is_empty()
         || has_input_option(&arguments.inputs)
-        || arguments.made_up.nodes.is_some()
+        || arguments.generated_cluster.nodes.is_some()
 }
 
 impl RunInput {
@@ -64,7 +64,7 @@ impl RunInput {
 
     /// Generates the scenario for a question that names none.
     fn for_default_swarm(arguments: &Run, color: Color) -> io::Result<Option<Self>> {
-        let (managers, workers) = arguments.made_up.nodes.unwrap_or(DEFAULT_NODES);
+        let (managers, workers) = arguments.generated_cluster.nodes.unwrap_or(DEFAULT_NODES);
         let text = format!(
             "cluster: {{managers: {managers}, workers: {workers}}}\n\
              steps:\n  - run: {DEFAULT_SERVICE}\n"
@@ -102,13 +102,15 @@ impl RunInput {
 
         let budget = arguments.limits.budget();
         let varied = varied_settings(arguments);
-        mask::show_varied(&arguments.vary);
-        // `list_when_started` appends a step at the time when the deployment has settled, so that
-        // the steps which settings add find the services running.
-        let Some(subject) = Subject::read_with(
-            StackProject::list_when_started,
+        mask::keep_varied_visible(&arguments.vary);
+
+        // The steps that settings add should find the services running. So the deployment ends with
+        // a `docker service ls` at the time when it has settled.
+        let wait_for_services = StackProject::list_when_started;
+        let Some(subject) = Subject::read_adjusted(
+            wait_for_services,
             inputs,
-            arguments.made_up,
+            arguments.generated_cluster,
             &arguments.overrides,
             &varied,
             budget,
@@ -118,7 +120,7 @@ impl RunInput {
             return Ok(None);
         };
 
-        eprint_review_warnings(&subject, budget)?;
+        try_deploying_stacks(&subject, budget)?;
         subject.eprint_stack_notes();
 
         Ok(Some(Self {
@@ -126,7 +128,7 @@ impl RunInput {
             batch: subject.input,
             scenario: subject.scenario,
             path: subject.name.into(),
-            words: input_words(inputs, arguments.made_up),
+            words: input_words(inputs, arguments.generated_cluster),
         }))
     }
 
@@ -149,8 +151,9 @@ impl RunInput {
     }
 }
 
-/// Deploys the stack files, if there are any, and prints the warnings about them.
-fn eprint_review_warnings(subject: &Subject, budget: Budget) -> io::Result<()> {
+/// Deploys the stack files, if there are any, in a simulation of its own, and prints the warnings
+/// about them. Fails if docker refuses them.
+fn try_deploying_stacks(subject: &Subject, budget: Budget) -> io::Result<()> {
     let Some(project) = &subject.project else {
         return Ok(());
     };
@@ -187,7 +190,7 @@ fn varied_settings(arguments: &Run) -> Vec<Setting> {
     first_values.chain(lines.settings()).collect()
 }
 
-/// Writes inputs as they are typed.
+/// Returns the arguments that name these inputs, quoted for a command that repeats the run.
 fn input_words(inputs: &Inputs, generated: GeneratedClusterArgs) -> String {
     let mut words: Vec<String> = inputs
         .files

@@ -22,7 +22,7 @@ pub(super) struct TimelineSink {
     /// Whether the lines are printed.
     pub(super) prints: bool,
     /// Whether the lines are kept for a report.
-    pub(super) keeps: bool,
+    pub(super) keeps_for_report: bool,
     pub(super) kept: Vec<TimelineEntry>,
     /// The time of the last line that was printed.
     last_time: Option<SimTime>,
@@ -33,14 +33,14 @@ impl TimelineSink {
         let prints_report = matches!(arguments.format.output_mode(), RunOutputMode::Report(_));
         Self {
             prints: arguments.format == Format::Text && !arguments.quiet,
-            keeps: prints_report || !arguments.report.is_empty(),
+            keeps_for_report: prints_report || !arguments.report.is_empty(),
             kept: Vec::new(),
             last_time: None,
         }
     }
 
     pub(super) fn is_wanted(&self) -> bool {
-        self.prints || self.keeps
+        self.prints || self.keeps_for_report
     }
 
     pub(super) fn write_entries(
@@ -54,7 +54,7 @@ impl TimelineSink {
                 self.last_time = Some(line.at);
                 write_line(out, &line, shows_time)?;
             }
-            if self.keeps {
+            if self.keeps_for_report {
                 self.kept.push(line);
             }
         }
@@ -64,6 +64,16 @@ impl TimelineSink {
 
 /// What continues a line of the timeline, below the text.
 const INDENT: &str = "             ";
+
+/// Wraps a text that begins after [`INDENT`], if it is too wide for the terminal.
+fn wrap_to_terminal(text: &str) -> String {
+    match report::terminal_width() {
+        Some(width) if INDENT.len() + text.chars().count() > width => {
+            wrapped(text, INDENT, width.saturating_sub(INDENT.len()))
+        }
+        _ => text.to_owned(),
+    }
+}
 
 /// Writes an entry of the timeline, wrapped to the width of the terminal.
 fn write_line(out: &mut impl Write, line: &TimelineEntry, shows_time: bool) -> io::Result<()> {
@@ -88,13 +98,10 @@ fn write_line(out: &mut impl Write, line: &TimelineEntry, shows_time: bool) -> i
             ("", ' ')
         };
 
-        // Tables that docker prints lose their columns when they are wrapped.
-        let is_table = matches!(line.kind, EntryKind::Command | EntryKind::Output);
-        let width = report::terminal_width().unwrap_or(usize::MAX);
-        let text = if is_table || INDENT.len() + text.chars().count() <= width {
-            text.to_owned()
-        } else {
-            wrapped(text, INDENT, width.saturating_sub(INDENT.len()))
+        // Commands stay as they were typed, and docker's tables would lose their columns.
+        let text = match line.kind {
+            EntryKind::Command | EntryKind::Output => text.to_owned(),
+            _ => wrap_to_terminal(text),
         };
         writeln!(out, "{DIM}{at:>9}{DIM:#}  {style}{mark} {text}{style:#}")?;
     }

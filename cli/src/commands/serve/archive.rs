@@ -11,6 +11,7 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, Method, Response, StatusCode};
 use swarmlab_core::api::to_base64;
+use swarmlab_core::console::Console;
 use swarmlab_core::docker::http::RequestTarget;
 use swarmlab_core::shell::{file_bytes, file_text};
 use tar::{Archive, Builder, EntryType, Header};
@@ -55,22 +56,45 @@ pub(super) async fn answer(
     let mut state = engine.served.lock_at_present();
     // A container that cannot be inspected gets the same error here.
     if let Err(refusal) = attach::get(&mut state, &engine.node, container, "json") {
-        return respond(&refusal, None);
+        return respond(&refusal);
     }
 
     let console = &mut state.console;
     if method == Method::PUT {
-        let files = match unpack(&body) {
-            Ok(files) => files,
-            Err(error) => return refuse_archive(&error),
-        };
-        if let Err(why) = console.copy_into(&engine.node, container, path, &files) {
-            return refuse(StatusCode::BAD_REQUEST, &why);
-        }
-        return plain(StatusCode::OK, "");
+        upload(console, &engine.node, container, path, &body)
+    } else {
+        download(console, &engine.node, container, path, &method)
     }
+}
 
-    let tree = match console.copy_from(&engine.node, container, path) {
+/// Answers `PUT`: unpacks an archive at a path in a container.
+fn upload(
+    console: &mut Console,
+    node: &str,
+    container: &str,
+    path: &str,
+    archive: &[u8],
+) -> Response<Body> {
+    let files = match unpack(archive) {
+        Ok(files) => files,
+        Err(error) => return refuse_archive(&error),
+    };
+    if let Err(why) = console.copy_into(node, container, path, &files) {
+        return refuse(StatusCode::BAD_REQUEST, &why);
+    }
+    plain(StatusCode::OK, "")
+}
+
+/// Answers `GET` and `HEAD` with the archive of a path in a container. For `HEAD`, the server
+/// leaves out the body.
+fn download(
+    console: &Console,
+    node: &str,
+    container: &str,
+    path: &str,
+    method: &Method,
+) -> Response<Body> {
+    let tree = match console.copy_from(node, container, path) {
         Ok(tree) => tree,
         // The directories of images are unknown: a destination that is named as one is assumed to
         // exist.
@@ -130,16 +154,16 @@ fn pack(path: &str, tree: &[(String, Arc<str>)]) -> io::Result<Response<Body>> {
 
     let mut archive = Builder::new(Vec::new());
     let mut file_size = None;
-    for (below, content) in tree {
+    for (subpath, content) in tree {
         let content = file_bytes(content);
-        if below.is_empty() {
+        if subpath.is_empty() {
             file_size = Some(content.len());
         }
 
-        // Clients rename entries by their first component. The library would drop it from the
-        // header if it is a dot.
-        archive.append_pax_extensions([("path", &file_bytes(&format!("{name}{below}"))[..])])?;
-        let mut header = entry_header(below, content.len(), now);
+        // Clients rename entries by their first component, which the library would drop from the
+        // header if it is a dot. So the path is in a PAX extension, which overrides "entry".
+        archive.append_pax_extensions([("path", &file_bytes(&format!("{name}{subpath}"))[..])])?;
+        let mut header = entry_header(subpath, content.len(), now);
         archive.append_data(&mut header, "entry", &content[..])?;
     }
 

@@ -172,6 +172,8 @@ struct Follower {
 }
 
 impl Follower {
+    /// Attaches to the container `name`. The query of `uri` selects the streams and the earlier
+    /// lines. The error is the engine's response for the client.
     fn new(
         engine: &Engine,
         name: &str,
@@ -179,6 +181,7 @@ impl Follower {
         options: FollowerOptions,
     ) -> Result<Self, CoreResponse> {
         let mut state = engine.served.lock_at_present();
+        // The client gives `since` and `until` in its own time, and the core needs simulated time.
         let target = RequestTarget::read(&state.times().translate_target(uri));
         let container = inspect(&mut state, &engine.node, name)?;
 
@@ -293,13 +296,15 @@ impl Follower {
             }
 
             let Some(input) = reader.read(&mut connection).await? else {
+                // No input has arrived, and it is time to poll for output again.
                 continue;
             };
             let shown = if self.encoding.is_tty {
-                match self.type_keys(&mut tty, &input) {
-                    Some(echo) => echo,
-                    None => return Ok(()),
-                }
+                let Some(echo) = self.type_keys(&mut tty, &input) else {
+                    // The client has pressed the detach keys, and the container runs on.
+                    return Ok(());
+                };
+                echo
             } else {
                 self.send(&Input {
                     stdin: file_text(&input),

@@ -110,7 +110,8 @@ pub(super) fn missing(id: &str) -> Response<Body> {
     refuse(StatusCode::NOT_FOUND, &message)
 }
 
-/// `POST /exec/X/start`
+/// `POST /exec/X/start`: starts the command, and connects the client to it unless it is detached.
+/// A body that cannot be read counts as the default options.
 pub(super) async fn start(engine: Engine, id: String, mut request: Request) -> Response<Body> {
     let upgrade = hyper::upgrade::on(&mut request);
     let is_upgraded = request.headers().contains_key(header::UPGRADE);
@@ -214,7 +215,7 @@ impl Running {
         let mut tty = Tty::new(&config.detach_keys).map_err(io::Error::other)?;
         let mut reader = InputReader::new(config.attach_stdin);
         let mut input_bytes = 0;
-        let mut keys = VecDeque::new();
+        let mut waiting_keys = VecDeque::new();
 
         loop {
             let output = self.poll();
@@ -225,8 +226,9 @@ impl Running {
                 return transport::close(connection).await;
             }
 
-            // A line is answered before the next one is echoed.
-            if let Some(typed) = tty.press_until_complete(&mut keys) {
+            // Pass on the waiting keys only up to the end of a line, so that its answer is sent
+            // before the next line is echoed.
+            if let Some(typed) = tty.press_until_complete(&mut waiting_keys) {
                 match typed {
                     Typed::Detach => return Ok(()),
                     Typed::Line(line) => self.send(TerminalInput::Text(line)),
@@ -238,6 +240,7 @@ impl Running {
             connection.write_all(&tty.take_echo()).await?;
 
             let Some(input) = reader.read(&mut connection).await? else {
+                // No input has arrived, and it is time to poll for output again.
                 continue;
             };
             input_bytes += input.len();
@@ -246,7 +249,7 @@ impl Running {
                 self.send(TerminalInput::Interrupt);
                 reader.is_open = false;
             } else if config.tty {
-                keys.extend(input);
+                waiting_keys.extend(input);
             } else {
                 self.send(TerminalInput::Text(file_text(&input)));
             }

@@ -12,41 +12,63 @@ use axum::http::uri::{Authority, Uri};
 
 use crate::args::canonical_host;
 
-/// Why a request is refused, if it is. `allowed` are the names of `--allow-host`.
-pub(super) fn refusal(
+/// Checks the `Host` and the `Origin` of a request. `allowed` are the names of `--allow-host`. The
+/// error says why the request is refused.
+pub(super) fn check(
     request: &Request,
     listen_address: IpAddr,
     allowed: &[String],
-) -> Option<String> {
-    let is_allowed = |authority: &Authority| allowed.contains(&canonical_host(authority));
+) -> Result<(), String> {
+    let engine_port = check_hosts(request, listen_address, allowed)?;
+    check_origins(request, listen_address, engine_port, allowed)
+}
 
-    // The port under which the client knows the engine. An `Origin` is compared with it.
+/// Checks the hosts in the headers and in the URI. Returns the port under which the client knows
+/// the engine, if the last of them has one.
+fn check_hosts(
+    request: &Request,
+    listen_address: IpAddr,
+    allowed: &[String],
+) -> Result<Option<u16>, String> {
     let mut engine_port = None;
     let host_in_uri = request.uri().authority().map(ToString::to_string);
     for text in header_texts(request, HOST).chain(host_in_uri) {
         match text.parse() {
-            Ok(host) if is_local(&host, listen_address) || is_allowed(&host) => {
+            Ok(host) if is_local(&host, listen_address) || is_allowed(&host, allowed) => {
                 engine_port = host.port_u16();
             }
             // No browser sends an empty host.
             Err(_) if text.is_empty() => {}
-            host => return Some(message("Host", &text, host.ok().as_ref())),
+            host => return Err(message("Host", &text, host.ok().as_ref())),
         }
     }
+    Ok(engine_port)
+}
 
+/// Checks that each `Origin` is the engine itself or an allowed host.
+fn check_origins(
+    request: &Request,
+    listen_address: IpAddr,
+    engine_port: Option<u16>,
+    allowed: &[String],
+) -> Result<(), String> {
     for text in header_texts(request, ORIGIN) {
         let uri = text.parse::<Uri>().ok().filter(|it| it.scheme().is_some());
         let Some(origin) = uri.as_ref().and_then(Uri::authority) else {
-            return Some(message("Origin", &text, None));
+            return Err(message("Origin", &text, None));
         };
 
         // Other ports of this machine have other pages, such as those that a scenario publishes.
         let is_this_engine = is_local(origin, listen_address) && origin.port_u16() == engine_port;
-        if !is_this_engine && !is_allowed(origin) {
-            return Some(message("Origin", &text, Some(origin)));
+        if !is_this_engine && !is_allowed(origin, allowed) {
+            return Err(message("Origin", &text, Some(origin)));
         }
     }
-    None
+    Ok(())
+}
+
+fn is_allowed(authority: &Authority, allowed: &[String]) -> bool {
+    allowed.contains(&canonical_host(authority))
 }
 
 fn header_texts(request: &Request, name: HeaderName) -> impl Iterator<Item = String> {

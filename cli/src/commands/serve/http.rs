@@ -39,7 +39,7 @@ pub(super) fn router(served: Arc<Served>, node: String) -> Router {
 /// Routes a request. Those that stream or carry an archive have handlers of their own.
 async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Body> {
     let served = &engine.served;
-    if let Some(why) = guard::refusal(&request, served.address, &served.allowed_hosts) {
+    if let Err(why) = guard::check(&request, served.address, &served.allowed_hosts) {
         return refuse(StatusCode::FORBIDDEN, &why);
     }
 
@@ -47,7 +47,7 @@ async fn answer(Shared(engine): Shared<Engine>, request: Request) -> Response<Bo
     let uri = request.uri().to_string();
     let target = RequestTarget::read(&uri);
     let or_refusal = |result: Result<Response<Body>, CoreResponse>| {
-        result.unwrap_or_else(|refusal| respond(&refusal, None))
+        result.unwrap_or_else(|refusal| respond(&refusal))
     };
 
     match (method.as_str(), target.path().as_slice()) {
@@ -124,7 +124,7 @@ impl Engine {
             Ok((answer, wait_ns)) => {
                 let times = state.times();
                 (
-                    respond(&answer, Some(&times)),
+                    respond_with_times(&answer, Some(&times)),
                     state.clock.real_duration(wait_ns),
                 )
             }
@@ -142,7 +142,7 @@ impl Engine {
             ("POST", ["containers", name, "exec"]) => {
                 match exec::create(state, &self.node, name, &asked.body) {
                     Ok(id) => json(StatusCode::CREATED, &ExecCreated { id }),
-                    Err(refusal) => respond(&refusal, None),
+                    Err(refusal) => respond(&refusal),
                 }
             }
             ("GET", ["exec", id, "json"]) => match state.execs.find(id) {
@@ -158,8 +158,13 @@ impl Engine {
     }
 }
 
-/// Converts a response of the core, with its timestamps in client time.
-pub(super) fn respond(answer: &CoreResponse, times: Option<&Times>) -> Response<Body> {
+/// Converts a response of the core that has no timestamps, such as an error.
+pub(super) fn respond(answer: &CoreResponse) -> Response<Body> {
+    respond_with_times(answer, None)
+}
+
+/// Converts a response of the core. With `times`, its timestamps are translated to client time.
+fn respond_with_times(answer: &CoreResponse, times: Option<&Times>) -> Response<Body> {
     let status = StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let is_json = answer.content_type == "application/json";
     let body = match times {
@@ -191,7 +196,7 @@ pub(super) fn with_head(status: StatusCode, content_type: &str, body: Body) -> R
 }
 
 fn json(status: StatusCode, body: &impl Serialize) -> Response<Body> {
-    respond(&CoreResponse::json(status.as_u16(), body), None)
+    respond(&CoreResponse::json(status.as_u16(), body))
 }
 
 pub(super) fn plain(status: StatusCode, body: &'static str) -> Response<Body> {
@@ -200,7 +205,7 @@ pub(super) fn plain(status: StatusCode, body: &'static str) -> Response<Body> {
 
 /// An error response in the engine's format.
 pub(super) fn refuse(status: StatusCode, message: &str) -> Response<Body> {
-    respond(&engine_error(status, message), None)
+    respond(&engine_error(status, message))
 }
 
 /// An error in the engine's format, as the core would return it.

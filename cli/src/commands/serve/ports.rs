@@ -29,20 +29,28 @@ pub(super) struct Ports {
 impl Ports {
     /// Frees the ports that are no longer published, and binds and prints those that are new.
     pub(super) async fn update(&mut self, served: &Arc<Served>) {
-        let wanted = BTreeMap::from_iter(served.lock_at_present().console.published_ports());
+        let published = BTreeMap::from_iter(served.lock_at_present().console.published_ports());
+        self.free_unpublished(&published).await;
+        self.bind_new(published, served).await;
+    }
 
+    async fn free_unpublished(&mut self, published: &BTreeMap<PublishedPort, String>) {
         let gone = self
             .listeners
-            .extract_if(.., |port, _| !wanted.contains_key(port));
+            .extract_if(.., |port, _| !published.contains_key(port));
         for listener in gone.filter_map(|(_, listener)| listener) {
             listener.abort();
             // The port is free once the task has ended, which it does with an error.
             let _ = listener.await;
         }
+    }
 
+    /// Binds the ports that have not been tried yet, and prints the address of each after the name
+    /// of what publishes it.
+    async fn bind_new(&mut self, published: BTreeMap<PublishedPort, String>, served: &Arc<Served>) {
         let mut lines = Vec::new();
         let mut bound_count = self.listeners.values().flatten().count();
-        for (port, name) in wanted {
+        for (port, name) in published {
             if self.listeners.contains_key(&port) {
                 continue;
             }

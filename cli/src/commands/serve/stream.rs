@@ -48,24 +48,46 @@ pub(super) fn events(engine: Engine, uri: String) -> Result<Response<Body>, Core
 
     let target = RequestTarget::read(&uri);
     let until = times.parse_client_time(target.value("until"));
-    let mut from = times
-        .parse_client_time(target.value("since"))
-        .unwrap_or(started_at);
+    let since = times.parse_client_time(target.value("since"));
+    let mut poller = EventPoller {
+        engine,
+        uri,
+        from: since.unwrap_or(started_at),
+        until,
+    };
+    let poll = move || poller.poll();
+    Ok(transport::stream(
+        "application/json",
+        STREAM_POLL_INTERVAL,
+        poll,
+    ))
+}
 
-    // Each poll asks for the events since the one before.
-    let poll = move || {
-        let mut state = engine.served.lock_at_present();
-        if until.is_some_and(|until| from >= until) {
+/// A client that follows the events of an engine.
+struct EventPoller {
+    engine: Engine,
+    uri: String,
+    /// The time at which the next poll begins.
+    from: SimTime,
+    until: Option<SimTime>,
+}
+
+impl EventPoller {
+    /// Returns the events since the last poll, in client time. The stream ends at `until`, or when
+    /// the engine no longer answers.
+    fn poll(&mut self) -> PolledOutput {
+        let mut state = self.engine.served.lock_at_present();
+        if self.until.is_some_and(|until| self.from >= until) {
             return PolledOutput::END;
         }
 
         let now = state.console.simulation().moment().time;
-        let to = until.map_or(now, |until| until.min(now));
-        let request = CoreRequest::new("GET", &between(&uri, from, to), "");
-        let Ok((answer, _)) = state.console.ask(&engine.node, &request) else {
+        let to = self.until.map_or(now, |until| until.min(now));
+        let request = CoreRequest::new("GET", &between(&self.uri, self.from, to), "");
+        let Ok((answer, _wait_ns)) = state.console.ask(&self.engine.node, &request) else {
             return PolledOutput::END;
         };
-        from = now;
+        self.from = now;
 
         let times = state.times();
         let lines = answer.body.lines().map(|line| times.translate(line));
@@ -73,12 +95,7 @@ pub(super) fn events(engine: Engine, uri: String) -> Result<Response<Body>, Core
             bytes: lines.collect::<String>().into(),
             is_last: false,
         }
-    };
-    Ok(transport::stream(
-        "application/json",
-        STREAM_POLL_INTERVAL,
-        poll,
-    ))
+    }
 }
 
 /// `GET /services/X/logs` and `GET /tasks/X/logs`
@@ -102,32 +119,62 @@ pub(super) fn logs(
         encoding.wanted.stderr = true;
     }
 
-    let mut polled_at = None;
-    let poll = move || {
-        let mut state = engine.served.lock_at_present();
-        let now = state.console.simulation().moment().time;
-
-        // The first poll has the client's own bounds. A later one begins a nanosecond after the
-        // one before.
-        let follow_up = polled_at
-            .replace(now)
-            .map(|previous| RequestTarget::read(&between(&uri, previous + 1, now)));
-        let poll_target = follow_up.as_ref().unwrap_or(&target);
-        let lines = state.console.service_logs(&engine.node, &name, poll_target);
-
-        let times = target.flag("timestamps").then(|| state.times());
-        let bytes = lines
-            .iter()
-            .flatten()
-            .flat_map(|line| encoding.encode_line(line, times.as_ref()));
-        PolledOutput {
-            bytes: bytes.collect(),
-            is_last: lines.is_none() || !target.flag("follow"),
-        }
+    let mut poller = LogPoller {
+        engine,
+        name,
+        uri,
+        target,
+        encoding,
+        polled_at: None,
     };
+    let poll = move || poller.poll();
     Ok(transport::stream(
         encoding.content_type(),
         STREAM_POLL_INTERVAL,
         poll,
     ))
+}
+
+/// A client that reads the logs of the service or task `name`.
+struct LogPoller {
+    engine: Engine,
+    name: String,
+    /// The client's request, with its bounds in simulated time.
+    uri: String,
+    /// The parsed `uri`.
+    target: RequestTarget,
+    encoding: Encoding,
+    polled_at: Option<SimTime>,
+}
+
+impl LogPoller {
+    /// Returns the lines since the last poll. A followed stream ends when the engine no longer
+    /// gives the logs, as after the service has been removed.
+    fn poll(&mut self) -> PolledOutput {
+        let mut state = self.engine.served.lock_at_present();
+        let now = state.console.simulation().moment().time;
+
+        // The first poll has the client's own bounds. A later one begins a nanosecond after the
+        // one before.
+        let target = match self.polled_at {
+            None => &self.target,
+            Some(previous) => &RequestTarget::read(&between(&self.uri, previous + 1, now)),
+        };
+        let lines = state
+            .console
+            .service_logs(&self.engine.node, &self.name, target);
+        self.polled_at = Some(now);
+
+        let times = self.target.flag("timestamps").then(|| state.times());
+        let Some(lines) = lines else {
+            return PolledOutput::END;
+        };
+        let bytes = lines
+            .iter()
+            .flat_map(|line| self.encoding.encode_line(line, times.as_ref()));
+        PolledOutput {
+            bytes: bytes.collect(),
+            is_last: !self.target.flag("follow"),
+        }
+    }
 }
