@@ -36,6 +36,7 @@ struct Source {
     seed: Option<u64>,
     ties: Option<String>,
     until: Option<String>,
+    /// A multiple of the usual budget of a run.
     budget: u32,
     drawn_labels: Vec<String>,
 }
@@ -56,6 +57,7 @@ pub(crate) struct Lab {
 
 #[pymethods]
 impl Lab {
+    /// Parses the scenario with its overrides, and reads the files that its steps need.
     #[new]
     fn new(py: Python<'_>, source: Source) -> PyResult<Self> {
         let Source { text, name, .. } = source;
@@ -82,8 +84,9 @@ impl Lab {
         py.detach(|| {
             let (scenario, warnings) =
                 load_scenario(&text, &name, &settings, &source.files, loader.as_ref())?;
+            let is_colored = false;
             Ok(Self {
-                warnings: warnings.render(&text, &name, false),
+                warnings: warnings.render(&text, &name, is_colored),
                 input: BatchInput {
                     text,
                     settings,
@@ -130,7 +133,8 @@ impl Lab {
         py.detach(|| lab.to_yaml().map_err(error::of_lab))
     }
 
-    /// The text of a scenario with these choices, and with these services, which are given as JSON.
+    /// The text of a scenario with these `entries` of its key `choices`, and with these services,
+    /// which are given as JSON.
     ///
     /// The expectations with the indices `settling` begin when the steps have settled. Choices and
     /// services may delay that, so these expectations are added anew, after all others.
@@ -145,16 +149,7 @@ impl Lab {
             let mut scenario = self.scenario.clone();
             scenario.override_with(&RunOptions::from(self.input.options));
             let chosen = choices::parse(&entries, &scenario)?;
-
-            let expectations = std::mem::take(&mut scenario.expectations);
-            let mut settling_properties = Vec::new();
-            for (index, expectation) in expectations.into_iter().enumerate() {
-                if settling.contains(&index) {
-                    settling_properties.push(lab::Property::from(expectation.claim));
-                } else {
-                    scenario.expectations.push(expectation);
-                }
-            }
+            let settling_properties = take_as_properties(&mut scenario, &settling);
 
             let mut lab = self.lab_of(scenario).choose(chosen);
             for service in &services {
@@ -270,6 +265,20 @@ impl Lab {
                 given.or_else(|| files::read(loader.as_ref()?, name))
             })
     }
+}
+
+/// Removes the expectations with these indices, and returns what they claim, without their times.
+fn take_as_properties(scenario: &mut ParsedScenario, indices: &[usize]) -> Vec<lab::Property> {
+    let expectations = std::mem::take(&mut scenario.expectations);
+    let mut properties = Vec::new();
+    for (index, expectation) in expectations.into_iter().enumerate() {
+        if indices.contains(&index) {
+            properties.push(lab::Property::from(expectation.claim));
+        } else {
+            scenario.expectations.push(expectation);
+        }
+    }
+    properties
 }
 
 fn parse_tie_rule(name: String) -> PyResult<TieRule> {

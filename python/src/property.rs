@@ -15,9 +15,11 @@ pub(crate) struct PropertyFields {
     service: String,
     /// What the nodes are grouped by, such as a label.
     per: String,
+    /// The second service of `together` and `apart`.
     other: String,
     at_least: Option<u64>,
     at_most: Option<u64>,
+    /// For how long the property may be broken, as a duration such as `30s`.
     tolerance: Option<String>,
     nodes: Option<String>,
     cpu_percent: u8,
@@ -25,6 +27,7 @@ pub(crate) struct PropertyFields {
 }
 
 impl PropertyFields {
+    /// Builds the property that `kind` names. Each kind ignores the fields that it has no use for.
     pub(crate) fn to_property(&self) -> PyResult<Property> {
         let Self {
             service,
@@ -54,6 +57,7 @@ impl PropertyFields {
             "pending" => narrowed(Property::pending(service, count)),
             "max_skew" => narrowed(Property::max_skew(service, per, self.at_most.unwrap_or(0))),
             "stays" => narrowed(Property::stays(service, per)),
+            // These two are properties of the nodes themselves.
             "tasks" => Property::tasks(nodes, count),
             "max_reserved" => Property::max_reserved(nodes, self.cpu_percent, self.memory_percent),
             kind => return Err(error::of_value(format!("there is no property `{kind}`"))),

@@ -12,8 +12,8 @@ use crate::{process, system};
 /// The docker client whose output the simulator reproduces.
 const DOCKER_VERSION: &str = "28.2.2";
 
-/// Installs the client libraries, and lints and runs their tests. `variables` give the laws their
-/// seed and extent.
+/// Installs the client libraries, and lints and runs their tests. `variables` give the property
+/// tests their seed and extent. Returns a note with the number of tests.
 pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<String> {
     system::install(&[system::PYTHON, system::NODE, system::SHELLCHECK])?;
 
@@ -23,7 +23,7 @@ pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<St
     let venv = work.join("venv");
     let interpreter = venv.join("bin/python");
     let run_module = |line: &str| {
-        let mut python = command(&interpreter, "", &format!("-m {line}"));
+        let mut python = command(&interpreter, &format!("-m {line}"));
         python.envs(variables.iter().copied());
         process::run(python.env("SWARMLAB", &program).env("PROMTOOL", &promtool))
     };
@@ -34,10 +34,11 @@ pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<St
         let builds = scope.spawn(|| build_libraries(&work));
 
         if !venv.join("bin/pip").exists() {
-            process::run(command("python3", "", "-m venv").arg(&venv))?;
+            process::run(command("python3", "-m venv").arg(&venv))?;
         }
         run_module("pip install --no-compile -r requirements.txt")?;
         let tests = scope.spawn(move || {
+            // This builds the executable at `program`.
             build.program("swarmlab")?;
             run_module("pytest --ignore test_libraries.py")
         });
@@ -64,7 +65,11 @@ fn lint(
     for linter in ["ruff format --check", "ruff check", "mypy"] {
         run_module(linter)?;
         let arguments = format!("-m {linter}");
-        process::run(&mut command(interpreter, "../conformance/lab", &arguments))?;
+        process::run(&mut command_in(
+            "../conformance/lab",
+            interpreter,
+            &arguments,
+        ))?;
     }
     Ok(())
 }
@@ -86,7 +91,7 @@ fn summarize_pytest(printed: &str) -> String {
 
 fn build_libraries(work: &Path) -> anyhow::Result<()> {
     for line in ["fmt --check", "build --locked --quiet"] {
-        let mut cargo = command(process::cargo().get_program(), "bollard", line);
+        let mut cargo = command_in("bollard", process::cargo().get_program(), line);
         process::run(cargo.env("CARGO_TARGET_DIR", work))?;
     }
 
@@ -94,7 +99,7 @@ fn build_libraries(work: &Path) -> anyhow::Result<()> {
         "ci --ignore-scripts --omit=optional --no-audit",
         "run build",
     ] {
-        process::run(&mut command("npm", "dockerode", line))?;
+        process::run(&mut command_in("dockerode", "npm", line))?;
     }
     Ok(())
 }
@@ -110,11 +115,16 @@ pub fn compare_stack_files(build: &TestBuild) -> anyhow::Result<String> {
     }
 
     system::install(&[system::PYTHON])?;
-    process::run(command("python3", "", "-m stacks").arg(build.program("swarmlab")?))
+    process::run(command("python3", "-m stacks").arg(build.program("swarmlab")?))
 }
 
-/// A program that runs in a directory below `xtask/clients/`.
-fn command(program: impl AsRef<Path>, directory: &str, arguments: &str) -> Command {
+/// A program that runs in `xtask/clients/`.
+fn command(program: impl AsRef<Path>, arguments: &str) -> Command {
+    command_in("", program, arguments)
+}
+
+/// A program that runs in a directory relative to `xtask/clients/`.
+fn command_in(directory: &str, program: impl AsRef<Path>, arguments: &str) -> Command {
     let mut command = Command::new(program.as_ref());
     command
         .args(arguments.split(' '))

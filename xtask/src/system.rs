@@ -22,6 +22,14 @@ struct PackageManager {
     calls: &'static [&'static str],
 }
 
+impl PackageManager {
+    fn needs_sudo(&self) -> anyhow::Result<bool> {
+        let is_root = process::run(process::program("id").arg("-u"))?.trim() == "0";
+        // Homebrew refuses to run as root.
+        Ok(!is_root && self.program != "brew")
+    }
+}
+
 const MANAGERS: [PackageManager; 5] = [
     PackageManager {
         program: "apt-get",
@@ -165,9 +173,7 @@ pub fn install(tools: &[Tool]) -> anyhow::Result<()> {
         .position(|manager| find(manager.program).is_some())
         .with_context(|| format!("missing: {names}. Install them and run this command again"))?;
 
-    let is_root = process::run(process::program("id").arg("-u"))?.trim() == "0";
-    // Homebrew refuses to run as root.
-    let needs_sudo = !is_root && MANAGERS[manager_index].program != "brew";
+    let needs_sudo = MANAGERS[manager_index].needs_sudo()?;
     let line = install_line(manager_index, &missing, needs_sudo);
     let advice = format!("missing: {names}. Install them with\n\n    {line}\n\nand run this again");
     // `sudo -n` fails instead of asking for a password.

@@ -172,7 +172,8 @@ fn get_or_try_init<T: Clone>(
     Ok(cell.insert(value).clone())
 }
 
-/// Runs the stages.
+/// Lists the stages, or runs the selected ones. Their results are recorded with the hashes of the
+/// sources, for a later `--changed`.
 pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     let mut out = io::stdout();
     if arguments.list {
@@ -195,7 +196,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
 
     // A quick run leaves out tests, and an update passes whatever the files were, so neither is
     // recorded.
-    let sources = if arguments.quick || arguments.update {
+    let sources_to_record = if arguments.quick || arguments.update {
         None
     } else {
         sources
@@ -205,7 +206,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         writeln!(out, "random cases: {SEED_VARIABLE}={}", shared.seed)?;
     }
 
-    run_stages(&stages, &shared, sources.as_ref())
+    run_stages(&stages, &shared, sources_to_record.as_ref())
 }
 
 /// Runs stages and prints a summary. Their results are recorded if there are `sources`.

@@ -29,6 +29,7 @@ pub(super) fn run<T: Send>(
     let mut waiting = stages.to_vec();
     let mut running: Vec<&Stage> = Vec::new();
     let mut results: Vec<StageResult<T>> = Vec::new();
+    // Both ends outlive the threads, so neither sending nor receiving can fail.
     let (sender, receiver) = mpsc::channel::<StageResult<T>>();
     let work = &work;
 
