@@ -346,9 +346,12 @@ fn finish_command(pending: &mut String, line: &str) -> Option<String> {
 /// Whether a command continues on the next line: after a backslash, or inside quotes, a loop or a
 /// here-document.
 fn is_unfinished(command: &str) -> bool {
-    if command.ends_with('\\') {
+    // Two backslashes stand for a literal one, so only an odd one escapes the line break.
+    let backslash_count = command.len() - command.trim_end_matches('\\').len();
+    if backslash_count % 2 == 1 {
         return true;
     }
+
     let has_shell_syntax = shell::is_script(command) || command.contains(['|', '&', ';']);
     has_shell_syntax && shell::parse(command).is_err_and(|error| error.is_incomplete)
 }

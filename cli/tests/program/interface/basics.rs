@@ -191,6 +191,19 @@ fn colour_only_where_it_is_asked_for() {
 }
 
 #[test]
+fn an_escaped_backslash_does_not_continue_a_line() {
+    for (line, continues) in [
+        (r"echo a\", true),
+        (r"echo a\\", false),
+        (r"echo a\\\", true),
+        (r"echo 'a\\", true),
+    ] {
+        let (stdout, ..) = run(&["shell"], &format!("{line}\necho b\n"));
+        assert_eq!(stdout.contains("\n> echo b\n"), continues, "{stdout}");
+    }
+}
+
+#[test]
 fn a_shell_reads_lines() {
     let lines = "docker service create --name web \\\n--replicas 2 nginx\ndocker service ls\ntok\n";
     check(
