@@ -153,7 +153,8 @@ fn accept_or_report(loaded: io::Result<Option<RunInput>>, arguments: &Run) -> Op
 }
 
 /// Plays an input: alone, or as an experiment. Refused stack files make the result a failure. An
-/// error ends the whole command, whereas the next file is still played after [`ExitCode::Input`].
+/// option that does not fit this input is reported as [`ExitCode::Input`], so that the next file is
+/// still played.
 fn play_input(
     mut source: RunInput,
     arguments: &Run,
@@ -167,12 +168,13 @@ fn play_input(
     let code = if has_variants {
         experiment::run(&mut source, arguments, color, out)?
     } else if arguments.replay.is_some() {
-        let Some(variants) = what_if_variants(arguments, &source.scenario) else {
-            return Err(io::Error::other(format!(
-                "--replay is for variants, and {name} has none: add --vary"
-            )));
-        };
-        experiment::replay(&variants, &source, arguments, color, out)?
+        // `--what-if` gives variants to a scenario that has none of its own.
+        if let Some(variants) = what_if_variants(arguments, &source.scenario) {
+            experiment::replay(&variants, &source, arguments, color, out)?
+        } else {
+            complain!("swarmlab: --replay is for variants, and {name} has none: add --vary");
+            ExitCode::Input
+        }
     } else if arguments.seeds.is_some() && !arguments.what_if {
         complain!(
             "swarmlab: --seeds is for variants, and {name} has none: add --vary, or use `swarmlab \

@@ -129,6 +129,26 @@ steps:
 }
 
 #[test]
+fn a_file_without_variants_does_not_stop_the_replay_of_the_next() {
+    let arguments = [
+        "run",
+        "--quiet",
+        "--replay",
+        "5 managers",
+        "-",
+        "what-if-two-managers-fail",
+    ];
+    let (stdout, stderr, code) = run(&arguments, SCENARIO);
+
+    assert_eq!(code, Some(2));
+    assert!(stderr.contains("--replay is for variants"), "{stderr}");
+    assert!(
+        stdout.contains("2 files: 1 as expected, 1 that cannot be simulated"),
+        "{stdout}"
+    );
+}
+
+#[test]
 fn several_files() {
     let good = File::new("good.yaml", "title: Good\ncluster: {managers: 1}\n");
     let bad = File::new("bad.yaml", "cluster: {mangers: 1}\n");
