@@ -55,9 +55,9 @@ pub struct Container {
     pub end: Option<(SimTime, i32)>,
     /// When its health status changes.
     pub(super) health: Option<HealthPlan>,
-    /// Whether it is being stopped because it is unhealthy.
+    /// Whether the container is being stopped because it is unhealthy.
     pub(super) is_unhealthy: bool,
-    /// Whether it was removed by a command; its task is not told.
+    /// Whether the container was removed by a command; its task is not told.
     pub(super) is_removed: bool,
     /// When its process handles the stop signal, unless it ignores it.
     pub(super) handles_stop_at: Option<SimTime>,
@@ -65,7 +65,7 @@ pub struct Container {
     pub(super) signalled: Option<Signalled>,
     /// When its node started to route new connections elsewhere.
     pub leaves_at: Option<SimTime>,
-    /// Whether it was running before the simulation began, so that it is ready from the start.
+    /// Whether the container was running before the simulation began, and so needs no warm-up.
     pub(crate) is_older: bool,
     /// When its process was frozen.
     pub(super) pauses: Vec<Pause>,
@@ -97,10 +97,10 @@ pub(super) enum ContainerProgram {
 /// What a command that runs step by step has done so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ScriptState {
-    /// Its output, if it belongs to a task.
+    /// The command's output, if it belongs to a task.
     pub(crate) log: ContainerLog,
     pub(crate) hears_sigterm: bool,
-    /// Whether it names a program of the image, which it may start later.
+    /// Whether the command names a program of the image, which it may start later.
     pub(crate) awaits_server: bool,
     /// When it has started that program.
     pub(crate) server_at: Option<SimTime>,
@@ -292,7 +292,7 @@ impl Container {
             container.end = Some((now, 0));
         }
 
-        // Its health check has passed, or the task would not be running.
+        // The health check has passed, or the task would not be running.
         if let Some(plan) = &mut container.health {
             if plan.healthy_ns.is_none() {
                 plan.unhealthy_ns = None;
@@ -453,7 +453,7 @@ impl Container {
         })
     }
 
-    /// Whether it is being stopped because it is unhealthy.
+    /// Whether the container is being stopped because it is unhealthy.
     pub const fn is_unhealthy(&self) -> bool {
         self.is_unhealthy
     }
@@ -468,7 +468,7 @@ impl Container {
         self.signalled.is_some_and(|it| it.signal == INT)
     }
 
-    /// Its health status at a time, if it has a health check.
+    /// The container's health status at a time, if it has a health check.
     pub fn health_at(&self, now: SimTime) -> Option<HealthState> {
         let plan = self.health?;
         let started_at = self.started_at?;
@@ -521,7 +521,7 @@ impl Container {
         }
     }
 
-    /// Its output in a period, limits included, in order of time. If there is too much, only the
+    /// The output in a period, limits included, in order of time. If there is too much, only the
     /// latest lines.
     pub fn output_between(
         &self,

@@ -51,7 +51,7 @@ pub(super) struct Controller {
     /// How tasks like this one end in the real cluster.
     observed_failure: Option<Arc<ObservedFailure>>,
     pub(super) owner: TaskOwner,
-    /// Whether it is attached to a network other than the node's own.
+    /// Whether the task is attached to a network other than the node's own.
     is_on_network: bool,
     /// When the engine has its networks, once it has begun to join them.
     pub(super) networks_at: Option<SimTime>,
@@ -60,7 +60,7 @@ pub(super) struct Controller {
     /// Why the container cannot be on all of the task's networks, if it cannot.
     network_conflict: Option<&'static str>,
     pub(super) machine: Arc<NodeDescription>,
-    /// Its ports after the start, if some are in host mode.
+    /// The task's ports after the start, if some are in host mode.
     ports: Option<Arc<Vec<PortConfig>>>,
     pub(super) container: Option<Container>,
     /// Whether `docker restart` has started the container again, which resets its exit code.

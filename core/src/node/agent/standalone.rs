@@ -145,16 +145,16 @@ fn name_key(host: &str, name: &str) -> Arc<str> {
 /// A container that no task manages.
 #[derive(Clone, Debug)]
 pub(crate) struct Standalone {
-    /// Its id, its spec, the current node of its machine and its overlay networks.
+    /// The container's id and spec, the current node of its machine and its overlay networks.
     pub(crate) task: Arc<Task>,
     /// The hostname of its machine.
     pub(crate) host: String,
-    /// Its ID as users see it.
+    /// The container's ID as users see it.
     pub(crate) id: Arc<str>,
     /// Changed only by [`Standalones::rename`].
     pub(crate) name: String,
     pub(crate) settings: ContainerSettings,
-    /// Its current or last run.
+    /// The container's current or last run.
     pub(crate) container: Container,
     pub(crate) phase: Phase,
     pub(crate) log: ContainerLog,
@@ -188,7 +188,7 @@ pub(crate) enum Phase {
     Started,
     /// The engine waits for the process to exit, and then starts it again for `docker restart`.
     Replacing,
-    /// Its restart policy starts it at this time.
+    /// The container's restart policy starts it at this time.
     Backoff(SimTime),
 }
 
@@ -227,7 +227,7 @@ impl Standalone {
         }
     }
 
-    /// Whether it was created for a task and later started by a command.
+    /// Whether the container was created for a task and later started by a command.
     pub(crate) fn was_task(&self) -> bool {
         self.task.id.0 < FIRST_ID
     }

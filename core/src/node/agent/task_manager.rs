@@ -235,7 +235,7 @@ impl TaskManager {
                 }
             }
             Some(TaskOperation::Shutdown) => {
-                // Its process may still be finishing requests.
+                // The process may still be finishing requests.
                 let container = self.controller.container.as_ref();
                 if let Some(at) = container.and_then(|it| it.finishes_at(context.now)) {
                     self.begin(context, TaskOperation::Shutdown, at);

@@ -29,9 +29,9 @@ pub(crate) struct Balancer {
 pub(crate) struct BalancedBackend {
     /// The position of the gossip update that added it.
     added_at: usize,
-    /// Its index among the candidates.
+    /// The backend's index among the candidates.
     pub(crate) index: usize,
-    /// Whether it takes new connections.
+    /// Whether the backend takes new connections.
     pub(crate) is_open: bool,
 }
 
@@ -150,7 +150,7 @@ impl BackendCandidate {
         target_port(self.ports.published_as(number), port, mode)
     }
 
-    /// Whether it is on the ingress network of the entered swarm.
+    /// Whether the task is on the ingress network of the entered swarm.
     pub(crate) fn is_on_ingress(&self, context: &Context) -> bool {
         let mut networks = self.task.networks.iter().map(|it| &it.network);
         networks.any(|it| it.spec.ingress && context.store.network(it.id).is_some())

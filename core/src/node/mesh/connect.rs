@@ -28,7 +28,7 @@ const ECHO_NS: u64 = 60 * MICROSECOND;
 /// The client that opens a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Asker {
-    /// Its machine.
+    /// The client's machine.
     pub node: NodeId,
     /// The task of its container; none for a program on the machine itself.
     pub container: Option<TaskId>,

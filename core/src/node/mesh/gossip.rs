@@ -125,7 +125,7 @@ impl BackendCandidate {
         self.task.networks.iter().any(|it| it.network.id == network)
     }
 
-    /// Whether it is a backend that takes new connections.
+    /// Whether the task is a backend that takes new connections.
     pub(crate) fn is_open_at(&self, at: SimTime) -> bool {
         self.state_at(at) == BackendState::Open
     }

@@ -193,7 +193,7 @@ impl ProxyView {
         self.traefik.is_some()
     }
 
-    /// Whether it is not known which labels it reads.
+    /// Whether the proxy is a Traefik of which we cannot tell which labels it reads.
     pub(crate) fn is_opaque(&self) -> bool {
         self.traefik.as_ref().is_some_and(|traefik| {
             traefik.has_unknown_options() || traefik.options.refusal.is_some()
@@ -230,15 +230,15 @@ impl Proxy {
         })
     }
 
-    /// Whether it is a Traefik whose node gives it no services, even while the managers are well.
+    /// Whether the proxy is a Traefik whose node gives it no services, even with healthy managers.
     fn is_blind(&self, context: &Context) -> bool {
         self.traefik
             .as_ref()
             .is_some_and(|traefik| traefik.blindness(context, self.node).is_some())
     }
 
-    /// Its table if it refuses its configuration. The scenario or a snapshot may say that it runs
-    /// nevertheless.
+    /// The table of a proxy that refuses its configuration. The scenario or a snapshot may say that
+    /// it runs nevertheless.
     fn table_after_refusal(&self, cluster: MeshView<'_>, why: &Message) -> RouteTable {
         let mut table = RouteTable::default();
         let container = cluster.any_container(self.task.id);
@@ -267,7 +267,7 @@ impl Proxy {
         has_manager && leader.is_some_and(|it| context.network.connects(self.node, it.host))
     }
 
-    /// Its table, if a sibling would read the same one from this version of the store.
+    /// The proxy's table, if a sibling would read the same one from this version of the store.
     fn table_for(&self, sibling: &Task, version: Version) -> Option<Arc<RouteTable>> {
         let is_alike = self.table_version == Some(version)
             && self.task.spec == sibling.spec

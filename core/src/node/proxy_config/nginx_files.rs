@@ -55,7 +55,7 @@ pub(crate) struct NginxConfig {
     pub(crate) http: Directive,
     /// What is not understood, and can affect every route.
     pub(crate) doubts: Vec<String>,
-    /// Whether it may have more than what was read.
+    /// Whether the configuration may have more than what was read.
     pub(crate) is_partial: bool,
 }
 

@@ -11,12 +11,12 @@ pub(crate) struct Directive {
     pub(crate) words: Vec<String>,
     pub(crate) block: Vec<Directive>,
     pub(super) has_block: bool,
-    /// Whether it may change the answers of the block around it, in a way that is not simulated.
+    /// Whether the directive may change the answers of its block in a way that is not simulated.
     pub(crate) is_unmodelled: bool,
 }
 
 impl Directive {
-    /// Its name at index 0, then its arguments. Empty beyond the last one.
+    /// The directive's name at index 0, then its arguments. Empty beyond the last one.
     pub(crate) fn word(&self, index: usize) -> &str {
         self.words.get(index).map_or("", String::as_str)
     }

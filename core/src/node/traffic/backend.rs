@@ -50,7 +50,7 @@ pub(super) struct Backend {
     capacity: u32,
     /// Open requests, in the order in which they will be done.
     pub(super) requests: VecDeque<ActiveRequest>,
-    /// Whether it has dropped its requests and accepts no more.
+    /// Whether the process has dropped its requests and accepts no more.
     pub(super) has_dropped_requests: bool,
     /// The number of answered requests per client in the current interval.
     pub(super) answered: Vec<u64>,
@@ -140,12 +140,12 @@ impl Backend {
         self.reception.listens_at <= now && now < self.reception.closes_at
     }
 
-    /// Whether it keeps a connection that it accepted earlier.
+    /// Whether the process keeps a connection that it accepted earlier.
     pub(super) fn keeps_connections_at(&self, now_ns: u64) -> bool {
         SimTime(now_ns) < self.reception.closes_at
     }
 
-    /// Whether it listens on a port.
+    /// Whether the process listens on a port.
     #[inline]
     pub(super) fn has_port(&self, port: Option<u32>) -> bool {
         port.is_none_or(|port| self.listening.includes(port))

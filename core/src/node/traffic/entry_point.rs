@@ -56,7 +56,7 @@ struct HostBackend {
 /// What all entry points of a node have in common.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NodeReach {
-    /// Whether it has power, and has not gone over to another swarm.
+    /// Whether the node has power, and has not gone over to another swarm.
     is_up: bool,
     connects_outside: bool,
     /// The latency from a client outside of the swarm.
@@ -99,7 +99,7 @@ pub(super) enum Forwarding {
     Refused(Cause),
     /// The name cannot be resolved.
     Unresolved(Cause),
-    /// Its packets are dropped.
+    /// The connection's packets are dropped.
     Silent(Cause),
 }
 
