@@ -9,6 +9,17 @@ use crate::exit_code::ExitCode;
 use crate::files;
 use crate::output::complain;
 
+fn complain_of_unknown_command(name: &str, command: &clap::Command) {
+    let names: Vec<&str> = command
+        .get_subcommands()
+        .map(clap::Command::get_name)
+        .collect();
+    complain!(
+        "swarmlab: there is no command {name}; there are {}",
+        names.join(", ")
+    );
+}
+
 /// Prints the manual page of the program or of one command, or writes all pages to `--out-dir`.
 pub(crate) fn run(arguments: &Man) -> io::Result<ExitCode> {
     let mut command = Arguments::command();
@@ -23,14 +34,7 @@ pub(crate) fn run(arguments: &Man) -> io::Result<ExitCode> {
     command.build();
     if let Some(name) = &arguments.command {
         let Some(subcommand) = command.find_subcommand(name) else {
-            let names: Vec<&str> = command
-                .get_subcommands()
-                .map(clap::Command::get_name)
-                .collect();
-            complain!(
-                "swarmlab: there is no command {name}; there are {}",
-                names.join(", ")
-            );
+            complain_of_unknown_command(name, &command);
             return Ok(ExitCode::Input);
         };
         command = subcommand.clone();

@@ -118,28 +118,33 @@ fn table(sessions: &[MarkedSession], lessons: &[Exercise]) -> Table {
     let mut table = Table::new(&headings);
 
     for session in sessions {
-        let mark = &session.mark;
-        let reached = mark
-            .goals
-            .iter()
-            .filter(|goal| goal.state == GoalState::Reached)
-            .count();
-        let cells = [
-            mark.name.clone(),
-            lesson_name(mark, lessons),
-            format!("{reached} of {}", mark.goals.len()),
-            mark.lines.to_string(),
-            help(session),
-        ];
-        let signs = (0..goal_count).map(|index| match mark.goals.get(index) {
-            Some(goal) if goal.state == GoalState::Reached => "✓".to_owned(),
-            Some(_) => "✗".to_owned(),
-            // The lesson of another file has more goals.
-            None => String::new(),
-        });
-        table.row(cells.into_iter().chain(signs));
+        table.row(table_row(session, lessons, goal_count));
     }
     table
+}
+
+/// Returns the cells of a file, with `goal_count` of them for goals.
+fn table_row(session: &MarkedSession, lessons: &[Exercise], goal_count: usize) -> Vec<String> {
+    let mark = &session.mark;
+    let reached = mark
+        .goals
+        .iter()
+        .filter(|goal| goal.state == GoalState::Reached)
+        .count();
+    let cells = [
+        mark.name.clone(),
+        lesson_name(mark, lessons),
+        format!("{reached} of {}", mark.goals.len()),
+        mark.lines.to_string(),
+        help(session),
+    ];
+    let signs = (0..goal_count).map(|index| match mark.goals.get(index) {
+        Some(goal) if goal.state == GoalState::Reached => "✓".to_owned(),
+        Some(_) => "✗".to_owned(),
+        // The lesson of another file has more goals.
+        None => String::new(),
+    });
+    cells.into_iter().chain(signs).collect()
 }
 
 /// A list under a heading, or nothing if the list is empty.

@@ -421,14 +421,18 @@ fn run_interactive(
     out.flush()?;
     let code = prompt_loop(&mut editor, &console, &clock, guide, on_failure)?;
 
-    // A history that cannot be saved is no reason to fail the session.
     if let Some(path) = &history {
-        if let Some(folder) = path.parent() {
-            let _ = std::fs::create_dir_all(folder);
-        }
-        let _ = editor.save_history(path);
+        save_history(&mut editor, path);
     }
     Ok(code)
+}
+
+/// Saves the history if it can. A failure is no reason to fail the session.
+fn save_history(editor: &mut Editor<LineEditorHelper, FileHistory>, path: &Path) {
+    if let Some(folder) = path.parent() {
+        let _ = std::fs::create_dir_all(folder);
+    }
+    let _ = editor.save_history(path);
 }
 
 fn line_editor(

@@ -18,6 +18,7 @@ use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Budget;
 
 use self::live::LiveFindings;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
@@ -61,15 +62,8 @@ pub(crate) fn run(
         return Ok(ExitCode::Input);
     };
 
-    // A scenario without stack files is reviewed as an empty project.
     let no_stacks = StackProject::default();
-    let review = match subject.review(budget)? {
-        Some(review) => Some(review),
-        // The search reports a scenario that cannot start.
-        None => no_stacks
-            .review(&subject.scenario, &subject.input.run_options(budget))
-            .ok(),
-    };
+    let review = review_subject(&subject, &no_stacks, budget)?;
 
     let report = CheckReport {
         arguments,
@@ -84,6 +78,20 @@ pub(crate) fn run(
         Some(depth) => report.search_sequences(depth),
         None => report.search_failures(),
     }
+}
+
+/// Deploys and reviews the stack files. A scenario without any is reviewed as `no_stacks`, an empty
+/// project. `None` if such a scenario cannot start, which the search reports.
+fn review_subject<'a>(
+    subject: &'a Subject,
+    no_stacks: &'a StackProject,
+    budget: Budget,
+) -> io::Result<Option<StackReview<'a>>> {
+    if let Some(review) = subject.review(budget)? {
+        return Ok(Some(review));
+    }
+    let options = subject.input.run_options(budget);
+    Ok(no_stacks.review(&subject.scenario, &options).ok())
 }
 
 /// Returns the first record in the file of `--resume`, from which the core tells how an earlier
