@@ -125,6 +125,7 @@ impl Addresses {
 
     /// Allocates the subnets, gateways and VXLAN ID of a network. None if they are not available.
     pub(super) fn allocate(&mut self, network: &Network) -> Option<AllocationState> {
+        // Each node assigns the addresses of such a network itself, as for `bridge`.
         if network.is_node_local() {
             let allocated = Allocated {
                 pools: Vec::new(),

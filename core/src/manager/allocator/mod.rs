@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use addresses::Addresses;
 use ports::Ports;
-use waiting::{AllocationObstacle, FailedAllocation, ServiceAtVersion, Waiting};
+use waiting::{AllocationFailure, AllocationObstacle, FailedAllocation, ServiceAtVersion, Waiting};
 
 use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
@@ -53,9 +53,9 @@ pub struct Allocator {
     unallocated_networks: FlatSet<NetworkId>,
     unallocated_services: FlatSet<ServiceId>,
     /// Something was freed, so failed allocations may now succeed.
-    is_freed: bool,
-    /// Something was allocated that tasks may be waiting for.
-    is_ready: bool,
+    has_freed: bool,
+    /// A task is new, or something was allocated or freed that tasks may be waiting for.
+    should_try_tasks: bool,
     last_retry: SimTime,
 }
 
@@ -83,8 +83,8 @@ impl Allocator {
             holders: BTreeSet::new(),
             unallocated_networks: FlatSet::new(),
             unallocated_services: FlatSet::new(),
-            is_freed: false,
-            is_ready: true,
+            has_freed: false,
+            should_try_tasks: true,
             last_retry: context.now,
         };
         allocator.restore(context);
@@ -100,10 +100,12 @@ impl Allocator {
         networks.order_by_key(|network| (!network.spec.ingress, network.id));
         for network in networks {
             self.register_network(context, network);
-            if network.driver_state_name.is_empty() {
-                self.work.push(Work::NetworkCreated(network.id));
-            } else {
+            let was_allocated = !network.driver_state_name.is_empty();
+            if was_allocated {
+                // This reserves what the network has, so there is nothing new to store.
                 self.addresses.allocate(network);
+            } else {
+                self.work.push(Work::NetworkCreated(network.id));
             }
         }
 
@@ -160,7 +162,7 @@ impl Allocator {
         for attachment in attachments {
             if let Some(address) = attachment.address {
                 self.addresses.free(attachment.network.id, address);
-                self.is_freed = true;
+                self.has_freed = true;
             }
         }
     }
@@ -205,7 +207,7 @@ impl Allocator {
 
         if task.status.state == TaskState::New {
             self.waiting.insert(task);
-            self.is_ready = true;
+            self.should_try_tasks = true;
         }
 
         // A node gets a load balancer address in a network with its first task there.
@@ -252,8 +254,8 @@ impl Allocator {
         self.retry_unallocated(context);
 
         // The waiting tasks can use what was freed at the next commit.
-        if std::mem::take(&mut self.is_freed) {
-            self.is_ready = true;
+        if std::mem::take(&mut self.has_freed) {
+            self.should_try_tasks = true;
         }
     }
 
@@ -262,7 +264,7 @@ impl Allocator {
     fn retry_unallocated(&mut self, context: &mut Context) {
         let has_failed =
             !self.unallocated_networks.is_empty() || !self.unallocated_services.is_empty();
-        let is_due = self.is_freed || context.now.since(self.last_retry) > RETRY_INTERVAL_NS;
+        let is_due = self.has_freed || context.now.since(self.last_retry) > RETRY_INTERVAL_NS;
         if !has_failed || !is_due {
             return;
         }
@@ -281,13 +283,14 @@ impl Allocator {
         self.unallocated_networks.remove(&id);
         self.networks_by_text.remove(&context.ids.text(id));
         self.waiting.retry_all();
-        self.is_freed = true;
+        self.has_freed = true;
         if self.ingress == Some(id) {
             self.ingress = None;
         }
     }
 
-    /// Allocates the subnets of a network and stores them, or notes the network as unallocated.
+    /// Allocates the subnets of a network and stores them, or notes the network for a retry. A new
+    /// ingress network also gives each node an address.
     fn allocate_network(&mut self, context: &mut Context, id: NetworkId) {
         let Some(network) = context.store.network(id).cloned() else {
             return;
@@ -302,7 +305,7 @@ impl Allocator {
             return;
         };
 
-        self.is_ready = true;
+        self.should_try_tasks = true;
         write(context, |tx| {
             tx.update_network(id, |network| {
                 network.driver_state_name = network.driver().to_owned();
@@ -326,14 +329,19 @@ impl Allocator {
         let Some(node) = context.store.node(id) else {
             return;
         };
-        let mut wanted = self.networks_of_node(&context.store, id);
-        let mut missing: FlatSet<NetworkId> = wanted.iter().copied().collect();
-        let is_wanted = |attachment: &NetworkAttachment| missing.contains(&attachment.network.id);
-        if missing.len() == node.attachments.len() && node.attachments.iter().all(is_wanted) {
+        let wanted = self.networks_of_node(&context.store, id);
+        let distinct: FlatSet<NetworkId> = wanted.iter().copied().collect();
+        let is_up_to_date = distinct.len() == node.attachments.len()
+            && node
+                .attachments
+                .iter()
+                .all(|it| distinct.contains(&it.network.id));
+        if is_up_to_date {
             return;
         }
 
-        // Keep the attachments that are still wanted. Their networks are no longer missing.
+        // Keep the attachments that are still wanted, and cross their networks off.
+        let mut missing = distinct;
         let mut attachments = node.attachments.clone();
         attachments.retain(|attachment| {
             let stays = missing.remove(&attachment.network.id);
@@ -344,11 +352,13 @@ impl Allocator {
         });
 
         // Attach the node to each missing network once, in the order of `wanted`.
-        wanted.retain(|network| missing.remove(network));
-        for network in wanted.iter().filter_map(|&id| context.store.network(id)) {
+        for network_id in wanted {
             // Without a free address the node is left out of the network until the next change of
             // the node.
-            if let Some(address) = self.addresses.give(network.id) {
+            if missing.remove(&network_id)
+                && let Some(network) = context.store.network(network_id)
+                && let Some(address) = self.addresses.give(network_id)
+            {
                 attachments.push(NetworkAttachment {
                     address: Some(address),
                     ..NetworkAttachment::new(Arc::clone(network))
@@ -388,15 +398,19 @@ impl Allocator {
         networks
     }
 
-    /// Allocates the waiting tasks whose obstacle may be gone, and blocks those that fail.
+    /// Allocates the waiting tasks whose obstacle may be gone. Tasks that fail go on waiting.
     fn allocate_tasks(&mut self, context: &mut Context) {
-        if self.waiting.is_empty() || !std::mem::take(&mut self.is_ready) {
+        if self.waiting.is_empty() || !self.should_try_tasks {
             return;
         }
+        self.should_try_tasks = false;
 
+        // The list is taken out because `skipped` borrows it while the allocator changes.
         let mut waiting = std::mem::take(&mut self.waiting);
         let unblocked = waiting.take_unblocked(&context.store, &self.addresses);
-        let mut skipped = waiting.skipped();
+        // Upstream also tries the blocked tasks, and each such attempt moves the next free address.
+        // Only that effect is applied here, at the same point in the order.
+        let mut skipped = waiting.skipped_attempts();
         let mut failed = Vec::new();
         let mut last_failure = None;
 
@@ -410,19 +424,17 @@ impl Allocator {
                     return;
                 }
 
-                // Blocked tasks are not tried, but their attempts would move the next free address.
-                skipped.catch_up(&mut self.addresses, Some(key));
+                skipped.apply_before(&mut self.addresses, key);
                 match self.attempt_task(tx.store(), task, &mut last_failure) {
                     Ok(allocation) => self.make_pending(tx, key.task, allocation),
-                    Err(obstacle) => failed.push(FailedAllocation { key, obstacle }),
+                    Err(failure) => failed.push(FailedAllocation { key, failure }),
                 }
             });
         }
         batch.commit();
 
-        // Account for the blocked tasks after the last one that was tried.
-        skipped.catch_up(&mut self.addresses, None);
-        waiting.block(failed);
+        skipped.apply_remaining(&mut self.addresses);
+        waiting.put_back(failed);
         self.waiting = waiting;
     }
 
@@ -433,21 +445,28 @@ impl Allocator {
         store: &Store,
         task: &Task,
         last_failure: &mut Option<BlockedSpec>,
-    ) -> Result<TaskAllocation, Option<AllocationObstacle>> {
+    ) -> Result<TaskAllocation, AllocationFailure> {
         if let Some(BlockedSpec { spec, obstacle }) = &*last_failure
             && Arc::ptr_eq(spec, &task.spec)
             && obstacle.service_id() == task.service_id
         {
             let is_same_obstacle = obstacle.repeat(&mut self.addresses, 1);
-            return Err(is_same_obstacle.then(|| obstacle.clone()));
+            return Err(if is_same_obstacle {
+                AllocationFailure::Blocked(obstacle.clone())
+            } else {
+                AllocationFailure::Transient
+            });
         }
 
         let result = self.allocate_task(store, task);
-        if let Err(obstacle) = &result {
-            *last_failure = obstacle.clone().map(|obstacle| BlockedSpec {
-                spec: Arc::clone(&task.spec),
-                obstacle,
-            });
+        if let Err(failure) = &result {
+            *last_failure = match failure {
+                AllocationFailure::Blocked(obstacle) => Some(BlockedSpec {
+                    spec: Arc::clone(&task.spec),
+                    obstacle: obstacle.clone(),
+                }),
+                AllocationFailure::Transient => None,
+            };
         }
         result
     }
@@ -471,17 +490,17 @@ impl Allocator {
         });
     }
 
-    /// Gives a task the endpoint of its service and an address in each of its networks. The error
-    /// is the obstacle, if that is known.
+    /// Gives a task the endpoint of its service and an address in each of its networks. The task is
+    /// blocked if the service or a network is not allocated yet, or if a network is full.
     fn allocate_task(
         &mut self,
         store: &Store,
         task: &Task,
-    ) -> Result<TaskAllocation, Option<AllocationObstacle>> {
+    ) -> Result<TaskAllocation, AllocationFailure> {
         let service = task.service_id.and_then(|id| store.service(id));
         // The service may be deleted before its tasks.
         if task.service_id.is_some() && service.is_none() {
-            return Err(None);
+            return Err(AllocationFailure::Transient);
         }
 
         let not_allocated = || AllocationObstacle {
@@ -493,10 +512,10 @@ impl Allocator {
             before: Vec::new(),
         };
         if service.is_some_and(|service| !self.is_service_allocated(service)) {
-            return Err(Some(not_allocated()));
+            return Err(AllocationFailure::Blocked(not_allocated()));
         }
         let Some(networks) = self.networks_of(store, service, task) else {
-            return Err(Some(not_allocated()));
+            return Err(AllocationFailure::Blocked(not_allocated()));
         };
 
         match self.allocate_attachments(networks) {
@@ -505,14 +524,14 @@ impl Allocator {
                 networks,
             }),
             Err(Full { network, before }) if self.addresses.is_full(network) => {
-                Err(Some(AllocationObstacle {
+                Err(AllocationFailure::Blocked(AllocationObstacle {
                     full: Some(network),
                     before,
                     ..not_allocated()
                 }))
             }
             // The task itself had taken the network's last address, which is free again.
-            Err(_) => Err(None),
+            Err(_) => Err(AllocationFailure::Transient),
         }
     }
 

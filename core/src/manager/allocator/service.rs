@@ -71,7 +71,7 @@ impl Allocator {
             return;
         };
         if self.is_service_allocated(&service) {
-            self.is_ready |= self.unallocated_services.remove(&id);
+            self.should_try_tasks |= self.unallocated_services.remove(&id);
             return;
         }
 
@@ -81,7 +81,7 @@ impl Allocator {
         };
 
         self.unallocated_services.remove(&id);
-        self.is_ready = true;
+        self.should_try_tasks = true;
         write(context, |tx| {
             tx.update_service(id, |service| service.endpoint = endpoint);
         });
@@ -93,7 +93,7 @@ impl Allocator {
         let networks = self.wanted_networks(service).ok_or(Missing)?;
         let old_endpoint = service.endpoint.as_deref();
         if let Some(old_endpoint) = old_endpoint {
-            self.is_freed |= self.ports.free(&old_endpoint.ports);
+            self.has_freed |= self.ports.free(&old_endpoint.ports);
         }
         let Some(spec) = &service.spec.endpoint else {
             if let Some(old_endpoint) = old_endpoint {
@@ -183,7 +183,7 @@ impl Allocator {
         for vip in virtual_ips {
             if let Some(address) = vip.address {
                 self.addresses.free(vip.network, address);
-                self.is_freed = true;
+                self.has_freed = true;
             }
         }
     }
@@ -192,7 +192,7 @@ impl Allocator {
     pub(super) fn free_service(&mut self, service: &Service) {
         self.unallocated_services.remove(&service.id);
         if let Some(endpoint) = service.endpoint.as_deref() {
-            self.is_freed |= self.ports.free(&endpoint.ports);
+            self.has_freed |= self.ports.free(&endpoint.ports);
             self.free_virtual_ips(&endpoint.virtual_ips);
         }
     }

@@ -41,8 +41,15 @@ pub(super) struct ServiceAtVersion {
 /// A task that could not be allocated.
 pub(super) struct FailedAllocation {
     pub(super) key: WaitingKey,
-    /// Without a known obstacle, the task is not blocked.
-    pub(super) obstacle: Option<AllocationObstacle>,
+    pub(super) failure: AllocationFailure,
+}
+
+/// How an attempt to allocate a task has failed.
+pub(super) enum AllocationFailure {
+    /// Further attempts fail in the same way until this obstacle is gone.
+    Blocked(AllocationObstacle),
+    /// No lasting obstacle is known, so the task takes part in the next attempt.
+    Transient,
 }
 
 /// Why a task cannot be allocated.
@@ -161,17 +168,19 @@ impl Waiting {
     }
 
     /// Adds tasks whose attempt failed.
-    pub(super) fn block(&mut self, failed: Vec<FailedAllocation>) {
-        for FailedAllocation { key, obstacle } in failed {
-            match obstacle {
-                Some(obstacle) => self.blocked.entry(obstacle).or_default().insert(key),
-                None => self.unblocked.insert(key),
+    pub(super) fn put_back(&mut self, failed: Vec<FailedAllocation>) {
+        for FailedAllocation { key, failure } in failed {
+            match failure {
+                AllocationFailure::Blocked(obstacle) => {
+                    self.blocked.entry(obstacle).or_default().insert(key)
+                }
+                AllocationFailure::Transient => self.unblocked.insert(key),
             };
         }
     }
 
     /// The skipped attempts of blocked tasks.
-    pub(super) fn skipped(&self) -> Skipped<'_> {
+    pub(super) fn skipped_attempts(&self) -> Skipped<'_> {
         let attempts = self
             .blocked
             .iter()
@@ -201,8 +210,17 @@ struct Attempts<'w> {
 }
 
 impl Skipped<'_> {
-    /// Applies the effect of the skipped attempts that come before a task, or of all.
-    pub(super) fn catch_up(&mut self, addresses: &mut Addresses, until: Option<WaitingKey>) {
+    /// Applies the effect of the skipped attempts that come before a task.
+    pub(super) fn apply_before(&mut self, addresses: &mut Addresses, key: WaitingKey) {
+        self.catch_up(addresses, Some(key));
+    }
+
+    /// Applies the effect of all skipped attempts that are left.
+    pub(super) fn apply_remaining(mut self, addresses: &mut Addresses) {
+        self.catch_up(addresses, None);
+    }
+
+    fn catch_up(&mut self, addresses: &mut Addresses, until: Option<WaitingKey>) {
         for attempts in &mut self.0 {
             let Attempts { tasks, next, .. } = *attempts;
             let count = match until {

@@ -11,8 +11,9 @@ use crate::state::model::{ServiceMode, ServiceSpec};
 /// The command and variables of a container are only charged beyond this size.
 const FREE_TEXT_BYTES: u64 = 2 * OBJECT_BYTES;
 
-/// Makes room for the tasks that a spec wants beyond those of the spec before it.
-pub(super) fn admit(
+/// Charges the run's budget for the tasks that a spec wants beyond those of the spec before it.
+/// Fails if that exceeds the budget, or if the spec has too many placement preferences.
+pub(super) fn charge_budget(
     context: &mut Context,
     spec: &ServiceSpec,
     before: Option<&ServiceSpec>,
@@ -36,9 +37,10 @@ pub(super) fn admit(
     let bytes_per_task = text_bytes(spec).saturating_sub(FREE_TEXT_BYTES);
     let meter = &mut context.meter;
     meter.spend(Expense::memory(bytes_per_task.saturating_mul(wanted_count)));
+    // The new tasks do not exist yet, so their memory is held in advance.
     meter.admit(wanted_count.saturating_sub(present_count));
 
-    match context.meter.exceeded() {
+    match meter.exceeded() {
         Some(part) => Err(ControlError::over_limit(part.reason())),
         None => Ok(()),
     }

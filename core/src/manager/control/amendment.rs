@@ -9,7 +9,8 @@ use crate::state::context::{Amendment, Context};
 use crate::state::model::{HealthConfig, ServiceSpec, SpecEdit, UpdateOrder};
 use crate::state::registry::image_of;
 
-/// Applies the overrides to a spec.
+/// Applies to a spec first the edits that a remedy tries on its service, and then the amendment
+/// that the run's settings have for all services except jobs.
 pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
     SpecEdit::apply_all(&context.edits, &mut spec);
 
@@ -28,12 +29,7 @@ pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
         .filter(|&grace_ns| container.stop_grace_period_ns < Some(grace_ns));
 
     if amendment.health_check && !has_check {
-        Arc::make_mut(&mut spec.task).container.healthcheck = Some(HealthConfig {
-            test: vec!["CMD-SHELL".to_owned(), SpecEdit::LISTENS.to_owned()],
-            interval_ns: SECOND,
-            retries: SpecEdit::LISTENS_RETRIES,
-            ..HealthConfig::default()
-        });
+        Arc::make_mut(&mut spec.task).container.healthcheck = Some(listening_check());
     }
     if let Some(grace_ns) = longer_stop_grace_ns {
         SpecEdit::StopGrace(grace_ns).apply(&mut spec);
@@ -45,4 +41,14 @@ pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
         SpecEdit::Parallelism(parallelism).apply(&mut spec);
     }
     spec
+}
+
+/// Returns a health check that passes as soon as the process listens on a port.
+fn listening_check() -> HealthConfig {
+    HealthConfig {
+        test: vec!["CMD-SHELL".to_owned(), SpecEdit::LISTENS.to_owned()],
+        interval_ns: SECOND,
+        retries: SpecEdit::LISTENS_RETRIES,
+        ..HealthConfig::default()
+    }
 }

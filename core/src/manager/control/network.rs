@@ -59,10 +59,11 @@ fn check(spec: &NetworkSpec) -> Result<(), ControlError> {
         let message = format!("plugin {driver} not found");
         return Err(ControlError::invalid(message));
     }
-    spec.ipam.iter().try_for_each(check_range)
+    spec.ipam.iter().try_for_each(check_ipam_config)
 }
 
-fn check_range(config: &IpamConfig) -> Result<(), ControlError> {
+/// Checks that a subnet is valid, and contains the range and the gateway if those are given.
+fn check_ipam_config(config: &IpamConfig) -> Result<(), ControlError> {
     let IpamConfig {
         subnet,
         range,
@@ -79,24 +80,22 @@ fn check_range(config: &IpamConfig) -> Result<(), ControlError> {
     };
 
     if !range.is_empty() {
-        match range.parse::<Cidr>() {
-            Err(_) => return refuse(format!("invalid range {range}")),
-            Ok(range_cidr) if !subnet_cidr.contains(range_cidr.address) => {
-                return refuse(format!("subnet {subnet} does not contain range {range}"));
-            }
-            Ok(_) => {}
+        let Ok(range_cidr) = range.parse::<Cidr>() else {
+            return refuse(format!("invalid range {range}"));
+        };
+        if !subnet_cidr.contains(range_cidr.address) {
+            return refuse(format!("subnet {subnet} does not contain range {range}"));
         }
     }
 
     if !gateway.is_empty() {
-        match gateway.parse() {
-            Err(_) => return refuse(format!("invalid gateway {gateway}")),
-            Ok(address) if !subnet_cidr.contains(address) => {
-                return refuse(format!(
-                    "subnet {subnet} does not contain gateway {gateway}"
-                ));
-            }
-            Ok(_) => {}
+        let Ok(address) = gateway.parse() else {
+            return refuse(format!("invalid gateway {gateway}"));
+        };
+        if !subnet_cidr.contains(address) {
+            return refuse(format!(
+                "subnet {subnet} does not contain gateway {gateway}"
+            ));
         }
     }
     Ok(())

@@ -3,7 +3,7 @@
 use std::mem::discriminant;
 use std::sync::Arc;
 
-use super::admission::admit;
+use super::admission::charge_budget;
 use super::amendment::amend;
 use super::error::{ControlError, GrpcCode};
 use super::network::needs_ingress;
@@ -23,12 +23,14 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
     create_service_as(context, spec, SpecForm::default()).map_err(|it| it.error)
 }
 
-/// Creates a service, and stores the [`SpecForm`] in which the client sent its spec.
+/// Creates a service. `form` says which optional parts of the spec the client has sent; parts that
+/// have a value count as sent.
 pub(crate) fn create_service_as(
     context: &mut Context,
     mut spec: ServiceSpec,
     form: SpecForm,
 ) -> Result<ServiceId, Classified<ControlError>> {
+    // A what-if changes the spec first, then remedies and the run's settings do.
     context.override_spec(&mut spec);
     let spec = amend(context, spec);
 
@@ -37,7 +39,7 @@ pub(crate) fn create_service_as(
     validate::ports(&context.store, &context.ids, &spec, None)?;
     check_ingress(context, &spec)?;
     data_object::check_existence(&context.store, &spec.task)?;
-    admit(context, &spec, None)?;
+    charge_budget(context, &spec, None)?;
 
     let now = context.now;
     let is_job = spec.mode.is_job();
@@ -96,7 +98,8 @@ pub fn update_service(
     update_service_as(context, id, seen, spec, form.unwrap_or_default()).map_err(|it| it.error)
 }
 
-/// Updates a service like [`update_service`], from a spec that was sent in a known form.
+/// Updates a service like [`update_service`]. `form` says which optional parts of the spec the
+/// client has sent; parts that have a value count as sent.
 pub(crate) fn update_service_as(
     context: &mut Context,
     id: ServiceId,
@@ -104,6 +107,7 @@ pub(crate) fn update_service_as(
     spec: ServiceSpec,
     form: SpecForm,
 ) -> Result<(), Classified<ControlError>> {
+    // Remedies and the run's settings change every spec that is sent.
     let spec = amend(context, spec);
     let form = form.fitted_to(&spec);
 
@@ -112,9 +116,9 @@ pub(crate) fn update_service_as(
         return Err(not_found(context, id).into());
     };
     check_update(context, &current, seen_version, &spec)?;
-    admit(context, &spec, Some(&current.spec))?;
+    charge_budget(context, &spec, Some(&current.spec))?;
 
-    note_triggers(context, &current, &spec, form);
+    note_triggered_bugs(context, &current, &spec, form);
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_service(id, |service| {
@@ -122,6 +126,7 @@ pub(crate) fn update_service_as(
             service.previous_spec_version = Some(service.spec_version);
             service.previous_form = std::mem::replace(&mut service.form, form);
             service.spec = Arc::new(spec);
+            // As upstream, a spec gets the version that its service had before the update.
             service.spec_version = seen_version;
             service.update_status = None;
             start_next_iteration(service, now);
@@ -169,7 +174,7 @@ fn start_next_iteration(service: &mut Service, now: SimTime) {
 }
 
 /// Notes the bugs of engines that a change of a spec can set off.
-fn note_triggers(context: &mut Context, old: &Service, new: &ServiceSpec, form: SpecForm) {
+fn note_triggered_bugs(context: &mut Context, old: &Service, new: &ServiceSpec, form: SpecForm) {
     let task_count = context
         .store
         .tasks_of_service(old.id)
@@ -252,18 +257,13 @@ pub(crate) fn roll_back(
         return Err(ControlError::new(GrpcCode::Unknown, "update out of sequence").into());
     }
 
-    admit(context, &previous, Some(&current.spec))?;
-    note_triggers(context, &current, &previous, current.previous_form);
+    charge_budget(context, &previous, Some(&current.spec))?;
+    note_triggered_bugs(context, &current, &previous, current.previous_form);
 
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_service(id, |service| {
-            let previous_version = service.previous_spec_version.unwrap_or_default();
-            service.previous_spec = Some(std::mem::replace(&mut service.spec, previous));
-            service.previous_spec_version = Some(service.spec_version);
-            service.spec_version = previous_version;
-            std::mem::swap(&mut service.form, &mut service.previous_form);
-
+            swap_specs(service, previous);
             service.update_status = Some(UpdateStatus {
                 state: UpdateState::RollbackStarted,
                 started_at: Some(now),
@@ -274,6 +274,16 @@ pub(crate) fn roll_back(
         });
         Ok(())
     })
+}
+
+/// Makes the `previous` spec of a service the current one and vice versa, each with its version and
+/// its form.
+fn swap_specs(service: &mut Service, previous: Arc<ServiceSpec>) {
+    let previous_version = service.previous_spec_version.unwrap_or_default();
+    service.previous_spec = Some(std::mem::replace(&mut service.spec, previous));
+    service.previous_spec_version = Some(service.spec_version);
+    service.spec_version = previous_version;
+    std::mem::swap(&mut service.form, &mut service.previous_form);
 }
 
 /// Removes a service. The orchestrator removes its tasks.

@@ -118,7 +118,9 @@ fn go_float(nano: i64) -> String {
     format!("{sign}{first_digit}{point}{fraction}e-{exponent:02}")
 }
 
+/// Checks the templates, the image, the mount points and the health check of a container.
 fn check_container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
+    // The other checks see the templates filled in with placeholder names.
     let container =
         validate_templates(&spec.container).map_err(|why| why.map(ControlError::invalid))?;
 
@@ -217,6 +219,7 @@ pub(crate) fn port_conflict<'s>(
     updated: Option<&Service>,
 ) -> Option<(&'s Service, ControlError)> {
     let ports = spec.endpoint.as_ref()?.ports.iter();
+    // Port 0 asks for any free port, so it cannot conflict.
     for port in ports.filter(|port| port.published_port != 0) {
         let others = store
             .services_by_port(port.published_port)

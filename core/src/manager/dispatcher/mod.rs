@@ -86,37 +86,27 @@ impl Dispatcher {
 
     /// Queues the change of a task for the next assignments that its node is sent.
     fn task_changed(&mut self, context: &mut Context, delta: &Delta<Task>) {
-        match delta {
-            Delta::Created(task) => {
-                if let Some(node) = task.node_id
-                    && task.status.state >= TaskState::Assigned
-                {
-                    self.edit_outgoing(context, node, |outgoing| {
-                        outgoing.changed.insert(task.id);
-                    });
-                }
-            }
-            Delta::Updated { old, new } => {
-                let Some(node) = new.node_id else { return };
-                // Agents already know the status that they reported; only changes by managers are
-                // sent.
-                let is_by_manager = new.status.state == TaskState::Assigned
-                    || old.desired_state != new.desired_state
-                    || old.node_id != new.node_id;
-                if new.status.state >= TaskState::Assigned && is_by_manager {
-                    self.edit_outgoing(context, node, |outgoing| {
-                        outgoing.changed.insert(new.id);
-                    });
-                }
-            }
-            Delta::Deleted(task) => {
-                if let Some(node) = task.node_id {
-                    self.edit_outgoing(context, node, |outgoing| {
-                        outgoing.changed.remove(&task.id);
-                        outgoing.withdrawn.insert(task.id);
-                    });
-                }
-            }
+        let task = delta.object();
+        let Some(node) = task.node_id else { return };
+
+        if delta.present().is_none() {
+            self.edit_outgoing(context, node, |outgoing| {
+                outgoing.changed.remove(&task.id);
+                outgoing.withdrawn.insert(task.id);
+            });
+            return;
+        }
+
+        // Agents already know the status that they reported; only changes by managers are sent.
+        let is_by_manager = delta.before().is_none_or(|old| {
+            task.status.state == TaskState::Assigned
+                || old.desired_state != task.desired_state
+                || old.node_id != task.node_id
+        });
+        if task.status.state >= TaskState::Assigned && is_by_manager {
+            self.edit_outgoing(context, node, |outgoing| {
+                outgoing.changed.insert(task.id);
+            });
         }
     }
 
@@ -170,8 +160,8 @@ impl Dispatcher {
         self.start_heartbeat_timeout(context, node, round_trip_ns);
     }
 
-    /// Starts the timeout of a silent node like [`Self::lose`], and returns when the node sends the
-    /// heartbeat that fails.
+    /// Decides the grace period after which a silent node is marked DOWN, and replaces the node's
+    /// timer with one for that. Returns when the node sends the heartbeat that fails.
     pub(crate) fn start_heartbeat_timeout(
         &mut self,
         context: &mut Context,
@@ -181,7 +171,7 @@ impl Dispatcher {
         // The node's last message is still in transit, so the timeout starts that much later.
         let transit_ns = round_trip_ns / 2;
 
-        // A recording can replace the drawn timeout, and a search or a choice can replace either.
+        // The grace period is drawn, unless the run follows the recording of a real swarm.
         let stream = &mut context.streams.heartbeats;
         let drawn = self
             .heartbeat
@@ -189,6 +179,7 @@ impl Dispatcher {
         let is_possible = |grace_ns| self.heartbeat.is_possible(grace_ns);
         let default_ns = followed_grace_ns(context, node, drawn.grace_ns + transit_ns, is_possible);
 
+        // A search or the user's list of choices may take any other possible period instead.
         let range_ns = self
             .heartbeat
             .grace_range_ns(context.now, round_trip_ns)

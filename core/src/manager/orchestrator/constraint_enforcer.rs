@@ -109,10 +109,10 @@ fn is_checked_before_description(context: &mut Context, task: &Task) -> bool {
     )
 }
 
-/// Creates the tasks that a new node gets only because it has no description yet, as for
-/// `node.hostname!=NAME`.
-fn create_misplaced(context: &mut Context, undescribed_node: &Node) -> Vec<Arc<Task>> {
-    let store = &mut context.store;
+/// Returns the tasks of global services that a new node gets only because it has no description
+/// yet, as for `node.hostname!=NAME`.
+fn misplaced_tasks(context: &Context, undescribed_node: &Node) -> Vec<Task> {
+    let store = &context.store;
     let now = context.now;
     let Some(node) = store
         .node(undescribed_node.id)
@@ -127,20 +127,18 @@ fn create_misplaced(context: &mut Context, undescribed_node: &Node) -> Vec<Arc<T
             && node_meets(&constraints, undescribed_node, &context.ids)
             && !node_meets(&constraints, node, &context.ids)
     });
-    let tasks: Vec<Task> = services
-        .map(|service| {
-            new_task(
-                store.cluster(),
-                service,
-                NO_SLOT,
-                Some(undescribed_node.id),
-                now,
-            )
-        })
-        .collect();
+    services
+        .map(|service| new_task(store.cluster(), service, NO_SLOT, Some(node.id), now))
+        .collect()
+}
+
+/// Writes the [`misplaced_tasks`] of a new node to the store, and returns them as they are stored.
+fn create_misplaced(context: &mut Context, undescribed_node: &Node) -> Vec<Arc<Task>> {
+    let tasks = misplaced_tasks(context, undescribed_node);
+    let store = &mut context.store;
 
     let mut ids = Vec::new();
-    let mut batch = store.batch(now);
+    let mut batch = store.batch(context.now);
     for task in tasks {
         batch.update(|tx| ids.push(tx.create_task(task)));
     }
@@ -314,8 +312,8 @@ fn counted_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
     tasks
 }
 
-/// Returns the tasks that a node has to reject. Notes an incident for each task that loses its
-/// resources to a completed job.
+/// Hands out the resources of a node to its tasks in turn, and returns the tasks that do not get
+/// theirs or whose constraints fail. Notes an incident for each that loses to a completed job.
 fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
     let tasks = counted_tasks(context, node);
     let store = &context.store;
@@ -325,6 +323,7 @@ fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
         .unwrap_or_default();
 
     let mut rejected = Vec::new();
+    // Completed tasks of jobs are only counted if the leader has the bug `JobsHoldReservations`.
     let mut completed: Vec<&Task> = Vec::new();
     for task in &tasks {
         if !meets_current_constraints(context, node, task) {
@@ -333,8 +332,9 @@ fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
         }
 
         let reserved = &task.spec.resources.reservations;
-        if reserved.memory_bytes > available.memory_bytes || reserved.cpu_nano > available.cpu_nano
-        {
+        let fits = reserved.memory_bytes <= available.memory_bytes
+            && reserved.cpu_nano <= available.cpu_nano;
+        if !fits {
             let job = displacing_job(task, &available, &completed);
             if let Some(job) = job.and_then(|id| store.service(id)) {
                 context

@@ -3,6 +3,9 @@
 //! Upstream: `manager/orchestrator/global`. Its tasks have a node from the start; the scheduler
 //! only confirms it. Tasks on a node that comes back are updated at once, without the updater.
 //!
+//! In upstream's words, a node is invalid if it is DOWN or drained. A task is dirty if it does not
+//! match its service, and updatable if it should run or its restart policy allows no replacement.
+//!
 //! Differences: services and nodes are read from the store instead of being cached, and upstream's
 //! bug of judging the tasks of one service by the status of another is not reproduced.
 
@@ -225,15 +228,15 @@ impl GlobalOrchestrator {
         }
 
         // The first task that is up to date stays. If there is none, the node gets a new one.
-        let mut keeps_one = false;
-        for task in updatable_tasks(&self.restart, service, &tasks) {
-            if keeps_one || is_task_dirty(tx.store(), ids, service, &task) {
-                shut_down(tx, task.id);
-            } else {
-                keeps_one = true;
-            }
+        let tasks = updatable_tasks(&self.restart, service, &tasks);
+        let kept = tasks
+            .iter()
+            .find(|task| !is_task_dirty(tx.store(), ids, service, task))
+            .map(|task| task.id);
+        for task in tasks.iter().filter(|task| Some(task.id) != kept) {
+            shut_down(tx, task.id);
         }
-        if !keeps_one {
+        if kept.is_none() {
             let task = new_task(cluster, service, NO_SLOT, Some(node.id), tx.now());
             tx.create_task(task);
         }

@@ -1,4 +1,7 @@
 //! Says why scaling down has removed a slot, from the order that `sort_for_removal` has made.
+//!
+//! That order has the first slot of each node, then the second of each, and so on. Within such a
+//! round, running slots come first, then lower numbers. Slots without a single node come last.
 
 use super::slot::Slot;
 use crate::base::ids::{NodeId, TaskId};
@@ -26,12 +29,13 @@ impl ScaleDown<'_> {
             .find(|&index| self.slots[index].tasks.iter().any(|it| it.id == task))
     }
 
-    /// Returns why the slot at `index` is removed.
+    /// Returns why the slot at `index` is removed, by comparing it with the last slot that stays.
     pub(super) fn reason(&self, index: usize) -> PlacementReason {
         let Some(last_kept) = self.slots[..self.kept_count].last() else {
             return PlacementReason::new(PlacementRule::AllRemoved, message::all_removed());
         };
         let removed = &self.slots[index];
+        // A slot has no single node while its task waits for one, or while it has several tasks.
         let (Some(node), Some(other_node)) = (removed.only_node(), last_kept.only_node()) else {
             return PlacementReason::new(PlacementRule::UnsettledSlot, message::unsettled_slot());
         };
@@ -43,7 +47,8 @@ impl ScaleDown<'_> {
         let other_hostname = self.hostname(other_node);
         let other_task = self.store.task_name(&last_kept.tasks[0]);
 
-        let mut reason = if count_on(node, &self.slots[..=index]) > kept_per_node {
+        let position_on_node = count_on(node, &self.slots[..=index]);
+        let mut reason = if position_on_node > kept_per_node {
             let why = message::fullest_node(hostname, count_on_node, kept_per_node);
             PlacementReason::new(PlacementRule::FullestNode, why)
         } else if last_kept.is_running() && !removed.is_running() {

@@ -169,7 +169,8 @@ impl ReplicatedOrchestrator {
         });
     }
 
-    /// Creates or removes slots until their number matches the replica count.
+    /// Creates or removes slots until their number matches the replica count, then hands the slots
+    /// that stay to the updater. Only scaling down gives them an order that the updater keeps.
     fn reconcile(&mut self, context: &mut Context, service: &Arc<Service>) {
         let Some(wanted) = replicas(service) else {
             return;

@@ -121,18 +121,9 @@ impl RestartSupervisor {
         }
 
         let now = tx.now();
-        let cluster = tx.store().cluster().clone();
-        // The first slot of a replicated job is 0, so the service mode has to tell slots from
-        // nodes.
-        let node = match place_of(service, task) {
-            SlotKey::Node(node) => Some(node),
-            SlotKey::Slot(_) => None,
-        };
-        let mut replacement = new_task(&cluster, service, task.slot, node, now);
-        replacement.desired_state = TaskState::Ready;
-
+        let replacement = replacement_of(tx.store(), service, task, now);
         let wait = ReplacementWait::new(tx.store(), task);
-        self.record(service, &replacement, now);
+        self.record_restart(service, &replacement, now);
         let replacement = tx.create_task(replacement);
         self.delay_start(queue, now, replacement, wait.delay_ns, wait.old_task);
     }
@@ -170,8 +161,8 @@ impl RestartSupervisor {
         batch.commit();
     }
 
-    /// Delays the start of a task until the delay is over and the old task has stopped
-    /// (`DelayStart`).
+    /// Delays the start of a task until the delay is over and the old task `waits_for` has stopped
+    /// or timed out (`DelayStart`). Replaces an earlier delayed start of the task.
     pub fn delay_start(
         &mut self,
         queue: &mut EventQueue<Event>,
@@ -411,7 +402,7 @@ impl RestartSupervisor {
     fn history_of(&self, task: &Task, service: &Service) -> Option<&RestartHistory> {
         let slots = self.history.get(&service.id)?;
         slots
-            .get(&place_of(service, task))
+            .get(&slot_key_of(service, task))
             .filter(|history| history.spec_version == task.spec_version)
     }
 
@@ -440,14 +431,14 @@ impl RestartSupervisor {
     }
 
     /// Records a restart, if the policy has a limit.
-    pub(super) fn record(&mut self, service: &Service, replacement: &Task, now: SimTime) {
+    pub(super) fn record_restart(&mut self, service: &Service, replacement: &Task, now: SimTime) {
         let policy = restart_policy(replacement);
         if policy.max_attempts == 0 {
             return;
         }
 
         let slots = self.history.entry(service.id).or_default();
-        let history = slots.entry(place_of(service, replacement)).or_default();
+        let history = slots.entry(slot_key_of(service, replacement)).or_default();
         if history.spec_version != replacement.spec_version {
             *history = RestartHistory {
                 spec_version: replacement.spec_version,
@@ -469,8 +460,20 @@ impl RestartSupervisor {
     }
 }
 
-/// The place of a task in its service: a slot, or a node for global services.
-pub(super) fn place_of(service: &Service, task: &Task) -> SlotKey {
+/// Returns a new task for the slot of `old_task`, which may be prepared but not started yet.
+fn replacement_of(store: &Store, service: &Service, old_task: &Task, now: SimTime) -> Task {
+    let node = match slot_key_of(service, old_task) {
+        SlotKey::Node(node) => Some(node),
+        SlotKey::Slot(_) => None,
+    };
+    let mut replacement = new_task(store.cluster(), service, old_task.slot, node, now);
+    replacement.desired_state = TaskState::Ready;
+    replacement
+}
+
+/// The slot of a task: its number, or its node for global services. The first slot of a replicated
+/// job is 0, so only the service mode can tell the two apart.
+pub(super) fn slot_key_of(service: &Service, task: &Task) -> SlotKey {
     match (service.spec.mode, task.node_id) {
         (ServiceMode::Global | ServiceMode::GlobalJob, Some(node)) => SlotKey::Node(node),
         _ => SlotKey::Slot(task.slot),
@@ -544,7 +547,8 @@ impl RestartHistory {
         recent.count() as u64
     }
 
-    /// Adds the restarts of a slot that can still count against its limit.
+    /// Adds the restarts of a slot that can still count against its limit to the facts by which a
+    /// search recognises a state.
     fn add_facts(&self, facts: &mut StateFacts<'_>, service: &Service, slot: SlotKey) {
         let Self {
             spec_version,

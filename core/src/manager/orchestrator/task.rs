@@ -16,7 +16,7 @@ const MESSAGE_CREATED: Text = Text::constant("created");
 /// The slot of the tasks of global services and global jobs, which belong to a node instead.
 pub(super) const NO_SLOT: u64 = 0;
 
-/// Creates a task of a service, in a slot or on a node.
+/// Returns a new task of a service, in a slot or on a node. The caller writes it to the store.
 #[inline]
 pub fn new_task(
     cluster: &Cluster,
@@ -26,6 +26,7 @@ pub fn new_task(
     now: SimTime,
 ) -> Task {
     let spec = &service.spec;
+    // The allocator adds the published ports and the virtual IPs later.
     let endpoint = spec.endpoint.as_ref().map(|endpoint| {
         Arc::new(Endpoint {
             spec: Arc::clone(endpoint),

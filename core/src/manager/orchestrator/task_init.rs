@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::restart::{RestartSupervisor, place_of, start_now};
+use super::restart::{RestartSupervisor, slot_key_of, start_now};
 use super::task::restart_policy;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -16,8 +16,10 @@ use crate::state::context::{Context, Event};
 use crate::state::model::{Service, SlotKey, Task, TaskState};
 use crate::state::store::Transaction;
 
-/// Checks every task of the services for which `is_related` is true. `fix` is called for each and
-/// may write, or mark the task for a restart.
+/// Adopts the tasks of the services for which `is_related` is true: resumes their delayed starts,
+/// and rebuilds the restart history of their slots. Deletes the tasks of any service that is gone.
+///
+/// `fix` is first called for each adopted task. It may write, or mark the task for a restart.
 pub fn check_tasks(
     context: &mut Context,
     restart: &mut RestartSupervisor,
@@ -46,9 +48,8 @@ pub fn check_tasks(
             if is_related(&service) {
                 fix(tx, &task);
                 resume_start(tx, queue, restart, &task);
-                let place = place_of(&service, &task);
-                let slot = slots.entry((service_id, place)).or_default();
-                slot.push(task);
+                let slot = slot_key_of(&service, &task);
+                slots.entry((service_id, slot)).or_default().push(task);
             }
         });
     }
@@ -90,6 +91,6 @@ fn rebuild_history(restart: &mut RestartSupervisor, service: &Service, mut tasks
     tasks.retain(|task| task.spec_version.is_some() && task.spec_version == newest);
     tasks.order_by_key(|task| (task.meta.created_at, task.id));
     for task in tasks.iter().skip(1) {
-        restart.record(service, task, task.meta.created_at);
+        restart.record_restart(service, task, task.meta.created_at);
     }
 }

@@ -168,6 +168,7 @@ fn excess_history(store: &Store, service: ServiceId, slot: SlotKey) -> Option<Ex
 
     let mut excess_count = tasks.len() - limit;
     let mut to_delete = Vec::new();
+    // As upstream, this only counts the tasks that are passed over before enough are found.
     let mut running_count = 0;
     for task in tasks {
         if excess_count == 0 {

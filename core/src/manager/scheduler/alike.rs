@@ -229,7 +229,9 @@ impl ExploredGroup<'_> {
             let order_matters = tasks_left > 0 && tie.len() > 1;
             let mut nodes = self.with_kinds(explorer, tie, order_matters);
 
+            // The search decides only the places that can still get a task.
             let place_count = if is_revisited { usize::MAX } else { tasks_left };
+            // The task's service sets the priority with which the search tries other orders.
             explorer.decide_for(self.store, self.task, |explorer| {
                 explorer.arrange(&mut nodes, place_count, mode);
             });

@@ -155,11 +155,11 @@ pub(super) struct Applied {
     /// Tasks that were assigned to a node.
     pub(super) assigned: Vec<TaskId>,
     /// Decisions that would have changed nothing.
-    pub(super) dropped: Vec<SchedulingDecision>,
+    pub(super) unchanged: Vec<SchedulingDecision>,
     /// Decisions refused because the store has changed meanwhile.
-    pub(super) failed: Vec<SchedulingDecision>,
+    pub(super) refused: Vec<SchedulingDecision>,
     /// Tasks that have been deleted.
-    pub(super) missing: Vec<Arc<Task>>,
+    pub(super) deleted: Vec<Arc<Task>>,
 }
 
 /// Writes decisions in order, in batches of limited size.
@@ -182,11 +182,11 @@ pub(super) fn apply(
             DecisionResult::Unchanged => {
                 // The store already has this assignment, so the view keeps it too.
                 if !decision.is_assigned() {
-                    applied.dropped.push(decision);
+                    applied.unchanged.push(decision);
                 }
             }
-            DecisionResult::Refused => applied.failed.push(decision),
-            DecisionResult::Missing => applied.missing.push(decision.task),
+            DecisionResult::Refused => applied.refused.push(decision),
+            DecisionResult::Missing => applied.deleted.push(decision.task),
         }
     }
     batch.commit();
@@ -202,6 +202,7 @@ enum DecisionResult {
 }
 
 /// Applies a decision to the stored task, unless the store has changed in a way that rules it out.
+/// An assignment also requests that the task's cluster volumes are published on its node.
 fn write(
     tx: &mut Transaction<'_>,
     view: &SchedulerView,

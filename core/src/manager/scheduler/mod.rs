@@ -121,18 +121,12 @@ impl Scheduler {
             }
 
             scheduler.view.remember_task(Arc::clone(task));
-            match task.node_id {
-                None => {
-                    scheduler.queue.insert(task.id);
-                }
-                Some(_) if state == TaskState::Pending => {
-                    scheduler.ever_preassigned.insert(task.id);
-                    scheduler.pending_preassigned.insert(task.id);
-                }
-                Some(node) => {
-                    scheduler.view.add_task(node, task);
-                    scheduler.view.volumes_mut().reserve(task, node);
-                }
+            scheduler.register(task);
+            // Later tasks reserve their volumes when they are placed, but this one is past that.
+            if let Some(node) = task.node_id
+                && state > TaskState::Pending
+            {
+                scheduler.view.volumes_mut().reserve(task, node);
             }
         }
         scheduler
@@ -344,7 +338,8 @@ impl Scheduler {
 
 /// Scheduling rounds: preassigned tasks first, then all others.
 impl Scheduler {
-    /// Confirms tasks that already have a node, if the node can run them.
+    /// Confirms tasks that already have a node, if the node can run them. The others get an error
+    /// in the store, and are tried again in the next round.
     fn process_preassigned(&mut self, context: &mut Context) {
         if self.pending_preassigned.is_empty() {
             return;
@@ -371,10 +366,11 @@ impl Scheduler {
         for id in applied.assigned {
             self.pending_preassigned.remove(&id);
         }
-        for decision in applied.dropped.into_iter().chain(applied.failed) {
+        // The view has counted each confirmed task in advance, also if that was not written.
+        for decision in applied.unchanged.into_iter().chain(applied.refused) {
             decisions::undo(&mut self.view, &decision);
         }
-        for task in applied.missing {
+        for task in applied.deleted {
             self.forget(&task);
         }
     }
@@ -472,16 +468,17 @@ impl Scheduler {
 
         let applied = decisions::apply(context, &mut self.view, round.decisions);
         decisions::release_unused_volumes(context, &self.view);
-        for task in applied.missing {
+        for task in applied.deleted {
             self.forget(&task);
         }
-        for decision in applied.failed {
+        for decision in applied.refused {
             decisions::undo(&mut self.view, &decision);
             self.queue.insert(decision.task.id);
         }
     }
 }
 
+/// The facts by which a search recognises a state that it has seen before.
 impl HasStateFacts for Scheduler {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
@@ -496,6 +493,7 @@ impl HasStateFacts for Scheduler {
             watched_decision: _,
         } = self;
 
+        // With a round still to come, the state equals no other.
         facts.require(debounce.is_none() && !is_timer_armed);
         facts.add_for_swarm("tick", is_tick_required);
         if let Some(map) = node_map {

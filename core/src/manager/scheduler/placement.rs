@@ -28,7 +28,7 @@ use crate::state::model::{GenericResource, Task, VolumeAttachment};
 pub struct PlacedTask {
     /// The task before it was placed.
     pub task: Arc<Task>,
-    /// Its node.
+    /// The node of the task.
     pub node: NodeId,
     /// What it gets on that node.
     pub claims: Option<Box<Claims>>,
@@ -100,6 +100,13 @@ pub struct Placing<'p> {
     pub pipeline: &'p Pipeline,
 }
 
+impl Placing<'_> {
+    /// Whether the task is placed on its own, and not as part of a group.
+    pub(super) const fn is_one_off(&self) -> bool {
+        self.candidates.is_empty()
+    }
+}
+
 /// Why a task of a group is placed on this candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -154,14 +161,15 @@ pub(super) struct GroupOutcome {
 }
 
 impl<O: Observer> PlacementState<'_, O> {
-    /// Places as many tasks of a group as possible, in the given order. They have to be equal for
-    /// all filters.
+    /// Places as many tasks of a group as possible, in the given order, and counts them in the
+    /// view. The group must not be empty, and its tasks have to be equal for all filters.
     pub(super) fn place_group(&mut self, members: Vec<Arc<Task>>) -> GroupOutcome {
         self.observer.group_begins();
         let mut pipeline = Pipeline::new(&members[0]);
         let spreads = spreads_of(&members[0]);
         let service = members[0].service_id;
 
+        // The order of the nodes breaks ties. A list of choices may wish tasks on certain nodes.
         let mut ranked = self.ranked_nodes(&members);
         let mut wishes = Wishes::new(self.chooser.chance, self.view, &ranked, &members);
         if let Some(wishes) = &wishes {
@@ -343,7 +351,7 @@ impl<O: Observer> Descent<'_, '_, O> {
         while placed != wanted && usable_count > 0 {
             let mut share =
                 EvenShare::new(tasks_in_usable_branches + wanted - placed, usable_count);
-            let mut is_converging = false;
+            let mut has_asked_branch = false;
             for index in self.visit_order(&branches, &has_room, share) {
                 let branch = &branches[index];
                 let tasks = self.tree.vertices[branch.vertex].tasks;
@@ -360,11 +368,12 @@ impl<O: Observer> Descent<'_, '_, O> {
                     share.remainder -= 1;
                 }
                 placed += took;
-                is_converging = true;
+                has_asked_branch = true;
             }
 
             // A pass that asks no branch would be repeated forever.
-            if !is_converging {
+            if !has_asked_branch {
+                // Some engines do hang here, which the scheduler notes as an incident.
                 if let Some(service) = self.service {
                     self.placement.unconverged.push(service);
                 }
@@ -394,16 +403,19 @@ impl<O: Observer> Descent<'_, '_, O> {
             arrange_branches(chooser, &self.tree, branches, &mut visits, share.remainder);
         }
 
-        // There is only a map of nodes if ties are realistic.
+        // `order` only calls `draw` if ties are seeded. With realistic ties, for which there is a
+        // map of nodes, the draw has the odds of a Go map.
         let realistic_visits = node_map.is_some().then(|| visits.clone());
+        let mut draw = |order: &mut [usize]| match &realistic_visits {
+            Some(listed) => realistic::branch_order(ties, branches, listed, order),
+            None => ties.shuffle(order),
+        };
         chooser.order(
             ChoiceKind::BranchOrder,
             ChoiceSubject::Service(self.service),
             &mut visits,
-            &mut |order| match &realistic_visits {
-                Some(listed) => realistic::branch_order(ties, branches, listed, order),
-                None => ties.shuffle(order),
-            },
+            &mut draw,
+            // A list of choices names a branch by its label value.
             &|_, &index| branches[index].value.to_string(),
         );
 

@@ -196,11 +196,18 @@ impl SchedulerView {
 
     /// Stores the current version of a task.
     pub fn remember_task(&mut self, task: Arc<Task>) {
-        let index = task.id.index();
+        let known = self.known_task_entry(task.id);
+        known.task = Some(task);
+    }
+
+    /// Returns what is known about a task, extending the table if necessary.
+    #[inline]
+    fn known_task_entry(&mut self, id: TaskId) -> &mut KnownTask {
+        let index = id.index();
         while index >= self.tasks.len() {
             self.tasks.push(KnownTask::default());
         }
-        self.tasks[index].task = Some(task);
+        &mut self.tasks[index]
     }
 
     /// Drops the stored version of a task.
@@ -215,19 +222,17 @@ impl SchedulerView {
     /// or the node is unknown.
     pub fn add_task(&mut self, node: NodeId, task: &Task) -> Option<Vec<GenericResource>> {
         let entry = self.node(node)?.entry;
-        let index = task.id.index();
-        while index >= self.tasks.len() {
-            self.tasks.push(KnownTask::default());
-        }
-
         self.revision += 1;
+
         let is_active = task.is_wanted();
         let tracked = Tracked {
             node,
             entry,
             is_active,
         };
-        let previous = self.tasks[index].tracked.replace(tracked);
+        let previous = self.known_task_entry(task.id).tracked.replace(tracked);
+
+        // A node that was deleted and created again has a new entry, which counts the task anew.
         if let Some(previous) = previous
             && previous.node == node
             && previous.entry == entry
@@ -442,6 +447,7 @@ impl NodeInfo {
     }
 }
 
+/// The facts by which a search recognises a state that it has seen before.
 impl HasStateFacts for SchedulerView {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
@@ -470,7 +476,7 @@ impl HasStateFacts for SchedulerView {
 
         for (&(service, version), by_node) in failures {
             let current = service.and_then(|id| facts.store.service(id));
-            // No new task has an older version.
+            // No new task has an older version. Version 0 stands for the tasks that have none.
             if current.is_some_and(|it| it.spec_version.index == version || version == 0) {
                 add_failure_facts(facts, service, by_node);
             }

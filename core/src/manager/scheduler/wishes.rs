@@ -45,19 +45,25 @@ impl Wishes {
             .map(|info| (info.node.hostname(), info.node.id))
             .collect();
 
-        let mut wishes = Self {
-            nodes: FlatMap::new(),
-            counts: FlatMap::new(),
-            by_leaf: FlatMap::new(),
-        };
+        let mut node_by_task = FlatMap::new();
+        let mut counts: FlatMap<NodeId, i64> = FlatMap::new();
         for member in members {
-            let name = chance.wished_node(member.id);
-            if let Some(&node) = name.and_then(|name| by_hostname.get(name)) {
-                wishes.nodes.insert(member.id, node);
-                *wishes.counts.entry(node).or_default() += 1;
+            let hostname = chance.wished_node(member.id);
+            if let Some(&node) = hostname.and_then(|name| by_hostname.get(name)) {
+                node_by_task.insert(member.id, node);
+                *counts.entry(node).or_default() += 1;
             }
         }
-        (!wishes.nodes.is_empty()).then_some(wishes)
+        if node_by_task.is_empty() {
+            return None;
+        }
+
+        Some(Self {
+            nodes: node_by_task,
+            counts,
+            // `note_leaf` fills this in while the tree is built.
+            by_leaf: FlatMap::new(),
+        })
     }
 
     /// Sorts nodes by the number of tasks that they are to get, highest first. One exception: if

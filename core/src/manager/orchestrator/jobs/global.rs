@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{copy_count, iteration, raise_desired_state, restart_tasks};
+use super::{iteration, raise_desired_state, restart_tasks, with_stale_duplicates};
 use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, TaskId};
 use crate::manager::orchestrator::restart::RestartSupervisor;
@@ -52,8 +52,8 @@ pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service
     reconcile_with(context, restart, service, 0);
 }
 
-/// Reconciles a job like [`reconcile`], while `stale_count` orchestrators of earlier terms may
-/// create the missing tasks, too.
+/// Reconciles a job like [`reconcile`]. As upstream, the leader still runs `stale_count`
+/// orchestrators from its earlier terms, and each may create the missing tasks once more.
 pub(super) fn reconcile_with(
     context: &mut Context,
     restart: &mut RestartSupervisor,
@@ -66,14 +66,12 @@ pub(super) fn reconcile_with(
 
     let mut nodes_without_task = nodes.candidates;
     nodes_without_task.retain(|node| !tasks.by_node.contains_key(node));
-    if !nodes_without_task.is_empty() {
-        nodes_without_task = nodes_without_task.repeat(copy_count(context, service, stale_count));
-    }
+    let new_task_nodes = with_stale_duplicates(context, service, stale_count, nodes_without_task);
 
     let now = context.now;
     let cluster = Arc::clone(context.store.cluster());
     let mut batch = context.store.batch(now);
-    for node in nodes_without_task {
+    for node in new_task_nodes {
         let mut task = new_task(&cluster, service, NO_SLOT, Some(node), now);
         task.desired_state = TaskState::Complete;
         batch.update(|tx| tx.create_task(task));

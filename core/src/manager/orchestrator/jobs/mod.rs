@@ -42,7 +42,9 @@ pub struct JobsOrchestrator {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ReconcileInputs {
     service: Version,
+    /// Changes with every write to a task of the job.
     tasks: Stamp,
+    /// The number of restart delays that are over.
     ended_starts: u64,
 }
 
@@ -156,6 +158,20 @@ impl JobsOrchestrator {
             ended_starts: self.restart.ended_starts(),
         }
     }
+}
+
+/// Repeats the slots or nodes that lack a task, once for each stale orchestrator that also creates
+/// those tasks.
+fn with_stale_duplicates<T: Copy>(
+    context: &mut Context,
+    service: &Service,
+    stale_count: u32,
+    places: Vec<T>,
+) -> Vec<T> {
+    if places.is_empty() {
+        return places;
+    }
+    places.repeat(copy_count(context, service, stale_count))
 }
 
 /// How often the missing tasks of a job are created: once by each orchestrator that has not seen

@@ -7,14 +7,14 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::{copy_count, iteration, raise_desired_state, restart_tasks};
+use super::{iteration, raise_desired_state, restart_tasks, with_stale_duplicates};
 use crate::base::collections::BTreeSet;
 use crate::base::ids::TaskId;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::task::new_task;
 use crate::state::context::Context;
 use crate::state::model::{Service, TaskState};
-use crate::state::store::Store;
+use crate::state::store::{CompletedTasks, Store};
 
 /// There are more active tasks than the job can have, so the number of tasks to create is negative.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,8 +48,8 @@ pub fn reconcile(
     )
 }
 
-/// Reconciles a job like [`reconcile`], while `stale_count` orchestrators of earlier terms may
-/// create the missing tasks, too.
+/// Reconciles a job like [`reconcile`]. As upstream, the leader still runs `stale_count`
+/// orchestrators from its earlier terms, and each may create the missing tasks once more.
 pub(super) fn reconcile_with(
     context: &mut Context,
     restart: &mut RestartSupervisor,
@@ -61,24 +61,11 @@ pub(super) fn reconcile_with(
     let done = context
         .store
         .done_tasks_of_job(service.id, iteration(service));
-    let (done_count, first_open_slot) = match done {
-        Some(done) => (done.count(), done.first_open()),
-        None => (0, 0),
-    };
+    let done_count = done.map_or(0, CompletedTasks::count);
     let open = OpenJobTasks::collect(&context.store, service);
     let new_count = open.missing_count(max_concurrent, total_completions, done_count)?;
-
-    let is_free =
-        |slot: &u64| !open.active_slots.contains(slot) && !done.is_some_and(|done| done.has(*slot));
-    let mut new_slots: Vec<u64> = (first_open_slot..total_completions)
-        .filter(is_free)
-        // If no slot is free, upstream uses slot 0.
-        .chain(std::iter::repeat(0))
-        .take(usize::try_from(new_count).unwrap_or(usize::MAX))
-        .collect();
-    if !new_slots.is_empty() {
-        new_slots = new_slots.repeat(copy_count(context, service, stale_count));
-    }
+    let free_slots = open.free_slots(done, total_completions, new_count);
+    let new_slots = with_stale_duplicates(context, service, stale_count, free_slots);
 
     let now = context.now;
     let cluster = Arc::clone(context.store.cluster());
@@ -132,6 +119,23 @@ impl OpenJobTasks {
             }
         }
         open
+    }
+
+    /// Returns the lowest `count` slots that have neither an active nor a completed task.
+    fn free_slots(
+        &self,
+        done: Option<&CompletedTasks>,
+        total_completions: u64,
+        count: u64,
+    ) -> Vec<u64> {
+        let first_open_slot = done.map_or(0, CompletedTasks::first_open);
+        let is_done = |slot| done.is_some_and(|done| done.has(slot));
+        (first_open_slot..total_completions)
+            .filter(|&slot| !self.active_slots.contains(&slot) && !is_done(slot))
+            // If no slot is free, upstream uses slot 0.
+            .chain(std::iter::repeat(0))
+            .take(usize::try_from(count).unwrap_or(usize::MAX))
+            .collect()
     }
 
     /// Returns how many tasks the job has to create now.

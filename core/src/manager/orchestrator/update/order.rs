@@ -30,7 +30,24 @@ pub(super) fn order_slots(context: &mut Context, slots: &mut [Slot], order: Slot
     }
 
     order_as_recorded(context, slots);
+    order_by_search(context, slots);
+    order_by_seed_or_choice(context, slots);
+}
 
+/// If the run is part of a search, lets that pick the order.
+fn order_by_search(context: &mut Context, slots: &mut [Slot]) {
+    if slots.len() > 1
+        && let Some(explorer) = context.chance.explorer()
+    {
+        explorer.reorder(slots, |explorer, slot| {
+            slot_symmetry(explorer, &context.store, context.now, slot)
+        });
+    }
+}
+
+/// Applies the order that the user has chosen, or else a random one if ties are seeded. With
+/// neither, the order stays.
+fn order_by_seed_or_choice(context: &mut Context, slots: &mut [Slot]) {
     let first = slots.first().and_then(|slot| slot.tasks.first());
     let service = ChoiceSubject::Service(first.and_then(|task| task.service_id));
     let slot_name = |store: &Store, slot: &Slot| {
@@ -39,13 +56,6 @@ pub(super) fn order_slots(context: &mut Context, slots: &mut [Slot], order: Slot
     };
 
     let (mut chooser, streams) = context.chooser();
-    if slots.len() > 1
-        && let Some(explorer) = chooser.chance.explorer()
-    {
-        explorer.reorder(slots, |explorer, slot| {
-            slot_symmetry(explorer, chooser.store, chooser.now, slot)
-        });
-    }
     chooser.shuffle(
         ChoiceKind::SlotOrder,
         service,

@@ -76,20 +76,21 @@ pub(super) fn fail(context: &mut Context, id: ServiceId, task: TaskId, consequen
         return;
     };
 
-    let outcome = match consequence {
-        Consequence::Pause => "update paused",
-        Consequence::PauseRollback => "rollback paused",
-        Consequence::RollBack => "update rolled back",
+    let task_id = context.ids.text(task);
+    let message = |outcome: &str| {
+        Text::from(format!(
+            "{outcome} due to failure or early termination of task {task_id}"
+        ))
     };
-    let message = format!(
-        "{outcome} due to failure or early termination of task {}",
-        context.ids.text(task)
-    );
-    if consequence == Consequence::RollBack {
-        roll_back(context, id, message.into());
-        return;
+    match consequence {
+        Consequence::Pause => pause(context, id, state, message("update paused")),
+        Consequence::PauseRollback => pause(context, id, state, message("rollback paused")),
+        Consequence::RollBack => roll_back(context, id, message("update rolled back")),
     }
+}
 
+/// Pauses the update or rollback that is in `state`.
+fn pause(context: &mut Context, id: ServiceId, state: UpdateState, message: Text) {
     let state = if state == UpdateState::RollbackStarted {
         UpdateState::RollbackPaused
     } else {
@@ -98,7 +99,7 @@ pub(super) fn fail(context: &mut Context, id: ServiceId, task: TaskId, consequen
     edit(context, id, |service| {
         if let Some(status) = &mut service.update_status {
             status.state = state;
-            status.message = message.into();
+            status.message = message;
         }
     });
 }

@@ -61,7 +61,7 @@ struct CreatedTask {
     seen: Option<TaskState>,
     /// When its worker saw that state.
     started_at: Option<SimTime>,
-    /// Its failure has been counted.
+    /// Whether the task's failure has been counted.
     is_counted: bool,
 }
 
@@ -128,7 +128,7 @@ impl Updater {
     pub(super) fn start(
         context: &mut Context,
         service: &Arc<Service>,
-        slots: Vec<Slot>,
+        mut slots: Vec<Slot>,
         order: SlotOrder,
     ) -> Option<Self> {
         let state = service.update_status.as_ref().map(|status| status.state);
@@ -139,10 +139,11 @@ impl Updater {
             return None;
         }
 
-        let mut dirty = slots;
-        let resumed = worker::resume(context, service, &mut dirty);
-        dirty.retain(|slot| is_slot_dirty(context, service, slot));
-        if dirty.is_empty() && resumed.is_empty() {
+        // An update that was imported from a real swarm may be in the middle of some slots. These
+        // move from `slots` to workers that wait for their new tasks.
+        let resumed = worker::resume(context, service, &mut slots);
+        slots.retain(|slot| is_slot_dirty(context, service, slot));
+        if slots.is_empty() && resumed.is_empty() {
             if matches!(
                 state,
                 Some(UpdateState::Updating | UpdateState::RollbackStarted)
@@ -155,8 +156,8 @@ impl Updater {
         if state.is_none() {
             status::start(context, service.id);
         }
-        order_slots(context, &mut dirty, order);
-        Some(Self::new(service, dirty, resumed))
+        order_slots(context, &mut slots, order);
+        Some(Self::new(service, slots, resumed))
     }
 
     /// Creates an updater from the slots that wait for a worker and the workers that have a slot.
@@ -276,7 +277,8 @@ impl Updater {
         }
     }
 
-    /// Handles the failure of a task.
+    /// Counts the failure of a task that this update has created, which may pause the update or
+    /// roll it back. Before the monitoring period, the updater still waits for its workers then.
     pub(super) fn task_failed(
         &mut self,
         context: &mut Context,
@@ -284,8 +286,8 @@ impl Updater {
         failed: &Task,
     ) -> UpdaterState {
         let task = failed.id;
-        let is_watching = self.config.failure_action != FailureAction::Continue;
-        if !is_watching || !self.created.contains_key(&task) {
+        let ignores_failures = self.config.failure_action == FailureAction::Continue;
+        if ignores_failures || !self.created.contains_key(&task) {
             return UpdaterState::Waiting;
         }
 
@@ -295,13 +297,14 @@ impl Updater {
 
         // A failure that both frees a worker and stops the update starts a race between the two.
         let freed_worker = self.freed_worker(restart, task);
-        let is_racing = freed_worker.is_some() && self.is_ratio_exceeded(self.failure_count + 1);
-        if is_racing || !self.fatal.is_empty() {
+        let starts_race = freed_worker.is_some() && self.is_ratio_exceeded(self.failure_count + 1);
+        let is_race_under_way = !self.fatal.is_empty();
+        if starts_race || is_race_under_way {
             self.join_race(context, failed, freed_worker);
             return UpdaterState::Waiting;
         }
 
-        self.take_failure(context, task);
+        self.count_or_defer_failure(context, task);
         // Further failures of this moment may yet stop the update, and this worker then races too.
         if let Some(worker) = freed_worker
             && self.others_can_stop()
@@ -403,8 +406,9 @@ impl Updater {
         }
     }
 
-    /// Handles a failure before the monitoring period.
-    fn take_failure(&mut self, context: &mut Context, task: TaskId) {
+    /// Counts a failure, and drops the queued slots if that stops the update. After the last slot
+    /// was taken, the failure is kept for the monitoring period instead.
+    fn count_or_defer_failure(&mut self, context: &mut Context, task: TaskId) {
         if self.queue.is_empty() {
             self.uncounted.push(task);
         } else if self.count_failure(context, task) {
@@ -424,7 +428,7 @@ impl Updater {
         }
 
         for failure in fatal {
-            self.take_failure(context, failure.task);
+            self.count_or_defer_failure(context, failure.task);
         }
     }
 
@@ -565,24 +569,25 @@ impl Updater {
                 self.waiting.remove(&task);
             }
 
-            let next = match worker {
+            self.workers[index] = match worker {
                 Worker::Idle => {
                     let Some(slot) = self.queue.pop_front() else {
                         return;
                     };
-                    self.begin(context, restart, slot)
+                    match self.begin(context, restart, slot) {
+                        // The slot has left nothing to wait for.
+                        Worker::Idle => self.start_update_delay(context, index),
+                        busy => busy,
+                    }
                 }
                 Worker::Replacing { task, slot } => {
                     self.on_replacement_arrived(context, task, &slot);
-                    Worker::Idle
+                    self.start_update_delay(context, index)
                 }
-                Worker::Keeping { .. } | Worker::Resting { .. } => Worker::Idle,
-            };
-
-            // A worker that is done with its slot waits for the update delay.
-            self.workers[index] = match next {
-                Worker::Idle => self.start_update_delay(context, index),
-                next => next,
+                // The slot's own task has been started. A resting worker was parked above.
+                Worker::Keeping { .. } | Worker::Resting { .. } => {
+                    self.start_update_delay(context, index)
+                }
             };
         }
     }
@@ -652,7 +657,8 @@ impl Updater {
     }
 }
 
-/// An update can be part of an idle swarm: it then waits for tasks that find no node.
+/// The facts by which a search recognises an idle swarm that it has seen before. An update can be
+/// part of one: it then waits for tasks that find no node.
 impl HasStateFacts for Updater {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
@@ -673,6 +679,8 @@ impl HasStateFacts for Updater {
             busy_count: _,
             waiting: _,
         } = self;
+
+        // With work under way, the state equals no other.
         facts.require(due.is_empty() && monitor_timer.is_none());
         facts.require(uncounted.is_empty() && fatal.is_empty() && tolerated.is_empty());
 
@@ -698,7 +706,7 @@ impl HasStateFacts for Updater {
             let Some(task) = store.task(id) else {
                 continue;
             };
-            // A failure counts within the time of monitoring.
+            // A failure only counts within the time of monitoring, so all greater ages are alike.
             let monitored_age_ns = created_task
                 .started_at
                 .map(|at| facts.now.since(at))

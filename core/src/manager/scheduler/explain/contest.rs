@@ -191,12 +191,12 @@ impl Contest {
         Some(reason)
     }
 
-    /// Compares the winner's group, which has `count` tasks so far, with the group of a rival:
-    /// first with what that has now, then with what it has once the whole batch is placed.
+    /// Compares the winner's group, which has `winner_now` tasks, with the group of a rival: first
+    /// with what that has now, then with what it has once the whole batch is placed.
     fn compare_groups(
         &self,
         level: usize,
-        count: u64,
+        winner_now: u64,
         rival: &Contestant,
         rival_load: &GroupLoad,
     ) -> RivalNode {
@@ -204,27 +204,33 @@ impl Contest {
         let label = spread.label();
         let group = spread.group(&self.winner().path[level]);
         let rival_group = spread.group(&rival.path[level]);
+        let rival_now = rival_load.count;
         let rival_final = rival_load.final_count;
 
-        if count < rival_load.count {
-            let why = message::emptier_group(label, group, count, rival_group, rival_load.count);
+        if winner_now < rival_now {
+            let why = message::emptier_group(label, group, winner_now, rival_group, rival_now);
             rival.loses(PlacementRule::Share, why)
-        } else if count < rival_final {
-            let why = message::share(label, group, count, rival_group, rival_final);
+        } else if winner_now < rival_final {
+            let why = message::share(label, group, winner_now, rival_group, rival_final);
             rival.loses(PlacementRule::Share, why)
         } else if !rival_load.has_room_left {
             let why = message::group_full(rival_group, rival_final);
             rival.loses(PlacementRule::FullGroup, why)
-        } else if count == rival_final {
-            let why = message::group_tie(label, group, count, rival_group);
+        } else if winner_now == rival_final {
+            let why = message::group_tie(label, group, winner_now, rival_group);
             rival.loses(PlacementRule::GroupTie, why)
         } else if let Some(source) = &self.handed_on_from[level] {
             // Here and below, the winner's group already has more than the rival's will get.
-            let why =
-                message::handed_on(spread.group(source), group, count, rival_group, rival_final);
+            let why = message::handed_on(
+                spread.group(source),
+                group,
+                winner_now,
+                rival_group,
+                rival_final,
+            );
             rival.loses(PlacementRule::HandedOnShare, why)
         } else {
-            let why = message::filled_first(group, count, rival_group, rival_final);
+            let why = message::filled_first(group, winner_now, rival_group, rival_final);
             rival.loses(PlacementRule::FilledFirst, why)
         }
     }
@@ -268,8 +274,8 @@ impl Contest {
     fn compare_nodes(&self, rival: &Contestant) -> RivalNode {
         let winner = self.winner();
         let name = &rival.hostname;
-        let count = winner.key.service_tasks().into();
-        let other_count = rival.key.service_tasks().into();
+        let winner_count = winner.key.service_tasks().into();
+        let rival_count = rival.key.service_tasks().into();
 
         if !winner.key.is_better_than(rival.key) {
             // Nodes that only this batch has made equal keep the order in which it began.
@@ -278,7 +284,8 @@ impl Contest {
             if were_equal {
                 return rival.loses(PlacementRule::Tie, self.tie_break.against(name));
             }
-            let why = message::turn(self.batch_size.into(), count, name, other_count);
+            // The winner is no better, but the nodes take turns within a batch.
+            let why = message::turn(self.batch_size.into(), winner_count, name, rival_count);
             return rival.loses(PlacementRule::Turn, why);
         }
 
@@ -286,8 +293,8 @@ impl Contest {
             let why =
                 placement::fewer_failures(winner.failures.into(), name, rival.failures.into());
             rival.loses(PlacementRule::FewerFailures, why)
-        } else if count < other_count {
-            let why = placement::fewer_service_tasks(count, name, other_count);
+        } else if winner_count < rival_count {
+            let why = placement::fewer_service_tasks(winner_count, name, rival_count);
             rival.loses(PlacementRule::FewerServiceTasks, why)
         } else {
             let total = winner.key.active_tasks().into();

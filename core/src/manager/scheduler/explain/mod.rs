@@ -230,6 +230,7 @@ impl Scheduler {
         let verdict = match report.first_failure() {
             None => PlacementVerdict::Confirmed { node, hostname },
             Some(kind) => PlacementVerdict::Unplaced {
+                // SwarmKit's text says how many nodes fail the filter, and only one was tried.
                 err: kind.explain(1),
             },
         };

@@ -71,7 +71,8 @@ impl<'r> Recorder<'r> {
         })
     }
 
-    /// Notes the state of all nodes. `group_ends` adds what the rest of the batch does to them.
+    /// Returns the state of all nodes just before the task is placed, as if it were the only one of
+    /// its batch. `group_ends` corrects `batch_size`, `final_count` and `has_room_left` afterwards.
     fn build_contest(&self, placing: &Placing<'_>) -> Option<Contest> {
         let view = placing.view;
         let keys = Keys::new(view, placing.task, self.now);
@@ -156,8 +157,6 @@ impl<'r> Recorder<'r> {
     /// Lists the nodes that pass the filters: candidates first, then by load and rank. The rank
     /// is a node's position in `placing.ranked`, so it both breaks ties and identifies the node.
     fn ranking(&self, placing: &Placing<'_>) -> Vec<Ranked> {
-        // For a task placed on its own, every node that passes is a candidate.
-        let all_are_candidates = placing.candidates.is_empty();
         let keys = Keys::new(placing.view, placing.task, self.now);
 
         let mut ranking: Vec<Ranked> = Vec::new();
@@ -171,7 +170,8 @@ impl<'r> Recorder<'r> {
             }
 
             let key = keys.key(placing.view, node, rank);
-            let is_candidate = all_are_candidates
+            // For a task that is placed on its own, every node that passes is a candidate.
+            let is_candidate = placing.is_one_off()
                 || placing
                     .candidates
                     .iter()
@@ -244,10 +244,10 @@ impl Observer for Recorder<'_> {
         }
     }
 
+    /// Records the decision about the observed task, and counts the other tasks of its batch.
     fn placing(&mut self, placing: &Placing<'_>) {
         if placing.task.id != self.task {
-            // A task without candidates is placed on its own, and so is not part of the batch.
-            if !placing.candidates.is_empty() {
+            if !placing.is_one_off() {
                 *self.dealt.entry(placing.node).or_default() += 1;
             }
             return;

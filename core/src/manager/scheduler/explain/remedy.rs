@@ -72,6 +72,29 @@ pub(crate) fn find_among(
     only: Option<NodeId>,
     is_allowed: &dyn Fn(&Remedy) -> bool,
 ) -> Vec<Remedy> {
+    let mut candidates = candidate_remedies(task, view, ids, only);
+    // Fewer changes come first, then bringing a node back, then the least effort.
+    candidates.order_by_key(|it| (it.changes.len(), !it.restores_node(), it.effort()));
+
+    let mut remedies: Vec<Remedy> = Vec::new();
+    for remedy in candidates {
+        if is_new(&remedy, &remedies) && is_allowed(&remedy) && works(task, view, ids, &remedy) {
+            remedies.push(remedy);
+            if remedies.len() == REMEDY_COUNT_MAX {
+                break;
+            }
+        }
+    }
+    remedies
+}
+
+/// Returns the untested combinations of changes for a given node, or for each.
+fn candidate_remedies(
+    task: &Task,
+    view: &SchedulerView,
+    ids: &IdTexts,
+    only: Option<NodeId>,
+) -> Vec<Remedy> {
     let pipeline = Pipeline::new(task);
     let nodes = match only {
         Some(node) => vec![node],
@@ -89,20 +112,7 @@ pub(crate) fn find_among(
             });
         }
     }
-
-    // Fewer changes come first, then bringing a node back, then the least effort.
-    candidates.order_by_key(|it| (it.changes.len(), !it.restores_node(), it.effort()));
-
-    let mut remedies: Vec<Remedy> = Vec::new();
-    for remedy in candidates {
-        if is_new(&remedy, &remedies) && is_allowed(&remedy) && works(task, view, ids, &remedy) {
-            remedies.push(remedy);
-            if remedies.len() == REMEDY_COUNT_MAX {
-                break;
-            }
-        }
-    }
-    remedies
+    candidates
 }
 
 /// Whether a remedy adds something to those that are suggested already.

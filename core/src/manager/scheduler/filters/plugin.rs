@@ -47,6 +47,8 @@ impl Filter for PluginFilter {
         on_nodes("missing plugin", nodes)
     }
 
+    /// Collects the drivers that a node needs plugins for, which excludes default drivers (without
+    /// a name), `local` and `none`. Returns `None` if the filter does not apply to the task.
     fn compile(task: &Task) -> Option<Self> {
         let volume_drivers: Vec<String> = task
             .spec
@@ -84,9 +86,11 @@ impl Filter for PluginFilter {
         })
     }
 
+    /// Whether a node has all plugins. Only an explanation wants to hear of each missing one.
     fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let description = context.info.node.description.as_ref();
         let Some(engine) = description.and_then(|description| description.engine.as_ref()) else {
+            // As upstream, a node that has not described its engine passes.
             return true;
         };
 

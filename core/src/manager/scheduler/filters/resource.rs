@@ -75,6 +75,8 @@ impl Filter for ResourceFilter {
         })
     }
 
+    /// Whether the reservations fit on a node. The scheduler stops at the first shortage, while an
+    /// explanation (`WANTS_ALL`) hears of each.
     #[inline]
     fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let info = context.info;
