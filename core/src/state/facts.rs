@@ -32,7 +32,7 @@ pub(crate) struct StateFacts<'s> {
     pub(crate) store: &'s Store,
     pub(crate) now: SimTime,
     /// Whether choices come from names, IDs and the seed, so that these matter too.
-    pub(crate) is_one_draw: bool,
+    pub(crate) depends_on_seed: bool,
     /// Whether every part could add all of its state.
     is_complete: bool,
     /// The sum of the digests of the facts about the swarm as a whole.
@@ -84,11 +84,11 @@ fn add(sum: &mut u64, fact: impl Hash) {
 }
 
 impl<'s> StateFacts<'s> {
-    pub(crate) fn new(store: &'s Store, now: SimTime, is_one_draw: bool) -> Self {
+    pub(crate) fn new(store: &'s Store, now: SimTime, depends_on_seed: bool) -> Self {
         Self {
             store,
             now,
-            is_one_draw,
+            depends_on_seed,
             is_complete: true,
             swarm: 0,
             nodes: BTreeMap::new(),

@@ -9,7 +9,7 @@
 use super::context::Context;
 use super::model::{FileReference, Task, TaskSpec, TaskState};
 use super::store::Store;
-use super::template::{names, spec_on_node};
+use super::template::{spec_on_node, template_values};
 use crate::base::go_template::{PayloadSources, Template, is_unsupported};
 use crate::base::ids::{NodeId, ObjectId};
 use crate::shell::{absolute, file_text};
@@ -167,5 +167,6 @@ fn expand_template(context: &Context, task: &Task, template: &str) -> Result<Str
     let sources: PayloadSources = variables.chain(files).collect();
 
     let node = task.node_id.ok_or_else(String::new)?;
-    Template::expand_payload(template, &names(context, node, task), &sources).map_err(|it| it.error)
+    Template::expand_payload(template, &template_values(context, node, task), &sources)
+        .map_err(|it| it.error)
 }

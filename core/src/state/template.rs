@@ -30,8 +30,8 @@ pub(crate) fn expand_templates(
         return Ok(Arc::clone(&task.spec));
     }
 
-    let mut container =
-        expand(&task.spec.container, &names(context, node, task)).map_err(|it| it.error)?;
+    let mut container = expand(&task.spec.container, &template_values(context, node, task))
+        .map_err(|it| it.error)?;
     if is_on_host && container.hostname.is_empty() {
         container
             .hostname
@@ -82,15 +82,19 @@ fn has_templates(container: &ContainerSpec) -> bool {
 }
 
 /// Returns the values that templates can refer to, for a task on a node.
-pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
+pub(super) fn template_values(context: &Context, node: NodeId, task: &Task) -> Value {
     let Context { store, ids, .. } = context;
     let service = task.service_id.and_then(|id| store.service(id));
     let service_name = service.map_or("", |service| service.name());
-    let owner = (service_name, task.service_id);
+    let service_name_and_id = (service_name, task.service_id);
     let description = store
         .node(node)
         .and_then(|node| node.description.as_deref());
     let platform = description.and_then(|description| description.platform.as_ref());
+    // Nodes of an imported cluster can share a hostname, and then have other names in the store.
+    let hostname = ids
+        .real_hostname(node)
+        .or(description.map(|it| it.hostname.as_str()));
 
     json!({
         "Service": {
@@ -100,7 +104,7 @@ pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
         },
         "Node": {
             "ID": ids.text(node),
-            "Hostname": ids.real_hostname(node).or(description.map(|it| it.hostname.as_str())),
+            "Hostname": hostname,
             "Platform": {
                 "Architecture": platform.map(|platform| &platform.architecture),
                 "OS": platform.map(|platform| &platform.os),
@@ -108,7 +112,7 @@ pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
         },
         "Task": {
             "ID": ids.text(task.id),
-            "Name": container_name(ids, node, task.id, owner, task.slot),
+            "Name": container_name(ids, node, task.id, service_name_and_id, task.slot),
             "Slot": match task.slot {
                 // A global task has no slot, and goes by the ID of its node.
                 0 => ids.text(node),

@@ -25,7 +25,7 @@ use crate::state::store::Store;
 #[derive(Clone, Debug)]
 pub(crate) struct OldTask {
     pub(crate) service: ServiceId,
-    /// Its slot; 0 if the service has one task on each node.
+    /// The task's slot; 0 if the service has one task on each node.
     pub(crate) slot: u64,
     pub(crate) node: Option<NodeId>,
     pub(crate) state: TaskState,
@@ -34,7 +34,7 @@ pub(crate) struct OldTask {
     pub(crate) spec: Option<Arc<ServiceSpec>>,
     pub(crate) error: String,
     pub(crate) exit_code: i32,
-    /// Whether its end no longer counts as a restart.
+    /// Whether the task's end no longer counts as a restart.
     pub(crate) is_expired: bool,
 }
 
@@ -64,26 +64,30 @@ impl OldTask {
         }
     }
 
-    /// Whether its agent still has its container.
+    /// Whether the task's agent still has its container.
     fn has_container(&self) -> bool {
         self.state == TaskState::Running
             || (self.state == TaskState::Complete && self.desired_state == TaskState::Complete)
     }
 
-    /// The task as it is created. Unless it has ended, it is new, so that it gets addresses.
-    fn to_task(&self, cluster: &Cluster, service: &Service, now: SimTime) -> Task {
-        let made_from = Service {
-            spec: Arc::clone(self.spec.as_ref().unwrap_or(&service.spec)),
-            // A snapshot keeps the form of the present spec only.
-            form: if self.spec.is_some() {
-                SpecForm::default()
-            } else {
-                service.form
-            },
-            ..service.clone()
+    /// Returns the service as it was when this task was made from it.
+    fn original_service(&self, service: &Service) -> Service {
+        let Some(spec) = &self.spec else {
+            return service.clone();
         };
+        Service {
+            spec: Arc::clone(spec),
+            // A snapshot only tells for the present spec which optional parts were sent.
+            form: SpecForm::default(),
+            ..service.clone()
+        }
+    }
 
-        let mut task = new_task(cluster, &made_from, self.slot, self.node, now);
+    /// The task as it is created. Unless it has ended and its container is gone, it is NEW, so that
+    /// it gets addresses.
+    fn to_task(&self, cluster: &Cluster, service: &Service, now: SimTime) -> Task {
+        let original = self.original_service(service);
+        let mut task = new_task(cluster, &original, self.slot, self.node, now);
         task.desired_state = self.desired_state;
         // Without a version, a task is compared by its spec and is not part of the restart history.
         if self.spec.is_some() || self.is_expired {

@@ -10,7 +10,7 @@ use super::Swarm;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::node::agent::{Container, HealthState, Listening};
+use crate::node::agent::{Container, HealthState, Listening, Reception};
 use crate::node::mesh::{GossipSilence, gossip_max_ns};
 use crate::state::engine::Serving;
 use crate::state::model::Task;
@@ -19,19 +19,19 @@ use crate::state::registry::image_of;
 /// Why a task is not available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TaskObstacle {
-    /// Its node has no power.
+    /// The task's node has no power.
     NodeOff,
-    /// Its container has not started, or was removed.
+    /// The task's container has not started, or was removed.
     NoProcess,
-    /// Its process has exited with this code.
+    /// The task's process has exited with this code.
     Exited(i32),
     Paused,
-    /// Its health check has not passed yet.
+    /// The task's health check has not passed yet.
     AwaitsHealth,
     Unhealthy,
-    /// Its process does not listen yet.
+    /// The task's process does not listen yet.
     WarmingUp,
-    /// Its process listens on none of the ports that lead to it.
+    /// The task's process listens on none of the ports that lead to it.
     WrongPort,
     /// The task has left the load balancers, or its process has closed its port.
     Stopping,
@@ -53,14 +53,18 @@ impl TaskObstacle {
 /// it.
 pub(super) struct TaskOutlook<'s> {
     pub(super) container: &'s Container,
-    /// When the health check lets connections in.
-    admitted_at: SimTime,
-    /// When connections are no longer sent to the container.
-    dropped_at: SimTime,
+    access: AccessTimes,
     listens_at: SimTime,
-    closes_at: SimTime,
     has_wrong_port: bool,
     is_cut_off: bool,
+}
+
+/// When the way from clients to a container opens and closes. `SimTime::MAX` means never.
+struct AccessTimes {
+    /// When the health check lets connections in.
+    admitted_at: SimTime,
+    /// When connections are no longer sent to the container, or no longer accepted by it.
+    withdrawn_at: SimTime,
     /// When the other nodes cease to reach the container over the overlay network.
     off_mesh_at: SimTime,
 }
@@ -72,14 +76,14 @@ impl TaskOutlook<'_> {
             TaskObstacle::Exited(code)
         } else if !container.runs_at(at) {
             TaskObstacle::NoProcess
-        } else if self.dropped_at.min(self.closes_at) <= at {
+        } else if self.access.withdrawn_at <= at {
             match container.health_at(at) {
                 Some(HealthState::Unhealthy) => TaskObstacle::Unhealthy,
                 _ => TaskObstacle::Stopping,
             }
         } else if container.is_paused_at(at) {
             TaskObstacle::Paused
-        } else if at < self.admitted_at {
+        } else if at < self.access.admitted_at {
             TaskObstacle::AwaitsHealth
         } else if self.has_wrong_port {
             TaskObstacle::WrongPort
@@ -87,7 +91,7 @@ impl TaskOutlook<'_> {
             TaskObstacle::WarmingUp
         } else if self.is_cut_off {
             TaskObstacle::CutOff
-        } else if self.off_mesh_at <= at {
+        } else if self.access.off_mesh_at <= at {
             TaskObstacle::OffMesh
         } else {
             return None;
@@ -105,9 +109,9 @@ impl TaskOutlook<'_> {
         // A task answers all clients, only those on its own node, or none.
         let reach = |at| self.obstacle_at(at).map(TaskObstacle::is_of_network);
         let moments = [
-            self.admitted_at.max(self.listens_at),
-            self.dropped_at.min(self.closes_at),
-            self.off_mesh_at,
+            self.access.admitted_at.max(self.listens_at),
+            self.access.withdrawn_at,
+            self.access.off_mesh_at,
         ];
 
         moments
@@ -147,6 +151,8 @@ impl Swarm {
             .container_of(task)
             .filter(|it| it.started_at.is_some())
             .ok_or(TaskObstacle::NoProcess)?;
+
+        // What the image declares about serving requests tells when the process listens.
         let serving = image_of(&context.settings, &task.spec).map(|it| &it.serving);
         let reception = container
             .reception(serving)
@@ -158,62 +164,86 @@ impl Swarm {
             .is_some_and(|it| !it.ports.is_empty());
         // A background task, such as the consumer of a queue, is available without listening.
         let is_server = is_published || serving.is_some_and(|it| *it != Serving::default());
-        // `SimTime::MAX` means never. How clients reach the task adjusts these times below.
-        let mut outlook = TaskOutlook {
+
+        Ok(TaskOutlook {
             container,
-            admitted_at: container.serves_from().unwrap_or(SimTime::MAX),
-            dropped_at: SimTime::MAX,
+            access: self.access_times(task, node, container, &reception),
             listens_at: if is_server {
                 reception.listens_at
             } else {
                 reception.starts_at
             },
-            closes_at: reception.closes_at,
             has_wrong_port: is_published && self.has_wrong_port(task, container),
             is_cut_off: !context.network.connects_outside(node),
-            off_mesh_at: SimTime::MAX,
-        };
-
-        if task.host_ports().next().is_some() {
-            // A port in host mode leads straight to the process, whatever its health check says.
-            outlook.admitted_at = reception.starts_at;
-        } else if task.has_overlay_address() {
-            self.apply_overlay_network(&mut outlook, node);
-        } else {
-            outlook.dropped_at = container.unhealthy_from().unwrap_or(SimTime::MAX);
-            // No network leads to the task, so it makes no difference when it closes its port.
-            outlook.closes_at = reception.ends_at;
-        }
-        Ok(outlook)
+        })
     }
 
-    /// Sets when the other nodes drop a container on `node` from their load balancers, or cease to
-    /// reach it.
-    fn apply_overlay_network(&self, outlook: &mut TaskOutlook<'_>, node: NodeId) {
+    /// Returns the access times of a task's container on `node`, by the way that clients take.
+    fn access_times(
+        &self,
+        task: &Task,
+        node: NodeId,
+        container: &Container,
+        reception: &Reception,
+    ) -> AccessTimes {
+        if task.host_ports().next().is_some() {
+            // A port in host mode leads straight to the process, whatever its health check says.
+            AccessTimes {
+                admitted_at: reception.starts_at,
+                withdrawn_at: reception.closes_at,
+                off_mesh_at: SimTime::MAX,
+            }
+        } else if task.has_overlay_address() {
+            self.overlay_access_times(node, container, reception.closes_at)
+        } else {
+            // No network leads to the task, so it makes no difference when it closes its port.
+            let unhealthy_at = container.unhealthy_from().unwrap_or(SimTime::MAX);
+            AccessTimes {
+                admitted_at: container.serves_from().unwrap_or(SimTime::MAX),
+                withdrawn_at: unhealthy_at.min(reception.ends_at),
+                off_mesh_at: SimTime::MAX,
+            }
+        }
+    }
+
+    /// Returns the access times of a container on `node` that clients reach through the load
+    /// balancers of other nodes. Its process closes its port at `closes_at`.
+    fn overlay_access_times(
+        &self,
+        node: NodeId,
+        container: &Container,
+        closes_at: SimTime,
+    ) -> AccessTimes {
         let context = &self.kernel;
+        let admitted_at = container.serves_from().unwrap_or(SimTime::MAX);
+        // That the node has stopped gossiping only matters if clients can enter at another.
         let silence = match GossipSilence::of(context, node) {
             Some(silence) if self.has_intact_node() => Some(silence),
             _ => None,
         };
 
         // The other nodes only hear that a container leaves if its node still gossips.
-        if let Some(leaves_at) = outlook.container.leaves_at {
-            let heard_at = leaves_at + gossip_max_ns(context);
-            if silence.is_none_or(|it| heard_at < it.from) {
-                outlook.dropped_at = heard_at;
-            }
-        }
+        let dropped_at = container
+            .leaves_at
+            .map(|leaves_at| leaves_at + gossip_max_ns(context))
+            .filter(|&heard_at| silence.is_none_or(|it| heard_at < it.from))
+            .unwrap_or(SimTime::MAX);
 
-        if let Some(silence) = silence {
-            let was_announced = outlook.admitted_at < silence.from;
-            outlook.off_mesh_at = if was_announced {
-                silence.drops_at
-            } else {
-                silence.from
-            };
-        }
-        if context.network.is_data_blocked(node) && self.has_intact_node() {
-            outlook.off_mesh_at = SimTime::ZERO;
+        let off_mesh_at = if context.network.is_data_blocked(node) && self.has_intact_node() {
+            SimTime::ZERO
+        } else {
+            match silence {
+                // The others have heard of the container, and keep it until they give its node up.
+                Some(silence) if admitted_at < silence.from => silence.drops_at,
+                Some(silence) => silence.from,
+                None => SimTime::MAX,
+            }
+        };
+
+        AccessTimes {
+            admitted_at,
+            withdrawn_at: dropped_at.min(closes_at),
+            off_mesh_at,
         }
     }
 

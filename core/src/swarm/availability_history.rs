@@ -118,7 +118,8 @@ impl ServiceHistory {
         self.has_delayed_start = delayed_slots.contains(&task.slot_key());
     }
 
-    /// Records the counts from a moment on. `service` is none if it has been removed.
+    /// Records the counts from a moment on, if they have changed. `service` is none if it has been
+    /// removed. `isolated` names the isolated nodes, if their clients may still get an answer.
     fn record_counts(
         &mut self,
         service: Option<&Service>,
@@ -136,8 +137,8 @@ impl ServiceHistory {
         let (desired, expected_max) = match service.map(|it| it.spec.mode) {
             None => (0, 0),
             Some(ServiceMode::Replicated { replicas }) => (replicas, replicas),
-            // A global service wants no task on a drained node, but is down if that was its only
-            // one.
+            // Jobs have no history, so the service is global. It wants no task on a drained node,
+            // but is down if that was its only one.
             Some(_) => {
                 let node_count = self.wanted_on.len() as u64;
                 (node_count, node_count.max(1))
@@ -175,6 +176,28 @@ enum TaskChange {
     Availability,
     /// The task stays unavailable, but has begun or ceased to answer on its isolated node.
     Reach,
+}
+
+impl TaskChange {
+    /// Returns the event that the log of causes gets for this change. A task that merely ceases to
+    /// answer on its isolated node has none.
+    fn event(
+        self,
+        obstacle: Option<TaskObstacle>,
+        outlook: Option<&TaskOutlook<'_>>,
+        at: SimTime,
+    ) -> Option<TaskEvent> {
+        match (self, obstacle) {
+            (Self::Availability, Some(obstacle)) => Some(TaskEvent::Unavailable(obstacle)),
+            (Self::Availability, None) => outlook.map(|outlook| TaskEvent::Available {
+                started_at: outlook.container.started_at.unwrap_or(at),
+                after: outlook.obstacle_before(at),
+            }),
+            (Self::Reach, _) => obstacle
+                .filter(|it| it.is_of_network())
+                .map(TaskEvent::Unreachable),
+        }
+    }
 }
 
 /// The histories of all services except jobs.
@@ -355,40 +378,35 @@ impl AvailabilityHistory {
         let deleted = self.deleted.remove(&id);
         let task = swarm.kernel.store.task(id).or(deleted.as_ref());
         let Some(task) = task.filter(|it| it.job_iteration.is_none()) else {
+            // The task is gone, or belongs to a job, which has no history.
             return self.schedule(id, None);
         };
 
         let outlook = swarm.outlook(task);
         let obstacle = match &outlook {
             Ok(outlook) => self.follow_container(id, outlook, at, log),
+            // Without a process, nothing changes until the next event.
             Err(obstacle) => {
                 self.schedule(id, None);
                 Some(*obstacle)
             }
         };
 
+        // Behind an obstacle of the network, a task still answers clients on its own node.
         let answers = obstacle.is_none_or(TaskObstacle::is_of_network);
         if deleted.is_some() && answers {
             self.deleted.insert(id, Arc::clone(task));
         }
 
-        let Some(change) = self.record_task_state(task, obstacle) else {
-            return;
-        };
-        let event = match (change, obstacle, &outlook) {
-            (TaskChange::Availability, Some(obstacle), _) => TaskEvent::Unavailable(obstacle),
-            (TaskChange::Availability, None, Ok(outlook)) => TaskEvent::Available {
-                started_at: outlook.container.started_at.unwrap_or(at),
-                after: outlook.obstacle_before(at),
-            },
-            (TaskChange::Reach, Some(obstacle), _) if answers => TaskEvent::Unreachable(obstacle),
-            _ => return,
-        };
-        log.note_task(at, id, event);
+        if let Some(change) = self.record_task_state(task, obstacle)
+            && let Some(event) = change.event(obstacle, outlook.as_ref().ok(), at)
+        {
+            log.note_task(at, id, event);
+        }
     }
 
-    /// Schedules the next change of a started container, and logs what happens to it at a moment.
-    /// Returns why its task is not available then.
+    /// Schedules the next change of a started container, notes whether that ends its warm-up, and
+    /// logs what happens to it at a moment. Returns why its task is not available then.
     fn follow_container(
         &mut self,
         id: TaskId,
@@ -432,8 +450,8 @@ impl AvailabilityHistory {
         }
     }
 
-    /// Records whether a task is available or unreachable. Returns which of the two has changed, or
-    /// `None` if neither has or its service has no history.
+    /// Records whether a task is available or unreachable, and has its service counted again.
+    /// Returns which of the two has changed: `None` if neither has, or the service has no history.
     fn record_task_state(
         &mut self,
         task: &Task,
@@ -451,6 +469,7 @@ impl AvailabilityHistory {
         };
 
         let history = Arc::make_mut(history);
+        // The first available task starts the service. One that is cut off delays that start.
         if !history.has_started && is_unreachable {
             history.delayed_slots.insert(task.slot_key());
         } else if !history.has_started && is_available {

@@ -35,7 +35,7 @@ pub(crate) struct LeaderlessTime {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct StepOrigin {
     pub(crate) at: SimTime,
-    /// Its line in the scenario file; 0 if it is not from a file.
+    /// The step's line in the scenario file; 0 if it is not from a file.
     pub(crate) line: u32,
 }
 
@@ -57,7 +57,7 @@ pub(crate) enum NodeSetback {
     NewCluster,
     Drained,
     Paused,
-    /// Its labels or its role have changed.
+    /// The node's labels or role have changed.
     Changed,
     /// The node's engine has started, and waits for `docker swarm unlock`.
     Locked,
@@ -137,7 +137,7 @@ pub(crate) enum TaskEvent {
     /// The scheduler has found no node, and gives this error.
     Unplaced(Text),
     Assigned(NodeId),
-    /// Its node has pulled the image and created the container.
+    /// The task's node has pulled the image and created the container.
     Prepared,
     /// The managers let a replacement start.
     Released,
@@ -154,7 +154,7 @@ pub(crate) enum TaskEvent {
     /// The task has become ready to answer on a node that clients cannot reach.
     Unreachable(TaskObstacle),
     Unhealthy,
-    /// Its process has started on a port that nothing leads to.
+    /// The task's process has started on a port that nothing leads to.
     WrongPort,
     Struck(ContainerSetback, Option<StepOrigin>),
     Unwanted(ShutdownReason),
@@ -432,8 +432,8 @@ impl CauseLog {
             return;
         }
 
-        // The constraint enforcer does not wait for the container, which may be running or
-        // starting.
+        // The constraint enforcer evicts a task by marking it REJECTED with `ERR_REJECTED`. It does
+        // not wait for the container, so a task that was running has not ended yet.
         let is_evicted = state == TaskState::Rejected
             && (before == TaskState::Running
                 || (before >= TaskState::Assigned && *error == ERR_REJECTED));
@@ -453,6 +453,7 @@ impl CauseLog {
             }
             (TaskState::Running, _) => note(TaskEvent::Running),
             _ if state > TaskState::Running => note(TaskEvent::Ended(state, error.clone())),
+            // The other states are steps on the way, which explain nothing.
             _ => {}
         }
     }

@@ -84,7 +84,8 @@ impl Swarm {
         }
     }
 
-    /// Asks the next batch of nodes to renew, or ends the rotation.
+    /// Asks the next batch of nodes to renew, or ends the rotation. The changes of their
+    /// certificates make [`Self::watch_certificates`] schedule the next check.
     pub(super) fn check_certificates(&mut self) {
         self.certificate_check = None;
         let store = &self.kernel.store;
@@ -155,32 +156,29 @@ impl Swarm {
 
     /// Issues the certificate that a node has requested, and updates the root that it trusts.
     pub(super) fn issue_certificate(&mut self, node: NodeId) {
+        // The request needs a leader that can write. A node is asked again with its next session.
         if !self.can_act() || !self.has_session(node) {
             return;
         }
+        let Some(before) = self.kernel.store.node(node).map(|node| node.certificate) else {
+            return;
+        };
 
         let now = self.kernel.now;
-        let stored = self.kernel.store.node(node);
-        if stored.is_some_and(|node| node.certificate.is_rotating) {
+        let roots = self.kernel.store.cluster().root_ca;
+        let mut after = before;
+        after.trusts = roots.root.number;
+        if before.is_rotating {
+            after.issuer = roots.signing().number;
+            after.is_rotating = false;
             self.signed_at.insert(node, now);
         }
+        if after == before {
+            return;
+        }
 
-        let roots = self.kernel.store.cluster().root_ca;
         let Ok(()) = self.kernel.store.update(now, |tx| {
-            let Some(before) = tx.store().node(node).map(|node| node.certificate) else {
-                return Ok(());
-            };
-
-            let mut after = before;
-            if after.is_rotating {
-                after.issuer = roots.signing().number;
-                after.is_rotating = false;
-            }
-            after.trusts = roots.root.number;
-
-            if after != before {
-                tx.update_node(node, |node| node.certificate = after);
-            }
+            tx.update_node(node, |node| node.certificate = after);
             Ok::<_, Infallible>(())
         });
     }

@@ -165,7 +165,8 @@ impl DegradedPeriods {
     }
 
     /// Records the changes made at `self.moment`, and then those that containers go through by
-    /// themselves until `to`.
+    /// themselves until `to`. `touched` has the containers that agents may have changed. Changes of
+    /// the leader, the quorum and the availability of tasks also go to `log`.
     fn advance(
         &mut self,
         swarm: &Swarm,
@@ -181,14 +182,20 @@ impl DegradedPeriods {
         self.quorum.set(at, lost.map(|it| no_quorum(swarm, it)));
 
         self.availability.advance(swarm, &touched, at, to, log);
+        self.advance_duplicates(swarm, &touched, at, to);
+        self.moment = to;
+    }
 
+    /// Looks for duplicate tasks where something has changed at one moment, and then where
+    /// containers change by themselves until another.
+    fn advance_duplicates(&mut self, swarm: &Swarm, touched: &[TaskId], at: SimTime, to: SimTime) {
         let mut services = std::mem::take(&mut self.written);
         services.order();
         services.dedup();
         for service in services {
             self.update_service(swarm, service, None, at);
         }
-        for task in touched {
+        for &task in touched {
             self.update_task(swarm, task, at);
         }
 
@@ -198,7 +205,6 @@ impl DegradedPeriods {
             self.due.pop_first();
             self.update_task(swarm, task, due_at);
         }
-        self.moment = to;
     }
 
     /// Schedules the next change of a task's container, and updates the task's service.

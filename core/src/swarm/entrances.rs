@@ -80,7 +80,7 @@ impl Entrance {
         }
     }
 
-    /// Whether it is only a port of the routing mesh.
+    /// Whether this entrance is only a port of the routing mesh.
     pub(crate) fn is_plain(&self) -> bool {
         self.upstream.is_none() && self.port.publish_mode == PublishMode::Ingress
     }
@@ -138,15 +138,17 @@ impl Swarm {
         let mut followed = Vec::new();
         while let Some(hop) = queue.pop_front() {
             reached.insert(hop.service);
+
+            // One wanted task stands for its service. The handling lists the calls that it makes.
             let tasks = context.store.tasks_of_service(hop.service);
             let Some(task) = tasks.filter(|it| it.is_wanted()).last() else {
                 continue;
             };
-
-            // Calls can form a cycle, so each way in which a service answers is followed only once.
             let handling = self
                 .proxies
                 .handling(self.cluster(), task, &hop.request, hop.port);
+
+            // Calls can form a cycle, so each way in which a service answers is followed only once.
             if hop.depth >= HOP_COUNT_MAX
                 || followed.contains(&(hop.service, Arc::clone(&handling)))
             {
@@ -259,6 +261,7 @@ fn route_entrances(
 ) -> Vec<Entrance> {
     let mut entrances = Vec::new();
     let mut seen: Vec<&Arc<Handling>> = Vec::new();
+    // Each route that is meant for a service comes with an example of a request that it matches.
     for (request, route) in table.examples() {
         let handling = &route.handling;
         if seen.iter().any(|it| Arc::ptr_eq(it, handling)) {
@@ -277,6 +280,7 @@ fn route_entrances(
         let (upstream, is_broken) = match &**handling {
             Handling::Fails(fault) => (&fault.service, true),
             Handling::Forwards(call) => (&call.service, lacks_network(proxy, &call.upstream)),
+            // The proxy answers itself, so the route has no upstream.
             _ => continue,
         };
         entrances.push(Entrance {

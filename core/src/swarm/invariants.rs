@@ -109,7 +109,7 @@ impl Swarm {
         Ok(())
     }
 
-    /// Checks the invariants of what one event changed.
+    /// Checks the invariants of what one event changed, and now and then those of the whole state.
     pub(super) fn check_changed(&self, changed: &TouchedObjects) -> Result<(), Violation> {
         if changed.commits == 0 {
             return Ok(());
@@ -232,8 +232,8 @@ fn starts_first(service: &Service) -> bool {
             .is_some_and(has_start_first)
 }
 
-/// The resources that a node lacks for a task just assigned to it. Generic resources are not
-/// checked: as upstream, a task can run with fewer of them than it asked for.
+/// Describes the node of a task that was just assigned, if it lacks CPU or memory for that. Generic
+/// resources are not checked: as upstream, a task can run with fewer of them than it asked for.
 fn overfull_node(store: &Store, task: TaskId) -> Option<String> {
     let task = store.task(task)?;
     let wanted = &task.spec.resources.reservations;
@@ -339,7 +339,8 @@ fn held_addresses(store: &Store) -> impl Iterator<Item = HeldAddress<'_>> {
     of_tasks.chain(of_nodes).chain(of_services)
 }
 
-/// An object that an index of the store misses or misplaces.
+/// Describes the first object that an index of the store misses or misplaces: the indices of tasks
+/// by slot, service and node, and that of services by name.
 fn wrong_index(store: &Store) -> Option<String> {
     let mut services_with_tasks = BTreeSet::new();
     let mut task_counts: FlatMap<NodeId, usize> = FlatMap::new();

@@ -143,8 +143,10 @@ impl Leader {
 
     /// Passes a committed transaction to the components that may write in response.
     pub(super) fn react(&mut self, context: &mut Context, commit: &Commit) {
-        // Upstream's components run concurrently, so the enforcer may see a new task first.
-        if context.settings.components.orchestrators && !context.store.is_quiet() {
+        // Upstream's components run concurrently. If a later commit has changed the node of a new
+        // task, the enforcer may check that node before the allocator gets to the task.
+        let has_later_commits = !context.store.is_quiet();
+        if context.settings.components.orchestrators && has_later_commits {
             for change in &commit.changes {
                 constraint_enforcer::overtake_allocator(context, change);
             }
@@ -224,7 +226,8 @@ impl Leader {
         }
     }
 
-    /// Routes a timer to its component.
+    /// Routes a timer to its component. Timers of restarts and updates go to all supervisors, and
+    /// only the one that has set them reacts.
     pub fn on_timer(&mut self, context: &mut Context, event: &Event) {
         match *event {
             Event::SchedulerRound => {

@@ -503,6 +503,8 @@ impl Swarm {
         self.dispatch_event(event);
     }
 
+    /// Passes an event to the part that handles it. Messages to and from a node without a session
+    /// are dropped: its next session begins with all assignments and all reports.
     fn dispatch_event(&mut self, event: Event) {
         match event {
             Event::SendAssignments { node } => {
@@ -532,8 +534,9 @@ impl Swarm {
                 self.report(node, reports);
             }
             Event::NodeBooted { node } => self.boot(node),
-            Event::AgentRegisters { node } => self.on_registers(node),
+            Event::AgentRegisters { node } => self.try_to_register(node),
             Event::NodeSilent { node } => {
+                // If the node works and is only slow to reconnect, reports have to mention that.
                 self.note_slow_node(node);
                 self.leader.on_timer(&mut self.kernel, &event);
             }
@@ -542,6 +545,7 @@ impl Swarm {
             Event::CheckCertificates => self.check_certificates(),
             Event::NewCertificate { node } => self.issue_certificate(node),
             Event::Raft(event) => {
+                // The log of causes keeps the votes of elections.
                 self.note_vote(&event);
                 let (raft, mut surroundings) = self.kernel.raft_mut();
                 raft.on_event(event, &mut surroundings);

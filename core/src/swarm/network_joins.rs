@@ -64,7 +64,8 @@ impl Swarm {
         self.stall_joins(node, &losers);
     }
 
-    /// Decides which of the joins that ask one peer at once get no answer.
+    /// Decides in turn which of the joins that ask one peer at once get no answer. `rivals` has the
+    /// joins that are out of order last.
     fn draw_losers<'t>(
         &mut self,
         node: NodeId,
@@ -75,7 +76,8 @@ impl Swarm {
         let mut has_winner = false;
         let mut losers = Vec::new();
         for (index, join) in rivals.iter().enumerate() {
-            // Each situation is a race with odds of its own. An upset means that the join loses.
+            // Each situation is a race with odds of its own, whose rarer outcome (the upset) is
+            // that the join loses.
             let next = rivals.get(index + 1);
             let race = if has_winner && join.is_out_of_order {
                 &race::JOIN_OUT_OF_ORDER
@@ -86,7 +88,7 @@ impl Swarm {
             } else if next.is_some_and(|it| !it.is_out_of_order) {
                 &race::JOIN_WITHOUT_WINNER
             } else {
-                // One join always gets its answer, and no usual one is left after this.
+                // One join always gets its answer, and only joins that are out of order follow.
                 has_winner = true;
                 continue;
             };
@@ -154,21 +156,23 @@ impl Swarm {
             return Vec::new();
         }
 
-        // A task usually begins with the first of its networks that the node is not in yet.
+        // A task usually begins with the first of its networks that the node is not in yet. The
+        // node is in the networks of the tasks that it has begun to prepare.
         let joined = self.networks_on(node, TaskState::Preparing);
         let mut joins: Vec<NetworkJoin<'t>> = Vec::new();
         let mut blocked_tasks = Vec::new();
         for task in new_tasks {
-            match task.networks_to_join().find(|it| !joined.contains(it)) {
-                Some(network) if joins.iter().all(|join| join.network != network) => {
-                    joins.push(NetworkJoin {
-                        task,
-                        network,
-                        is_out_of_order: false,
-                    });
-                }
-                Some(_) => blocked_tasks.push(task),
-                None => {}
+            let Some(network) = task.networks_to_join().find(|it| !joined.contains(it)) else {
+                continue;
+            };
+            if joins.iter().any(|join| join.network == network) {
+                blocked_tasks.push(task);
+            } else {
+                joins.push(NetworkJoin {
+                    task,
+                    network,
+                    is_out_of_order: false,
+                });
             }
         }
 

@@ -8,6 +8,9 @@
 //! While no manager can reach the leader, attempts are not events, because an idle swarm has none.
 //! They are replayed as soon as one can. From then on each attempt is an event, and its manager and
 //! its pause are choices.
+//!
+//! A route is a manager through which a node reaches the leader. The reception of a manager is what
+//! it does with a call that cannot succeed at once: it keeps the call waiting, or lets it fail.
 
 use super::Swarm;
 use super::remotes::{self, Remotes};
@@ -111,7 +114,9 @@ impl Swarm {
                 Some(lost_at) => CallReception::Refuses(lost_at),
                 None => CallReception::Waits,
             },
-            Some(leader) if self.is_silent(seat.host, leader.host) => CallReception::Loses,
+            Some(leader) if self.is_silent(seat.host, leader.host) => {
+                CallReception::ForwardsToSilentLeader
+            }
             Some(leader) if has_closed_port(leader) => CallReception::ALWAYS_REFUSES,
             Some(_) => CallReception::Waits,
         }
@@ -137,39 +142,58 @@ impl Swarm {
             return;
         };
 
-        let now = self.kernel.now;
         let may_call_others = self.may_call_others(node, &lost);
         let routes = self.routes_of(node, may_call_others);
         if routes.is_empty() || !self.can_act() {
+            // A node is stranded if only managers that it does not know could help it.
             self.note_if_stranded(node);
-            if lost.timer.take().is_some() {
+            if lost.timer.is_some() {
+                // Replacing the session cancels the timer of the stored one.
+                lost.timer = None;
                 self.set_session(node, AgentSession::Lost(lost));
             }
             return;
         }
-        if lost.timer.is_some() {
+        let is_step_planned = lost.timer.is_some();
+        if is_step_planned {
             return;
         }
 
+        // A search that takes the node for lost has to learn that it is back.
         let explorer = self.kernel.chance.explored_by();
         if explorer.is_some_and(|it| it.pace.is_lost(node)) {
             self.note_lost_nodes();
         }
 
-        let at = if let Some(recorded_at) = self.kernel.recorded_session(node) {
-            lost.hangs_at = None;
-            lost.retries.call = None;
-            recorded_at
-        } else if lost.retries.open_since() > now {
-            // The agent still waits for a timeout, or for the end of a pause.
-            lost.retries.open_since()
-        } else {
-            lost.hangs_at = None;
-            self.plan_call(node, &mut lost, &routes, may_call_others)
-        };
-
+        let at = self.plan_step(node, &mut lost, &routes, may_call_others);
         lost.timer = Some(self.kernel.queue.push(at, Event::AgentRegisters { node }));
         self.sessions.by_node.insert(node, AgentSession::Lost(lost));
+    }
+
+    /// Returns when an agent next tries to register. Unless it still has to wait, the agent gives
+    /// up the connection of its old session, and `lost` gets its next call.
+    fn plan_step(
+        &mut self,
+        node: NodeId,
+        lost: &mut LostSession,
+        routes: &[MemberId],
+        may_call_others: bool,
+    ) -> SimTime {
+        // A recording has the time of the new session, but not its manager.
+        if let Some(recorded_at) = self.kernel.recorded_session(node) {
+            lost.open_connection = None;
+            lost.retries.call = None;
+            return recorded_at;
+        }
+
+        // The agent may still wait for a timeout, or for the end of a pause.
+        let waits_until = lost.retries.unplayed_from();
+        if waits_until > self.kernel.now {
+            return waits_until;
+        }
+
+        lost.open_connection = None;
+        self.plan_call(node, lost, routes, may_call_others)
     }
 
     /// Whether an agent may call managers on other nodes. A manager's agent does so only while it
@@ -182,7 +206,8 @@ impl Swarm {
         is_starting || !self.runs_manager(node)
     }
 
-    /// Picks the manager and the pause of the next attempt. Returns when the call arrives.
+    /// Replays the failed attempts of an agent, which lowers its weights of their managers, and
+    /// stores its next call in `lost`. Returns when that call arrives at the leader.
     fn plan_call(
         &mut self,
         node: NodeId,
@@ -203,6 +228,7 @@ impl Swarm {
         let seed = self.seed_of_attempts(lost, &candidates);
         let mut stream = Stream::new(seed, &format!("attempt {} at {now}", lost.failure_count));
         let drawn = self.replay_calls(&mut lost.retries, &mut candidates, &mut stream);
+
         let manager = self.choose_manager(&candidates, drawn.call.manager);
         let at = now + self.choose_wait_ns(node, &drawn);
         lost.retries.call = Some(SessionCall { manager, at });
@@ -215,7 +241,7 @@ impl Swarm {
         }
 
         let via = self.route_through(node, manager);
-        at + via.map_or(0, |it| self.distance_ns(node, it))
+        at + via.map_or(0, |it| self.extra_latency_ns(node, it))
     }
 
     /// Returns the weights for a node's next attempt. `routes` are the managers that work.
@@ -264,7 +290,7 @@ impl Swarm {
         stream: &mut Stream,
     ) -> ReplayedCall {
         let now = self.kernel.now;
-        if retries.open_since() >= now {
+        if retries.unplayed_from() >= now {
             return ReplayedCall {
                 call: candidates.draw_call(retries, self.unless_explored(stream)),
                 wait_max_ns: retries.backoff_max_ns,
@@ -275,8 +301,9 @@ impl Swarm {
         let receptions = &self.sessions.receptions;
         let backoff_max_ns = retries.backoff_bound_ns(now, receptions);
         let earliest_call = SimTime(now.0.saturating_sub(CALL_TIMEOUT_NS));
-        let may_time_out = receptions.any(earliest_call, |it| it == CallReception::Loses)
-            || candidates.has_manager_without_route();
+        let loses_calls = |it| it == CallReception::ForwardsToSilentLeader;
+        let may_time_out =
+            receptions.any(earliest_call, loses_calls) || candidates.has_manager_without_route();
         let timeout_ns = if may_time_out { CALL_TIMEOUT_NS } else { 0 };
         let wait_max_ns = backoff_max_ns.max(POLL_NS) + timeout_ns;
 
@@ -305,14 +332,13 @@ impl Swarm {
             }
 
             let reception = self.sessions.receptions.at(call.manager, call.at);
-            let failed_at = reception.failure_of(call.at);
-            let still_waits = failed_at > now && reception != CallReception::Loses;
-            if still_waits && candidates.routes.contains(&call.manager) {
+            if reception.keeps_waiting(call.at, now) && candidates.routes.contains(&call.manager) {
+                // The call goes through when the manager next polls for a leader.
                 let at = now + stream.below(POLL_NS);
                 return SessionCall { at, ..call };
             }
 
-            retries.fail(failed_at);
+            retries.fail(reception.failure_time(call.at));
             if let Some(remotes) = &mut candidates.remotes {
                 remotes.note_failure(call.manager);
             }
@@ -331,6 +357,7 @@ impl Swarm {
             return routes.first().copied();
         }
 
+        // All of these managers start with the same weight.
         let hosts = self.hosts_of(&routes);
         let mut remotes = Remotes::default();
         remotes.update(&hosts.iter().copied().collect_tree());
@@ -340,11 +367,12 @@ impl Swarm {
             remotes: Some(remotes),
         };
 
-        // Stored seeds depend on this draw, even where the address is known.
+        // The draw may go unused below, but skipping it would change the runs of existing seeds.
         let context = &mut self.kernel;
         let stream = (!context.chance.is_explored()).then_some(&mut context.streams.raft);
         let drawn = candidates.draw_call(&Retries::at_start(context.now), stream);
 
+        // A node that has just joined uses the manager that `docker swarm join` has named.
         if let Some(remotes) = self.sessions.remotes.get(&node)
             && let Some(joined_at) = remotes.join_address()
             && let Some(via) = self.route_through(node, joined_at)
@@ -444,7 +472,8 @@ impl Swarm {
 
     /// Handles the timer of an agent without a session. The agent registers if its call gets
     /// to the leader. Otherwise the call keeps waiting, or it fails and the next one is planned.
-    pub(super) fn on_registers(&mut self, node: NodeId) {
+    pub(super) fn try_to_register(&mut self, node: NodeId) {
+        // The node may have been removed, or have moved to another swarm.
         if self.kernel.store.node(node).is_none() || !self.is_home(node) {
             return self.sessions.forget(node);
         }
@@ -455,6 +484,7 @@ impl Swarm {
         let call = lost.retries.call;
         let via = self.route_of_call(node, call);
         if via.is_some() && self.take_up_session(node, via) {
+            // The session has started, and the leader learns what has become of the node's tasks.
             let reports = self.agents.get_mut(node).report_all(node);
             return self.report(node, reports);
         }
@@ -462,9 +492,8 @@ impl Swarm {
         if let Some(SessionCall { manager, at }) = call {
             let now = self.kernel.now;
             let reception = self.reception_of(node, manager, at);
-            let failed_at = reception.failure_of(at).max(now);
-            let still_waits = now < failed_at && reception != CallReception::Loses;
-            if still_waits {
+            let failed_at = reception.failure_time(at).max(now);
+            if reception.keeps_waiting(at, now) {
                 let poll_at = failed_at.min(now + POLL_NS);
                 let event = Event::AgentRegisters { node };
                 lost.timer = Some(self.kernel.queue.push(poll_at, event));

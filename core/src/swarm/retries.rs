@@ -84,21 +84,21 @@ impl Retries {
     }
 
     /// Since when the attempts have to be replayed.
-    pub(super) fn open_since(&self) -> SimTime {
+    pub(super) fn unplayed_from(&self) -> SimTime {
         self.call.map_or(self.at, |it| it.at)
     }
 
     /// Skips the attempts that are too old to matter.
     pub(super) fn skip_old(&mut self, now: SimTime) {
-        if now.since(self.open_since()) > HISTORY_NS {
+        if now.since(self.unplayed_from()) > HISTORY_NS {
             self.fail(SimTime(now.0 - HISTORY_NS));
         }
     }
 
     /// The longest back-off that the agent can have now, if it has reached no manager since
-    /// [`Self::open_since`].
+    /// [`Self::unplayed_from`].
     pub(super) fn backoff_bound_ns(&self, now: SimTime, receptions: &Receptions) -> u64 {
-        let since = self.open_since();
+        let since = self.unplayed_from();
         if receptions.any(since, |it| it.refuses_at(now)) {
             return BACKOFF_MAX_NS;
         }
@@ -121,7 +121,7 @@ pub(super) enum CallReception {
     Waits,
     /// The manager forwards the call to a leader that is silent. It times out, even if another is
     /// elected meanwhile.
-    Loses,
+    ForwardsToSilentLeader,
     /// From this moment on the call fails at once, because an engine does not run or the quorum is
     /// lost. Until then it waits.
     Refuses(SimTime),
@@ -134,8 +134,13 @@ impl CallReception {
         matches!(self, Self::Refuses(from) if from <= at)
     }
 
+    /// Whether a call that began at `called_at` has not failed by `now`, and can still succeed.
+    pub(super) fn keeps_waiting(self, called_at: SimTime, now: SimTime) -> bool {
+        now < self.failure_time(called_at) && self != Self::ForwardsToSilentLeader
+    }
+
     /// When a call that began at a moment fails.
-    pub(super) fn failure_of(self, at: SimTime) -> SimTime {
+    pub(super) fn failure_time(self, at: SimTime) -> SimTime {
         if self.refuses_at(at) {
             at
         } else {
@@ -223,11 +228,11 @@ mod tests {
     fn a_call_gets_the_reception_of_its_own_moment() {
         let (manager, at) = (NodeId(1), SimTime::from_secs);
         let mut receptions = Receptions::default();
-        receptions.note(manager, at(10), CallReception::Loses);
+        receptions.note(manager, at(10), CallReception::ForwardsToSilentLeader);
         receptions.note(manager, at(20), CallReception::Refuses(at(30)));
         receptions.note(manager, at(40), CallReception::Waits);
         let failures =
-            [5, 12, 22, 32, 42].map(|it| receptions.at(manager, at(it)).failure_of(at(it)));
+            [5, 12, 22, 32, 42].map(|it| receptions.at(manager, at(it)).failure_time(at(it)));
         assert_eq!(failures, [10, 17, 27, 32, 47].map(at));
         assert_eq!(receptions.at(NodeId(2), at(12)), CallReception::Waits);
     }

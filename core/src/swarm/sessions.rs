@@ -39,7 +39,7 @@ pub(super) struct LostSession {
     since: SimTime,
     /// The manager at which its connection is still open, so that the session can go on after a
     /// repair.
-    pub(super) hangs_at: Option<MemberId>,
+    pub(super) open_connection: Option<MemberId>,
     pub(super) retries: Retries,
     /// The next step of `retries`. None while no manager can help.
     pub(super) timer: Option<Timer>,
@@ -53,7 +53,7 @@ impl LostSession {
     pub(super) const fn new(since: SimTime, retries: Retries) -> Self {
         Self {
             since,
-            hangs_at: None,
+            open_connection: None,
             retries,
             timer: None,
             failure_count: 0,
@@ -133,7 +133,7 @@ impl Sessions {
                 facts.add_for_node(node, "has its first session", ());
             }
             // A search asks only which weights are positive, and each session makes all of them so.
-            if facts.is_one_draw {
+            if facts.depends_on_seed {
                 facts.add_for_node(node, "odds", weights.odds());
             }
         }
@@ -165,7 +165,7 @@ fn add_route_facts(
     };
     for &(node, via) in &remote_routes {
         facts.add_for_node(via, "serves a worker", ());
-        if via != first_via || facts.is_one_draw {
+        if via != first_via || facts.depends_on_seed {
             facts.add_for_node(node, "via", via);
         }
     }
@@ -213,7 +213,7 @@ impl Swarm {
     }
 
     /// The extra latency between a node and the leader through a manager.
-    pub(super) fn distance_ns(&self, node: NodeId, via: MemberId) -> u64 {
+    pub(super) fn extra_latency_ns(&self, node: NodeId, via: MemberId) -> u64 {
         let raft = &self.kernel.raft;
         let Some(seat) = raft.seat_of(via) else {
             return 0;
@@ -229,14 +229,14 @@ impl Swarm {
 
     /// When a message sent now in a node's session arrives; none if immediately.
     pub(super) fn arrival(&mut self, node: NodeId, direction: Direction) -> Option<SimTime> {
-        let distance_ns = match self.sessions.by_node.get(&node) {
-            Some(AgentSession::Held(via)) => self.distance_ns(node, *via),
+        let extra_latency_ns = match self.sessions.by_node.get(&node) {
+            Some(AgentSession::Held(via)) => self.extra_latency_ns(node, *via),
             _ => 0,
         };
 
         let now = self.kernel.now;
         let previous = self.sessions.last_arrivals.remove(&(node, direction));
-        let at = previous.unwrap_or(now).max(now + distance_ns);
+        let at = previous.unwrap_or(now).max(now + extra_latency_ns);
         if at == now {
             return None;
         }
@@ -346,7 +346,7 @@ impl Swarm {
     pub(super) fn left_hanging_at(&self, manager: MemberId) -> impl Iterator<Item = NodeId> {
         let sessions = self.sessions.by_node.iter();
         sessions.filter_map(move |(&node, session)| match session {
-            AgentSession::Lost(lost) if lost.hangs_at == Some(manager) => Some(node),
+            AgentSession::Lost(lost) if lost.open_connection == Some(manager) => Some(node),
             _ => None,
         })
     }
@@ -381,7 +381,7 @@ impl Swarm {
                     LostSession::noticed_at(self.noticed_at(node, heartbeat))
                 }
                 AgentSession::Lost(lost) => LostSession {
-                    hangs_at: None,
+                    open_connection: None,
                     timer: None,
                     ..lost
                 },
@@ -436,7 +436,7 @@ impl Swarm {
                 self.lose_session(node, via);
             }
             Some(AgentSession::Lost(lost)) => {
-                if let Some(via) = lost.hangs_at
+                if let Some(via) = lost.open_connection
                     && self.has_route(node, via)
                     && self.leader.resume(&mut self.kernel, node)
                 {
@@ -452,7 +452,7 @@ impl Swarm {
     /// to the leader.
     fn lose_session(&mut self, node: NodeId, via: MemberId) {
         self.note_failure(node, via);
-        let round_trip_ns = self.distance_ns(node, via).saturating_mul(2);
+        let round_trip_ns = self.extra_latency_ns(node, via).saturating_mul(2);
         let missed_heartbeat =
             self.leader
                 .start_heartbeat_timeout(&mut self.kernel, node, round_trip_ns);
@@ -470,7 +470,7 @@ impl Swarm {
         let since = self.noticed_at(node, heartbeat);
 
         let lost = LostSession {
-            hangs_at: Some(via),
+            open_connection: Some(via),
             ..LostSession::noticed_at(since)
         };
         self.set_session(node, AgentSession::Lost(lost));

@@ -102,6 +102,7 @@ impl Swarm {
     }
 }
 
+/// The facts by which a search recognises a state that it has seen before.
 impl HasStateFacts for Swarm {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         // Every field is named, so that a new one cannot be forgotten.
@@ -135,9 +136,11 @@ impl HasStateFacts for Swarm {
             causes: _,
         } = self;
 
+        // A state that fails one of these requirements equals no other.
         facts.require(acting.is_some() && certificate_check.is_none() && planes.others.is_empty());
         facts.require(frozen.is_empty() && frozen_steps.is_empty() && joining.is_empty());
 
+        // A manager that is cut off answers from an old copy of the store.
         for seat in copies.keys().filter_map(|&it| kernel.raft.seat_of(it)) {
             facts.add_for_node(seat.host, "has a copy", ());
         }

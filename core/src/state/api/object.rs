@@ -135,6 +135,7 @@ pub struct JobIteration {
 impl Service {
     /// A service. `insert_defaults` adds the defaults of fields that its spec omits.
     pub fn of(service: &model::Service, ids: &IdTexts, insert_defaults: bool) -> Self {
+        // A form tells which optional parts the client has sent, so that the same ones are shown.
         let spec = ServiceSpec::of(&service.spec, ids, insert_defaults)
             .in_form(service.form, insert_defaults);
         // Defaults are never inserted into the previous spec.
@@ -344,6 +345,7 @@ impl TaskStatus {
 }
 
 impl AttachedNetwork {
+    /// Converts a network. Only the allocated subnets are shown, not those that its spec asks for.
     fn of(network: &model::Network, ids: &IdTexts) -> Self {
         let driver = |name: &str| super::Driver {
             name: name.to_owned(),

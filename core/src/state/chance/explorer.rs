@@ -179,7 +179,10 @@ impl Explorer {
         self.tape.priority = DrawPriority::Usual;
     }
 
-    /// Decides the first `count` places of an order.
+    /// Decides the first `count` places of an order, with one decision of the tape for each.
+    ///
+    /// Several orders may have the same effect, so these decisions are partial: the caller has to
+    /// tell [`Tape::note_effect`] what they have come to.
     pub(crate) fn arrange<T>(&mut self, items: &mut [(Alike, T)], count: usize, mode: ArrangeAs) {
         let count = count.min(items.len());
         let comparison_count = count.saturating_mul(count).saturating_mul(items.len());

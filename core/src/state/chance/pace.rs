@@ -141,41 +141,47 @@ impl Pace {
         [least_ns, most_ns]: [u64; 2],
         managers_differ: bool,
     ) -> u64 {
-        let is_late = match kind {
+        let end_ns = |is_late: bool| if is_late { most_ns } else { least_ns };
+
+        match kind {
             // Each manager ticks at a phase of its own, so that votes are not split.
             ChoiceKind::TickPhase => {
-                return most_ns.saturating_sub(u64::from(node.0 % PHASE_COUNT) * PHASE_GAP_NS);
+                most_ns.saturating_sub(u64::from(node.0 % PHASE_COUNT) * PHASE_GAP_NS)
             }
+            // The time until the leader, or a new one, marks a lost node DOWN.
             ChoiceKind::LossNoticed | ChoiceKind::UnknownDown if self.is_lost(node) => {
                 self.missed.insert(node);
-                return self.missed_after_ns(tape, node, [least_ns, most_ns]);
+                self.missed_after_ns(tape, node, [least_ns, most_ns])
             }
 
             // `choose_manager` has just fixed the pause of the unlucky worker.
             ChoiceKind::Reconnect if let Some(pause_ns) = self.unlucky_pause_ns.take() => {
-                return pause_ns.clamp(least_ns, most_ns);
+                pause_ns.clamp(least_ns, most_ns)
             }
-            ChoiceKind::Reconnect if self.reconnect_matters(node) => decide_late(tape),
+            ChoiceKind::Reconnect if self.reconnect_matters(node) => end_ns(decide_late(tape)),
 
             // At most one manager gets the shortest timeout, and so campaigns first.
             ChoiceKind::ElectionTimeout if managers_differ && !self.has_favourite => {
                 let is_late = decide_late(tape);
                 self.has_favourite = !is_late;
-                is_late
+                end_ns(is_late)
             }
 
-            ChoiceKind::LeaderMissed if !self.has_waiting_task || least_ns == most_ns => true,
+            // How soon a node misses its leader only matters while a task waits.
+            ChoiceKind::LeaderMissed if !self.has_waiting_task || least_ns == most_ns => most_ns,
             // One decision holds for all of these delays. The node of a `LossNoticed` is not lost
             // here: it has only lost its manager.
             ChoiceKind::LossNoticed | ChoiceKind::LeaderMissed | ChoiceKind::Redial => {
                 self.has_bystander |= kind == ChoiceKind::LossNoticed;
-                *self.is_slow.get_or_insert_with(|| decide_late(tape))
+                end_ns(*self.is_slow.get_or_insert_with(|| decide_late(tape)))
             }
-            ChoiceKind::UnknownDown | ChoiceKind::Reconnect | ChoiceKind::ElectionTimeout => true,
 
-            // These choices are no delays. They are listed so that a new kind of delay does not
-            // compile until it has a rule.
-            ChoiceKind::Node
+            // The first three take the late end unless a rule above applies. The others are no
+            // delays, and are listed so that a new kind does not compile until it has a rule.
+            ChoiceKind::UnknownDown
+            | ChoiceKind::Reconnect
+            | ChoiceKind::ElectionTimeout
+            | ChoiceKind::Node
             | ChoiceKind::NodeOrder
             | ChoiceKind::BranchOrder
             | ChoiceKind::TaskOrder
@@ -196,10 +202,8 @@ impl Pace {
             | ChoiceKind::NetworkJoin
             | ChoiceKind::SecondOrchestrator
             | ChoiceKind::StackOrder
-            | ChoiceKind::ThawedLeader => return most_ns,
-        };
-
-        if is_late { most_ns } else { least_ns }
+            | ChoiceKind::ThawedLeader => most_ns,
+        }
     }
 
     /// Decides which manager a worker tries next. `answering` ends with the leader.

@@ -152,6 +152,8 @@ impl Streams {
 impl Context {
     /// The state at the start of a run.
     pub fn new(settings: Settings) -> Self {
+        // The recording of a real swarm is followed in two ways: `chance` gets the nodes of its
+        // tasks, and components ask `followed` for the rest.
         let mut chance = Chance::new(settings.seed);
         if let Some(recorded) = &settings.choices {
             chance.follow(recorded.listed().collect());

@@ -41,7 +41,7 @@ pub enum RecordKind {
     Change(Change),
     /// A command was run.
     Command {
-        /// Its process number, in order of commands.
+        /// The command's process number, in order of commands.
         process: u32,
         /// The node; absent if the machine is not part of the swarm.
         node: Option<NodeId>,
@@ -54,7 +54,7 @@ pub enum RecordKind {
     Output {
         /// The process number of the command.
         process: u32,
-        /// Whether it went to standard error.
+        /// Whether the text went to standard error.
         is_error: bool,
         /// The text.
         text: String,
@@ -63,7 +63,7 @@ pub enum RecordKind {
     Exit {
         /// The process number of the command.
         process: u32,
-        /// Its exit code.
+        /// The exit code.
         code: i32,
     },
     /// A fault was injected or reverted.
@@ -77,7 +77,7 @@ pub enum RecordKind {
     Raft {
         /// The node of the manager.
         node: NodeId,
-        /// Its current term.
+        /// The manager's current term.
         term: u64,
         /// What happened.
         step: RaftStep,
@@ -86,9 +86,9 @@ pub enum RecordKind {
     Traffic(Arc<Interval>),
     /// An expectation was decided.
     Expectation {
-        /// Its index in the scenario.
+        /// The index of the expectation in the scenario.
         index: u32,
-        /// Whether it holds.
+        /// Whether the expectation holds.
         holds: bool,
         /// The observed values.
         seen: Message,
@@ -232,6 +232,7 @@ impl Encode for RecordKind {
     }
 }
 
+/// Encodes the statistics of a client's requests. Fingerprints depend on this exact layout.
 fn encode_interval(encoder: &mut Encoder<'_>, interval: &Interval) {
     let counts = &interval.counts;
     encoder.u32(interval.client);
@@ -357,6 +358,7 @@ fn encode_attachments(encoder: &mut Encoder<'_>, attachments: &[NetworkAttachmen
     }
 }
 
+/// Encodes what users can see of a node. Fingerprints depend on this exact layout.
 fn encode_node(encoder: &mut Encoder<'_>, node: &Node) {
     let description = node.description.as_deref();
     let resources = description.and_then(|description| description.resources.as_ref());

@@ -1,4 +1,7 @@
 //! What the future of the context and of the objects in its store depends on.
+//!
+//! A search applies operations, such as updates and faults, to an idle swarm. It hashes these facts
+//! to recognise a state that it has seen before. Each field is named, so that none is forgotten.
 
 use super::{Context, Streams};
 use crate::base::rng::Stream;
@@ -58,6 +61,7 @@ impl HasStateFacts for Context {
             container_news: _,
         } = self;
 
+        // A state that fails one of these requirements equals no other.
         facts.require(queue.is_quiet() && followed.is_none());
         facts.require(network.partitions().next().is_none());
         // Cluster volumes are published and taken back in steps of their own.
@@ -79,7 +83,7 @@ impl HasStateFacts for Context {
         }
         add_task_facts(store, facts);
 
-        if facts.is_one_draw {
+        if facts.depends_on_seed {
             add_draw_facts(self, facts);
         }
         chance.add_facts(facts);
@@ -123,7 +127,7 @@ fn add_task_facts(store: &Store, facts: &mut StateFacts<'_>) {
         .filter(|task| task.status.state <= TaskState::Running || task.is_wanted());
     for (rank, task) in tasks.enumerate() {
         task.add_facts(facts);
-        if facts.is_one_draw {
+        if facts.depends_on_seed {
             facts.add_for_task(task, "age", rank);
         }
     }
@@ -142,6 +146,7 @@ impl HasStateFacts for Node {
             status,
             role,
             description,
+            // A search does not tell states apart by addresses, certificates or versions.
             listen_port: _,
             certificate: _,
             attachments: _,
@@ -166,7 +171,7 @@ impl HasStateFacts for Service {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             id,
-            // Operations change only the number of replicas for good.
+            // Of the spec, only the number of replicas differs once an operation is over.
             spec,
             // A task says whether it has this version.
             spec_version: _,

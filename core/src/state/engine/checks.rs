@@ -149,6 +149,7 @@ fn check_mount_points(mounts: &[Mount]) -> Result<(), String> {
     Ok(())
 }
 
+/// Checks the target of a mount, and then the rules of its type.
 fn check_mount_config(mount: &Mount) -> Result<(), String> {
     let Mount { source, target, .. } = mount;
     let subpath = &mount.options.subpath;
@@ -158,10 +159,18 @@ fn check_mount_config(mount: &Mount) -> Result<(), String> {
         ))
     };
 
+    if target.is_empty() {
+        return Err("field Target must not be empty".to_owned());
+    }
+    if !target.starts_with(['/', '\\']) {
+        return not_absolute(target);
+    }
+    let normalised_target = absolute("/", target);
+    if normalised_target == "/" {
+        return Err("invalid specification: destination can't be '/'".to_owned());
+    }
+
     let why = match mount.kind {
-        _ if target.is_empty() => "field Target must not be empty",
-        _ if !target.starts_with(['/', '\\']) => return not_absolute(target),
-        _ if absolute("/", target) == "/" => "invalid specification: destination can't be '/'",
         MountType::Bind if source.is_empty() => "field Source must not be empty",
         MountType::Bind if !source.starts_with('/') => return not_absolute(source),
         MountType::Volume if source.is_empty() && !subpath.is_empty() => {
@@ -174,6 +183,7 @@ fn check_mount_config(mount: &Mount) -> Result<(), String> {
             "must not set ReadOnly mode when using anonymous volumes"
         }
         MountType::Tmpfs if !source.is_empty() => "field Source must not be specified",
+        // Only Windows has named pipes.
         MountType::Npipe => "mount type unknown",
         _ => return Ok(()),
     };

@@ -76,7 +76,8 @@ impl HostPorts {
         }
     }
 
-    /// The ports that a container gets if it starts now. `busy` are those of running tasks.
+    /// Returns the ports that a container gets if it starts now, without taking them. `busy` are
+    /// those of running tasks.
     pub fn allocate(
         &self,
         host: &str,
@@ -95,23 +96,22 @@ impl HostPorts {
                 !taken.any(|other| other.blocks(*number, port.protocol, address))
             };
 
-            let mut number = port.published_port;
-            if number == 0 {
-                // The search goes on after the last port, so a replaced container gets another one.
+            if port.published_port == 0 {
+                // Starting after the end of the range makes the first search begin at its start.
                 let last = last_ephemeral
                     .entry(port.protocol)
                     .or_insert(EPHEMERAL_LAST);
-                let mut range = (*last + 1..=EPHEMERAL_LAST).chain(EPHEMERAL_FIRST..=*last);
-                number = range.find(is_free).ok_or("all ports are allocated")?;
-                *last = number;
-            } else if !is_free(&number) {
+                *last = ephemeral_ports_after(*last)
+                    .find(is_free)
+                    .ok_or("all ports are allocated")?;
+                port.published_port = *last;
+            } else if !is_free(&port.published_port) {
                 let ip = address.unwrap_or(Ipv4Addr::UNSPECIFIED.into());
+                let number = port.published_port;
                 return Err(format!(
                     "Bind for {ip}:{number} failed: port is already allocated"
                 ));
             }
-
-            port.published_port = number;
             bound.push(BoundPort { port, address });
         }
         Ok(bound)
@@ -143,6 +143,12 @@ impl HostPorts {
         held.retain(|(owner, _)| *owner != Some(container));
         held.extend(ports.into_iter().map(|port| (Some(container), port)));
     }
+}
+
+/// All ephemeral ports in the order in which they are tried. The search goes on after the last one
+/// that was bound, so a replaced container gets another port.
+fn ephemeral_ports_after(last: u32) -> impl Iterator<Item = u32> {
+    (last + 1..=EPHEMERAL_LAST).chain(EPHEMERAL_FIRST..=last)
 }
 
 /// The error of a start that could not bind a port.

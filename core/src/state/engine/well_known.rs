@@ -288,7 +288,7 @@ impl WellKnownImage {
         is_among(self.tools, program)
     }
 
-    /// Whether its entrypoint takes the first word of the command for a program, and not for an
+    /// Whether the entrypoint takes the first word of the command for a program, and not for an
     /// argument of the server.
     pub(crate) fn executes(&self, word: &str) -> bool {
         let is_script = self

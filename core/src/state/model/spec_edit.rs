@@ -83,7 +83,7 @@ impl SpecEdit {
         }
     }
 
-    /// Whether it changes where tasks may run or prefer to.
+    /// Whether this change affects where tasks may run or prefer to.
     pub(crate) const fn is_of_placement(&self) -> bool {
         matches!(
             self,
@@ -91,7 +91,7 @@ impl SpecEdit {
         )
     }
 
-    /// Changes a spec as its flags do.
+    /// Changes a spec as `docker service update` does with the flags in [`Self::forms`].
     pub(crate) fn apply(&self, spec: &mut ServiceSpec) {
         let task = &mut spec.task;
         match *self {

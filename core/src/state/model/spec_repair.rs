@@ -43,7 +43,7 @@ pub(crate) enum SpecRepair {
 impl SpecRepair {
     pub(crate) const MANAGERS: &str = "node.role==manager";
 
-    /// Hides the values in what it has copied from a spec. Afterwards it is only good for a report.
+    /// Hides the values that were copied from a spec. The repair is then only good for a report.
     pub(crate) fn hide_values(&mut self, mask: &ValueMask) {
         let texts = match self {
             Self::Remount {
@@ -66,11 +66,13 @@ impl SpecRepair {
         }
     }
 
+    /// Makes this correction in the task spec or the mode of a service.
     pub(super) fn apply(&self, task: &mut TaskSpec, mode: &mut ServiceMode) {
         match self {
             Self::Variable(name) => {
                 let env = &mut task.container.env;
                 env.retain(|entry| entry.split('=').next() != Some(name));
+                // The user's value is not known, so the text `${NAME}` stands in for it.
                 env.push(format!("{name}=${{{name}}}"));
             }
             Self::Remount {
@@ -124,6 +126,7 @@ impl SpecRepair {
             Self::HealthCommand(line) => EditForms::new(
                 format!("check {service} with a program that its image has"),
                 vec![option("health-cmd", line)],
+                // A stack file would interpolate a single `$`.
                 format!("healthcheck: {{test: {}}}", json!(line.replace('$', "$$"))),
             ),
             Self::FewerReplicas(count) => EditForms::new(

@@ -44,7 +44,7 @@ pub struct Progress {
     pub match_index: Index,
     /// The next entry to send, assuming that sent messages arrive.
     pub next_index: Index,
-    /// Whether it has the whole log. Then it receives new entries immediately.
+    /// Whether the follower has the whole log. Then it receives new entries immediately.
     pub is_in_sync: bool,
 }
 
@@ -63,17 +63,17 @@ impl Progress {
 /// A Raft member.
 #[derive(Clone, Debug)]
 pub struct Member {
-    /// Its ID.
+    /// The member's ID.
     pub id: MemberId,
-    /// Its current term.
+    /// The member's current term.
     pub term: Term,
     /// The member it voted for in this term.
     pub vote: Option<MemberId>,
-    /// Its role.
+    /// The member's role.
     pub role: Role,
     /// The leader it knows.
     pub leader: Option<MemberId>,
-    /// Its log.
+    /// The member's log.
     pub log: Log,
     /// The last entry known to be committed. Committed entries are applied immediately.
     pub commit: Index,
@@ -93,7 +93,7 @@ pub struct Member {
     outbox: Vec<Envelope>,
     /// Applied entries with a payload.
     applied: Vec<(Index, Payload)>,
-    /// Whether its role or term changed, so its election timeout has to be reset.
+    /// Whether the role or term changed, so the election timeout has to be reset.
     is_reset: bool,
 }
 
@@ -150,7 +150,7 @@ impl Member {
         count > self.voters.len() / 2
     }
 
-    /// Whether it is a leader that has committed an entry of its own term.
+    /// Whether this member is a leader that has committed an entry of its own term.
     pub fn is_established(&self) -> bool {
         self.role == Role::Leader && self.log.term_at(self.commit) == Some(self.term)
     }
@@ -201,7 +201,7 @@ impl Member {
         self.update_commit_index();
     }
 
-    /// Whether it is a leader that can propose a membership change.
+    /// Whether this member is a leader that can propose a membership change.
     pub fn can_change_members(&self) -> bool {
         self.role == Role::Leader && self.transferee.is_none() && self.pending_change <= self.commit
     }
@@ -489,8 +489,8 @@ impl Member {
         }
     }
 
-    /// Handles a message. With `has_lease`, it has heard from its leader recently and ignores other
-    /// candidates.
+    /// Handles a message. With `has_lease`, this member has heard from its leader recently and
+    /// ignores other candidates.
     pub fn receive(&mut self, envelope: Envelope, has_lease: bool) {
         let Envelope {
             from,
@@ -500,18 +500,7 @@ impl Member {
         } = envelope;
 
         if term < self.term {
-            // Lets a stale leader learn the current term. Only the term of the answer matters: a
-            // leader takes a rejection of the index 0 for outdated.
-            if matches!(
-                message,
-                RaftMessage::Append { .. } | RaftMessage::Heartbeat { .. }
-            ) {
-                let rejection = RaftMessage::Rejected {
-                    index: 0,
-                    hint: self.commit,
-                };
-                self.send(from, rejection);
-            }
+            self.answer_stale_leader(from, &message);
             return;
         }
 
@@ -528,6 +517,21 @@ impl Member {
         }
 
         self.on_message(from, message);
+    }
+
+    /// Lets the sender of a message of an earlier term learn the current one, if it acts as leader.
+    fn answer_stale_leader(&mut self, from: MemberId, message: &RaftMessage) {
+        if matches!(
+            message,
+            RaftMessage::Append { .. } | RaftMessage::Heartbeat { .. }
+        ) {
+            // Only the term of the answer matters: a rejection of the index 0 counts as outdated.
+            let rejection = RaftMessage::Rejected {
+                index: 0,
+                hint: self.commit,
+            };
+            self.send(from, rejection);
+        }
     }
 
     /// Handles a message of the current term.
@@ -563,7 +567,11 @@ impl Member {
                 term,
                 voters,
             } => self.on_snapshot(from, index, term, voters),
-            RaftMessage::TimeoutNow => self.campaign(true),
+            // The leader hands over to this member.
+            RaftMessage::TimeoutNow => {
+                let is_transfer = true;
+                self.campaign(is_transfer);
+            }
             RaftMessage::Appended { index } => self.on_appended(from, index),
             RaftMessage::Rejected { index, hint } => self.on_rejected(from, index, hint),
             RaftMessage::HeartbeatAnswer => self.on_heartbeat_answer(from),
@@ -597,7 +605,8 @@ impl Member {
         self.send(from, RaftMessage::Appended { index: self.commit });
     }
 
-    /// Appends the entries of a leader, if this log has the entry before them.
+    /// Appends the entries of a leader and applies the committed ones, if this log has the entry
+    /// before them. Answers how far the logs match now, or where the leader should try next.
     fn on_append(
         &mut self,
         from: MemberId,
@@ -620,7 +629,7 @@ impl Member {
         if self.log.term_at(prev_index) != Some(prev_term) {
             let rejection = RaftMessage::Rejected {
                 index: prev_index,
-                hint: self.hint(prev_index, prev_term),
+                hint: self.last_possible_match(prev_index, prev_term),
             };
             self.send(from, rejection);
             return;
@@ -642,7 +651,7 @@ impl Member {
     }
 
     /// The last position before `index` where this log may match one whose entry there has `term`.
-    fn hint(&self, index: Index, term: Term) -> Index {
+    fn last_possible_match(&self, index: Index, term: Term) -> Index {
         let mut hint = index.saturating_sub(1).min(self.log.last_index());
         while hint > self.commit && self.log.term_at(hint).is_some_and(|it| it > term) {
             hint -= 1;

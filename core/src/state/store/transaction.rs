@@ -215,7 +215,8 @@ impl<'s> Transaction<'s> {
         self.version.index += 1;
     }
 
-    /// Rolls back all writes.
+    /// Rolls back all writes, the latest first. The secondary indices get each change in reverse:
+    /// from the written object to the one before.
     pub(super) fn roll_back(self) {
         let Self {
             store,

@@ -323,6 +323,7 @@ impl ContainerSettings {
         spec
     }
 
+    /// Returns the settings that the container spec of a service has too, under its names.
     fn container_spec(&self) -> ContainerSpec {
         let Self { config, host, .. } = self;
         // `--entrypoint ""` only resets the entrypoint of the image.
@@ -377,6 +378,7 @@ fn container_config_of_task(spec: &model::ContainerSpec) -> ContainerConfig {
     }
 }
 
+/// Returns the `HostConfig` of a task's container, with the engine's defaults for all else.
 fn host_config_of_task(task: &model::TaskSpec, ports: &[PortConfig]) -> HostConfig {
     let runtime = &task.container.runtime;
     let extra_hosts = runtime.hosts.iter().filter_map(|line| to_extra_host(line));

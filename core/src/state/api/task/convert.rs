@@ -176,6 +176,7 @@ impl From<&model::Mount> for Mount {
             source: mount.source.clone(),
             target: mount.target.clone(),
             read_only: mount.read_only,
+            // The model does not keep the consistency.
             consistency: String::new(),
             bind_options: unless_default(bind),
             volume_options: unless_default(volume),
@@ -311,8 +312,10 @@ impl Placement {
 }
 
 impl ContainerSpec {
+    /// The spec as the engine shows it. `insert_defaults` adds the default stop grace period.
     fn of(container: &model::ContainerSpec, ids: &IdTexts, insert_defaults: bool) -> Self {
         let runtime = &container.runtime;
+        // The model stores the default isolation as an empty text.
         let isolation = match runtime.isolation.as_str() {
             "" => "default",
             word => word,
@@ -389,6 +392,8 @@ impl ContainerSpec {
         }
     }
 
+    /// Converts the options that the model keeps apart. The API has the limit of processes among
+    /// the resources, so [`TaskSpec::to_model`] adds that.
     fn runtime_options(&self) -> RuntimeOptions {
         let ulimits = self.ulimits.iter().map(|limit| Ulimit {
             name: limit.name.clone(),

@@ -77,11 +77,11 @@ pub struct Seat {
     pub host: NodeId,
     /// The state machine of the protocol.
     pub member: Member,
-    /// Its process.
+    /// The member's process.
     pub process: ProcessState,
     /// The key that its disk is encrypted with; none without autolock.
     lock: Option<SecretNumber>,
-    /// Whether its engine is waiting for that key.
+    /// Whether the node's engine is waiting for that key.
     is_locked: bool,
     /// The times of its ticks.
     pub(super) ticks: Ticks,
@@ -89,7 +89,7 @@ pub struct Seat {
     pub(super) timeout_started_at: SimTime,
     /// The leader whose heartbeats it currently receives.
     pub(super) heard_leader: Option<MemberId>,
-    /// Its election timeout, in ticks.
+    /// The member's election timeout, in ticks.
     timeout_ticks: u64,
     election_timer: Option<Timer>,
     /// For a leader: since when it has been the leader.
@@ -145,38 +145,39 @@ impl Group {
             .iter()
             .map(|&host| group.add_seat(host, surroundings))
             .collect();
-        let Some(&first) = ids.first() else {
-            return group;
-        };
-
-        let voters: FlatSet<MemberId> = ids.iter().copied().collect();
-        for (&id, seat) in &mut group.seats {
-            seat.member = Member::new(id, voters.clone(), Log::default(), FOUNDING_TERM);
-            seat.member.vote = Some(first);
-            seat.member.leader = Some(first);
-            seat.leaderless_since = None;
+        if let Some(&leader) = ids.first() {
+            group.start_in_sync(leader, &ids.iter().copied().collect());
+            // This starts the timers and announces the leader.
+            group.refresh(surroundings);
         }
-
-        // The leader commits the empty entry of its term, and all followers have it already.
-        if let Some(seat) = group.seats.get_mut(&first) {
-            seat.member.lead_in_sync();
-        }
-        let entry = Entry {
-            term: FOUNDING_TERM,
-            payload: Payload::Plain,
-        };
-        for (&id, seat) in &mut group.seats {
-            if id != first {
-                seat.member.follow_in_sync(entry);
-                seat.member.apply(1);
-            }
-        }
-
-        group.refresh(surroundings);
         group
     }
 
-    /// Adds a member with an empty log.
+    /// Puts all members in the state after an election that `leader` has won.
+    fn start_in_sync(&mut self, leader: MemberId, voters: &FlatSet<MemberId>) {
+        // The leader commits the empty entry of its term, and all followers have it already.
+        let first_entry = Entry {
+            term: FOUNDING_TERM,
+            payload: Payload::Plain,
+        };
+
+        for (&id, seat) in &mut self.seats {
+            let mut member = Member::new(id, voters.clone(), Log::default(), FOUNDING_TERM);
+            member.vote = Some(leader);
+            member.leader = Some(leader);
+            if id == leader {
+                member.lead_in_sync();
+            } else {
+                member.follow_in_sync(first_entry);
+                member.apply(member.log.last_index());
+            }
+            seat.member = member;
+            seat.leaderless_since = None;
+        }
+    }
+
+    /// Adds a running member with an empty log, and draws the phase of its ticks. The member knows
+    /// no voters yet; the caller has to set them.
     fn add_seat(
         &mut self,
         host: NodeId,
@@ -521,15 +522,17 @@ impl Group {
         });
     }
 
-    /// Restarts the process on a node from its disk.
+    /// Restarts the manager on a node from its disk, with a new tick phase, and connects it to the
+    /// others. For a worker, only the group's messages and timers are brought up to date.
     pub fn restart(
         &mut self,
         host: NodeId,
         surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
-        // Stored seeds depend on a draw for workers too.
+        // A worker needs no phase, but skipping its draw would change the runs of existing seeds.
         let mut phase_ns = surroundings.stream.below(TICK_NS);
         if self.member_on(host).is_some() {
+            // A search or a list of choices may replace the phase that was drawn.
             phase_ns =
                 surroundings.choose_ns(ChoiceKind::TickPhase, host, [0, TICK_NS - 1], phase_ns);
         }
@@ -610,7 +613,8 @@ impl Group {
                 if let Some(seat) = self.seats.get_mut(&id) {
                     seat.election_timer = None;
                     seat.timeout_started_at = surroundings.now;
-                    seat.member.campaign(false);
+                    let is_transfer = false;
+                    seat.member.campaign(is_transfer);
                 }
             }
             RaftEvent::CheckQuorum(id) => self.check_quorum(id, surroundings),
@@ -761,13 +765,13 @@ impl Seat {
         self.process == ProcessState::Runs && self.member.role == Role::Leader
     }
 
-    /// Whether it is a leader that accepts proposals.
+    /// Whether this member is a leader that accepts proposals.
     fn can_propose(&self) -> bool {
         self.is_running_leader() && self.member.transferee.is_none()
     }
 
-    /// Whether it ignores other candidates because its leader is alive. A recording does not tell
-    /// when a member ticks: with `is_any_phase`, its first tick counts as having come at once.
+    /// Whether this member ignores other candidates because its leader is alive. A recording does
+    /// not tell when a member ticks: with `is_any_phase`, its first tick counts as immediate.
     fn has_lease(&self, now: SimTime, is_any_phase: bool) -> bool {
         let ticks = if is_any_phase {
             now.since(self.timeout_started_at).div_ceil(TICK_NS)

@@ -195,6 +195,8 @@ impl Group {
             return;
         };
 
+        // A follower answers if it hears this leader, and its own connection back is up and has
+        // delivered a message.
         let answers = |other: &MemberId| {
             let follower = self.seats.get(other);
             follower.is_some_and(|it| it.heard_leader == Some(id)) && self.is_proven(*other, id)

@@ -30,6 +30,7 @@ impl HasStateFacts for Group {
     }
 }
 
+/// Adds the facts about a manager by which a search recognises a state that it has seen before.
 fn add_seat_facts(seat: &Seat, has_jobs: bool, facts: &mut StateFacts<'_>) {
     let Seat {
         host,
@@ -67,7 +68,8 @@ fn add_seat_facts(seat: &Seat, has_jobs: bool, facts: &mut StateFacts<'_>) {
     let lead_count = has_jobs.then_some(lead_count);
     facts.add_for_node(*host, "seat", (state, timeout_ticks, lead_count));
 
-    if facts.is_one_draw {
+    // A search only tells tick phases apart if they are drawn from the seed.
+    if facts.depends_on_seed {
         facts.add_for_node(*host, "ticks", ticks.phase_ns());
     }
 }
