@@ -66,7 +66,7 @@ struct AccessTimes {
     /// When connections are no longer sent to the container, or no longer accepted by it.
     withdrawn_at: SimTime,
     /// When the other nodes cease to reach the container over the overlay network.
-    off_mesh_at: SimTime,
+    off_mesh_from: SimTime,
 }
 
 impl TaskOutlook<'_> {
@@ -91,7 +91,7 @@ impl TaskOutlook<'_> {
             TaskObstacle::WarmingUp
         } else if self.is_cut_off {
             TaskObstacle::CutOff
-        } else if self.access.off_mesh_at <= at {
+        } else if self.access.off_mesh_from <= at {
             TaskObstacle::OffMesh
         } else {
             return None;
@@ -111,7 +111,7 @@ impl TaskOutlook<'_> {
         let moments = [
             self.access.admitted_at.max(self.listens_at),
             self.access.withdrawn_at,
-            self.access.off_mesh_at,
+            self.access.off_mesh_from,
         ];
 
         moments
@@ -191,7 +191,7 @@ impl Swarm {
             AccessTimes {
                 admitted_at: reception.starts_at,
                 withdrawn_at: reception.closes_at,
-                off_mesh_at: SimTime::MAX,
+                off_mesh_from: SimTime::MAX,
             }
         } else if task.has_overlay_address() {
             self.overlay_access_times(node, container, reception.closes_at)
@@ -201,7 +201,7 @@ impl Swarm {
             AccessTimes {
                 admitted_at: container.serves_from().unwrap_or(SimTime::MAX),
                 withdrawn_at: unhealthy_at.min(reception.ends_at),
-                off_mesh_at: SimTime::MAX,
+                off_mesh_from: SimTime::MAX,
             }
         }
     }
@@ -229,7 +229,7 @@ impl Swarm {
             .filter(|&heard_at| silence.is_none_or(|it| heard_at < it.from))
             .unwrap_or(SimTime::MAX);
 
-        let off_mesh_at = if context.network.is_data_blocked(node) && self.has_intact_node() {
+        let off_mesh_from = if context.network.is_data_blocked(node) && self.has_intact_node() {
             SimTime::ZERO
         } else {
             match silence {
@@ -243,7 +243,7 @@ impl Swarm {
         AccessTimes {
             admitted_at,
             withdrawn_at: dropped_at.min(closes_at),
-            off_mesh_at,
+            off_mesh_from,
         }
     }
 
