@@ -80,7 +80,7 @@ fn detect_layout(text: &str) -> Option<ListLayout> {
                 last_item_end_chars = Some(start_chars + 1);
             }
             Event::Scalar(..) | Event::Alias(_) => last_item_end_chars = Some(span.end.index()),
-            // The limits of the stream and of the document say nothing about the layout.
+            // The start and end of the stream or the document say nothing about the layout.
             _ => {}
         }
     }

@@ -195,9 +195,9 @@ impl ProxyView {
 
     /// Whether the proxy is a Traefik of which we cannot tell which labels it reads.
     pub(crate) fn is_opaque(&self) -> bool {
-        self.traefik.as_ref().is_some_and(|traefik| {
-            traefik.has_unknown_options() || traefik.options.refusal.is_some()
-        })
+        self.traefik
+            .as_ref()
+            .is_some_and(|traefik| traefik.has_unread_config() || traefik.options.refusal.is_some())
     }
 
     pub(crate) fn may_read_containers(&self) -> bool {

@@ -112,7 +112,7 @@ pub(super) fn table(proxy: TraefikTask<'_>, labels: Option<&ServiceLabels>) -> R
         add_label_routes(&mut table, proxy, labels, blindness.as_ref());
     }
 
-    let may_have_other_routes = traefik.has_unknown_options()
+    let may_have_other_routes = traefik.has_unread_config()
         || !traefik.other_providers.is_empty()
         || traefik.options.of_provider("defaultrule").is_some();
     if may_have_other_routes {
@@ -303,7 +303,7 @@ impl<'s> DynamicConfig<'s> {
         self.check_rule(router, &mut doubts)?;
 
         // If the entry points are not known, the router counts for all ports, as if they had TLS.
-        if self.traefik.has_unknown_options() {
+        if self.traefik.has_unread_config() {
             let has_tls = true;
             let effect = self.effect(router, None, has_tls, doubts)?;
             return Ok(vec![(ALL_PORTS.to_vec(), effect)]);

@@ -327,7 +327,7 @@ impl<'s> Exposed<'s> {
 
     /// Returns `None` if a configuration that is not read may name the network.
     fn random_network_risk(&self, traefik: &Traefik) -> Option<RouteRisk> {
-        if traefik.has_unknown_options() {
+        if traefik.has_unread_config() {
             return None;
         }
         Some(RouteRisk {

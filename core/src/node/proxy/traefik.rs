@@ -121,7 +121,7 @@ impl Traefik {
         // Routes and ports depend on the entry points, so those are completed first.
         traefik.add_default_entry_points();
         traefik.add_internal_routes();
-        if !traefik.has_unknown_options() {
+        if !traefik.has_unread_config() {
             traefik.add_ports_and_redirections();
         }
         Some(traefik)
@@ -156,17 +156,17 @@ impl Traefik {
 
         let mut mounts = spec.container.mounts.iter();
         let is_mounted = mounts.any(|it| socket.starts_with(without_var(&it.target)));
-        self.reads_swarm && !self.has_unknown_options() && !is_mounted
+        self.reads_swarm && !self.has_unread_config() && !is_mounted
     }
 
     /// Whether its entry points and providers are not known.
-    pub(super) fn has_unknown_options(&self) -> bool {
+    pub(super) fn has_unread_config(&self) -> bool {
         self.options.has_unread_file || self.options.version.major() < 2
     }
 
     /// Whether it may have a provider besides that of the swarm.
     pub(super) fn may_have(&self, provider: &str) -> bool {
-        self.has_unknown_options() || self.other_providers.iter().any(|it| it == provider)
+        self.has_unread_config() || self.other_providers.iter().any(|it| it == provider)
     }
 
     /// How often it asks for services and tasks.
@@ -245,7 +245,7 @@ impl Traefik {
             vec![port.unwrap_or(INTERNAL_PORT)]
         };
 
-        if self.has_unknown_options() || keys.has_section("ping") {
+        if self.has_unread_config() || keys.has_section("ping") {
             self.fixed.routes.push(ProxyRoute::new(
                 vec![Matcher::Path("/ping".to_owned())],
                 ports_for("ping.entrypoint"),

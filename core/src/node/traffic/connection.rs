@@ -255,6 +255,8 @@ impl Traffic {
         times: AcceptedTimes,
         swarm: &SwarmAccess<'_>,
     ) {
+        let may_relay = attempt.parent.is_some() || !swarm.proxies.is_empty();
+        let is_relayed = may_relay && self.try_start_relay(attempt, path, times, swarm);
         let mut request = ActiveRequest {
             done_ns: times.done_ns,
             first_ns: attempt.first_ns,
@@ -264,13 +266,12 @@ impl Traffic {
             client: attempt.client,
             entry_point: attempt.entry_point.unwrap_or(0),
             retries: attempt.retries,
-            is_decided_elsewhere: true,
+            is_decided_elsewhere: is_relayed,
             is_balanced: path.is_balanced,
         };
 
         // A relay sends the answer, but the request still occupies the process.
-        let may_relay = attempt.parent.is_some() || !swarm.proxies.is_empty();
-        if may_relay && self.try_start_relay(attempt, path, times, swarm) {
+        if is_relayed {
             return self.backends[path.backend as usize].accept(request);
         }
 

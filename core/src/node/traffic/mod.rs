@@ -473,7 +473,7 @@ impl Traffic {
                 self.send_on(attempt, connection, now_ns, swarm);
             }
             ScheduledAction::Answer(answer) => {
-                self.send_delayed_answer(attempt, answer, now_ns, swarm)
+                self.send_delayed_answer(attempt, answer, now_ns, swarm);
             }
             ScheduledAction::Expire => self.fail(&attempt, RequestResult::TimedOut, now_ns),
         }

@@ -379,11 +379,8 @@ impl Traffic {
         if self.is_path_intact(entry_point, path.backend, network) {
             self.fail_with_fault(&attempt, RequestResult::Error, Some(fault), now_ns);
         } else {
-            self.expire_later(attempt.because(self.why_unreachable(
-                entry_point,
-                path.backend,
-                network,
-            )));
+            let cause = self.why_unreachable(entry_point, path.backend, network);
+            self.expire_later(attempt.because(cause));
         }
     }
 }
