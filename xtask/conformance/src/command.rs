@@ -38,6 +38,7 @@ pub struct Arguments {
 }
 
 /// Runs the comparison and prints the table. The exit code says whether everything agrees.
+/// Also writes or checks the page, if asked to. `--play` and `--pack` replace the comparison.
 pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     if let Some(file) = &arguments.play {
         writeln!(std::io::stdout(), "{}", native::play(file)?)?;

@@ -20,7 +20,7 @@ const FOLDER: &str = "/stack";
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Recorded {
-    /// Its name.
+    /// The name of the recording.
     pub name: String,
     /// The version of Docker.
     pub engine: String,
@@ -120,6 +120,7 @@ fn compare_service(name: &str, real: &RecordedService, plan: &DeploymentPlan) ->
     let mut differences = Vec::new();
 
     // Recordings name an action by its word in the JSON of a plan.
+    // A service that the plan does not mention is `absent`.
     let action_json = change.and_then(|change| serde_json::to_value(change.action).ok());
     let action = action_json
         .as_ref()

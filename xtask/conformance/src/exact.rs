@@ -227,6 +227,7 @@ fn node(described: &VectorNode) -> swarmlab_core::model::Node {
     scene::node(spec, described.state, description)
 }
 
+/// Converts the service of a vector to the template of its tasks.
 fn task_template(described: &VectorService, service: ServiceId) -> VectorTaskTemplate {
     let generic = described.reserve_generic.iter().map(|(kind, &value)| {
         let kind = kind.clone();
@@ -259,7 +260,8 @@ fn task_template(described: &VectorService, service: ServiceId) -> VectorTaskTem
         spec: Arc::new(spec),
         ..VectorTaskTemplate::default()
     };
-    if described.host_port != 0 {
+    let publishes_port = described.host_port != 0;
+    if publishes_port {
         let port = scene::port(PortProtocol::Tcp, described.host_port, PublishMode::Host);
         template.set_ports(vec![port]);
     }

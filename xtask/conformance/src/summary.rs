@@ -75,14 +75,14 @@ impl Figures {
     }
 }
 
-/// The summary in Markdown.
-pub fn summary(report: &Report) -> String {
-    let figures = &report.figures;
+/// The table of verdicts in Markdown, with a row for each entry of [`EVIDENCE`].
+fn evidence_table(report: &Report) -> String {
     let mut text = "| evidence | from | agree | known difference | disagree |\n\
                     | --- | --- | ---: | ---: | ---: |\n"
         .to_owned();
     for (title, kinds) in EVIDENCE {
-        let origin = figures.origin(kinds[0]);
+        // The kinds of one row were all recorded with the same software.
+        let origin = report.figures.origin(kinds[0]);
         let counts: VerdictCounts = kinds.iter().map(|kind| report.counts(kind)).sum();
         let _ = writeln!(
             text,
@@ -90,6 +90,13 @@ pub fn summary(report: &Report) -> String {
             counts.agree, counts.known, counts.disagree
         );
     }
+    text
+}
+
+/// The summary in Markdown: the table of verdicts, and what its figures leave out.
+pub fn summary(report: &Report) -> String {
+    let figures = &report.figures;
+    let mut text = evidence_table(report);
 
     let _ = writeln!(
         text,

@@ -19,6 +19,19 @@ pub(super) enum Act {
     Exit(TaskState),
 }
 
+impl Act {
+    /// Whether a task still needs this action. Its states may have changed in the meantime.
+    fn applies_to(self, task: &Task) -> bool {
+        let state = task.status.state;
+        match self {
+            Self::Prepare => task.desired_state <= TaskState::Running && state < TaskState::Ready,
+            Self::Start => task.desired_state == TaskState::Running && state < TaskState::Running,
+            Self::Stop => state <= TaskState::Running,
+            Self::Exit(_) => state == TaskState::Running,
+        }
+    }
+}
+
 impl<'v> Play<'v> {
     /// Schedules the agent's next action for a task, if there is one.
     pub(super) fn schedule_next_act(&mut self, task: &Task) {
@@ -64,22 +77,15 @@ impl<'v> Play<'v> {
         let Some(task) = self.swarm.kernel.store.task(id).cloned() else {
             return;
         };
+        if !act.applies_to(&task) {
+            return;
+        }
 
-        let state = task.status.state;
         let next = match act {
-            Act::Prepare
-                if task.desired_state <= TaskState::Running && state < TaskState::Ready =>
-            {
-                TaskState::Ready
-            }
-            Act::Start
-                if task.desired_state == TaskState::Running && state < TaskState::Running =>
-            {
-                self.state_after_start(&task)
-            }
-            Act::Stop if state <= TaskState::Running => TaskState::Shutdown,
-            Act::Exit(end) if state == TaskState::Running => end,
-            _ => return,
+            Act::Prepare => TaskState::Ready,
+            Act::Start => self.state_after_start(&task),
+            Act::Stop => TaskState::Shutdown,
+            Act::Exit(end) => end,
         };
 
         // No scheduler runs, so a task without a node gets the first one that `node_op` spares.

@@ -22,7 +22,8 @@ const STABLE_SORT_MAX: usize = 12;
 /// The time between a node event and the comparison of the task states.
 const LOOK_AFTER_NS: u64 = 300 * MILLISECOND;
 
-/// Plays and judges a vector.
+/// Plays a vector, which agrees if it has any of the recorded outcomes. Otherwise the verdict has
+/// the differences from the first of them.
 pub(super) fn judge(vector: &Vector) -> Verdict {
     let seen = match vector.kind {
         Kind::ScaleDown | Kind::ScaleUp => play_scaling(vector),
@@ -30,48 +31,62 @@ pub(super) fn judge(vector: &Vector) -> Verdict {
         Kind::Restart | Kind::NodeEvent => play_replacements(vector),
     };
 
-    let mut first_differences = None;
-    for expected in &vector.expect {
-        let differences = compare(vector, expected, &seen);
-        if differences.is_empty() {
-            return Verdict::Agree;
-        }
-        first_differences.get_or_insert(differences);
+    if is_recorded_outcome(vector, &seen) {
+        return Verdict::Agree;
     }
 
     // Several recorded outcomes of an update mean that it has a race, so the model may also
     // agree with another seed.
     let has_race = matches!(vector.kind, Kind::Update) && vector.expect.len() > 1;
-    if has_race && (1..=DRAWS_MAX).any(|seed| update_agrees_with_seed(vector, seed)) {
+    let agrees_with_seed = |seed| is_recorded_outcome(vector, &play_update(vector, Some(seed)));
+    if has_race && (1..=DRAWS_MAX).any(agrees_with_seed) {
         return Verdict::Agree;
     }
 
-    let differences = first_differences.unwrap_or_default();
-    let is_only_spread = differences.iter().all(|it| it.what == "kept_multiset");
-    if is_only_spread && is_sort_unstable(vector) && has_crowded_slot(vector) {
+    let nothing_expected = Expectation::default();
+    let expected = vector.expect.first().unwrap_or(&nothing_expected);
+    let differences = compare(vector, expected, &seen);
+    if is_explained_by_unstable_sort(vector, expected, seen) {
         return Verdict::Known(&known::UNSTABLE_SORT);
     }
     Verdict::of(differences)
 }
 
-/// Whether an update has one of the recorded outcomes if this seed decides its races.
-fn update_agrees_with_seed(vector: &Vector, seed: u64) -> bool {
-    let seen = play_update(vector, Some(seed));
+/// Whether only the spread of the kept tasks differs, and Go's unstable sort can have caused that:
+/// among equal slots, it matters which is removed if one of them has several tasks.
+fn is_explained_by_unstable_sort(
+    vector: &Vector,
+    expected: &Expectation,
+    seen: Expectation,
+) -> bool {
+    let with_expected_spread = Expectation {
+        kept_multiset: expected.kept_multiset.clone(),
+        ..seen
+    };
+    is_sort_unstable(vector)
+        && has_crowded_slot(vector)
+        && compare(vector, expected, &with_expected_spread).is_empty()
+}
+
+fn is_recorded_outcome(vector: &Vector, seen: &Expectation) -> bool {
     vector
         .expect
         .iter()
-        .any(|expected| compare(vector, expected, &seen).is_empty())
+        .any(|expected| compare(vector, expected, seen).is_empty())
 }
 
 fn to_u32(count: usize) -> u32 {
     count.try_into().unwrap_or(u32::MAX)
 }
 
+/// Starts with the vector's tasks and the new number of replicas, and observes what the
+/// orchestrator does before any time passes.
 fn play_scaling(vector: &Vector) -> Expectation {
     let mut play = Play::new(vector, vector.replicas_to);
     play.run_until(SimTime::ZERO);
 
     let kept = play.kept_per_node();
+    // The numbers of tasks on the nodes, largest first, regardless of which node has which.
     let mut multiset: Vec<u32> = kept.values().copied().collect();
     multiset.sort_unstable_by(|a, b| b.cmp(a));
 
@@ -117,7 +132,7 @@ fn play_update(vector: &Vector, seed: Option<u64>) -> Expectation {
     if still_creates_tasks {
         return Expectation {
             never_settles: Some(true),
-            status_sequence: Some(play.seen.states),
+            status_sequence: Some(play.seen.update_states),
             ..Expectation::default()
         };
     }
@@ -138,12 +153,12 @@ fn settled_update(play: &Play<'_>) -> Expectation {
         .into_iter()
         .filter(|task| task.status.state == TaskState::Running)
         .partition(|task| has_new_spec(task));
-    let (min_running, max_running) = play.seen.running.unwrap_or_default();
+    let (min_running, max_running) = play.seen.running_range.unwrap_or_default();
 
     let service = play.swarm.kernel.store.service(play.service);
     let status = service.and_then(|service| service.update_status.as_ref());
     Expectation {
-        status_sequence: Some(play.seen.states.clone()),
+        status_sequence: Some(play.seen.update_states.clone()),
         final_message: status.map(|status| without_id(&status.message)),
         slots_with_new_spec_tasks: Some(to_u32(sequence.len())),
         new_spec_tasks_created: Some(to_u32(created_new.len())),
@@ -180,6 +195,7 @@ fn play_replacements(vector: &Vector) -> Expectation {
     let mut created: BTreeMap<u64, u32> = BTreeMap::new();
     let mut states: BTreeMap<String, u32> = BTreeMap::new();
     for task in play.tasks() {
+        // IDs count up, and the vector's own tasks were created first.
         let is_initial = task.id.index() < vector.tasks.len();
         if !is_initial {
             *created.entry(task.slot).or_default() += 1;

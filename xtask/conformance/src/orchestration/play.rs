@@ -50,9 +50,9 @@ pub(super) struct Seen {
     /// The slots of tasks that were deleted.
     pub(super) deleted_slots: BTreeSet<u64>,
     /// The states of the update, in order.
-    pub(super) states: Vec<String>,
+    pub(super) update_states: Vec<String>,
     /// The lowest and the highest number of running tasks.
-    pub(super) running: Option<(u32, u32)>,
+    pub(super) running_range: Option<(u32, u32)>,
     /// The highest number of slots with a new task that was not running yet.
     pub(super) in_flight_max: u32,
     /// When a task was last created.
@@ -96,6 +96,7 @@ impl<'v> Play<'v> {
 
     /// Creates the initial cluster. A seed decides its races; without one, ties go by name.
     pub(super) fn with_seed(vector: &'v Vector, replicas: u64, seed: Option<u64>) -> Self {
+        // `founded` returns only the swarm, so its closure hands out the IDs through these.
         let mut nodes = Vec::new();
         let mut service = ServiceId(0);
         let swarm = Swarm::founded(settings(seed), |tx| {
@@ -240,8 +241,8 @@ impl<'v> Play<'v> {
             return;
         };
         let state = status.state.as_str().to_ascii_uppercase();
-        if self.seen.states.last() != Some(&state) {
-            self.seen.states.push(state);
+        if self.seen.update_states.last() != Some(&state) {
+            self.seen.update_states.push(state);
         }
     }
 
@@ -258,8 +259,8 @@ impl<'v> Play<'v> {
             }
         }
 
-        let (fewest, most) = self.seen.running.unwrap_or((running, running));
-        self.seen.running = Some((fewest.min(running), most.max(running)));
+        let (fewest, most) = self.seen.running_range.unwrap_or((running, running));
+        self.seen.running_range = Some((fewest.min(running), most.max(running)));
         let in_flight = u32::try_from(slots_in_flight.len()).unwrap_or(u32::MAX);
         self.seen.in_flight_max = self.seen.in_flight_max.max(in_flight);
     }

@@ -103,7 +103,7 @@ impl Cluster {
                 replicas,
                 spec,
             } => {
-                self.respec(service, *version, spec);
+                self.set_template(service, *version, spec);
                 self.add_tasks(service, *replicas);
             }
             Step::Respec {
@@ -112,7 +112,7 @@ impl Cluster {
                 count,
                 spec,
             } => {
-                self.respec(service, *version, spec);
+                self.set_template(service, *version, spec);
                 self.add_tasks(service, *count);
             }
             Step::Scale { service, count } => self.add_tasks(service, *count),
@@ -122,7 +122,7 @@ impl Cluster {
                 spec,
                 node_ids,
             } => {
-                self.respec(service, *version, spec);
+                self.set_template(service, *version, spec);
                 self.add_bound_tasks(service, node_ids);
             }
             Step::Fail {
@@ -131,7 +131,7 @@ impl Cluster {
                 node_id,
                 count,
                 state,
-            } => self.fail(service, *version, node_id, *count, *state),
+            } => self.record_failures(service, *version, node_id, *count, *state),
             Step::Advance { seconds } => {
                 let moment = self.swarm.kernel.now + *seconds * SECOND;
                 self.swarm.run_until(moment);
@@ -149,7 +149,7 @@ impl Cluster {
 
     /// Sets the template for the service's new tasks. The service itself is updated together with
     /// them, see [`set_version`].
-    fn respec(&mut self, service: &str, version: u64, spec: &Spec) {
+    fn set_template(&mut self, service: &str, version: u64, spec: &Spec) {
         let texts = &self.swarm.kernel.ids;
         let id = self.services[service]
             .service
@@ -190,7 +190,14 @@ impl Cluster {
 
     /// Creates tasks, lets them fail and deletes them in one transaction. Only the scheduler's
     /// memory of the failures remains.
-    fn fail(&mut self, service: &str, version: u64, node: &str, count: u64, state: TaskState) {
+    fn record_failures(
+        &mut self,
+        service: &str,
+        version: u64,
+        node: &str,
+        count: u64,
+        state: TaskState,
+    ) {
         let template = VectorTaskTemplate {
             service: self.services[service].service,
             version: (version != 0).then_some(version),
@@ -414,7 +421,8 @@ fn node_description(node: &Node) -> NodeDescription {
     }
 }
 
-/// Converts a spec of a vector.
+/// Converts a spec of a vector. The names of the `nodes` and the `texts` of the model's IDs serve
+/// to translate constraints on `node.id`.
 fn task_template(
     spec: &Spec,
     service: ServiceId,

@@ -28,8 +28,9 @@ pub(super) enum Order {
     Gain,
 }
 
-/// The cluster with rewritten labels. `None` unless exactly one group of tasks can be placed, and
-/// it is spread over labels that no constraint reads.
+/// A copy of `applied`, the cluster before the scheduler reacts to a step, whose labels make the
+/// heaviest branch come first. `None` unless exactly one group of tasks can be placed, and it is
+/// spread over labels that no constraint reads.
 pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -> Option<Cluster> {
     let context = &applied.swarm.kernel;
     let groups = ties::placeable(context, applied.swarm.leader.scheduler.as_ref()?);
@@ -47,12 +48,14 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
     let outcomes = applied.outcomes();
     let before = outcomes.get(service.name())?;
     let after = recorded.get(service.name())?;
+
     let mut weights = BranchWeights::new();
     for node in context.store.nodes() {
-        let index = node.id.index();
+        let tasks_before = i64::from(before.on[node.id.index()]);
+        let tasks_after = i64::from(after.on[node.id.index()]);
         let weight = match order {
-            Order::Total => i64::from(after.on[index]),
-            Order::Gain => i64::from(after.on[index]) - i64::from(before.on[index]),
+            Order::Total => tasks_after,
+            Order::Gain => tasks_after - tasks_before,
         };
         // A node counts for its branch at every level.
         for depth in 1..=levels.len() {

@@ -57,14 +57,17 @@ pub(super) fn sign(applied: &Cluster, recorded: &Outcomes, by_name: &Outcomes) -
         };
         let name = service.name();
         let (Some(before), Some(after)) = (outcomes_before.get(name), recorded.get(name)) else {
+            // Background load has no outcome.
             continue;
         };
 
         // Room that is left is only a sign if no other group competed for it, and if the pending
         // tasks could have gone to any node.
-        let should_fill_nodes = groups.len() == 1 && after.un > 0 && group.bound.is_empty();
-        for (index, (&had, &has)) in before.on.iter().zip(&after.on).enumerate() {
-            let gained = i64::from(has.saturating_sub(had));
+        let has_pending_tasks = after.un > 0;
+        let should_fill_nodes = groups.len() == 1 && has_pending_tasks && group.bound.is_empty();
+        let tasks_by_node = before.on.iter().zip(&after.on);
+        for (index, (&tasks_before, &tasks_after)) in tasks_by_node.enumerate() {
+            let gained = i64::from(tasks_after.saturating_sub(tasks_before));
             let node = NodeId::from_index(index);
             let capacity = capacity(context, scheduler.view(), node, group.sample);
             if gained > capacity {

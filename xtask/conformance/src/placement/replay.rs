@@ -181,7 +181,8 @@ fn find_exchange(
 }
 
 impl Cluster {
-    /// Moves the tasks that were placed since `before` to other nodes.
+    /// Moves the tasks that were placed since `before` from each key of `exchange` to its value,
+    /// and lets the scheduler take note of that.
     fn exchange(&mut self, before: &Self, exchange: &BTreeMap<NodeId, NodeId>) {
         if exchange.is_empty() {
             return;

@@ -8,7 +8,7 @@ use super::cluster::Cluster;
 use super::vector::{Branches, Outcome, Summary, Vector};
 use crate::Difference;
 
-/// The differences from the summary.
+/// Plays all steps, and returns where the outcome after each does not fit the step's summary.
 pub(super) fn differences(vector: &Vector, mut cluster: Cluster) -> Vec<Difference> {
     let mut differences = Vec::new();
     differences.extend(Difference::between(
@@ -17,7 +17,8 @@ pub(super) fn differences(vector: &Vector, mut cluster: Cluster) -> Vec<Differen
         &vector.summary.len(),
     ));
 
-    // A recorded run lists only the outcomes that a step has changed, so they are accumulated.
+    // The summary lacks the total number of tasks, which is the same in every run. A run lists only
+    // the outcomes that a step has changed, so those of the first are accumulated.
     let mut first_run = BTreeMap::new();
     for (index, (step, summary)) in vector.steps.iter().zip(&vector.summary).enumerate() {
         cluster.apply(step);

@@ -63,47 +63,54 @@ pub(super) fn state(lists: &[Vec<Value>; 6], listed: &str) -> SwarmState {
         .iter()
         .map(|network| (text(&network["Id"]), text(&network["Name"])))
         .collect();
-    let mut state = SwarmState::default();
 
     // The newest node of a machine gets its hostname, and each older one another `~`.
+    let mut seen_nodes = BTreeMap::new();
     for node in by_age(nodes).into_iter().rev() {
         let mut name = text(&node["Description"]["Hostname"]);
-        while state.nodes.contains_key(&name) {
+        while seen_nodes.contains_key(&name) {
             name.push('~');
         }
         names.insert(text(&node["ID"]), name.clone());
-        state.nodes.insert(name, seen_node(node));
+        seen_nodes.insert(name, seen_node(node));
     }
 
-    for service in services {
-        let name = text(&service["Spec"]["Name"]);
-        state.services.insert(name, seen_service(service, &names));
-    }
-    add_listed_columns(&mut state, listed);
-
+    let mut seen_tasks = Vec::new();
     for task in by_age(tasks) {
         let service = services.iter().find(|it| it["ID"] == task["ServiceID"]);
-        state.tasks.push(seen_task(task, service, &names));
+        seen_tasks.push(seen_task(task, service, &names));
     }
 
-    state.objects = BTreeMap::from([
+    let objects = BTreeMap::from([
         ("networks".to_owned(), swarm_object_names(networks)),
         ("secrets".to_owned(), swarm_object_names(secrets)),
         ("configs".to_owned(), swarm_object_names(configs)),
     ]);
-    state
+    SwarmState {
+        nodes: seen_nodes,
+        services: seen_services(services, &names, listed),
+        tasks: seen_tasks,
+        objects,
+        ..SwarmState::default()
+    }
 }
 
-/// Adds the replicas and the ports that `docker service ls` shows to the services of a state.
-fn add_listed_columns(state: &mut SwarmState, listed: &str) {
+/// The services by name, with the replicas and the ports that `docker service ls` has `listed`.
+fn seen_services(services: &[Value], names: &Names, listed: &str) -> BTreeMap<String, SeenService> {
+    let mut by_name = BTreeMap::new();
+    for service in services {
+        by_name.insert(text(&service["Spec"]["Name"]), seen_service(service, names));
+    }
+
     for line in listed.lines() {
         if let [name, replicas, ports] = line.split('|').collect::<Vec<_>>()[..]
-            && let Some(service) = state.services.get_mut(name)
+            && let Some(service) = by_name.get_mut(name)
         {
             service.replicas = Some(replicas.to_owned());
             service.listed_ports = Some(ports.to_owned());
         }
     }
+    by_name
 }
 
 /// The sorted names of networks, secrets or configs, without the local networks of an engine.

@@ -46,20 +46,24 @@ impl Facts {
         state: &SwarmState,
         looped: &BTreeSet<String>,
     ) -> Self {
+        let has_manager_answered = state.at.is_some();
+        let is_in_restart_loop = |service: &String| step.restless.contains(service);
+
         let mut facts = Self::default();
         if let Some(line) = &step.run {
             facts.add_printed(line, printed);
         }
-        facts.add(Weight::Judged, "quorum", "", state.at.is_some());
+        facts.add(Weight::Judged, "quorum", "", has_manager_answered);
         for (node, services) in &state.containers {
             let steady: Vec<_> = services
                 .iter()
-                .filter(|service| !step.restless.contains(service))
+                .filter(|&service| !is_in_restart_loop(service))
                 .collect();
             facts.add(Weight::Placed, "containers", node, steady);
         }
+
         // Everything else comes from a manager.
-        if state.at.is_none() {
+        if !has_manager_answered {
             return facts;
         }
 
@@ -76,7 +80,7 @@ impl Facts {
             let tasks: Vec<&SeenTask> = state.tasks_of(name).collect();
             let (live, ended): (Vec<&SeenTask>, Vec<&SeenTask>) =
                 tasks.iter().copied().partition(|task| task.is_live());
-            if step.restless.contains(name) {
+            if is_in_restart_loop(name) {
                 facts.add_restart_loop(name, service, &live);
                 facts.add_task_ends(name, &tasks);
             } else {
@@ -114,6 +118,8 @@ impl Facts {
             .collect()
     }
 
+    /// Adds the fact named `KIND SUBJECT`. The subject is a node or a service, or empty for a kind
+    /// of which there is only one fact.
     fn add(&mut self, weight: Weight, kind: &str, subject: &str, value: impl Serialize) {
         self.values
             .insert((weight, format!("{kind} {subject}")), json!(value));

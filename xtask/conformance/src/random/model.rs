@@ -145,6 +145,7 @@ impl Model {
     }
 
     /// Runs a command on a machine, and interrupts it when the recorder would have.
+    /// Discards all other records of the simulation so far.
     fn command(&mut self, on: &str, line: &str) -> Printed {
         let client = self.simulation.type_line(on, line);
         self.wait(client, COMMAND_TIMEOUT_NS);

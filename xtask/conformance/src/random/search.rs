@@ -236,12 +236,14 @@ impl StepSearch<'_> {
     }
 
     /// Looks for a better attempt than `best`, until all facts match or no new results come.
+    /// The attempts are numbered from `first_number`, after those of the free draws.
     fn improve(&self, mut best: Attempt, first_number: u64) -> Attempt {
         let mut flipped_races = best.flipped_races();
-        let mut results = Vec::new();
+        let mut distinct_results = Vec::new();
         let mut last_new_result = first_number;
         for number in first_number..ATTEMPTS_MAX {
-            let stale_max = STALE_ATTEMPTS_MIN + STALE_ATTEMPTS_PER_RESULT * results.len() as u64;
+            let stale_max =
+                STALE_ATTEMPTS_MIN + STALE_ATTEMPTS_PER_RESULT * distinct_results.len() as u64;
             if best.mismatches.is_empty() || number - last_new_result >= stale_max {
                 break;
             }
@@ -256,8 +258,8 @@ impl StepSearch<'_> {
             };
             let attempt = self.attempt(plan);
 
-            if !results.contains(&attempt.mismatches) {
-                results.push(attempt.mismatches.clone());
+            if !distinct_results.contains(&attempt.mismatches) {
+                distinct_results.push(attempt.mismatches.clone());
                 last_new_result = number;
             }
             if attempt.cost() < best.cost() {
@@ -334,6 +336,7 @@ fn play_pass(run: &RandomRun, seed: u64) -> Score {
 
     let mut looped = BTreeSet::new();
     for ((index, step), number) in run.steps.iter().enumerate().zip(1..) {
+        // A service that has not come to rest after a step counts as looped until it is removed.
         looped.extend(step.restless.iter().cloned());
         looped.retain(|name| step.state.services.contains_key(name));
         // Only every second pass asks for the real orders of updates.

@@ -28,11 +28,12 @@ pub(super) fn compare(
         exit_code,
         stdout,
         stderr,
-        unsettled,
-        changes,
+        unsettled: shows_task_in_transition,
+        changes: changes_swarm,
         ..
     } = step
     else {
+        // A fault prints nothing.
         return findings;
     };
     let recorded = RecordedOutput {
@@ -47,8 +48,8 @@ pub(super) fn compare(
         stderr,
     };
 
-    // For an unsettled or an unsimulated command, only the exit code is compared.
-    if *unsettled {
+    // In the next two cases the texts need not agree, so only the exit code is compared.
+    if *shows_task_in_transition {
         findings.unexplained.extend(recorded.compare_exit(answer));
         return findings;
     }
@@ -64,8 +65,8 @@ pub(super) fn compare(
         return on_time;
     }
 
-    let answer_late_by = |late_s: f64| played.look(recording, step, t + late_s);
-    if !changes && let Some(late) = recorded.agreement_at_another_time(answer_late_by) {
+    let answer_late_by = |late_s: f64| played.answer_at(recording, step, t + late_s);
+    if !changes_swarm && let Some(late) = recorded.agreement_at_another_time(answer_late_by) {
         return late;
     }
     recorded
@@ -101,7 +102,7 @@ impl RecordedOutput<'_> {
             {
                 actual = actual.replace(model_service, real_service);
             }
-            texts::compare(self.command, &self.what, &expected, &actual, &mut findings);
+            findings.append(texts::compare(self.command, &self.what, &expected, &actual));
         }
         findings
     }
@@ -194,12 +195,11 @@ pub(super) fn unsimulated_rule(line: &str) -> Option<&'static Rule> {
         .then_some(&CERTIFICATES)
 }
 
-/// Sorts output whose order is random. Tasks that are named after a node, or after the id of a
-/// removed service, are listed in the order of that id. They are sorted by text instead, each with
-/// the earlier tasks of its slot below it. The parts of a stack are deployed and removed in any
-/// order.
+/// Sorts the masked output `text` of the command `line`, as far as its order is random.
 pub(super) fn in_order(line: &str, text: &str) -> String {
     let is_command = |words: &str| line.starts_with(words);
+
+    // The parts of a stack are deployed and removed in any order.
     if is_command("docker stack deploy") || is_command("docker stack rm") {
         let mut lines: Vec<&str> = text.lines().filter(|line| !line.is_empty()).collect();
         lines.sort_unstable();
@@ -219,14 +219,22 @@ pub(super) fn in_order(line: &str, text: &str) -> String {
         return rows.join("\n");
     }
 
-    let task_lists = ["docker service ps", "docker node ps", "docker stack ps"];
-    let is_by_id = is_command("docker node ps") || text.contains(".<id>") || text.contains("<id>.");
-    if !task_lists.iter().any(|words| is_command(words)) || !is_by_id {
+    if !lists_tasks_by_id(line, text) {
         return text.to_owned();
     }
     let mut blocks = slots(text);
     sort_below_heading(&mut blocks);
     blocks.join("\n")
+}
+
+/// Whether a masked text is a list of tasks whose order depends on random IDs, as it does if tasks
+/// are named after the ID of a node or of a removed service.
+fn lists_tasks_by_id(line: &str, text: &str) -> bool {
+    if line.starts_with("docker node ps") {
+        return true;
+    }
+    let lists_tasks = line.starts_with("docker service ps") || line.starts_with("docker stack ps");
+    lists_tasks && (text.contains(".<id>") || text.contains("<id>."))
 }
 
 pub(super) fn sort_below_heading(table: &mut [impl Ord]) {

@@ -58,6 +58,14 @@ struct AgentStartTimes {
     running: Option<f64>,
 }
 
+/// The life of a process that has exited by itself.
+struct RecordedExit {
+    /// How long the start is taken to have lasted, if the recording does not show it.
+    assumed_start_ns: Option<u64>,
+    run_ns: u64,
+    code: i32,
+}
+
 /// The choices of a recording.
 pub fn of(recording: &Recording) -> Choices {
     let reader = TaskChoiceReader {
@@ -224,20 +232,20 @@ impl TaskChoiceReader<'_> {
         // With a health check, RUNNING shows when the container was healthy, not when it started.
         let started_at = if is_checked { None } else { times.running };
 
-        let mut choice = TaskChoice {
+        let exit = self.recorded_exit(task, &times);
+        let assumed_start_ns = exit.as_ref().and_then(|exit| exit.assumed_start_ns);
+
+        TaskChoice {
             failure: start_failure(task, &times),
             health: is_checked.then(|| health(task)),
             image: task.image.clone(),
             node: (!node.is_empty()).then(|| node.to_owned()),
             created_at: moment(created_at(task)),
             create_ns: ns_between(times.assigned, times.ready).map(|ns| ns + writes_ns),
-            start_ns: ns_between(times.starting, started_at),
-            end: None,
+            start_ns: ns_between(times.starting, started_at).or(assumed_start_ns),
+            end: self.end(task, exit.as_ref()),
             stop: self.stop(task),
-        };
-        self.add_recorded_exit(task, &times, &mut choice);
-        self.apply_commands(task, &mut choice);
-        choice
+        }
     }
 
     fn has_health_check(&self, task: &RecordedTask) -> bool {
@@ -245,7 +253,8 @@ impl TaskChoiceReader<'_> {
             .has_health_check(&task.service, created_at(task))
     }
 
-    /// Estimates when the agent took a task through each state of its start.
+    /// Estimates when the agent took a task through each state of its start. Of a change, `at` is
+    /// when the agent observed the state, and `t` when a manager wrote it to the store.
     fn start_times(&self, task: &RecordedTask) -> AgentStartTimes {
         let heard_at = |change: &TaskChange| self.assignments.heard_at(node_of(task), change.t);
         let assigned_at = task
@@ -280,55 +289,52 @@ impl TaskChoiceReader<'_> {
         }
     }
 
-    /// For a process that may have exited by itself, sets how long it ran and its exit code. If the
-    /// recording does not show when it started, this also assumes how long the start took.
-    fn add_recorded_exit(
-        &self,
-        task: &RecordedTask,
-        times: &AgentStartTimes,
-        choice: &mut TaskChoice,
-    ) {
-        let Some(ended) = task.first_change(|change| is_end(change.state)) else {
-            return;
-        };
+    /// The exit of a process that may have ended by itself. `None` also if it never started.
+    fn recorded_exit(&self, task: &RecordedTask, times: &AgentStartTimes) -> Option<RecordedExit> {
+        let ended = task.first_change(|change| is_end(change.state))?;
         let may_end = self
             .programs
             .may_end(&task.service, &task.image, created_at(task));
         if !may_end || stories::is_stopped_without_network(ended) {
-            return;
+            return None;
         }
 
         let exited_at = ended.t - GATHERING_S;
         // With a health check, RUNNING shows when the container was healthy, not when it started.
         let is_checked = self.has_health_check(task);
-        let started_at = if !is_checked && let Some(running_at) = times.running {
-            running_at
-        } else if let Some(starting_at) = times.starting {
+        let (started_at, assumed_start_ns) = if !is_checked && let Some(running_at) = times.running
+        {
+            (running_at, None)
+        } else {
+            let starting_at = times.starting?;
             let start_s = if is_checked {
                 UNHEALTHY_START_S
             } else {
                 (exited_at - UNSEEN_RUN_S - starting_at).max(0.0)
             };
-            choice.start_ns = nanoseconds(start_s);
-            starting_at + start_s
-        } else {
-            return;
+            (starting_at + start_s, nanoseconds(start_s))
         };
 
-        let code = ended.exit_code.unwrap_or(0);
-        choice.end = nanoseconds(exited_at - started_at).map(|ns| (ns, code));
+        Some(RecordedExit {
+            assumed_start_ns,
+            run_ns: nanoseconds(exited_at - started_at)?,
+            code: ended.exit_code.unwrap_or(0),
+        })
     }
 
-    /// Corrects the exit of a process that a recorded command has ended.
-    fn apply_commands(&self, task: &RecordedTask, choice: &mut TaskChoice) {
+    /// How long the process runs, and its exit code. A recorded command that has ended the process
+    /// outranks `exit`.
+    fn end(&self, task: &RecordedTask, exit: Option<&RecordedExit>) -> Option<(u64, i32)> {
         if by_hand::is_signalled(self.recording, task) {
             // The model runs that command too, and has to find the exit by itself.
-            choice.end = None;
-        } else if let Some((exited_at, code)) = by_hand::exit(self.recording, task)
+            return None;
+        }
+        if let Some((exited_at, code)) = by_hand::exit(self.recording, task)
             && let Some(running) = task.first_in_state(TaskState::Running)
         {
-            choice.end = nanoseconds(exited_at - running.t).map(|ns| (ns, code));
+            return nanoseconds(exited_at - running.t).map(|ns| (ns, code));
         }
+        exit.map(|exit| (exit.run_ns, exit.code))
     }
 
     /// How long the process took to stop, and its exit code.

@@ -174,7 +174,9 @@ fn read_run(
 ) -> anyhow::Result<Recording> {
     let steps: StepsFile =
         serde_json::from_str(&fs::read_to_string(directory.join("steps.json"))?)?;
-    let mut recording = Recording {
+    let timeline = read_timeline(directory)?;
+
+    Ok(Recording {
         name: name.to_owned(),
         run,
         runs,
@@ -184,31 +186,27 @@ fn read_run(
         files: files(folder)?,
         end: steps.end,
         steps: steps.steps,
-        tasks: Vec::new(),
-        services: Vec::new(),
-        node_changes: Vec::new(),
+        tasks: timeline.tasks,
+        services: timeline.services,
+        node_changes: timeline.node_changes,
         leaders: steps.choices.leaders,
-        silences: Vec::new(),
+        silences: timeline.silences,
         stable_slots: stable_slots(folder)?,
-    };
-
-    add_timeline(&mut recording, directory)?;
-    Ok(recording)
+    })
 }
 
-/// Adds the tasks, the changes of services and nodes, and the silences in `timeline.jsonl`.
-fn add_timeline(recording: &mut Recording, directory: &Path) -> anyhow::Result<()> {
-    let timeline = fs::read_to_string(directory.join("timeline.jsonl"))?;
-    let mut task_indices = BTreeMap::new();
-    for (line, number) in timeline.lines().zip(1..) {
+fn read_timeline(directory: &Path) -> anyhow::Result<RecordedTimeline> {
+    let text = fs::read_to_string(directory.join("timeline.jsonl"))?;
+    let mut timeline = RecordedTimeline::default();
+    for (line, number) in text.lines().zip(1..) {
         if line.trim().is_empty() {
             continue;
         }
         let line = serde_json::from_str(line)
             .with_context(|| format!("line {number} of timeline.jsonl"))?;
-        add_line(recording, &mut task_indices, line)?;
+        timeline.add_line(line)?;
     }
-    Ok(())
+    Ok(timeline)
 }
 
 /// The files that the commands of a scenario can read.
@@ -240,118 +238,121 @@ fn stable_slots(folder: &Path) -> anyhow::Result<BTreeMap<String, BTreeMap<Strin
     Ok(slots)
 }
 
-/// Adds a line of the timeline to the recording. `task_indices` has the index in `recording.tasks`
-/// of each task so far.
-fn add_line(
-    recording: &mut Recording,
-    task_indices: &mut BTreeMap<String, usize>,
-    line: Line,
-) -> anyhow::Result<()> {
-    match line {
-        Line::Task {
-            t, action, task, ..
-        } if action == "remove" => {
-            if let Some(&index) = task_indices.get(&task) {
-                recording.tasks[index].deleted = Some(t);
+/// The contents of `timeline.jsonl`.
+#[derive(Default)]
+struct RecordedTimeline {
+    tasks: Vec<RecordedTask>,
+    /// The index in `tasks` of each task, by its name.
+    task_indices: BTreeMap<String, usize>,
+    services: Vec<ServiceChange>,
+    node_changes: Vec<NodeChange>,
+    silences: Vec<Silence>,
+}
+
+impl RecordedTimeline {
+    /// Adds a line. A change counts from `t_store`, the time of its write, if the line has that.
+    fn add_line(&mut self, line: Line) -> anyhow::Result<()> {
+        match line {
+            Line::Task {
+                t, action, task, ..
+            } if action == "remove" => {
+                if let Some(&index) = self.task_indices.get(&task) {
+                    self.tasks[index].deleted = Some(t);
+                }
             }
+            Line::Task { task, write, .. } => {
+                let write = write.with_context(|| format!("{task} lacks a field"))?;
+                self.add_task_write(task, write)?;
+            }
+            Line::Service {
+                t,
+                t_store,
+                service,
+                action,
+                mode,
+                replicas,
+                update_status,
+            } => self.services.push(ServiceChange {
+                t: t_store.unwrap_or(t),
+                service,
+                action,
+                mode,
+                replicas,
+                update_status: update_status
+                    .map(|StatusWrite { state, message }| UpdateStatus { state, message }),
+            }),
+            Line::Node(write) => self.node_changes.push(NodeChange {
+                t: write.t_store.unwrap_or(write.t),
+                node: write.node,
+                nid: write.nid,
+                action: write.action,
+                role: write.role,
+                desired_role: write.desired_role,
+                availability: write.availability,
+                state: write.state,
+                message: write.message,
+                labels: write.labels,
+            }),
+            Line::Api { t, node, error } => self.add_query_result(t, node, &error),
+            Line::Other => {}
         }
-        Line::Task { task, write, .. } => {
-            let write = write.with_context(|| format!("{task} lacks a field"))?;
-            add_task_write(recording, task_indices, task, write)?;
+        Ok(())
+    }
+
+    /// Notes that the result of the recorder's queries at a manager has changed.
+    fn add_query_result(&mut self, t: f64, node: String, error: &str) {
+        let is_open = |it: &&mut Silence| it.node == node && it.answered.is_none();
+        if error.ends_with("TimeoutError") {
+            self.silences.push(Silence {
+                node,
+                noticed: t,
+                answered: None,
+            });
+        } else if let Some(silence) = self.silences.iter_mut().find(is_open) {
+            silence.answered = Some(t);
         }
-        Line::Service {
-            t,
-            t_store,
-            service,
-            action,
-            mode,
-            replicas,
-            update_status,
-        } => recording.services.push(ServiceChange {
-            t: t_store.unwrap_or(t),
-            service,
-            action,
-            mode,
-            replicas,
-            update_status: update_status
-                .map(|StatusWrite { state, message }| UpdateStatus { state, message }),
-        }),
-        Line::Node(write) => recording.node_changes.push(NodeChange {
-            t: write.t_store.unwrap_or(write.t),
+    }
+
+    /// Appends a store write to the changes of its task. The first write adds the task.
+    fn add_task_write(&mut self, task: String, write: TaskWrite) -> anyhow::Result<()> {
+        let state = |word: &str| {
+            serde_json::from_value(Value::from(word)).with_context(|| format!("state {word}"))
+        };
+        let change = TaskChange {
+            t: write.t_store,
+            v: write.v,
             node: write.node,
-            nid: write.nid,
-            action: write.action,
-            role: write.role,
-            desired_role: write.desired_role,
-            availability: write.availability,
-            state: write.state,
+            desired: state(&write.desired)?,
+            state: state(&write.state)?,
             message: write.message,
-            labels: write.labels,
-        }),
-        Line::Api { t, node, error } => add_query_result(&mut recording.silences, t, node, &error),
-        Line::Other => {}
-    }
-    Ok(())
-}
+            err: write.err,
+            at: write.t_status,
+            exit_code: write.exit_code,
+        };
 
-/// Notes that the result of the recorder's queries at a manager has changed.
-fn add_query_result(silences: &mut Vec<Silence>, t: f64, node: String, error: &str) {
-    let is_open = |it: &&mut Silence| it.node == node && it.answered.is_none();
-    if error.ends_with("TimeoutError") {
-        silences.push(Silence {
-            node,
-            noticed: t,
-            answered: None,
+        let index = *self.task_indices.entry(task.clone()).or_insert_with(|| {
+            self.tasks.push(RecordedTask {
+                task,
+                service: write.service,
+                slot: write.slot,
+                image: write.image,
+                spec: write.spec,
+                changes: Vec::new(),
+                deleted: None,
+            });
+            self.tasks.len() - 1
         });
-    } else if let Some(silence) = silences.iter_mut().find(is_open) {
-        silence.answered = Some(t);
+
+        let changes = &mut self.tasks[index].changes;
+        // Ignore writes that only changed fields which are not recorded.
+        if changes
+            .last()
+            .is_none_or(|last| differ_in_content(last, &change))
+        {
+            changes.push(change);
+        }
+        Ok(())
     }
-}
-
-/// Appends a store write to the changes of its task. The first write adds the task.
-fn add_task_write(
-    recording: &mut Recording,
-    task_indices: &mut BTreeMap<String, usize>,
-    task: String,
-    write: TaskWrite,
-) -> anyhow::Result<()> {
-    let state = |word: &str| {
-        serde_json::from_value(Value::from(word)).with_context(|| format!("state {word}"))
-    };
-    let change = TaskChange {
-        t: write.t_store,
-        v: write.v,
-        node: write.node,
-        desired: state(&write.desired)?,
-        state: state(&write.state)?,
-        message: write.message,
-        err: write.err,
-        at: write.t_status,
-        exit_code: write.exit_code,
-    };
-
-    let index = *task_indices.entry(task.clone()).or_insert_with(|| {
-        recording.tasks.push(RecordedTask {
-            task,
-            service: write.service,
-            slot: write.slot,
-            image: write.image,
-            spec: write.spec,
-            changes: Vec::new(),
-            deleted: None,
-        });
-        recording.tasks.len() - 1
-    });
-
-    let changes = &mut recording.tasks[index].changes;
-    // Ignore writes that only changed fields which are not recorded.
-    if changes
-        .last()
-        .is_none_or(|last| differ_in_content(last, &change))
-    {
-        changes.push(change);
-    }
-    Ok(())
 }
 
 /// Whether two changes differ in more than the time and the version of their writes.

@@ -25,7 +25,8 @@ use crate::Difference;
 /// Compares a recording with a run that made its own choices.
 pub fn compare(recording: &Recording, played: &Played, pictures: &[Option<Pictures>]) -> Findings {
     let mut findings = Findings::default();
-    if !Programs::new(recording).are_plain() {
+    if !Programs::new(recording).all_behave_as_images() {
+        // Only recorded choices could tell the model what these containers do.
         return findings;
     }
 
@@ -56,7 +57,7 @@ pub fn compare(recording: &Recording, played: &Played, pictures: &[Option<Pictur
         if pictures.is_some()
             && let Some(answer) = answer
         {
-            compare_answers(recording, step, answer, &mut findings);
+            findings.append(compare_answers(recording, step, answer));
         }
     }
     findings
@@ -165,7 +166,9 @@ fn has_ended_by_itself(task: &RecordedTask) -> bool {
 }
 
 /// Compares the exit code and the masked output of a command that ran on a settled swarm.
-fn compare_answers(recording: &Recording, step: &Step, answer: &Answer, findings: &mut Findings) {
+/// Skips faults, and output that shows a task in transition.
+fn compare_answers(recording: &Recording, step: &Step, answer: &Answer) -> Findings {
+    let mut findings = Findings::default();
     let Step::Command {
         t,
         line,
@@ -176,11 +179,11 @@ fn compare_answers(recording: &Recording, step: &Step, answer: &Answer, findings
         ..
     } = step
     else {
-        return;
+        return findings;
     };
     // Which tasks are on a node depends on choices.
     if line.starts_with("docker node ps") || answers::unsimulated_rule(line).is_some() {
-        return;
+        return findings;
     }
 
     let what = format!("free: at {t} {line}");
@@ -195,8 +198,9 @@ fn compare_answers(recording: &Recording, step: &Step, answer: &Answer, findings
     for (expected, actual) in [(stdout, &answer.stdout), (stderr, &answer.stderr)] {
         let expected = masked(recording, line, expected);
         let actual = masked(recording, line, actual);
-        texts::compare(printed, &what, &expected, &actual, findings);
+        findings.append(texts::compare(printed, &what, &expected, &actual));
     }
+    findings
 }
 
 /// Masks a printed text. Task lists are reduced to live tasks, without node names and slots, and

@@ -74,6 +74,7 @@ impl Findings {
 const REFUSAL: &str = "is not simulated yet";
 
 /// Judges all recordings. Each topic has its own row: the part of the name before the first dash.
+/// Also counts the commands, and the runs with the model's own choices, for the report's figures.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     let recordings = source.recordings()?;
     report.note_engines("recordings", recordings.iter().map(|it| it.engine.as_str()));
@@ -146,7 +147,7 @@ fn play_and_compare(recording: &Recording, counts: &FreeCounts) -> anyhow::Resul
     }
 
     let free_findings = free::compare(&recording, &free_run, &pictures);
-    if programs::Programs::new(&recording).are_plain() {
+    if programs::Programs::new(&recording).all_behave_as_images() {
         counts.compared.fetch_add(1, Ordering::Relaxed);
         if findings.is_empty() && free_findings.is_empty() {
             counts.agreeing.fetch_add(1, Ordering::Relaxed);
@@ -237,7 +238,8 @@ fn story_findings(recording: &Recording, mut expected: Stories, actual: Stories)
     findings
 }
 
-/// Compares stories. That those of a removed job differ after its removal is a known difference.
+/// Compares stories up to the time `end`. That those of a removed job differ after its removal is
+/// a known difference. The `what` of each difference is the key of its story.
 fn compare_until_job_removal(
     recording: &Recording,
     mut expected: Stories,

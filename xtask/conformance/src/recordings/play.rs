@@ -252,15 +252,6 @@ fn act(recording: &Recording, simulation: &mut Simulation, step: &Step) -> Typed
             exit_code: Some(0),
             ..Answer::default()
         }),
-        Step::Fault {
-            fault,
-            nodes,
-            words,
-            ..
-        } if fault == "probe" => match (nodes.first(), probes::line(recording, words)) {
-            (Some(on), Some(line)) => Typed::Process(simulation.type_line(on, &line)),
-            _ => Typed::Nothing,
-        },
         Step::Command {
             on,
             line,
@@ -271,6 +262,16 @@ fn act(recording: &Recording, simulation: &mut Simulation, step: &Step) -> Typed
             Typed::Process(simulation.type_line(on, &format!("( {line} )")))
         }
         Step::Command { on, line, .. } => Typed::Process(simulation.type_line(on, line)),
+        // A probe is recorded among the faults, but is an attempt that a command can repeat.
+        Step::Fault {
+            fault,
+            nodes,
+            words,
+            ..
+        } if fault == "probe" => match (nodes.first(), probes::line(recording, words)) {
+            (Some(on), Some(line)) => Typed::Process(simulation.type_line(on, &line)),
+            _ => Typed::Nothing,
+        },
         Step::Fault { fault, nodes, .. } => {
             for node in nodes {
                 simulation.act(fault_action(fault, node.clone()));
@@ -330,6 +331,7 @@ fn into_played(simulation: Simulation, typed: Vec<Typed>) -> Played {
 }
 
 /// When a command reached the managers: on a busy machine, the client can be slow to start.
+/// That time is read from the first recorded effect. A step without one keeps its own time.
 fn effect_at(recording: &Recording, step: &Step) -> f64 {
     let Step::Command {
         t,
@@ -353,6 +355,7 @@ fn effect_at(recording: &Recording, step: &Step) -> f64 {
     }
 
     let window = *t..*t + CLIENT_S;
+    // A command such as `docker kill` shows only in the end of the container's task.
     if let Some(at) = by_hand::signalled_at(recording, step)
         && window.contains(&at)
     {
@@ -410,7 +413,7 @@ fn has_word(line: &str, word: &str) -> bool {
 
 impl Played {
     /// What a read-only command would have printed at another time.
-    pub fn look(&self, recording: &Recording, step: &Step, at: f64) -> Answer {
+    pub fn answer_at(&self, recording: &Recording, step: &Step, at: f64) -> Answer {
         let mut simulation = self.simulation.fork();
         simulation.seek(moment(at));
         match act(recording, &mut simulation, step) {
@@ -541,12 +544,7 @@ impl Reader {
     /// Appends a change of a service in the form that recordings have, and notes its name and spec
     /// version for the tasks that follow.
     fn add_service_change(&mut self, at: SimTime, delta: &Delta<Service>) {
-        let (service, action) = match delta {
-            Delta::Created(service) => (service, "create"),
-            Delta::Updated { new, .. } => (new, "update"),
-            Delta::Deleted(service) => (service, "remove"),
-        };
-
+        let (service, action) = object_and_action(delta);
         let name = service.spec.annotations.name.clone();
         self.service_names.insert(service.id, name.clone());
         let versions = self.versions.entry(service.id).or_default();
@@ -577,11 +575,7 @@ impl Reader {
     /// Appends a change of a node in the form that recordings have, and notes its hostname for the
     /// tasks that follow.
     fn add_node_change(&mut self, at: SimTime, delta: &Delta<Node>) {
-        let (node, action) = match delta {
-            Delta::Created(node) => (node, "create"),
-            Delta::Updated { new, .. } => (new, "update"),
-            Delta::Deleted(node) => (node, "remove"),
-        };
+        let (node, action) = object_and_action(delta);
         self.hostnames.insert(node.id, node.hostname().to_owned());
 
         let role = |role: NodeRole| match role {
@@ -603,6 +597,7 @@ impl Reader {
         self.nodes.push(NodeChange {
             t: seconds(at),
             node: node.hostname().to_owned(),
+            // Recordings number the nodes from `N1`, since a hostname can return as a new node.
             nid: Some(format!("N{}", u64::from(node.id.0) + 1)),
             action: action.to_owned(),
             role: role(node.role),
@@ -612,6 +607,15 @@ impl Reader {
             message: node.status.message.to_string(),
             labels: node.spec.annotations.labels.clone().into_iter().collect(),
         });
+    }
+}
+
+/// The newest version of a changed object, and the word that recordings use for the change.
+fn object_and_action<T>(delta: &Delta<T>) -> (&Arc<T>, &'static str) {
+    match delta {
+        Delta::Created(object) => (object, "create"),
+        Delta::Updated { new, .. } => (new, "update"),
+        Delta::Deleted(object) => (object, "remove"),
     }
 }
 

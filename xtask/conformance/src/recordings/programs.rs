@@ -77,7 +77,7 @@ impl Programs {
     }
 
     /// Whether every container did just what its image does.
-    pub fn are_plain(&self) -> bool {
+    pub fn all_behave_as_images(&self) -> bool {
         self.health_checks.is_empty() && self.with_command.is_empty() && !self.has_trap
     }
 
@@ -105,10 +105,10 @@ pub fn ends(image: &str) -> bool {
 
 /// The images of the recordings, as a scenario declares them.
 pub fn images() -> BTreeMap<String, Image> {
-    let exits = |code, seconds: u64| Image {
+    let exits = |code, after_ns| Image {
         behaviour: Behaviour::Exits {
             code,
-            after: Duration(seconds * SECOND),
+            after: Duration(after_ns),
         },
         ..Image::default()
     };
@@ -125,9 +125,9 @@ pub fn images() -> BTreeMap<String, Image> {
         ("app:1", app.clone()),
         ("app:2", app.clone()),
         ("app:3", app),
-        ("app:bad", exits(1, 1)),
-        ("job:ok", exits(0, 3)),
-        ("job:fail", exits(1, 1)),
+        ("app:bad", exits(1, SECOND)),
+        ("job:ok", exits(0, 3 * SECOND)),
+        ("job:fail", exits(1, SECOND)),
         ("app:99", missing),
     ]
     .into_iter()

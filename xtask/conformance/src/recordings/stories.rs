@@ -273,6 +273,7 @@ fn story<'s>(stories: &'s Stories, name: &str) -> &'s [Moment] {
 }
 
 /// Goes through two stories side by side, and returns where they part.
+/// `end` is the time up to which the runs were watched.
 fn compare_story(
     name: &str,
     expected: &[Moment],

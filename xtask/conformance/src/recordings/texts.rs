@@ -66,21 +66,17 @@ fn mask_cut_id(line: &str) -> String {
     }
 }
 
-/// Compares two texts, and adds a difference to `findings`. A rule for the whole output of the
+/// Compares two texts, and finds at most one difference. A rule for the whole output of the
 /// command comes first. Otherwise, all [`RULES`] rewrite both texts; if that makes them equal, the
 /// first rule that changed either text counts as the explanation.
-pub fn compare(
-    printed: Printed<'_>,
-    what: &str,
-    expected: &str,
-    actual: &str,
-    findings: &mut Findings,
-) {
+pub fn compare(printed: Printed<'_>, what: &str, expected: &str, actual: &str) -> Findings {
+    let mut findings = Findings::default();
     let Some(original) = difference(what, expected, actual) else {
-        return;
+        return findings;
     };
     if let Some(rule) = printed.whole_rule(expected, actual) {
-        return findings.explain(original, rule);
+        findings.explain(original, rule);
+        return findings;
     }
 
     let mut expected = expected.to_owned();
@@ -101,6 +97,7 @@ pub fn compare(
     } else if let Some(rule) = first_rule {
         findings.explain(original, rule);
     }
+    findings
 }
 
 /// The command that printed a text.
