@@ -69,6 +69,7 @@ fn read_releases() -> anyhow::Result<(Vec<PathBuf>, Vec<Listing>)> {
 }
 
 /// Fails if the core breaks a program that was written for a release, or documents too many items.
+/// Returns a line that says how many items were checked.
 pub fn check() -> anyhow::Result<String> {
     let core = document_core()?;
     let (files, releases) = read_releases()?;
@@ -76,6 +77,7 @@ pub fn check() -> anyhow::Result<String> {
     let mut notes = Vec::new();
     for (file, released) in files.iter().zip(&releases) {
         let release = file.file_stem().unwrap_or_default().display();
+        // The current items get the names that this release has for them, so that they pair up.
         let current = rustdoc::listing(&core, released)?;
         let mut breaks = compare::breaks(released, &current, &releases);
         if file.ends_with(COMPLETE) {

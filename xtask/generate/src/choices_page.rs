@@ -66,21 +66,23 @@ pub(super) fn text() -> String {
 
     text += RACES;
     for race in Race::ALL {
-        // Only the first row of a race has its name and its evidence.
-        let mut name = format!("`{}`", race.kind.as_str());
-        let mut evidence = race.evidence;
-        for outcome in &race.outcomes {
-            let word = outcome.word;
-            let percent = race.percent(outcome);
-            let what = outcome.what;
-            let _ = writeln!(
-                text,
-                "| {name} | `{word}` | {percent} % | {what} | {evidence} |"
-            );
-
-            name.clear();
-            evidence = "";
-        }
+        text += &race_rows(race);
     }
     text
+}
+
+/// A row for each outcome of a race. Only the first has the name and the evidence.
+fn race_rows(race: &Race) -> String {
+    let mut rows = String::new();
+    for (index, outcome) in race.outcomes.iter().enumerate() {
+        let percent = race.percent(outcome);
+        let cells = format!("`{}` | {percent} % | {}", outcome.word, outcome.what);
+        if index == 0 {
+            let name = race.kind.as_str();
+            let _ = writeln!(rows, "| `{name}` | {cells} | {} |", race.evidence);
+        } else {
+            let _ = writeln!(rows, "|  | {cells} |  |");
+        }
+    }
+    rows
 }

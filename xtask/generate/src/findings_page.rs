@@ -30,6 +30,7 @@ No image is run, so swarmlab has to assume what its programs do. A result has on
 |---|---|---|
 ";
 
+/// The text of the page: a table of the kinds of findings, and one of the kinds of assumptions.
 pub(super) fn text() -> String {
     let mut text = FINDINGS.to_owned();
     for kind in FindingKind::ALL {
@@ -45,6 +46,7 @@ pub(super) fn text() -> String {
             [least, most] => format!("{least} to {most}"),
         };
 
+        // The column "about" has the name of the variant, such as `service` or `node`.
         let subject = format!("{:?}", kind.subject()).to_lowercase();
         let name = kind.as_str();
         let what_is_wrong = kind.about();

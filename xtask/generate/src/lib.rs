@@ -63,7 +63,9 @@ impl Page {
 pub fn pages() -> Vec<Page> {
     let schema = swarmlab_core::scenario::json_schema();
     let types = swarmlab_core::playground_schema::json_schema();
-    let codes = std::fs::read_to_string(root().join(message_codes::PATH)).unwrap_or_default();
+    // The new list of message codes keeps those of the old one, and marks the unused as retired.
+    let earlier_codes =
+        std::fs::read_to_string(root().join(message_codes::PATH)).unwrap_or_default();
 
     let mut pages = vec![
         Page::new("scenario.schema.json", format!("{schema:#}\n")),
@@ -80,7 +82,7 @@ pub fn pages() -> Vec<Page> {
         Page::new("docs/reference/proxy-keys.md", proxy_keys_page::text()),
         Page::new("docs/reference/programs.md", programs_page::text()),
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
-        Page::new(message_codes::PATH, message_codes::text(&codes)),
+        Page::new(message_codes::PATH, message_codes::text(&earlier_codes)),
     ];
 
     for (name, schema) in swarmlab::derive_schemas() {

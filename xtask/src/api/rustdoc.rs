@@ -20,13 +20,23 @@ const UNSTABLE_TRAITS: [&str; 4] = [
 /// The public paths of an item, each with whether it is hidden.
 type Paths = BTreeMap<String, bool>;
 
+/// What the modules of a crate export.
+#[derive(Default)]
+struct PublicPaths {
+    /// The paths of the crate's own items, by ID.
+    by_item: BTreeMap<u64, Paths>,
+    /// Modules and items of other crates. They are only paths, so their entries are complete.
+    bare: Listing,
+}
+
 /// The listing of a crate. An item with several paths is listed under the one that `released` uses,
 /// so an item that has moved and left an alias looks the same as before.
 pub(super) fn listing(json: &Value, released: &Listing) -> anyhow::Result<Listing> {
     let krate = Crate(json);
-    let mut listing = Listing::default();
-    let mut paths = BTreeMap::new();
-    krate.walk(&json["root"], "", false, &mut paths, &mut listing);
+    let PublicPaths {
+        by_item: mut paths,
+        bare: mut listing,
+    } = krate.public_paths();
     anyhow::ensure!(!paths.is_empty(), "rustdoc's JSON has no public item");
 
     let names: BTreeMap<u64, String> = paths
@@ -119,16 +129,16 @@ impl<'j> Crate<'j> {
         list(ids).iter().map(move |id| self.item(id))
     }
 
-    /// Collects the paths below a module. Modules and items of other crates are only paths, so they
-    /// go straight to the listing.
-    fn walk(
-        self,
-        module: &Value,
-        prefix: &str,
-        is_hidden: bool,
-        paths: &mut BTreeMap<u64, Paths>,
-        listing: &mut Listing,
-    ) {
+    fn public_paths(self) -> PublicPaths {
+        let mut paths = PublicPaths::default();
+        let is_hidden = false;
+        self.walk(&self.0["root"], "", is_hidden, &mut paths);
+        paths
+    }
+
+    /// Collects the paths below a module, each of which begins with `prefix`. If the module
+    /// `is_hidden` from the documentation, so are all of them.
+    fn walk(self, module: &Value, prefix: &str, is_hidden: bool, paths: &mut PublicPaths) {
         for (key, export) in self.exports(module, &mut Vec::new()) {
             let path = format!("{prefix}{}", key.name);
             let is_hidden = is_hidden || export.is_hidden;
@@ -136,18 +146,18 @@ impl<'j> Crate<'j> {
 
             let fact = match (kind, export.id.as_u64()) {
                 ("module", _) => {
-                    self.walk(export.id, &format!("{path}::"), is_hidden, paths, listing);
+                    self.walk(export.id, &format!("{path}::"), is_hidden, paths);
                     "mod"
                 }
                 // An item of another crate is not in the index, so it has no kind.
                 ("", _) | (_, None) => "re-export",
                 (_, Some(id)) => {
-                    paths.entry(id).or_default().insert(path, is_hidden);
+                    paths.by_item.entry(id).or_default().insert(path, is_hidden);
                     continue;
                 }
             };
 
-            let item = listing.items.entry(path).or_default();
+            let item = paths.bare.items.entry(path).or_default();
             item.is_hidden = is_hidden;
             item.facts.insert(fact.to_owned());
         }

@@ -86,7 +86,7 @@ impl<'j> Signatures<'j> {
                 let value = around(" = ", &self.ty(&inner["type"]), "");
                 format!("type{name}{generics}{bounds}{value}")
             }
-            _ => self.skip(kind),
+            _ => self.note_unknown(kind),
         };
 
         let mut facts = vec![declaration];
@@ -110,7 +110,7 @@ impl<'j> Signatures<'j> {
     }
 
     /// Notes a tag that is not understood, and writes nothing for it.
-    fn skip(&mut self, tag: &str) -> String {
+    fn note_unknown(&mut self, tag: &str) -> String {
         self.unknown.insert(tag.to_owned());
         String::new()
     }
@@ -131,6 +131,7 @@ impl<'j> Signatures<'j> {
     fn ty(&mut self, value: &Value) -> String {
         let (kind, data) = tagged(value);
         match kind {
+            // The value is null, as the output of a function without a result is.
             "" => String::new(),
             "generic" if data == "Self" => self.self_name.clone(),
             "generic" | "primitive" | "lifetime" => text(data).to_owned(),
@@ -160,7 +161,7 @@ impl<'j> Signatures<'j> {
             "qualified_path" => {
                 format!("{}::{}", self.ty(&data["self_type"]), text(&data["name"]))
             }
-            _ => self.skip(kind),
+            _ => self.note_unknown(kind),
         }
     }
 
@@ -176,7 +177,7 @@ impl<'j> Signatures<'j> {
                 let arguments = self.join(&generics["args"], ", ", Self::ty);
                 around("<", &arguments, ">") + &around("<", &bindings, ">")
             }
-            (tag, _) => self.skip(tag),
+            (tag, _) => self.note_unknown(tag),
         };
         self.name(path) + &arguments
     }
@@ -232,7 +233,7 @@ impl<'j> Signatures<'j> {
                     self.join(data, ", ", |_, capture| text(payload(capture)).to_owned());
                 format!("use<{captured}>")
             }
-            _ => self.skip(kind),
+            _ => self.note_unknown(kind),
         }
     }
 

@@ -66,7 +66,8 @@ impl Layers {
         })
     }
 
-    /// The imports of a file that break the layering.
+    /// The ways in which a file of the core breaks the layering: it is in no layer, its layer does
+    /// not list its module, or it has forbidden imports. Other files have no findings.
     pub(super) fn findings(&self, name: &str, text: &str) -> Vec<String> {
         let Some(module) = module_path(name) else {
             return Vec::new();
@@ -161,7 +162,8 @@ struct Import {
     path: Vec<String>,
 }
 
-/// The paths used in the file of a module.
+/// The paths that begin with `crate::` or `super::` in the file of a module, each resolved from the
+/// root of the crate.
 fn imports(text: &str, module: &[&str]) -> Vec<Import> {
     // Comments become empty lines, so that the line numbers stay right.
     let is_comment = |line: &str| line.trim_start().starts_with("//");

@@ -92,6 +92,7 @@ impl Constants {
                 .symbols
                 .get(relocation.index as usize)
                 .context("a relocation without a symbol")?;
+            // Only data that the module defines is a constant; functions and globals are not.
             if let SymbolInfo::Data {
                 symbol: Some(data), ..
             } = symbol

@@ -36,6 +36,11 @@ const IS_WHOLE: &str = "isWhole";
 /// The initial value of the globals that the split adds.
 const ZERO: ConstExpr = ConstExpr::Value(Value::I32(0));
 
+/// The values of walrus's flags for the globals and tables that the split adds.
+const MUTABLE: bool = true;
+const UNSHARED: bool = false;
+const INDEXED_BY_I32: bool = false;
+
 /// The two files.
 pub(super) struct Halves {
     pub(super) first: Vec<u8>,
@@ -51,7 +56,9 @@ pub(super) fn with_marks(module: &[u8]) -> anyhow::Result<Vec<u8>> {
             continue;
         };
 
-        let mark = module.globals.add_local(ValType::I32, true, false, ZERO);
+        let mark = module
+            .globals
+            .add_local(ValType::I32, MUTABLE, UNSHARED, ZERO);
         module.exports.add(&format!("seen{index}"), mark);
         let mut body = function.builder_mut().func_body();
         body.const_at(0, Value::I32(1)).global_set_at(1, mark);
@@ -203,6 +210,7 @@ impl Callees {
 
 impl Border {
     /// Finds the calls between the files, if the first has the `called` functions and the imports.
+    /// The module stays as it is; only [`pointer_table`] needs it to be mutable.
     fn new(module: &mut Module, called: &BTreeSet<usize>) -> anyhow::Result<Self> {
         let mut first_callees = Callees::of_host(module);
         let mut rest_callees = Callees::default();
@@ -249,7 +257,9 @@ impl Border {
             module.exports.add(&name, item);
         }
 
-        let is_whole = module.globals.add_local(ValType::I32, true, false, ZERO);
+        let is_whole = module
+            .globals
+            .add_local(ValType::I32, MUTABLE, UNSHARED, ZERO);
         module.exports.add(IS_WHOLE, is_whole);
         let loader = add_loader(module, is_whole);
         self.share_stubs(module, loader, &functions)?;
@@ -258,9 +268,9 @@ impl Border {
         let size = self.far_count();
         let far = module
             .tables
-            .add_local(false, size, Some(size), RefType::FUNCREF);
+            .add_local(INDEXED_BY_I32, size, Some(size), RefType::FUNCREF);
         module.exports.add(FAR, far);
-        fill(
+        fill_table(
             module,
             far,
             self.from_first.len(),
@@ -270,7 +280,7 @@ impl Border {
 
         // Once the calls into the second file are stubs, its code is unused and can be collected.
         for (slot, &index) in self.from_first.iter().enumerate() {
-            call_far(module, functions[index], far, slot, Some(loader))?;
+            replace_by_far_call(module, functions[index], far, slot, Some(loader))?;
         }
         walrus::passes::gc::run(module);
         Ok(())
@@ -284,7 +294,9 @@ impl Border {
         loader: FunctionId,
         functions: &[FunctionId],
     ) -> anyhow::Result<()> {
-        let called_slot = module.globals.add_local(ValType::I32, true, false, ZERO);
+        let called_slot = module
+            .globals
+            .add_local(ValType::I32, MUTABLE, UNSHARED, ZERO);
         for (_, function) in module.funcs.iter_local_mut() {
             let entry = function.entry_block();
             dfs_pre_order_mut(&mut SlotKeeper(called_slot), function, entry);
@@ -317,22 +329,29 @@ impl Border {
 
         // Offer the functions that the first file calls, directly or through pointers.
         let size = self.far_count();
-        let (far, _) =
-            module.add_import_table(FIRST, FAR, false, size, Some(size), RefType::FUNCREF);
-        fill(module, far, 0, &self.from_first, &functions)?;
+        let (far, _) = module.add_import_table(
+            FIRST,
+            FAR,
+            INDEXED_BY_I32,
+            size,
+            Some(size),
+            RefType::FUNCREF,
+        );
+        fill_table(module, far, 0, &self.from_first, &functions)?;
         for run in self.late_slots.chunk_by(|a, b| a.slot + 1 == b.slot) {
             let indices: Vec<usize> = run.iter().map(|late| late.function_index).collect();
-            fill(module, pointers, run[0].slot, &indices, &functions)?;
+            fill_table(module, pointers, run[0].slot, &indices, &functions)?;
         }
 
         // Turn the calls into the first file into stubs.
         for (offset, &index) in self.from_rest.iter().enumerate() {
             let slot = self.from_first.len() + offset;
-            call_far(module, functions[index], far, slot, None)?;
+            replace_by_far_call(module, functions[index], far, slot, None)?;
         }
 
         // The start function tells the first file that the second is loaded.
-        let (is_whole, _) = module.add_import_global(FIRST, IS_WHOLE, ValType::I32, true, false);
+        let (is_whole, _) =
+            module.add_import_global(FIRST, IS_WHOLE, ValType::I32, MUTABLE, UNSHARED);
         let mut start = FunctionBuilder::new(&mut module.types, &[], &[]);
         start.func_body().i32_const(1).global_set(is_whole);
         module.start = Some(start.finish(Vec::new(), &mut module.funcs));
@@ -415,7 +434,7 @@ fn shared_items(module: &Module) -> Vec<(String, ExportItem)> {
 }
 
 /// Fills a table with the functions at `indices`, starting at a slot.
-fn fill(
+fn fill_table(
     module: &mut Module,
     table: TableId,
     slot: usize,
@@ -432,7 +451,7 @@ fn fill(
 
 /// Replaces a function by a call through the table, after `loader` has made sure that the other
 /// file is loaded.
-fn call_far(
+fn replace_by_far_call(
     module: &mut Module,
     id: FunctionId,
     table: TableId,

@@ -13,7 +13,7 @@ use bollard::{API_DEFAULT_VERSION, Docker};
 use futures_util::TryStreamExt as _;
 use serde_json::{from_value, json};
 
-type Result = std::result::Result<(), Box<dyn std::error::Error>>;
+type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 fn main() -> Result {
     let host = std::env::var("DOCKER_HOST")?;
@@ -54,7 +54,8 @@ async fn nodes(docker: &Docker) -> Result {
     Ok(())
 }
 
-async fn services(docker: &Docker) -> Result {
+/// Creates the secret and the config `key`, and the network `back`. Returns the secret's ID.
+async fn create_swarm_objects(docker: &Docker) -> Result<String> {
     let data = json!({"Name": "key", "Data": "aGk="});
     let secret = docker.create_secret(from_value(data.clone())?).await?;
     docker.create_config(from_value(data)?).await?;
@@ -63,9 +64,14 @@ async fn services(docker: &Docker) -> Result {
     docker
         .create_network(from_value(json!({"Name": "back", "Driver": "overlay"}))?)
         .await?;
+    Ok(secret.id)
+}
 
+/// Creates, scales and removes a service that has a secret and a network.
+async fn services(docker: &Docker) -> Result {
+    let secret_id = create_swarm_objects(docker).await?;
     let secret = json!({
-        "SecretID": secret.id,
+        "SecretID": secret_id,
         "SecretName": "key",
         "File": {"Name": "key", "UID": "0", "GID": "0"},
     });
@@ -82,6 +88,7 @@ async fn services(docker: &Docker) -> Result {
 
     docker.create_service(spec(3)?, None).await?;
     await_running(docker, 3).await?;
+    // An engine lists only its own containers, and each of the three nodes has one.
     assert_eq!(docker.list_containers(None).await?.len(), 1);
     assert_eq!(
         docker.inspect_network("back", None).await?.scope.as_deref(),
@@ -118,6 +125,7 @@ async fn await_running(docker: &Docker, count: usize) -> Result {
     }
 }
 
+/// Pulls an image, runs a container with a volume, executes a command in it, and cleans up.
 async fn containers(docker: &Docker) -> Result {
     let image = CreateImageOptionsBuilder::new()
         .from_image("redis:7")
