@@ -106,8 +106,8 @@ impl<'t> Parser<'t> {
         Ok(word)
     }
 
-    /// Appends to `word` the parts up to `end`. A closing quote or brace is consumed, and the
-    /// opening one has been. `is_quoted` holds in double quotes, here-documents and `$((...))`.
+    /// Appends to `word` the parts up to `end`. Consumes a closing quote or brace.
+    /// `is_quoted` holds in double quotes, here-documents and `$((...))`.
     fn parts(&mut self, word: &mut Word, end: WordEnd, is_quoted: bool) -> ParseResult<()> {
         let start = self.at;
         self.descend()?;
