@@ -27,7 +27,7 @@ impl AttendedCommand {
             return Some(Self::Compose(ComposeCommand::read(&[], arguments)));
         }
 
-        let (global_flags, command) = split(call)?;
+        let (global_flags, command) = split_at_command(call)?;
         match command.first()?.as_str() {
             "compose" => Some(Self::Compose(ComposeCommand::read(
                 global_flags,
@@ -41,13 +41,11 @@ impl AttendedCommand {
                     password_stdin: false,
                     ..
                 }) => {
-                    // The flags go after `docker`, its global flags, and `login`.
-                    let (before, after) = call.words.split_at(global_flags.len() + 2);
-                    let mut flags = vec!["--password-stdin".to_owned()];
-                    if !has_user {
-                        flags.extend(["-u".to_owned(), "user".to_owned()]);
-                    }
-                    Some(Self::Login([before, &flags, after].concat()))
+                    let login_end = ["docker", "login"].len() + global_flags.len();
+                    let (before, after) = call.words.split_at(login_end);
+                    Some(Self::Login(
+                        [before, &login_flags(has_user), after].concat(),
+                    ))
                 }
                 _ => None,
             },
@@ -57,7 +55,7 @@ impl AttendedCommand {
 
     /// Whether a call of a forecast can turn out to be attended, once its command is known.
     pub(crate) fn may_hide_in(call: &Call) -> bool {
-        match split(call) {
+        match split_at_command(call) {
             Some((_, [group, name, ..])) if group == "swarm" => name.contains(UNKNOWN),
             Some((_, [name, ..])) => name.contains(UNKNOWN),
             _ => false,
@@ -65,12 +63,25 @@ impl AttendedCommand {
     }
 }
 
-/// The arguments of `docker`: its own flags, and the command.
-fn split(call: &Call) -> Option<(&[String], &[String])> {
+/// The flags with which `docker login` asks no question. `--password-stdin` needs a user name, so
+/// one is made up if none was given.
+fn login_flags(has_user: bool) -> Vec<String> {
+    let mut flags = vec!["--password-stdin".to_owned()];
+    if !has_user {
+        flags.extend(["-u".to_owned(), "user".to_owned()]);
+    }
+    flags
+}
+
+/// Splits the arguments of `docker` into its global flags and the words of the command.
+fn split_at_command(call: &Call) -> Option<(&[String], &[String])> {
     if call.program != Some(Outside::Docker) {
         return None;
     }
     let arguments = call.words.get(1..)?;
-    let command = flags::parse(&ROOT.flags, false, arguments).ok()?.args;
+    let interspersed = false;
+    let command = flags::parse(&ROOT.flags, interspersed, arguments)
+        .ok()?
+        .args;
     arguments.split_at_checked(arguments.len().checked_sub(command.len())?)
 }

@@ -43,30 +43,7 @@ impl ComposeCommand {
         let common = read_options("+ -f|--file= -p|--project-name=", arguments)?;
         let (name, arguments) = common.operands.split_first().ok_or(USAGE)?;
 
-        let table = match name.as_str() {
-            "up" => "-d|--detach",
-            "config" => "-q|--quiet --services",
-            "down" => "-v|--volumes",
-            "build" | "push" | "ps" => "",
-            // Any words pass here, because the command itself is refused below.
-            _ => "*",
-        };
-        let options = read_options(table, arguments)?;
-
-        let verb = match name.as_str() {
-            "config" if options.operands.is_empty() => ComposeVerb::Config {
-                is_quiet: options.has("-q"),
-                lists_services: options.has("--services"),
-            },
-            "build" => ComposeVerb::Build,
-            "push" => ComposeVerb::Push,
-            "up" if options.has("-d") => ComposeVerb::Up,
-            "ps" => ComposeVerb::Ps,
-            "down" => ComposeVerb::Down {
-                removes_volumes: options.has("-v"),
-            },
-            _ => return Err(USAGE.to_owned()),
-        };
+        let (verb, options) = read_verb(name, arguments)?;
 
         Ok(Self {
             global_flags: global_flags.to_vec(),
@@ -78,6 +55,43 @@ impl ComposeCommand {
     }
 }
 
+/// Parses the command `name`. Also returns its options, whose operands name services.
+fn read_verb(name: &str, arguments: &[String]) -> Result<(ComposeVerb, ParsedOptions), String> {
+    const NO_OPTIONS: &str = "";
+
+    match name {
+        "build" => Ok((ComposeVerb::Build, read_options(NO_OPTIONS, arguments)?)),
+        "push" => Ok((ComposeVerb::Push, read_options(NO_OPTIONS, arguments)?)),
+        "ps" => Ok((ComposeVerb::Ps, read_options(NO_OPTIONS, arguments)?)),
+        "config" => {
+            let options = read_options("-q|--quiet --services", arguments)?;
+            if !options.operands.is_empty() {
+                return Err(USAGE.to_owned());
+            }
+            let verb = ComposeVerb::Config {
+                is_quiet: options.has("-q"),
+                lists_services: options.has("--services"),
+            };
+            Ok((verb, options))
+        }
+        "up" => {
+            let options = read_options("-d|--detach", arguments)?;
+            if !options.has("-d") {
+                return Err(USAGE.to_owned());
+            }
+            Ok((ComposeVerb::Up, options))
+        }
+        "down" => {
+            let options = read_options("-v|--volumes", arguments)?;
+            let removes_volumes = options.has("-v");
+            Ok((ComposeVerb::Down { removes_volumes }, options))
+        }
+        _ => Err(USAGE.to_owned()),
+    }
+}
+
+/// Parses the options that `table` lists. There, `|` separates the names of one option, and `=`
+/// marks an option with a value.
 fn read_options(table: &'static str, arguments: &[String]) -> Result<ParsedOptions, String> {
     OptionTable(table)
         .read(arguments)

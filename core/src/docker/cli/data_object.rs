@@ -40,11 +40,11 @@ pub enum DataCommand {
 /// A config or a secret to create.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataCreate {
-    /// Its name.
+    /// The object's name.
     pub name: String,
     /// The file with its content; `-` for standard input, none without an argument.
     pub file: Option<String>,
-    /// Its labels.
+    /// The object's labels.
     pub labels: Labels,
     /// The template driver; empty for none.
     pub template_driver: String,

@@ -8,9 +8,9 @@ use super::values::{self, FlagValue, ListFilter};
 /// A flag of a command.
 #[derive(Clone, Copy, Debug)]
 pub struct Flag {
-    /// Its name, without dashes.
+    /// The flag's name, without dashes.
     pub name: &'static str,
-    /// Its one-letter name.
+    /// The flag's one-letter name.
     pub short: Option<char>,
     /// How its value is read.
     pub kind: FlagKind,
@@ -249,10 +249,8 @@ impl Matches {
         while let Some(letter) = letters.chars().next() {
             let after = &letters[letter.len_utf8()..];
             let Some(flag) = find(flags, |flag| flag.short == Some(letter)) else {
-                return Err(FlagError {
-                    message: format!("unknown shorthand flag: {letter:?} in -{letters}"),
-                    unknown: None,
-                });
+                let message = format!("unknown shorthand flag: {letter:?} in -{letters}");
+                return Err(FlagError::new(message));
             };
 
             let assigned = after.strip_prefix('=').filter(|value| !value.is_empty());

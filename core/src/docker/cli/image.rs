@@ -66,6 +66,8 @@ impl ImageCommand {
             )));
         }
 
+        // The number of arguments has been checked. Only the server of `login` and `logout` is
+        // optional, and is empty for the default registry.
         let arg = |index: usize| matches.args.get(index).cloned().unwrap_or_default();
         let quiet = matches.flag("quiet");
         let force = matches.flag("force");

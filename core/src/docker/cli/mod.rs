@@ -52,6 +52,9 @@ pub const CLIENT_COMMIT: &str = "e6534b4";
 /// The exit code for invalid flags, and for an error of `docker run` itself.
 const EXIT_CLIENT_ERROR: u8 = 125;
 
+/// The name of a `--format` template in error messages, if its command gives it none.
+const UNNAMED_TEMPLATE: &str = "";
+
 /// A parsed command.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DockerCommand {
@@ -99,12 +102,13 @@ pub enum EngineFormat {
 }
 
 impl EngineFormat {
-    fn read(name: &'static str, matches: &Matches) -> Result<Self, CommandOutput> {
+    /// Parses `--format`. The errors of a template call it `template_name`.
+    fn read(template_name: &'static str, matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(match matches.text_or_empty("format").as_str() {
             "" => Self::Text,
             "json" => Self::Json,
             text => Self::Template(
-                Template::parse_named(name, text)
+                Template::parse_named(template_name, text)
                     .map_err(|why| CommandOutput::from(why).with_exit_code(print::BAD_TEMPLATE))?,
             ),
         })
@@ -116,7 +120,7 @@ impl EngineFormat {
 pub struct Invocation {
     /// The words that name it, without `docker`: `["swarm", "init"]`. Aliases are resolved.
     pub path: Vec<&'static str>,
-    /// Its flags and arguments.
+    /// The command's flags and arguments.
     pub matches: Matches,
 }
 
@@ -179,8 +183,9 @@ fn parse_invocation(invocation: Invocation) -> Result<DockerCommand, CommandOutp
         ["stack", name] => DockerCommand::Stack(stack::StackCommand::read(name, matches)?),
         ["secret", name] => DockerCommand::Secret(data_object::DataCommand::read(name, matches)?),
         ["events"] | ["system", "events"] => DockerCommand::Events(events::Events::read(matches)?),
-        // The first argument is the name of the `--format` template in error messages.
-        ["info"] | ["system", "info"] => DockerCommand::Info(EngineFormat::read("", matches)?),
+        ["info"] | ["system", "info"] => {
+            DockerCommand::Info(EngineFormat::read(UNNAMED_TEMPLATE, matches)?)
+        }
         ["version"] => DockerCommand::Version(EngineFormat::read("version", matches)?),
         ["container", name] | [name] => {
             let is_in_group = invocation.path.len() > 1;
@@ -193,7 +198,8 @@ fn parse_invocation(invocation: Invocation) -> Result<DockerCommand, CommandOutp
     })
 }
 
-/// Finds the command and reads its flags, as cobra does.
+/// Finds the command, reads its flags and checks the number of its arguments, as cobra does. `Err`
+/// is the output of a line that runs no command: an error, or a help text.
 pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> {
     let mut spec: &'static CommandSpec = &ROOT;
     let mut path = vec![ROOT.name];
@@ -217,7 +223,6 @@ pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> 
     }
     let matches = read_flags(spec, &path, words)?;
 
-    // Help ends the command just as an error does, so it is returned as one.
     if help_wanted || matches.flag("help") {
         return Err(CommandOutput::printed(spec.help(&name)));
     }
@@ -227,13 +232,16 @@ pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> 
     if !spec.children.is_empty() {
         return Err(missing_subcommand_output(spec, &name, &matches));
     }
+
+    // Docker refers to the help with "Run" or "See", depending on the error.
     if let Some((complaint, help_verb)) = spec.args.complaint(matches.args.len()) {
         let message = format!("docker: '{name}' {complaint}");
         return Err(CommandOutput::misused(&message, &name, spec, help_verb));
     }
 
+    let path_after_docker = path.split_off(1);
     Ok(Invocation {
-        path: path.split_off(1),
+        path: path_after_docker,
         matches,
     })
 }

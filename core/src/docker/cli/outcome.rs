@@ -30,9 +30,9 @@ pub enum Failure {
 /// The output of a command and how it ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CommandOutput {
-    /// Its standard output.
+    /// The command's standard output.
     pub stdout: String,
-    /// Its standard error.
+    /// The command's standard error.
     pub stderr: String,
     /// 0 for success, 125 for invalid flags, 1 for most other errors.
     pub exit_code: u8,

@@ -135,10 +135,10 @@ pub struct CommandSpec {
     pub interspersed: bool,
     /// The commands of a group.
     pub children: Vec<Self>,
-    /// Whether it is simulated. The others are only known by name.
+    /// Whether the command is simulated. The others are only known by name.
     pub modelled: bool,
     pub(super) flags: Vec<Flag>,
-    /// Its full names, if it has several.
+    /// The command's full names, if it has several.
     aliases: Vec<&'static str>,
     /// The name under which its help is recorded.
     path: &'static str,
@@ -210,47 +210,36 @@ impl Arity {
 }
 
 impl CommandSpec {
-    /// Parses a command and its subcommands.
+    /// Reads a command and its subcommands from their help texts. `path` is its full name, such as
+    /// `docker service ls`, and `name` the last word of that.
     fn read(path: &str, name: &'static str, texts: &[HelpText]) -> Self {
         let Some(text) = texts.iter().find(|text| text.describes(path)) else {
             return Self::known_by_name(name);
         };
 
-        let mut flags = Vec::new();
-        let mut children = Vec::new();
-        let mut section = "";
-        for line in text.help.lines() {
-            if !line.starts_with(' ') {
-                section = line;
-            } else if section.ends_with("Options:") {
-                flags.extend(Flag::from_help(line));
-            } else if section.ends_with("Commands:") {
-                let name = line.split_whitespace().next().unwrap_or_default();
-                children.push(Self::read(&format!("{path} {name}"), name, texts));
-            }
-        }
-
+        let mut flags: Vec<Flag> = text
+            .rows_under("Options:")
+            .into_iter()
+            .filter_map(Flag::from_help)
+            .collect();
         complete_flags(text.path, &mut flags);
-        for hidden in HIDDEN {
-            if let Some((group, name)) = hidden.rsplit_once(' ')
-                && group == path
-            {
-                children.push(Self::read(hidden, name, texts));
-            }
-        }
+        let children: Vec<Self> = subcommand_names(path, text)
+            .into_iter()
+            .map(|child| Self::read(&format!("{path} {child}"), child, texts))
+            .collect();
 
         let is_group = !children.is_empty();
         let usage = if is_group {
             lookup(GROUP_USAGE, path).unwrap_or_default()
         } else {
-            text.help.split("\n\n").next().unwrap_or_default().trim()
+            text.usage()
         };
         let args = match lookup(ARGS, path) {
             Some(args) => args,
             None if is_group => Arity::Any,
             None => Arity::from_usage(usage),
         };
-        // Flags after a program belong to the program.
+        // Flags after a program belong to the program. `top` passes its flags on to `ps`.
         let runs_program = usage.ends_with("[ARG...]") || name == "top";
 
         Self {
@@ -305,6 +294,22 @@ impl CommandSpec {
         let text = HelpText::all(HELP).find(|text| text.path == self.path);
         format!("{USAGE}{path}{}", text.map_or("", |text| text.help))
     }
+}
+
+/// The commands that the help of a group lists, and then its hidden ones.
+fn subcommand_names(path: &str, text: &HelpText) -> Vec<&'static str> {
+    let mut names = Vec::new();
+    for row in text.rows_under("Commands:") {
+        names.push(row.split_whitespace().next().unwrap_or_default());
+    }
+    for hidden in HIDDEN {
+        if let Some((group, name)) = hidden.rsplit_once(' ')
+            && group == path
+        {
+            names.push(name);
+        }
+    }
+    names
 }
 
 /// Adds what the help of a command does not say: more specific types, and unlisted flags.
@@ -374,6 +379,25 @@ impl HelpText {
             help,
             aliases: aliases.trim_start(),
         }
+    }
+
+    /// The first paragraph, such as `[OPTIONS] SERVICE`.
+    fn usage(&self) -> &'static str {
+        self.help.split("\n\n").next().unwrap_or_default().trim()
+    }
+
+    /// The indented lines of all sections whose headings end with `heading_end`.
+    fn rows_under(&self, heading_end: &str) -> Vec<&'static str> {
+        let mut rows = Vec::new();
+        let mut heading = "";
+        for line in self.help.lines() {
+            if !line.starts_with(' ') {
+                heading = line;
+            } else if heading.ends_with(heading_end) {
+                rows.push(line);
+            }
+        }
+        rows
     }
 
     fn aliases(&self) -> impl Iterator<Item = &'static str> {

@@ -51,11 +51,11 @@ pub enum VolumeCommand {
 /// A volume to create.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VolumeCreate {
-    /// Its name; if empty, the engine generates one.
+    /// The volume's name; if empty, the engine generates one.
     pub name: String,
-    /// Its driver.
+    /// The volume's driver.
     pub driver: String,
-    /// Its labels.
+    /// The volume's labels.
     pub labels: Labels,
     /// The options of its driver.
     pub options: Labels,
@@ -66,13 +66,13 @@ pub struct VolumeCreate {
 /// The options of a cluster volume, as typed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterVolume {
-    /// Its volume group.
+    /// The volume's group.
     pub group: String,
     /// The scope: on how many nodes it may be used at once.
     pub scope: String,
     /// The sharing: by how many tasks it may be used at once.
     pub sharing: String,
-    /// Whether it may be used.
+    /// Whether the volume may be used.
     pub availability: String,
     /// `mount` or `block`.
     pub access_type: String,
@@ -97,16 +97,7 @@ impl VolumeCommand {
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Option<Self>, CommandOutput> {
         let names = matches.args.clone();
         Ok(Some(match name {
-            "create" => {
-                let is_cluster_volume = CLUSTER_FLAGS.iter().any(|flag| matches.changed(flag));
-                Self::Create(VolumeCreate {
-                    name: names.first().cloned().unwrap_or_default(),
-                    driver: matches.text("driver").unwrap_or_else(|| "local".to_owned()),
-                    labels: key_values(&matches.texts("label")),
-                    options: key_values(&matches.texts("opt")),
-                    cluster: is_cluster_volume.then(|| Box::new(ClusterVolume::read(matches))),
-                })
-            }
+            "create" => Self::Create(VolumeCreate::read(matches)),
             "inspect" => Self::Inspect {
                 names,
                 format: InspectFormat::read(matches)?,
@@ -127,6 +118,19 @@ impl VolumeCommand {
             },
             _ => return Ok(None),
         }))
+    }
+}
+
+impl VolumeCreate {
+    fn read(matches: &Matches) -> Self {
+        let is_cluster_volume = CLUSTER_FLAGS.iter().any(|flag| matches.changed(flag));
+        Self {
+            name: matches.args.first().cloned().unwrap_or_default(),
+            driver: matches.text("driver").unwrap_or_else(|| "local".to_owned()),
+            labels: key_values(&matches.texts("label")),
+            options: key_values(&matches.texts("opt")),
+            cluster: is_cluster_volume.then(|| Box::new(ClusterVolume::read(matches))),
+        }
     }
 }
 

@@ -40,7 +40,7 @@ impl ObjectType {
         Self::Node,
     ];
 
-    /// Its name in the command line.
+    /// The type's name in the command line.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Container => "container",

@@ -80,6 +80,7 @@ impl ContainerCommand {
         matches: &Matches,
         is_in_group: bool,
     ) -> Option<Result<Self, CommandOutput>> {
+        // The number of arguments has been checked against the usage line of the command.
         let containers = || matches.args.clone();
         let container = || matches.args[0].clone();
 
@@ -96,7 +97,7 @@ impl ContainerCommand {
             "attach" => Ok(Self::Attach {
                 container: container(),
                 stdin: !matches.flag("no-stdin"),
-                sig_proxy: matches.bool("sig-proxy") != Some(false),
+                sig_proxy: matches.bool("sig-proxy").unwrap_or(true),
             }),
             "create" => ContainerCreate::read(name, matches).map(|it| Self::Create(Box::new(it))),
             "cp" => Ok(Self::Cp(ContainerCopy::read(matches))),

@@ -9,7 +9,7 @@ use crate::state::api::{
     self, ContainerConfig, ContainerRestart, ContainerSettings, EndpointIpam, EndpointSettings,
     HostConfig, INERT_SETTINGS, LogConfig, Nothing, PortBinding, port_key,
 };
-use crate::state::model::PortConfig;
+use crate::state::model::{Labels, NetworkAttachmentConfig, PortConfig};
 
 /// Flags that are refused. `docs/reference/ignored.md` lists those that are accepted without
 /// effect.
@@ -26,12 +26,25 @@ pub enum Pull {
     Never,
 }
 
+impl Pull {
+    fn parse(word: &str) -> Result<Self, CommandOutput> {
+        match word {
+            "" | "missing" => Ok(Self::Missing),
+            "always" => Ok(Self::Always),
+            "never" => Ok(Self::Never),
+            _ => Err(CommandOutput::refused(format!(
+                "invalid pull option: '{word}': must be one of \"always\", \"missing\" or \"never\""
+            ))),
+        }
+    }
+}
+
 /// A container to create.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContainerCreate {
-    /// Its name; empty for a generated one.
+    /// The container's name; empty for a generated one.
     pub name: String,
-    /// Its settings, without what the client reads from its files and environment.
+    /// The container's settings, without what the client reads from its files and environment.
     pub settings: ContainerSettings,
     /// Files with further variables.
     pub env_files: Vec<String>,
@@ -57,26 +70,10 @@ impl ContainerCreate {
     }
 
     fn parse(matches: &Matches) -> Result<Self, CommandOutput> {
-        let pull = match matches.text_or_empty("pull").as_str() {
-            "" | "missing" => Pull::Missing,
-            "always" => Pull::Always,
-            "never" => Pull::Never,
-            word => {
-                return Err(CommandOutput::refused(format!(
-                    "invalid pull option: '{word}': must be one of \"always\", \"missing\" or \
-                     \"never\""
-                )));
-            }
-        };
-
-        let mut settings = ContainerSettings {
-            config: config(matches)?,
-            host: host_config(matches).map_err(CommandOutput::refused)?,
-            networks: api::Networks::new(),
-        };
-        expose_ports(matches, &mut settings.config).map_err(CommandOutput::refused)?;
-        publish_ports(matches, &mut settings).map_err(CommandOutput::refused)?;
-        add_networks(matches, &mut settings).map_err(CommandOutput::refused)?;
+        let pull = Pull::parse(&matches.text_or_empty("pull"))?;
+        let config = config(matches)?;
+        let host = host_config(matches).map_err(CommandOutput::refused)?;
+        let settings = with_networking(matches, config, host).map_err(CommandOutput::refused)?;
 
         Ok(Self {
             name: matches.text_or_empty("name"),
@@ -85,7 +82,7 @@ impl ContainerCreate {
             cid_file: matches.text("cidfile"),
             pull,
             quiet: matches.flag("quiet"),
-            sig_proxy: matches.bool("sig-proxy") != Some(false),
+            sig_proxy: matches.bool("sig-proxy").unwrap_or(true),
         })
     }
 }
@@ -120,13 +117,7 @@ pub(crate) fn is_missing_program(error: &str) -> bool {
 
 /// Returns the `Config` of the Engine API: the settings that do not depend on the host.
 fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
-    let mut healthcheck = None;
-    apply_health_flags(matches, &mut healthcheck)?;
-    if matches.int("health-retries").is_some_and(i64::is_negative) {
-        return Err(CommandOutput::refused(
-            "--health-retries cannot be negative",
-        ));
-    }
+    let healthcheck = healthcheck(matches)?;
 
     // Without `--attach`, both output streams are attached.
     let streams = matches.texts("attach");
@@ -135,16 +126,16 @@ fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
     let open_stdin = matches.flag("interactive");
     let attach_stdin = is_attached && (open_stdin || has_stream("stdin"));
 
-    // Volumes with a source belong to the host config.
-    let mut anonymous_volumes = matches.texts("volume");
-    anonymous_volumes.retain(|volume| !volume.contains(':'));
-    let volumes = (!anonymous_volumes.is_empty()).then(|| {
-        anonymous_volumes
+    // The API writes a set as an object with empty values.
+    let paths = anonymous_volumes(matches);
+    let volumes = (!paths.is_empty()).then(|| {
+        paths
             .into_iter()
             .map(|path| (path, Nothing {}))
             .collect_tree()
     });
 
+    // The arguments are `IMAGE [COMMAND] [ARG...]`, and their number has been checked.
     Ok(ContainerConfig {
         hostname: matches.text_or_empty("hostname"),
         domainname: matches.text_or_empty("domainname"),
@@ -157,7 +148,7 @@ fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
         stdin_once: open_stdin && attach_stdin,
         env: matches.texts("env"),
         cmd: matches.args[1..].to_vec(),
-        healthcheck: healthcheck.as_ref().map(api::Healthcheck::from),
+        healthcheck,
         image: matches.args[0].clone(),
         volumes,
         working_dir: matches.text_or_empty("workdir"),
@@ -170,15 +161,44 @@ fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
     })
 }
 
-/// The settings in the flags of `docker run`, or in those of them that `docker update` has.
+fn healthcheck(matches: &Matches) -> Result<Option<api::Healthcheck>, CommandOutput> {
+    let mut check = None;
+    apply_health_flags(matches, &mut check)?;
+    if matches.int("health-retries").is_some_and(i64::is_negative) {
+        return Err(CommandOutput::refused(
+            "--health-retries cannot be negative",
+        ));
+    }
+    Ok(check.as_ref().map(api::Healthcheck::from))
+}
+
+/// The values of `--volume` without a source.
+fn anonymous_volumes(matches: &Matches) -> Vec<String> {
+    let mut volumes = matches.texts("volume");
+    volumes.retain(|volume| !volume.contains(':'));
+    volumes
+}
+
+/// Returns the `HostConfig` of the Engine API, without ports and network mode, for the flags of
+/// `docker run` or `docker update`.
 pub(super) fn host_config(matches: &Matches) -> Result<HostConfig, String> {
-    let mut host = HostConfig {
+    let restart_policy = restart_policy(&matches.text_or_empty("restart"))?;
+    let restarts = !matches!(restart_policy.name.as_str(), "" | "no");
+    let auto_remove = matches.flag("rm");
+    if auto_remove && restarts {
+        return Err("conflicting options: cannot specify both --restart and --rm".to_owned());
+    }
+
+    Ok(HostConfig {
         log_config: LogConfig {
             driver: matches.text_or_empty("log-driver"),
             config: key_values(&matches.texts("log-opt")),
         },
-        restart_policy: restart_policy(&matches.text_or_empty("restart"))?,
-        auto_remove: matches.flag("rm"),
+        restart_policy,
+        auto_remove,
+        binds: binds(matches),
+        tmpfs: tmpfs_options(matches),
+        mounts: mounts(matches)?,
         volume_driver: matches.text_or_empty("volume-driver"),
         volumes_from: matches.texts("volumes-from"),
         cap_add: matches.texts("cap-add"),
@@ -199,44 +219,53 @@ pub(super) fn host_config(matches: &Matches) -> Result<HostConfig, String> {
         memory_reservation: matches.int("memory-reservation").unwrap_or(0),
         pids_limit: matches.int("pids-limit"),
         init: matches.bool("init"),
+        ulimits: ulimits(matches),
+        inert: inert_settings(matches),
         ..HostConfig::default()
-    };
-
-    if host.auto_remove && !matches!(host.restart_policy.name.as_str(), "" | "no") {
-        return Err("conflicting options: cannot specify both --restart and --rm".to_owned());
-    }
-
-    add_mounts(matches, &mut host)?;
-    for value in matches.all("ulimit") {
-        if let FlagValue::Ulimit(limit) = value {
-            host.ulimits.push(api::Limit::of_ulimit(limit));
-        }
-    }
-    add_inert_settings(matches, &mut host);
-    Ok(host)
+    })
 }
 
-fn add_mounts(matches: &Matches, host: &mut HostConfig) -> Result<(), String> {
-    // Volumes without a source belong to the container config.
-    host.binds = matches.texts("volume");
-    host.binds.retain(|volume| volume.contains(':'));
+/// The values of `--volume` that have a source.
+fn binds(matches: &Matches) -> Vec<String> {
+    let mut volumes = matches.texts("volume");
+    volumes.retain(|volume| volume.contains(':'));
+    volumes
+}
 
+/// The options of each `--tmpfs PATH[:OPTIONS]`, by path.
+fn tmpfs_options(matches: &Matches) -> Labels {
+    let mut by_path = Labels::new();
     for text in matches.texts("tmpfs") {
         let (path, options) = text.split_once(':').unwrap_or((&text, ""));
-        host.tmpfs.insert(path.to_owned(), options.to_owned());
+        by_path.insert(path.to_owned(), options.to_owned());
     }
+    by_path
+}
 
+fn mounts(matches: &Matches) -> Result<Vec<api::Mount>, String> {
+    let mut mounts = Vec::new();
     for value in matches.all("mount") {
         if let FlagValue::Mount(parsed) = value {
             let mount = parsed.as_ref().map_err(String::clone)?;
-            host.mounts.push(mount.into());
+            mounts.push(mount.into());
         }
     }
-    Ok(())
+    Ok(mounts)
 }
 
-/// Stores the flags that have no effect in the simulation, as JSON values.
-fn add_inert_settings(matches: &Matches, host: &mut HostConfig) {
+fn ulimits(matches: &Matches) -> Vec<api::Limit> {
+    matches
+        .all("ulimit")
+        .filter_map(|value| match value {
+            FlagValue::Ulimit(limit) => Some(api::Limit::of_ulimit(limit)),
+            _ => None,
+        })
+        .collect()
+}
+
+/// The given flags that have no effect in the simulation, by their keys in the Engine API.
+fn inert_settings(matches: &Matches) -> serde_json::Map<String, serde_json::Value> {
+    let mut settings = serde_json::Map::new();
     for &(key, flag, default) in INERT_SETTINGS {
         let is_list = default == "null";
         let value = match matches.last(flag) {
@@ -246,8 +275,9 @@ fn add_inert_settings(matches: &Matches, host: &mut HostConfig) {
             Some(FlagValue::Text(text)) => text.as_str().into(),
             _ => continue,
         };
-        host.inert.insert(key.to_owned(), value);
+        settings.insert(key.to_owned(), value);
     }
+    settings
 }
 
 fn restart_policy(text: &str) -> Result<ContainerRestart, String> {
@@ -265,20 +295,55 @@ fn restart_policy(text: &str) -> Result<ContainerRestart, String> {
     })
 }
 
-fn expose_ports(matches: &Matches, config: &mut ContainerConfig) -> Result<(), String> {
+/// Completes the settings with the ports and the networks, which concern both configs.
+fn with_networking(
+    matches: &Matches,
+    config: ContainerConfig,
+    host: HostConfig,
+) -> Result<ContainerSettings, String> {
+    let mut exposed = exposed_ports(matches)?;
+    let port_bindings = port_bindings(matches)?;
+    // A published port is exposed, too.
+    exposed.extend(port_bindings.keys().cloned());
+    let exposed_ports = exposed
+        .into_iter()
+        .map(|key| (key, Nothing {}))
+        .collect_tree();
+
+    let network_mode = match given_networks(matches).next() {
+        Some((first, _)) => first.target.clone(),
+        None => String::new(),
+    };
+    Ok(ContainerSettings {
+        config: ContainerConfig {
+            exposed_ports,
+            ..config
+        },
+        host: HostConfig {
+            network_mode,
+            port_bindings,
+            ..host
+        },
+        networks: endpoints(matches)?,
+    })
+}
+
+/// The ports of `--expose`, such as `80/tcp`.
+fn exposed_ports(matches: &Matches) -> Result<Vec<String>, String> {
+    let mut exposed = Vec::new();
     for text in matches.texts("expose") {
         if text.contains(':') {
             return Err(format!("invalid port format for --expose: {text}"));
         }
         for port in port_spec(&text)?.ports {
-            let key = port_key(port.target_port, port.protocol);
-            config.exposed_ports.insert(key, Nothing {});
+            exposed.push(port_key(port.target_port, port.protocol));
         }
     }
-    Ok(())
+    Ok(exposed)
 }
 
-fn publish_ports(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
+fn port_bindings(matches: &Matches) -> Result<api::PortMap, String> {
+    let mut by_port = api::PortMap::new();
     for text in matches.texts("publish") {
         let address = text.rsplitn(3, ':').nth(2).unwrap_or_default();
         let ports = port_spec(&text)?.ports;
@@ -286,18 +351,14 @@ fn publish_ports(matches: &Matches, settings: &mut ContainerSettings) -> Result<
         // Several host ports for one container port are a range to choose from.
         for range in ports.chunk_by(|a, b| a.target_port == b.target_port) {
             let key = port_key(range[0].target_port, range[0].protocol);
-            settings
-                .config
-                .exposed_ports
-                .insert(key.clone(), Nothing {});
-            let bindings = settings.host.port_bindings.entry(key).or_default();
+            let bindings = by_port.entry(key).or_default();
             bindings.get_or_insert_default().push(PortBinding {
                 host_ip: address.trim_matches(['[', ']']).to_owned(),
                 host_port: host_port(range),
             });
         }
     }
-    Ok(())
+    Ok(by_port)
 }
 
 /// Returns `8080` or `8080-8090`; empty if the engine picks the port.
@@ -309,36 +370,46 @@ fn host_port(range: &[PortConfig]) -> String {
     }
 }
 
-/// Adds an endpoint for each `--network`. The first network also becomes the network mode.
-fn add_networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
-    // `--ip` and similar flags apply to the first network.
-    let mut first_endpoint = Some(endpoint(matches, "network-alias"));
-    for value in matches.all("network").chain(matches.all("net")) {
-        let FlagValue::Network(network, ipam) = value else {
-            continue;
-        };
-        let name = &network.target;
-        if first_endpoint.is_some() {
-            settings.host.network_mode.clone_from(name);
-        }
+/// The values of `--network`, and then those of its older name `--net`.
+fn given_networks(
+    matches: &Matches,
+) -> impl Iterator<Item = (&NetworkAttachmentConfig, &EndpointIpam)> {
+    matches
+        .all("network")
+        .chain(matches.all("net"))
+        .filter_map(|value| match value {
+            FlagValue::Network(network, ipam) => Some((network, ipam)),
+            _ => None,
+        })
+}
 
-        let mut endpoint = first_endpoint.take().unwrap_or_default();
+/// Returns an endpoint for each given network, or else one for the default network. `--ip` and
+/// similar flags apply to the first endpoint.
+fn endpoints(matches: &Matches) -> Result<api::Networks, String> {
+    let first_endpoint = || endpoint(matches, "network-alias");
+    let mut networks = api::Networks::new();
+    for (network, ipam) in given_networks(matches) {
+        let mut endpoint = if networks.is_empty() {
+            first_endpoint()
+        } else {
+            EndpointSettings::default()
+        };
         if *ipam != EndpointIpam::default() {
             endpoint.ipam_config = Some(ipam.clone());
         }
         endpoint.aliases.extend_from_slice(&network.aliases);
         endpoint.driver_opts = Some(network.driver_opts.clone()).filter(|it| !it.is_empty());
 
-        if settings.networks.insert(name.clone(), endpoint).is_some() {
+        let name = &network.target;
+        if networks.insert(name.clone(), endpoint).is_some() {
             return Err(format!("network {name:?} is specified multiple times"));
         }
     }
 
-    // Without `--network`, those flags apply to the default network.
-    if let Some(endpoint) = first_endpoint {
-        settings.networks.insert("default".to_owned(), endpoint);
+    if networks.is_empty() {
+        networks.insert("default".to_owned(), first_endpoint());
     }
-    Ok(())
+    Ok(networks)
 }
 
 /// The flags for an endpoint that `docker run` and `docker network connect` share.

@@ -79,7 +79,7 @@ fn refuse_unsupported(matches: &Matches) -> Result<(), CommandOutput> {
 }
 
 /// Whether the first address of `data` is in `subnet`.
-fn matches_subnet(subnet: &str, data: &str) -> Result<bool, String> {
+fn subnet_contains(subnet: &str, data: &str) -> Result<bool, String> {
     let subnet: Cidr = subnet
         .parse()
         .map_err(|_| format!("invalid subnet: invalid CIDR address: {subnet}"))?;
@@ -94,7 +94,11 @@ fn matches_subnet(subnet: &str, data: &str) -> Result<bool, String> {
     Ok(address.is_some_and(|address| subnet.contains(address)))
 }
 
-/// Matches IP ranges and gateways with their subnets.
+fn subnets_overlap(a: &str, b: &str) -> Result<bool, String> {
+    Ok(subnet_contains(a, b)? || subnet_contains(b, a)?)
+}
+
+/// Returns a config for each subnet, with the IP range and the gateway that lie in it.
 fn ipam_configs(
     subnets: &[String],
     ranges: &[String],
@@ -107,7 +111,7 @@ fn ipam_configs(
     let mut configs: Vec<IpamConfig> = Vec::new();
     for subnet in subnets {
         for other in &configs {
-            if matches_subnet(subnet, &other.subnet)? || matches_subnet(&other.subnet, subnet)? {
+            if subnets_overlap(subnet, &other.subnet)? {
                 return Err("multiple overlapping subnet configuration is not supported".to_owned());
             }
         }
@@ -130,7 +134,7 @@ fn ipam_configs(
 fn assign_range(configs: &mut [IpamConfig], range: &str) -> Result<(), String> {
     let mut is_matched = false;
     for config in configs {
-        if !matches_subnet(&config.subnet, range)? {
+        if !subnet_contains(&config.subnet, range)? {
             continue;
         }
         if !config.range.is_empty() {
@@ -153,7 +157,7 @@ fn assign_range(configs: &mut [IpamConfig], range: &str) -> Result<(), String> {
 fn assign_gateway(configs: &mut [IpamConfig], gateway: &str) -> Result<(), String> {
     let mut is_matched = false;
     for config in configs {
-        if !matches_subnet(&config.subnet, gateway)? {
+        if !subnet_contains(&config.subnet, gateway)? {
             continue;
         }
         if !config.gateway.is_empty() {

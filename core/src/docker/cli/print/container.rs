@@ -19,13 +19,13 @@ use crate::state::model::Labels;
 pub struct ContainerRow {
     /// The full ID.
     pub id: String,
-    /// Its name.
+    /// The container's name.
     pub name: String,
-    /// Its image, as in the spec.
+    /// The container's image, as in the spec.
     pub image: String,
-    /// Its command line.
+    /// The container's command line.
     pub command: String,
-    /// Its creation time, as text.
+    /// The container's creation time, as text.
     pub created_at: String,
     /// The time since then, in nanoseconds.
     pub age_ns: u64,
@@ -33,11 +33,11 @@ pub struct ContainerRow {
     pub state: &'static str,
     /// `Up 5 minutes`.
     pub status: String,
-    /// Its published ports, while it runs.
+    /// The container's published ports, while it runs.
     pub ports: Vec<PortSummary>,
     /// The names of its networks.
     pub networks: Vec<String>,
-    /// Its labels.
+    /// The container's labels.
     pub labels: Labels,
     /// Do not truncate IDs, commands and images.
     pub no_trunc: bool,

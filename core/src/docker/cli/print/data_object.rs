@@ -113,7 +113,7 @@ pub struct DataPretty {
     pub meta: Meta,
     /// Name and labels.
     pub annotations: Annotations,
-    /// Its data; none for a secret.
+    /// The config's data; none for a secret.
     pub data: Option<Vec<u8>>,
 }
 

@@ -25,7 +25,7 @@ pub struct EngineEvent {
     pub action: String,
     /// The full ID of the object.
     pub id: String,
-    /// Its attributes, such as the name.
+    /// The object's attributes, such as the name.
     pub attributes: Labels,
 }
 

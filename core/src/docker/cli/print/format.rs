@@ -1,7 +1,5 @@
 //! `--format`, `--pretty` and `-q` (docker/cli `cli/command/formatter/formatter.go`).
 
-use std::fmt::Write;
-
 use serde_json::Value;
 
 use super::TextTable;
@@ -86,7 +84,7 @@ pub trait Row {
     const TYPE_NAME: &'static str;
     /// What the command says before the error of a template.
     const TEMPLATE_ERROR: &'static str = TEMPLATE_ERROR;
-    /// Its fields and their headings.
+    /// The row's fields and their headings.
     const HEADINGS: &'static [(&'static str, &'static str)];
     /// The columns of the default table.
     const COLUMNS: &'static [&'static str];
@@ -173,37 +171,25 @@ fn print_rows(
         kind,
         rendered_bytes: 0,
     };
-    let mut text = String::new();
 
     match format {
-        Format::Table if quiet => {
-            for mut row in rows {
-                text += &take_cell(&mut row, "ID");
-                text.push('\n');
-            }
-        }
-        Format::Table => text = default_table(kind, rows),
+        Format::Table if quiet => Ok(rows
+            .map(|mut row| take_cell(&mut row, "ID") + "\n")
+            .collect()),
+        Format::Table => Ok(default_table(kind, rows)),
         Format::TableOf(template) => {
             let header = renderer.render(template, kind.heading_row())?;
             let mut table = TextTable::new(header.split('\t'));
             for row in rows {
                 table.line(renderer.render(template, row)?.split('\t'));
             }
-            text = table.render();
+            Ok(table.render())
         }
-        Format::Json => {
-            for row in rows {
-                let _ = writeln!(text, "{}", object(row));
-            }
-        }
-        Format::Template(template) => {
-            for row in rows {
-                text += &renderer.render(template, row)?;
-                text.push('\n');
-            }
-        }
+        Format::Json => Ok(rows.map(|row| object(row).to_string() + "\n").collect()),
+        Format::Template(template) => rows
+            .map(|row| Ok(renderer.render(template, row)? + "\n"))
+            .collect(),
     }
-    Ok(text)
 }
 
 fn default_table(kind: &RowKind, rows: &mut dyn Iterator<Item = RowFields>) -> String {

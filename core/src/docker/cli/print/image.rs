@@ -111,6 +111,10 @@ fn image_row(
     options: &ImageListOptions,
     now: SimTime,
 ) -> ImageRow {
+    // Docker prints the same size with two precisions.
+    const SIZE_DIGITS: usize = 3;
+    const VIRTUAL_SIZE_DIGITS: usize = 4;
+
     let id = if options.no_trunc {
         &image.id
     } else {
@@ -121,6 +125,7 @@ fn image_row(
         _ => NONE,
     };
 
+    // Go prints a time as `2026-01-02 15:04:05 +0000 UTC`.
     let created_at = image
         .created
         .to_rfc3339_seconds()
@@ -136,9 +141,12 @@ fn image_row(
         ("ID", id.into()),
         ("Repository", repository.into()),
         ("SharedSize", "N/A".into()),
-        ("Size", decimal_size(image.size, 3).into()),
+        ("Size", decimal_size(image.size, SIZE_DIGITS).into()),
         ("Tag", tag.into()),
         ("UniqueSize", "N/A".into()),
-        ("VirtualSize", decimal_size(image.size, 4).into()),
+        (
+            "VirtualSize",
+            decimal_size(image.size, VIRTUAL_SIZE_DIGITS).into(),
+        ),
     ]))
 }

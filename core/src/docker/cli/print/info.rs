@@ -48,7 +48,7 @@ pub enum LocalState {
     Pending,
     /// The node failed to join or to start.
     Error,
-    /// Its manager waits for the unlock key.
+    /// The node's manager waits for the unlock key.
     Locked,
 }
 
@@ -69,13 +69,13 @@ impl LocalState {
 pub struct SwarmInfo {
     /// The swarm state of the engine.
     pub state: LocalState,
-    /// Its id in the swarm.
+    /// The node's id in the swarm.
     pub node_id: String,
     /// The error that keeps it from joining or starting; empty for none.
     pub error: String,
     /// The part that only managers print.
     pub manager: Option<SwarmManagerInfo>,
-    /// Its address.
+    /// The node's address.
     pub node_address: String,
     /// Addresses of the managers.
     pub manager_addresses: Vec<String>,
@@ -152,7 +152,16 @@ pub(crate) fn info_with_plugins(
         None => text += " Swarm: inactive\n",
         Some(swarm) => write_swarm(&mut text, swarm),
     }
+    write_machine(&mut text, engine);
+    text += " Experimental: false\n\n";
 
+    CommandOutput {
+        stderr: warnings(engine),
+        ..CommandOutput::printed(text)
+    }
+}
+
+fn write_machine(text: &mut String, engine: &EngineInfo) {
     let _ = write!(
         text,
         " OSType: {}\n Architecture: {}\n CPUs: {}\n Total Memory: {}\n Name: {}\n",
@@ -163,16 +172,10 @@ pub(crate) fn info_with_plugins(
         engine.name
     );
     if !engine.labels.is_empty() {
-        text += " Labels:\n";
+        text.push_str(" Labels:\n");
         for label in &engine.labels {
             let _ = writeln!(text, "  {label}");
         }
-    }
-    text += " Experimental: false\n\n";
-
-    CommandOutput {
-        stderr: warnings(engine),
-        ..CommandOutput::printed(text)
     }
 }
 
@@ -216,47 +219,51 @@ fn write_swarm(text: &mut String, swarm: &SwarmInfo) {
     }
 }
 
+/// Writes the settings of the swarm, which only a manager knows.
 fn write_manager(text: &mut String, manager: &SwarmManagerInfo) {
+    let SwarmManagerInfo {
+        cluster_id,
+        managers,
+        nodes,
+        snapshot_interval,
+        old_snapshots,
+        heartbeat_tick,
+        election_tick,
+        force_rotate,
+        autolock,
+        root_rotation,
+        ..
+    } = manager;
     let history = match manager.task_history_limit {
         limit if limit < 0 => "unlimited".to_owned(),
         limit => limit.to_string(),
     };
     let pools = address_pool_lines(&manager.founding);
+    let data_path_port = manager.founding.data_path_port;
+    let heartbeat_period = human_age(manager.dispatcher_heartbeat_ns);
+    let certificate_expiry = human_age(manager.certificate_expiry_ns);
 
     let _ = write!(
         text,
-        "\x20 ClusterID: {}\n\
-         \x20 Managers: {}\n\
-         \x20 Nodes: {}\n\
+        "\x20 ClusterID: {cluster_id}\n\
+         \x20 Managers: {managers}\n\
+         \x20 Nodes: {nodes}\n\
          {pools}\
-         \x20 Data Path Port: {}\n\
+         \x20 Data Path Port: {data_path_port}\n\
          \x20 Orchestration:\n\
          \x20  Task History Retention Limit: {history}\n\
          \x20 Raft:\n\
-         \x20  Snapshot Interval: {}\n\
-         \x20  Number of Old Snapshots to Retain: {}\n\
-         \x20  Heartbeat Tick: {}\n\
-         \x20  Election Tick: {}\n\
+         \x20  Snapshot Interval: {snapshot_interval}\n\
+         \x20  Number of Old Snapshots to Retain: {old_snapshots}\n\
+         \x20  Heartbeat Tick: {heartbeat_tick}\n\
+         \x20  Election Tick: {election_tick}\n\
          \x20 Dispatcher:\n\
-         \x20  Heartbeat Period: {}\n\
+         \x20  Heartbeat Period: {heartbeat_period}\n\
          \x20 CA Configuration:\n\
-         \x20  Expiry Duration: {}\n\
-         \x20  Force Rotate: {}\n\
-         \x20 Autolock Managers: {}\n\
-         \x20 Root Rotation In Progress: {}\n",
-        manager.cluster_id,
-        manager.managers,
-        manager.nodes,
-        manager.founding.data_path_port,
-        manager.snapshot_interval,
-        manager.old_snapshots,
-        manager.heartbeat_tick,
-        manager.election_tick,
-        human_age(manager.dispatcher_heartbeat_ns),
-        human_age(manager.certificate_expiry_ns),
-        manager.force_rotate,
-        manager.autolock,
-        manager.root_rotation
+         \x20  Expiry Duration: {certificate_expiry}\n\
+         \x20  Force Rotate: {force_rotate}\n\
+         \x20 Autolock Managers: {autolock}\n\
+         \x20 Root Rotation In Progress: {root_rotation}\n"
     );
 }
 

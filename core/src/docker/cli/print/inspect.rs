@@ -61,7 +61,7 @@ fn print(
     Ok(text)
 }
 
-/// JSON with a value on each line, as Go indents it.
+/// Puts each value on a line, as Go indents JSON. The input has no blanks outside of strings.
 fn indent_json(json: &str) -> String {
     let mut text = String::with_capacity(json.len() * 2);
     let mut depth = 0_usize;
@@ -71,6 +71,7 @@ fn indent_json(json: &str) -> String {
         match letter {
             '{' | '[' => {
                 text.push(letter);
+                // An empty object or array stays on one line.
                 if let Some(end) = letters.next_if(|next| matches!(next, '}' | ']')) {
                     text.push(end);
                 } else {

@@ -13,11 +13,11 @@ use crate::docker::cli::service::ServiceLogs;
 /// The task that a line of a service's output comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogSource {
-    /// Its service, by name or id.
+    /// The task's service, by name or id.
     pub service: String,
-    /// Its slot; 0 for a task of a global service.
+    /// The task's slot; 0 for a task of a global service.
     pub slot: u64,
-    /// Its node: name, or id.
+    /// The task's node: name, or id.
     pub node: String,
     /// Ids of node, service and task.
     pub ids: [String; 3],

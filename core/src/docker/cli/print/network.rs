@@ -15,9 +15,9 @@ use crate::state::model::Labels;
 pub struct NetworkRow {
     /// The ID, truncated or full as it is printed.
     pub id: String,
-    /// Its name.
+    /// The network's name.
     pub name: String,
-    /// Its driver.
+    /// The network's driver.
     pub driver: String,
     /// `swarm` or `local`.
     pub scope: &'static str,
@@ -25,7 +25,7 @@ pub struct NetworkRow {
     pub ipv4: bool,
     /// Not reachable from outside.
     pub internal: bool,
-    /// Its labels.
+    /// The network's labels.
     pub labels: Labels,
     /// When it was created.
     pub created_at: SimTime,

@@ -14,15 +14,15 @@ use crate::state::model::{Availability, NodeState};
 pub struct NodeRow {
     /// The full ID.
     pub id: String,
-    /// Whether it is the node of the engine.
+    /// Whether this is the node of the engine.
     pub is_self: bool,
     /// Hostname.
     pub hostname: String,
-    /// Its state, as the managers see it.
+    /// The node's state, as the managers see it.
     pub state: NodeState,
-    /// Its availability for tasks.
+    /// The node's availability for tasks.
     pub availability: Availability,
-    /// Its manager status; none for a worker.
+    /// The node's manager status; none for a worker.
     pub manager: Option<ManagerStatus>,
     /// Version of its engine.
     pub engine_version: String,

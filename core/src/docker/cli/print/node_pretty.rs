@@ -15,21 +15,21 @@ pub struct NodePretty {
     pub id: String,
     /// The labels of its spec.
     pub labels: Labels,
-    /// Its description.
+    /// The node's description.
     pub description: NodeDescription,
     /// When it joined.
     pub joined_at: SimTime,
-    /// Its state, as the managers see it.
+    /// The node's state, as the managers see it.
     pub state: NodeState,
     /// The reason for its state, if any.
     pub message: String,
-    /// Its availability for tasks.
+    /// The node's availability for tasks.
     pub availability: Availability,
-    /// Its address, without port.
+    /// The node's address, without port.
     pub address: String,
-    /// Its manager status; none for a worker.
+    /// The node's manager status; none for a worker.
     pub manager: Option<ManagerPretty>,
-    /// Its TLS information.
+    /// The node's TLS information.
     pub tls: Option<TlsInfo>,
 }
 
@@ -40,7 +40,7 @@ pub struct ManagerPretty {
     pub address: String,
     /// Whether the leader can reach it.
     pub reachable: bool,
-    /// Whether it is the leader.
+    /// Whether the manager is the leader.
     pub leader: bool,
 }
 
@@ -70,7 +70,9 @@ fn node_text(node: &NodePretty) -> String {
     text
 }
 
+/// Writes the hostname, the time of joining and the section `Status`.
 fn write_status(text: &mut String, node: &NodePretty) {
+    // Docker prints Go's format of a time in lower case here.
     let joined = node
         .joined_at
         .to_rfc3339()

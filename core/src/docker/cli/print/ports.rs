@@ -15,16 +15,11 @@ pub fn ingress_ports(ports: &[PortConfig]) -> String {
             continue;
         }
         if let Some(range) = ranges.last_mut()
-            && range.takes(port)
+            && range.is_continued_by(port)
         {
-            range.published.last = port.published_port;
-            range.target.last = port.target_port;
+            range.extend_to(port);
         } else {
-            ranges.push(PortRange {
-                protocol: port.protocol,
-                published: PortNumberRun::single(port.published_port),
-                target: PortNumberRun::single(port.target_port),
-            });
+            ranges.push(PortRange::single(port));
         }
     }
 
@@ -87,8 +82,20 @@ struct PortRange {
 }
 
 impl PortRange {
-    /// Whether the port continues the range.
-    fn takes(&self, port: &PortConfig) -> bool {
+    fn single(port: &PortConfig) -> Self {
+        Self {
+            protocol: port.protocol,
+            published: PortNumberRun::single(port.published_port),
+            target: PortNumberRun::single(port.target_port),
+        }
+    }
+
+    fn extend_to(&mut self, port: &PortConfig) {
+        self.published.last = port.published_port;
+        self.target.last = port.target_port;
+    }
+
+    fn is_continued_by(&self, port: &PortConfig) -> bool {
         let is_range = self.target.first != self.target.last;
         let overlaps = port.target_port <= self.target.last;
         self.protocol == port.protocol

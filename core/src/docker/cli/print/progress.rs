@@ -18,7 +18,7 @@ pub struct ProgressMessage {
     pub bar: Option<(u64, u64)>,
     /// The text after the bar.
     pub counts: String,
-    /// Whether it is a plain line: it replaces none, and none replaces it.
+    /// Whether the message is a plain line: it replaces none, and none replaces it.
     pub is_plain: bool,
 }
 

@@ -23,7 +23,7 @@ pub struct ServicePretty {
     pub update_status: Option<UpdateStatusPretty>,
     /// Names of its networks.
     pub networks: Vec<String>,
-    /// Its ports as they were allocated.
+    /// The service's ports as they were allocated.
     pub ports: Vec<PortConfig>,
 }
 
@@ -36,7 +36,7 @@ pub struct UpdateStatusPretty {
     pub started_ago_ns: Option<u64>,
     /// The time since it completed, in nanoseconds.
     pub completed_ago_ns: Option<u64>,
-    /// Its message.
+    /// The update's message.
     pub message: String,
 }
 

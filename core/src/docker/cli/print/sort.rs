@@ -6,45 +6,46 @@ use std::cmp::Ordering;
 pub fn natural(a: &str, b: &str) -> Ordering {
     let mut a = a.as_bytes();
     let mut b = b.as_bytes();
-    loop {
-        let (first, second) = match (a, b) {
-            ([], []) => return Ordering::Equal,
-            ([], _) => return Ordering::Less,
-            (_, []) => return Ordering::Greater,
-            ([first, ..], [second, ..]) => (*first, *second),
-        };
-
-        if !first.is_ascii_digit() || !second.is_ascii_digit() {
-            if first != second {
-                return first.cmp(&second);
-            }
+    while let (Some(first_a), Some(first_b)) = (a.first(), b.first()) {
+        let order = if first_a.is_ascii_digit() && first_b.is_ascii_digit() {
+            take_number(&mut a).cmp(&take_number(&mut b))
+        } else {
             a = &a[1..];
             b = &b[1..];
-            continue;
-        }
-
-        // Without leading zeros, the longer number is the larger one.
-        let (number_a, zeros_a) = take_number(&mut a);
-        let (number_b, zeros_b) = take_number(&mut b);
-        let order = number_a
-            .len()
-            .cmp(&number_b.len())
-            .then_with(|| number_a.cmp(number_b))
-            .then(zeros_a.cmp(&zeros_b));
+            first_a.cmp(first_b)
+        };
         if order != Ordering::Equal {
             return order;
         }
     }
+
+    // The text that has ended comes first.
+    a.len().cmp(&b.len())
 }
 
-/// Takes the leading digits, and returns them without leading zeros, and the number of those zeros.
-fn take_number<'a>(text: &mut &'a [u8]) -> (&'a [u8], usize) {
+/// A number of any size. The fields are in the order in which they are compared.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct NumberSortKey<'t> {
+    /// The length of `digits`: the longer number is the larger one.
+    length: usize,
+    /// The digits after the leading zeros.
+    digits: &'t [u8],
+    leading_zeros: usize,
+}
+
+/// Removes the leading digits from a text, and returns their number.
+fn take_number<'t>(text: &mut &'t [u8]) -> NumberSortKey<'t> {
     let end = text
         .iter()
         .position(|b| !b.is_ascii_digit())
         .unwrap_or(text.len());
     let (digits, rest) = text.split_at(end);
     *text = rest;
-    let zeros = digits.iter().take_while(|&&b| b == b'0').count();
-    (&digits[zeros..], zeros)
+
+    let leading_zeros = digits.iter().take_while(|&&b| b == b'0').count();
+    NumberSortKey {
+        length: digits.len() - leading_zeros,
+        digits: &digits[leading_zeros..],
+        leading_zeros,
+    }
 }

@@ -19,21 +19,21 @@ pub struct TaskRow {
     pub id: String,
     /// Name of its service and its slot, or the whole id of its node: `web.1`.
     pub name: String,
-    /// Its creation time. Of tasks with the same name, the newest comes first.
+    /// The task's creation time. Of tasks with the same name, the newest comes first.
     pub created_at: SimTime,
     /// Image, as in the spec.
     pub image: String,
     /// The name of its node; empty until it is assigned.
     pub node: String,
-    /// Its desired state.
+    /// The task's desired state.
     pub desired_state: TaskState,
-    /// Its current state.
+    /// The task's current state.
     pub state: TaskState,
     /// The time since it entered that state, in nanoseconds.
     pub age_ns: u64,
-    /// Its error, if any.
+    /// The task's error, if any.
     pub error: String,
-    /// Its ports on its node.
+    /// The task's ports on its node.
     pub ports: Vec<PortConfig>,
 }
 

@@ -23,7 +23,7 @@ fn percentage(part: u64, total: u64) -> String {
 /// A container in `docker stats`.
 #[derive(Clone, Debug)]
 pub struct StatsRow {
-    /// Its usage.
+    /// The container's usage.
     pub stats: Stats,
     /// Print the full ID.
     pub no_trunc: bool,

@@ -23,16 +23,16 @@ pub struct ServerVersion {
     pub os: String,
     /// `amd64`.
     pub arch: String,
-    /// Its components.
+    /// The engine's components.
     pub components: Vec<Component>,
 }
 
 /// A component of the engine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Component {
-    /// Its name.
+    /// The component's name.
     pub name: String,
-    /// Its version.
+    /// The component's version.
     pub version: String,
     /// The commit from which it was built.
     pub git_commit: String,
@@ -85,13 +85,18 @@ pub fn version(server: &ServerVersion) -> String {
         ("OS/Arch:", &platform),
         ("Experimental:", "false"),
     ] {
-        let _ = writeln!(text, "  {name:<17} {value}");
+        write_field(&mut text, name, value);
     }
 
     for component in &server.components {
         let _ = writeln!(text, " {}:", component.name);
-        let _ = writeln!(text, "  {:<17} {}", "Version:", component.version);
-        let _ = writeln!(text, "  {:<17} {}", "GitCommit:", component.git_commit);
+        write_field(&mut text, "Version:", &component.version);
+        write_field(&mut text, "GitCommit:", &component.git_commit);
     }
     text
+}
+
+/// Writes a line of the server section, with its value in the same column as those of the client.
+fn write_field(text: &mut String, name: &str, value: &str) {
+    let _ = writeln!(text, "  {name:<17} {value}");
 }

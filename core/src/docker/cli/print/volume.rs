@@ -16,9 +16,9 @@ use crate::state::model::{Labels, LocalVolume, Volume};
 /// A local volume of a node, in a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VolumeRow {
-    /// Its name.
+    /// The volume's name.
     pub name: String,
-    /// Its other properties.
+    /// The volume's other properties.
     pub volume: LocalVolume,
 }
 
@@ -32,7 +32,7 @@ pub enum AnyVolume {
 }
 
 impl AnyVolume {
-    /// Its name.
+    /// The volume's name.
     pub fn name(&self) -> &str {
         match self {
             Self::Local(row) => &row.name,
@@ -40,7 +40,7 @@ impl AnyVolume {
         }
     }
 
-    /// Its driver.
+    /// The volume's driver.
     pub fn driver(&self) -> &str {
         match self {
             Self::Local(row) => &row.volume.driver,
@@ -48,7 +48,7 @@ impl AnyVolume {
         }
     }
 
-    /// Its labels.
+    /// The volume's labels.
     pub fn labels(&self) -> &Labels {
         match self {
             Self::Local(row) => &row.volume.labels,

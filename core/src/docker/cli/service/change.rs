@@ -143,7 +143,7 @@ impl ServiceFlags {
 fn check_values(matches: &Matches) -> Result<(), CommandOutput> {
     let mut empty = ServiceSpec::default();
     check_swap("update", matches)?;
-    spec::apply(matches, &mut empty)?;
+    spec::apply_single_values(matches, &mut empty)?;
     spec::set_endpoint_mode(matches.text("endpoint-mode"), &mut empty)?;
     create::mode(&matches.clone().without("max-concurrent"))?;
     Ok(())

@@ -8,7 +8,8 @@ use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
 use crate::state::model::{
-    EndpointSpec, FileReference, RuntimeOptions, ServiceMode, ServiceSpec, SpecForm, SpecPart,
+    Annotations, EndpointSpec, FileReference, NetworkAttachmentConfig, RuntimeOptions, ServiceMode,
+    ServiceSpec, SpecForm, SpecPart, TaskSpec,
 };
 
 /// A service to create.
@@ -36,38 +37,14 @@ pub struct ServiceCreate {
 }
 
 impl ServiceCreate {
+    /// Builds the spec from the flags. Only the first error is reported, so the checks of the
+    /// client come before those of the engine.
     pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
-        spec::check_health(matches)?;
-        let mode = mode(matches)?;
-        if mode.is_job() && changes_updates(matches) {
-            return Err(CommandOutput::refused(
-                "update and rollback configuration is not supported for jobs",
-            ));
-        }
-
-        let endpoint = EndpointSpec {
-            ports: spec::ports(matches, "publish"),
-            ..EndpointSpec::default()
-        };
-        let mut spec = ServiceSpec {
-            mode,
-            endpoint: Some(Arc::new(endpoint)),
-            ..ServiceSpec::default()
-        };
-        spec.annotations.name = matches.text_or_empty("name");
-        spec.annotations.labels = spec::key_values(&matches.texts("label"));
-        set_task(matches, &mut spec)?;
-
-        // The engine reports the errors from here on, not the client.
-        let endpoint_mode = matches.text("endpoint-mode").map(|it| it.to_lowercase());
-        spec::set_endpoint_mode(endpoint_mode, &mut spec)?;
-
-        // The form records which optional parts of the spec the client sends.
+        let base = base_spec(matches)?;
         let always_sent =
-            SpecForm::of(&|it| !matches!(it, SpecPart::Privileges | SpecPart::RestartWindow));
-        let form = spec::form_after(matches, &spec, always_sent);
-        spec::apply(matches, &mut spec)?;
-        Arc::make_mut(&mut spec.task).container.mounts = spec::mounts(matches, "mount")?;
+            SpecForm::of(&|part| !matches!(part, SpecPart::Privileges | SpecPart::RestartWindow));
+        let form = spec::form_after(matches, &base, always_sent);
+        let spec = with_engine_checked_flags(matches, base)?;
 
         Ok(Self {
             spec,
@@ -79,6 +56,45 @@ impl ServiceCreate {
             with_registry_auth: matches.flag("with-registry-auth"),
         })
     }
+}
+
+/// Returns a spec with the name, the mode, the image and the lists other than mounts. The errors
+/// are those of the client.
+fn base_spec(matches: &Matches) -> Result<ServiceSpec, CommandOutput> {
+    spec::check_health(matches)?;
+    let mode = mode(matches)?;
+    if mode.is_job() && changes_updates(matches) {
+        return Err(CommandOutput::refused(
+            "update and rollback configuration is not supported for jobs",
+        ));
+    }
+
+    let endpoint = EndpointSpec {
+        ports: spec::ports(matches, "publish"),
+        ..EndpointSpec::default()
+    };
+    Ok(ServiceSpec {
+        annotations: Annotations {
+            name: matches.text_or_empty("name"),
+            labels: spec::key_values(&matches.texts("label")),
+        },
+        task: Arc::new(base_task(matches)?),
+        mode,
+        endpoint: Some(Arc::new(endpoint)),
+        ..ServiceSpec::default()
+    })
+}
+
+/// Adds the mounts and the flags with one value. The errors are those of the engine.
+fn with_engine_checked_flags(
+    matches: &Matches,
+    mut spec: ServiceSpec,
+) -> Result<ServiceSpec, CommandOutput> {
+    let endpoint_mode = matches.text("endpoint-mode").map(|it| it.to_lowercase());
+    spec::set_endpoint_mode(endpoint_mode, &mut spec)?;
+    spec::apply_single_values(matches, &mut spec)?;
+    Arc::make_mut(&mut spec.task).container.mounts = spec::mounts(matches, "mount")?;
+    Ok(spec)
 }
 
 fn changes_updates(matches: &Matches) -> bool {
@@ -99,7 +115,9 @@ pub(super) fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
         .unwrap_or_else(|| "replicated".to_owned());
     let replicas = matches.uint("replicas");
     let concurrent = matches.uint("max-concurrent");
-    let limits_per_node = matches.uint("replicas-max-per-node") > Some(0);
+    let limits_per_node = matches
+        .uint("replicas-max-per-node")
+        .is_some_and(|limit| limit > 0);
 
     // Only the first error is reported, and the order of the checks differs between the modes.
     match word.as_str() {
@@ -121,6 +139,7 @@ pub(super) fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
                 replicas: replicas.unwrap_or(1),
             })
         }
+        // Each count of a job defaults to the other one.
         "replicated-job" => Ok(ServiceMode::ReplicatedJob {
             max_concurrent: concurrent.or(replicas).unwrap_or(1),
             total_completions: replicas.or(concurrent).unwrap_or(1),
@@ -138,9 +157,9 @@ fn refuse_if(is_invalid: bool, message: &str) -> Result<(), CommandOutput> {
     Ok(())
 }
 
-/// Writes the image, its arguments and the flags that are lists into the task template.
-fn set_task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> {
-    let task = Arc::make_mut(&mut spec.task);
+/// Returns a task template with the image, its arguments and the lists other than mounts.
+fn base_task(matches: &Matches) -> Result<TaskSpec, CommandOutput> {
+    let mut task = TaskSpec::default();
     let container = &mut task.container;
     if let [image, args @ ..] = matches.args.as_slice() {
         container.image = with_default_tag(image);
@@ -152,7 +171,15 @@ fn set_task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutp
 
     task.placement.constraints = matches.texts("constraint");
     task.placement.preferences = spec::preferences(matches, "placement-pref");
+    task.networks = networks(matches)?;
+    task.resources.reservations.generic =
+        generic_resources(&matches.texts("generic-resource")).map_err(CommandOutput::refused)?;
+    Ok(task)
+}
 
+/// The values of `--network`, sorted by name.
+fn networks(matches: &Matches) -> Result<Vec<NetworkAttachmentConfig>, CommandOutput> {
+    let mut networks: Vec<NetworkAttachmentConfig> = Vec::new();
     for value in matches.all("network") {
         if let FlagValue::Network(network, _) = value {
             if network.target.is_empty() {
@@ -160,14 +187,11 @@ fn set_task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutp
                     "invalid network name or ID: value is empty",
                 ));
             }
-            task.networks.push(network.clone());
+            networks.push(network.clone());
         }
     }
-    task.networks.order_by(|a, b| a.target.cmp(&b.target));
-
-    task.resources.reservations.generic =
-        generic_resources(&matches.texts("generic-resource")).map_err(CommandOutput::refused)?;
-    Ok(())
+    networks.order_by(|a, b| a.target.cmp(&b.target));
+    Ok(networks)
 }
 
 fn set_runtime_options(matches: &Matches, runtime: &mut RuntimeOptions) {

@@ -21,9 +21,14 @@ use crate::state::model::{
 const ALL: &str = "ALL";
 /// In place of a capability, this empties the list that the spec has.
 const RESET: &str = "RESET";
+/// The test of a health check that is disabled.
+const DISABLED_TEST: &str = "NONE";
 
 /// Writes every flag with one value into the spec.
-pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> {
+pub(super) fn apply_single_values(
+    matches: &Matches,
+    spec: &mut ServiceSpec,
+) -> Result<(), CommandOutput> {
     let mut task = (*spec.task).clone();
     set_container(matches, &mut task.container)?;
     set_resources(matches, &mut task.resources);
@@ -51,7 +56,8 @@ fn refuse_negative_values(matches: &Matches) -> Result<(), CommandOutput> {
     }
 }
 
-/// The form of a spec after [`apply`]: a flag sets its part, even to the default.
+/// Adds to `form` the optional parts that the flags set, even if only to the default. `spec` is the
+/// one before [`apply_single_values`].
 pub(super) fn form_after(matches: &Matches, spec: &ServiceSpec, form: SpecForm) -> SpecForm {
     SpecPart::ALL
         .into_iter()
@@ -122,6 +128,7 @@ fn set_container(matches: &Matches, container: &mut ContainerSpec) -> Result<(),
     set("workdir", &mut runtime.dir);
     set("user", &mut runtime.user);
     set("isolation", &mut runtime.isolation);
+    // A swarm keeps only the isolation modes of Windows. Any other word means the default.
     runtime.isolation = RuntimeOptions::stored_isolation(&runtime.isolation);
     set("credential-spec", &mut runtime.credential_spec);
     if let Some(tty) = matches.bool("tty") {
@@ -177,7 +184,7 @@ pub(in crate::docker::cli) fn apply_health_flags(
     check_health(matches)?;
     if matches.flag("no-healthcheck") {
         *health = Some(HealthConfig {
-            test: vec!["NONE".to_owned()],
+            test: vec![DISABLED_TEST.to_owned()],
             ..HealthConfig::default()
         });
         return Ok(());
@@ -188,7 +195,11 @@ pub(in crate::docker::cli) fn apply_health_flags(
 
     // Any setting enables a check that was disabled.
     let health = health.get_or_insert_default();
-    if health.test.first().is_some_and(|word| word == "NONE") {
+    if health
+        .test
+        .first()
+        .is_some_and(|word| word == DISABLED_TEST)
+    {
         health.test.clear();
     }
 
@@ -202,6 +213,7 @@ pub(in crate::docker::cli) fn apply_health_flags(
     set("health-start-period", &mut health.start_period_ns);
     set("health-start-interval", &mut health.start_interval_ns);
     if let Some(retries) = matches.int("health-retries") {
+        // The callers refuse a negative count, each with its own error.
         health.retries = retries.unsigned_abs();
     }
 
@@ -334,6 +346,7 @@ fn set_update_config(
         config.max_failure_ratio = ratio;
     }
 
+    // The client passes these words on unchecked, so the errors are those of the engine.
     if let Some(word) = matches.text(&name("failure-action")) {
         config.failure_action = word_or_default(&word, FailureAction::parse).ok_or_else(|| {
             CommandOutput::refused_by_daemon(format!("unrecognized update failure action {word}"))

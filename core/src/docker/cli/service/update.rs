@@ -14,7 +14,7 @@ use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
 use crate::state::model::{
     ContainerSpec, FileReference, Labels, Mount, PortConfig, RuntimeOptions, Service, ServiceMode,
-    ServiceSpec, SpecForm, TaskSpec,
+    ServiceSpec, SpecForm, TaskSpec, Ulimit,
 };
 
 /// A change to a service.
@@ -106,19 +106,12 @@ impl ServiceUpdate {
         let mut spec = current.clone();
         spec::set_endpoint_mode(flags.text("endpoint-mode"), &mut spec)?;
         // The client accepts this flag and does not read it (`updateHealthcheck`).
-        spec::apply(&flags.clone().without("health-start-interval"), &mut spec)?;
+        let effective_flags = flags.clone().without("health-start-interval");
+        spec::apply_single_values(&effective_flags, &mut spec)?;
         change_labels(flags, "label", &mut spec.annotations.labels);
 
         spec.task = Arc::new(self.changed_task(&spec.task)?);
-
-        if let Some(count) = flags.uint("replicas") {
-            let ServiceMode::Replicated { replicas } = &mut spec.mode else {
-                return Err(CommandOutput::refused(
-                    "replicas can only be used with replicated mode",
-                ));
-            };
-            *replicas = count;
-        }
+        spec.mode = changed_mode(flags, spec.mode)?;
 
         if flags.changed("publish-add") || flags.changed("publish-rm") {
             let mut endpoint = spec.endpoint.as_deref().cloned().unwrap_or_default();
@@ -140,6 +133,19 @@ impl ServiceUpdate {
             task.force_update += 1;
         }
         Ok(task)
+    }
+}
+
+/// The mode after `--replicas`.
+fn changed_mode(flags: &Matches, mode: ServiceMode) -> Result<ServiceMode, CommandOutput> {
+    match (mode, flags.uint("replicas")) {
+        (_, None) => Ok(mode),
+        (ServiceMode::Replicated { .. }, Some(replicas)) => {
+            Ok(ServiceMode::Replicated { replicas })
+        }
+        (_, Some(_)) => Err(CommandOutput::refused(
+            "replicas can only be used with replicated mode",
+        )),
     }
 }
 
@@ -169,24 +175,29 @@ fn change_runtime_options(flags: &Matches, runtime: &mut RuntimeOptions) {
         list.dedup();
     }
     change_hosts(flags, &mut runtime.hosts);
-
-    for setting in flags.texts("sysctl-rm") {
-        runtime.sysctls.remove(name_of(&setting));
-    }
-    runtime
-        .sysctls
-        .extend(spec::key_values(&flags.texts("sysctl-add")));
-
-    if flags.changed("ulimit-add") || flags.changed("ulimit-rm") {
-        let removed = flags.texts("ulimit-rm");
-        runtime
-            .ulimits
-            .retain(|ulimit| !removed.iter().any(|text| name_of(text) == ulimit.name));
-        spec::add_ulimits(flags, "ulimit-add", &mut runtime.ulimits);
-    }
-
+    change_sysctls(flags, &mut runtime.sysctls);
+    change_ulimits(flags, &mut runtime.ulimits);
     change_references(flags, "secret", &mut runtime.secrets);
     change_references(flags, "config", &mut runtime.configs);
+}
+
+/// Applies `--sysctl-rm`, which ignores a value after the name, then `--sysctl-add`.
+fn change_sysctls(flags: &Matches, sysctls: &mut Labels) {
+    for setting in flags.texts("sysctl-rm") {
+        sysctls.remove(name_of(&setting));
+    }
+    sysctls.extend(spec::key_values(&flags.texts("sysctl-add")));
+}
+
+/// Applies `--ulimit-rm`, then `--ulimit-add`, and sorts the list.
+fn change_ulimits(flags: &Matches, ulimits: &mut Vec<Ulimit>) {
+    if !flags.changed("ulimit-add") && !flags.changed("ulimit-rm") {
+        return;
+    }
+
+    let removed = flags.texts("ulimit-rm");
+    ulimits.retain(|ulimit| !removed.iter().any(|text| name_of(text) == ulimit.name));
+    spec::add_ulimits(flags, "ulimit-add", ulimits);
 }
 
 /// Applies `--NAME-add`, then `--NAME-rm`, and sorts the list.

@@ -16,7 +16,7 @@ pub struct SwarmCa {
     /// The new settings of the certificate authority.
     pub settings: SwarmSettings,
     /// The given flags that require `--rotate`, in the order of the checks.
-    given: Vec<&'static str>,
+    rotation_flags: Vec<&'static str>,
 }
 
 impl SwarmCa {
@@ -27,7 +27,7 @@ impl SwarmCa {
             detach: matches.flag("detach"),
             quiet: matches.flag("quiet"),
             settings: SwarmSettings::read(matches),
-            given: rotation_flags
+            rotation_flags: rotation_flags
                 .into_iter()
                 .filter(|name| matches.changed(name))
                 .collect(),
@@ -37,7 +37,7 @@ impl SwarmCa {
     /// The checks of the client, which run after it has fetched the current state.
     pub fn check(&self) -> Result<(), CommandOutput> {
         if !self.rotate {
-            return match self.given.first() {
+            return match self.rotation_flags.first() {
                 None => Ok(()),
                 Some(flag) => Err(CommandOutput::refused(format!(
                     "`--{flag}` flag requires the `--rotate` flag to update the CA"
@@ -45,7 +45,7 @@ impl SwarmCa {
             };
         }
 
-        let has = |name| self.given.contains(&name);
+        let has = |name| self.rotation_flags.contains(&name);
         if has("external-ca") && !has("ca-cert") {
             return Err(CommandOutput::refused(
                 "rotating to an external CA requires the `--ca-cert` flag to specify the external \

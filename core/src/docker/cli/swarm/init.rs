@@ -8,7 +8,7 @@ use crate::state::model::Availability;
 /// A swarm to create.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SwarmInit {
-    /// Its settings.
+    /// The swarm's settings.
     pub settings: SwarmSettings,
     /// Whether its first node takes tasks.
     pub availability: Option<Availability>,

@@ -3,41 +3,31 @@
 //! Left out: `cacert=`, which names a file. A command with that option is refused.
 
 use super::csv;
-use crate::state::model::ExternalCa;
+use crate::state::model::{ExternalCa, Labels};
 
 /// Parses the URL and the options of an external CA.
 pub(super) fn parse(text: &str) -> Result<ExternalCa, String> {
-    let mut ca = ExternalCa::default();
-    let mut has_protocol = false;
-    let mut has_url = false;
+    let mut protocol = None;
+    let mut url = None;
+    let mut options = Labels::new();
 
     for field in csv::fields(text)? {
         let Some((key, value)) = field.split_once('=') else {
             return Err(format!("invalid field '{field}' must be a key=value pair"));
         };
         match key {
-            "protocol" => {
-                has_protocol = true;
-                if value.to_lowercase() != "cfssl" {
-                    return Err(format!("unrecognized external CA protocol {value}"));
-                }
-                "cfssl".clone_into(&mut ca.protocol);
-            }
-            "url" => {
-                has_url = true;
-                value.clone_into(&mut ca.url);
-            }
+            "protocol" if value.to_lowercase() == "cfssl" => protocol = Some("cfssl".to_owned()),
+            "protocol" => return Err(format!("unrecognized external CA protocol {value}")),
+            "url" => url = Some(value.to_owned()),
             _ => {
-                ca.options.insert(key.to_owned(), value.to_owned());
+                options.insert(key.to_owned(), value.to_owned());
             }
         }
     }
 
-    if !has_protocol {
-        return Err("the external-ca option needs a protocol= parameter".to_owned());
-    }
-    if !has_url {
-        return Err("the external-ca option needs a url= parameter".to_owned());
-    }
-    Ok(ca)
+    Ok(ExternalCa {
+        protocol: protocol.ok_or("the external-ca option needs a protocol= parameter")?,
+        url: url.ok_or("the external-ca option needs a url= parameter")?,
+        options,
+    })
 }

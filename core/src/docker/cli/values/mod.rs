@@ -90,16 +90,11 @@ pub fn read(kind: FlagKind, text: &str) -> Result<FlagValue, String> {
         FlagKind::Strings if text.is_empty() => Ok(FlagValue::Texts(Vec::new())),
         FlagKind::Strings => csv::fields(text).map(FlagValue::Texts),
         FlagKind::Subnets => read_subnets(text).map(FlagValue::Texts),
-        FlagKind::Int => number::parse_int(text, 0).map(FlagValue::Int),
-        FlagKind::Uint => parse_uint(text, 0).map(FlagValue::Uint),
+        FlagKind::Int => number::parse_int(text, number::BASE_FROM_PREFIX).map(FlagValue::Int),
+        FlagKind::Uint => parse_uint(text, number::BASE_FROM_PREFIX).map(FlagValue::Uint),
         FlagKind::Ratio => number::parse_ratio(text).map(FlagValue::Ratio),
-        FlagKind::Duration if text.starts_with('-') && parse_duration(&text[1..]).is_ok() => {
-            Err("duration cannot be negative".to_owned())
-        }
-        FlagKind::Duration => parse_duration(text)
-            .map(FlagValue::Nanos)
-            .map_err(|error| error.message),
-        FlagKind::SignedDuration => number::parse_duration(text).map(FlagValue::Int),
+        FlagKind::Duration => read_unsigned_duration(text).map(FlagValue::Nanos),
+        FlagKind::SignedDuration => number::parse_signed_duration(text).map(FlagValue::Int),
         FlagKind::Cpu => cpu::parse(text).map(FlagValue::Int),
         FlagKind::Bytes => bytes::parse(text).map(FlagValue::Int),
         FlagKind::Words => command_line::split(text).map(FlagValue::Texts),
@@ -115,6 +110,15 @@ pub fn read(kind: FlagKind, text: &str) -> Result<FlagValue, String> {
         FlagKind::CredentialSpec => items::credential_spec(text).map(FlagValue::Text),
         FlagKind::ExternalCa => external_ca::parse(text).map(FlagValue::ExternalCa),
     }
+}
+
+fn read_unsigned_duration(text: &str) -> Result<u64, String> {
+    if let Some(size) = text.strip_prefix('-')
+        && parse_duration(size).is_ok()
+    {
+        return Err("duration cannot be negative".to_owned());
+    }
+    parse_duration(text).map_err(|error| error.message)
 }
 
 fn read_item(item: ItemKind, text: &str) -> Result<String, String> {

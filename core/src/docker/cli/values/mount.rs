@@ -1,6 +1,6 @@
 //! Mounts: `type=volume,source=data,target=/data` (`cli/opts/mount.go`).
 //!
-//! Left out: recursive binds, modes of tmpfs, subpaths of images. `consistency` is validated and
+//! Left out: recursive binds, modes of tmpfs, subpaths of images. `consistency` is accepted and
 //! has no effect.
 
 use super::csv;
@@ -71,6 +71,11 @@ fn set_option(mount: &mut Mount, key: &str, value: &str, field: &str) -> Result<
         "volume-opt" => insert_pair(&mut options.volume_driver_opts, value),
         "volume-subpath" => value.clone_into(&mut options.subpath),
         "bind-propagation" => options.propagation = value.to_lowercase(),
+        "tmpfs-size" => {
+            options.tmpfs_size_bytes = super::bytes::parse(value).map_err(|_| invalid())?;
+        }
+
+        // The model lacks the remaining options, so their values are at most validated.
         "bind-nonrecursive" | "bind-create-src" => {
             parse_bool(value).map_err(|_| invalid())?;
         }
@@ -81,9 +86,6 @@ fn set_option(mount: &mut Mount, key: &str, value: &str, field: &str) -> Result<
                     invalid()
                 ));
             }
-        }
-        "tmpfs-size" => {
-            options.tmpfs_size_bytes = super::bytes::parse(value).map_err(|_| invalid())?;
         }
         "tmpfs-mode" => {
             parse_unsigned(value, 8, u64::from(u32::MAX)).map_err(|_| invalid())?;

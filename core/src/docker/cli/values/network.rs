@@ -18,9 +18,10 @@ pub(super) fn parse(text: &str) -> Result<(NetworkAttachmentConfig, EndpointIpam
             .split_once('=')
             .filter(|(key, _)| !key.is_empty())
             .ok_or_else(|| format!("invalid field {field}"))?;
+        let value = value.trim();
         match key.trim().to_lowercase().as_str() {
-            "name" => value.trim().clone_into(&mut network.target),
-            "alias" => network.aliases.push(value.trim().to_owned()),
+            "name" => value.clone_into(&mut network.target),
+            "alias" => network.aliases.push(value.to_owned()),
             "driver-opt" => {
                 let (key, value) = value
                     .split_once('=')
@@ -28,9 +29,9 @@ pub(super) fn parse(text: &str) -> Result<(NetworkAttachmentConfig, EndpointIpam
                 let key = key.trim().to_lowercase();
                 network.driver_opts.insert(key, value.trim().to_owned());
             }
-            "ip" => value.trim().clone_into(&mut ipam.ipv4_address),
-            "ip6" => value.trim().clone_into(&mut ipam.ipv6_address),
-            "link-local-ip" => ipam.link_local_ips.push(value.trim().to_owned()),
+            "ip" => value.clone_into(&mut ipam.ipv4_address),
+            "ip6" => value.clone_into(&mut ipam.ipv6_address),
+            "link-local-ip" => ipam.link_local_ips.push(value.to_owned()),
             // The model has neither a link layer nor routes.
             "mac-address" | "gw-priority" => {}
             key => return Err(format!("invalid field key {key}")),

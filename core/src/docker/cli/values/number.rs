@@ -6,6 +6,8 @@ use crate::base::time;
 pub(super) const SYNTAX: &str = "invalid syntax";
 /// Go's reason for a number that is too large for its type.
 pub(super) const RANGE: &str = "value out of range";
+/// Go's base 0: a prefix (`0x`, `0o`, `0b`, `0`) chooses the base, and `_` may separate digits.
+pub(super) const BASE_FROM_PREFIX: u32 = 0;
 
 /// `strconv.ParseBool`.
 pub(super) fn parse_bool(text: &str) -> Result<bool, String> {
@@ -36,7 +38,7 @@ pub(super) fn parse_int(text: &str, base: u32) -> Result<i64, String> {
 }
 
 /// `time.ParseDuration`, in nanoseconds.
-pub(super) fn parse_duration(text: &str) -> Result<i64, String> {
+pub(super) fn parse_signed_duration(text: &str) -> Result<i64, String> {
     let (sign, size) = match text.strip_prefix('-') {
         Some(size) => (-1, size),
         None => (1, text),
@@ -51,50 +53,29 @@ pub(super) fn parse_duration(text: &str) -> Result<i64, String> {
     Ok(sign * nanos)
 }
 
-/// Parses an unsigned number of at most `limit`. As in Go, base 0 takes the base from the prefix
-/// and allows underscores. The error is only the reason.
+/// Parses an unsigned number of at most `limit`. The error is only the reason.
 pub(super) fn parse_unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'static str> {
-    let allows_underscores = base == 0;
-    let (base, digits) = if base == 0 {
-        split_base_prefix(text)
-    } else {
-        (base, text)
-    };
+    if base != BASE_FROM_PREFIX {
+        return parse_digits(text, base, limit);
+    }
 
-    // An underscore may follow a prefix, but cannot begin a number.
-    let has_prefix = text.starts_with('0');
-    if digits.is_empty() || (digits.starts_with('_') && !has_prefix) {
+    // An underscore must stand between digits, or between the prefix and a digit.
+    if text.starts_with('_') || text.ends_with('_') || text.contains("__") {
         return Err(SYNTAX);
     }
+    let (base, digits) = split_base_prefix(text);
+    parse_digits(&digits.replace('_', ""), base, limit)
+}
 
-    // An invalid digit is reported even after an overflow, so all digits are read.
-    let mut value: u64 = 0;
-    let mut too_large = false;
-    let mut after_underscore = false;
-    for c in digits.chars() {
-        if c == '_' && allows_underscores && !after_underscore {
-            after_underscore = true;
-            continue;
-        }
-        after_underscore = false;
-
-        let digit = c.to_digit(base).ok_or(SYNTAX)?;
-        let next = value
-            .checked_mul(u64::from(base))
-            .and_then(|value| value.checked_add(u64::from(digit)));
-        match next {
-            Some(next) => value = next,
-            None => too_large = true,
-        }
-    }
-
-    if after_underscore {
+/// Parses a number that has only digits. An invalid digit is reported even after an overflow.
+fn parse_digits(digits: &str, base: u32, limit: u64) -> Result<u64, &'static str> {
+    if digits.is_empty() || !digits.chars().all(|c| c.is_digit(base)) {
         return Err(SYNTAX);
     }
-    if too_large || value > limit {
-        return Err(RANGE);
+    match u64::from_str_radix(digits, base) {
+        Ok(value) if value <= limit => Ok(value),
+        _ => Err(RANGE),
     }
-    Ok(value)
 }
 
 /// Returns the base that the prefix of a number chooses, and the digits after the prefix.

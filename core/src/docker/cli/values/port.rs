@@ -46,6 +46,7 @@ fn parse_long(text: &str) -> Result<PortConfig, String> {
         }
     }
 
+    // Docker does not tell `target=0` from a missing target.
     if port.target_port == 0 {
         return Err("missing mandatory field 'target'".to_owned());
     }
@@ -90,18 +91,13 @@ pub(crate) fn port_spec(text: &str) -> Result<ShortPortSpec, String> {
     let host = parts.pop().unwrap_or_default();
     let address = parts.join(":");
 
-    let mut slashes = container.split('/');
-    let container = slashes.next().unwrap_or_default();
-    let protocol = slashes
-        .next()
-        .filter(|word| !word.is_empty())
-        .unwrap_or("tcp");
+    let (container, protocol) = split_protocol(container);
     if container.is_empty() {
         return Err(format!("no port specified: {text}<empty>"));
     }
 
+    // Docker checks the address, then the numbers, and the protocol last.
     let host_address = parse_host_address(&address)?;
-
     let mut ports = pair_ranges(host, container)?;
     let protocol = PortProtocol::parse(&protocol.to_lowercase())
         .ok_or_else(|| format!("invalid proto: {protocol}"))?;
@@ -112,6 +108,16 @@ pub(crate) fn port_spec(text: &str) -> Result<ShortPortSpec, String> {
         ports,
         has_host_address: host_address.is_some(),
     })
+}
+
+/// Splits `PORTS[/PROTOCOL]`. Anything after a second slash is ignored.
+fn split_protocol(text: &str) -> (&str, &str) {
+    let mut parts = text.split('/');
+    let ports = parts.next().unwrap_or_default();
+    match parts.next() {
+        None | Some("") => (ports, "tcp"),
+        Some(protocol) => (ports, protocol),
+    }
 }
 
 /// Parses an IP address, which may be in brackets. Returns `None` if it is empty.

@@ -2,11 +2,11 @@
 //! (`cli/opts/swarmopts/{secret,config}.go`).
 
 use super::csv;
-use super::number::{failure, parse_unsigned};
+use super::number::{BASE_FROM_PREFIX, failure, parse_unsigned};
 use crate::docker::cli::flags::ReferenceKind;
 use crate::state::model::FileReference;
 
-/// Parses a reference.
+/// Parses a reference to a secret or config. The target defaults to the name of the source.
 pub(super) fn parse(kind: ReferenceKind, text: &str) -> Result<FileReference, String> {
     let mut reference = FileReference::default();
     let fields = csv::fields(text)?;
@@ -49,7 +49,7 @@ pub(super) fn parse(kind: ReferenceKind, text: &str) -> Result<FileReference, St
 }
 
 fn parse_mode(text: &str) -> Result<u32, String> {
-    let mode = parse_unsigned(text, 0, u64::from(u32::MAX)).map_err(|reason| {
+    let mode = parse_unsigned(text, BASE_FROM_PREFIX, u64::from(u32::MAX)).map_err(|reason| {
         let error = failure("ParseUint", text, reason);
         format!("invalid mode specified: {error}")
     })?;

@@ -32,32 +32,35 @@ pub(super) fn parse(text: &str) -> Result<Ulimit, String> {
         return Err(format!("invalid ulimit type: {name}"));
     }
 
-    let parts: Vec<&str> = limits.split(':').collect();
-    let (soft, hard) = match parts.as_slice() {
-        [soft] => (parse_int(soft, 10)?, parse_int(soft, 10)?),
-        [soft, hard] => (parse_int(soft, 10)?, parse_int(hard, 10)?),
-        _ => {
-            return Err(format!(
-                "too many limit value arguments - {limits}, can only have up to two, \
-                 `soft[:hard]`"
-            ));
-        }
-    };
-
-    if hard != UNLIMITED && (soft == UNLIMITED || soft > hard) {
-        let limits = if soft == UNLIMITED {
-            format!("soft: -1 (unlimited), hard: {hard}")
-        } else {
-            format!("{soft} > {hard}")
-        };
+    let (soft, hard) = limits.split_once(':').unwrap_or((limits, limits));
+    if hard.contains(':') {
         return Err(format!(
-            "ulimit soft limit must be less than or equal to hard limit: {limits}"
+            "too many limit value arguments - {limits}, can only have up to two, `soft[:hard]`"
         ));
     }
+    let soft = parse_int(soft, 10)?;
+    let hard = parse_int(hard, 10)?;
+    check_soft_limit(soft, hard)?;
 
     Ok(Ulimit {
         name: name.to_owned(),
         soft,
         hard,
     })
+}
+
+/// Refuses a soft limit above the hard one.
+fn check_soft_limit(soft: i64, hard: i64) -> Result<(), String> {
+    const RULE: &str = "ulimit soft limit must be less than or equal to hard limit";
+
+    if hard == UNLIMITED {
+        return Ok(());
+    }
+    if soft == UNLIMITED {
+        return Err(format!("{RULE}: soft: -1 (unlimited), hard: {hard}"));
+    }
+    if soft > hard {
+        return Err(format!("{RULE}: {soft} > {hard}"));
+    }
+    Ok(())
 }
