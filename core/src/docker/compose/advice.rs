@@ -123,36 +123,36 @@ pub(super) fn wrong_type(data: &ComposeValue, expected: &[Type]) -> Option<Strin
         ComposeValue::Bool(_) | ComposeValue::Int(_) | ComposeValue::Float(_)
             if wants(Type::Text) =>
         {
-            "write it in quotes"
+            "write it in quotes".to_owned()
         }
         ComposeValue::Text(text) if wants(Type::Integer) && text.parse::<i64>().is_ok() => {
-            "write it without quotes"
+            "write it without quotes".to_owned()
         }
         ComposeValue::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "yes" | "on") => {
-            "write `true`"
+            "write `true`".to_owned()
         }
         ComposeValue::Text(text) if wants(Type::Bool) && matches!(text.as_str(), "no" | "off") => {
-            "write `false`"
+            "write `false`".to_owned()
         }
         ComposeValue::Text(text) if wants(Type::List) && !text.is_empty() => {
-            return Some(format!("write a list: [{text:?}]"));
+            format!("write a list: [{text:?}]")
         }
         ComposeValue::Map(entries) if wants(Type::List) && !entries.is_empty() => {
             let keys: Vec<&str> = entries.iter().map(|entry| entry.key.as_str()).collect();
-            return Some(format!("write a list: [{}]", keys.join(", ")));
+            format!("write a list: [{}]", keys.join(", "))
         }
         ComposeValue::Map(entries) if expected == [Type::Text] && entries.len() == 1 => {
             let key = &entries[0].key;
             let value = entries[0].value.printed()?;
-            return Some(format!(
-                "`: ` makes it a mapping; write `{key}={value}`, or put it in quotes"
-            ));
+            format!("`: ` makes it a mapping; write `{key}={value}`, or put it in quotes")
         }
-        ComposeValue::List(items) if wants(Type::Map) => return Some(list_instead_of_map(items)),
-        ComposeValue::Null => "nothing is written there; give the key a value, or remove it",
+        ComposeValue::List(items) if wants(Type::Map) => list_instead_of_map(items),
+        ComposeValue::Null => {
+            "nothing is written there; give the key a value, or remove it".to_owned()
+        }
         _ => return None,
     };
-    Some(help.to_owned())
+    Some(help)
 }
 
 /// The hint for a list where a mapping belongs, with its first entry as the example if possible.

@@ -54,6 +54,8 @@ fn annotations(stack: &str, key: &str, object: &ComposeNode) -> Annotations {
 
 /// The network of services without `networks`.
 const DEFAULT_NETWORK: &str = "default";
+/// Stands in for a network that the file does not define, which has the default settings.
+const NO_DEFINITION: &ComposeNode = &ComposeNode::new(ComposeValue::Null);
 
 /// The networks that the services of a stack use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -67,15 +69,15 @@ pub struct StackNetworks {
 /// A network that belongs to a stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StackNetwork {
-    /// Its name in the swarm and its labels.
+    /// The network's name in the swarm and its labels.
     pub annotations: Annotations,
-    /// Its driver.
+    /// The network's driver.
     pub driver: String,
     /// Options of the driver.
     pub driver_opts: Labels,
     /// The driver that hands out its addresses.
     pub ipam_driver: String,
-    /// Its subnets.
+    /// The network's subnets.
     pub subnets: Vec<String>,
     /// Whether external access is restricted.
     pub internal: bool,
@@ -85,6 +87,22 @@ pub struct StackNetwork {
 
 /// The networks that the services use. Others are not created.
 pub fn networks(stack: &str, config: &StackConfig) -> StackNetworks {
+    let mut networks = StackNetworks::default();
+    for key in used_network_keys(config) {
+        let definition = config.networks.get(key).unwrap_or(NO_DEFINITION);
+        if is_external(definition) {
+            networks.external.push(definition.text_of("name"));
+        } else {
+            networks.own.push(stack_network(stack, key, definition));
+        }
+    }
+
+    networks.external.order();
+    networks
+}
+
+/// The names in the file of the networks to which services are attached.
+fn used_network_keys(config: &StackConfig) -> BTreeSet<&str> {
     let mut used: BTreeSet<&str> = BTreeSet::new();
     for service in &config.services {
         let attached = service.body.at("networks").entries();
@@ -93,40 +111,30 @@ pub fn networks(stack: &str, config: &StackConfig) -> StackNetworks {
         }
         used.extend(attached.iter().map(|entry| entry.key.as_str()));
     }
+    used
+}
 
-    let mut networks = StackNetworks::default();
-    let nothing = ComposeNode::new(ComposeValue::Null);
-    for key in used {
-        let network = config.networks.get(key).unwrap_or(&nothing);
-        if is_external(network) {
-            networks.external.push(network.text_of("name"));
-            continue;
-        }
-
-        let subnets = network.at("ipam").at("config").items().iter();
-        networks.own.push(StackNetwork {
-            annotations: annotations(stack, key, network),
-            driver: network.at("driver").text().unwrap_or("overlay").to_owned(),
-            driver_opts: network.labels_of("driver_opts"),
-            ipam_driver: network.at("ipam").text_of("driver"),
-            subnets: subnets.map(|subnet| subnet.text_of("subnet")).collect(),
-            internal: network.bool_of("internal").unwrap_or_default(),
-            attachable: network.bool_of("attachable").unwrap_or_default(),
-        });
+fn stack_network(stack: &str, key: &str, network: &ComposeNode) -> StackNetwork {
+    let subnets = network.at("ipam").at("config").items().iter();
+    StackNetwork {
+        annotations: annotations(stack, key, network),
+        driver: network.at("driver").text().unwrap_or("overlay").to_owned(),
+        driver_opts: network.labels_of("driver_opts"),
+        ipam_driver: network.at("ipam").text_of("driver"),
+        subnets: subnets.map(|subnet| subnet.text_of("subnet")).collect(),
+        internal: network.bool_of("internal").unwrap_or_default(),
+        attachable: network.bool_of("attachable").unwrap_or_default(),
     }
-
-    networks.external.order();
-    networks
 }
 
 /// A secret or a config that belongs to a stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StackFile {
-    /// Its name in the swarm and its labels.
+    /// The object's name in the swarm and its labels.
     pub annotations: Annotations,
     /// The file that holds its content; empty for none.
     pub file: String,
-    /// Its driver; empty for none.
+    /// The object's driver; empty for none.
     pub driver: String,
     /// The template driver; empty for none.
     pub template_driver: String,
@@ -158,7 +166,7 @@ fn files(stack: &str, objects: &Objects) -> Vec<StackFile> {
 /// A service with its spec.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ConvertedService {
-    /// Its name in the file.
+    /// The service's name in the file.
     pub(crate) key: String,
     /// The spec, with the names of secrets, configs and networks instead of their ids.
     pub(crate) spec: ServiceSpec,
@@ -376,18 +384,24 @@ fn log_driver(logging: &ComposeNode) -> Arc<DriverConfig> {
 }
 
 /// Converts the references of a service to secrets or configs, sorted by their names in the swarm.
+/// `definitions` is the top-level section for them, and `kind` their word in errors.
 fn references(
     kind: &str,
     stack: &str,
     references: &ComposeNode,
-    objects: &Objects,
+    definitions: &Objects,
 ) -> Result<Vec<FileReference>, ConvertError> {
     let default = FileReference::default();
     let mut converted = Vec::new();
     for reference in references.items() {
         let key = reference.text_of("source");
-        let Some(object) = objects.get(&key) else {
-            return Err(undefined(kind, &key, Some(reference.span), objects.keys()));
+        let Some(object) = definitions.get(&key) else {
+            return Err(undefined(
+                kind,
+                &key,
+                Some(reference.span),
+                definitions.keys(),
+            ));
         };
 
         let text_or = |field: &str, fallback: &str| {
@@ -449,9 +463,7 @@ fn mount(stack: &str, volume: &ComposeNode, config: &StackConfig) -> Result<Moun
         ..Mount::default()
     };
 
-    let is_group = kind == MountType::Cluster && key.starts_with("group:");
-    let is_named = matches!(kind, MountType::Volume | MountType::Cluster);
-    if !is_named || is_group || key.is_empty() {
+    if !refers_to_definition(kind, &key) {
         return Ok(mount);
     }
 
@@ -467,6 +479,16 @@ fn mount(stack: &str, volume: &ComposeNode, config: &StackConfig) -> Result<Moun
         mount.options.volume_driver_opts = definition.labels_of("driver_opts");
     }
     Ok(mount)
+}
+
+/// Whether the source of a mount is a key of the top-level `volumes`. An anonymous volume has no
+/// source, and `group:NAME` stands for any cluster volume of that group.
+fn refers_to_definition(kind: MountType, source: &str) -> bool {
+    match kind {
+        MountType::Volume => !source.is_empty(),
+        MountType::Cluster => !source.is_empty() && !source.starts_with("group:"),
+        _ => false,
+    }
 }
 
 fn mount_type(volume: &ComposeNode) -> Result<MountType, ConvertError> {
@@ -619,19 +641,17 @@ fn attachments(
         networks => networks,
     };
 
-    let nothing = ComposeNode::new(ComposeValue::Null);
     let mut attachments = Vec::new();
     for ComposeEntry { key, value, .. } in networks {
-        let definition = config.networks.get(key);
-        if definition.is_none() && key != DEFAULT_NETWORK {
-            return Err(undefined("network", key, None, config.networks.keys()));
-        }
-        let target = name_of(stack, key, definition.unwrap_or(&nothing));
+        let definition = match config.networks.get(key) {
+            Some(definition) => definition,
+            None if key == DEFAULT_NETWORK => NO_DEFINITION,
+            None => return Err(undefined("network", key, None, config.networks.keys())),
+        };
+        let target = name_of(stack, key, definition);
 
         let mut aliases = value.texts_of("aliases");
-        let is_predefined = ["default", "bridge", "host", "none", "nat"].contains(&target.as_str())
-            || target.starts_with("container:");
-        if !is_predefined {
+        if is_user_defined(&target) {
             aliases.push(service.name.clone());
         }
 
@@ -644,6 +664,12 @@ fn attachments(
 
     attachments.order_by(|a, b| a.target.cmp(&b.target));
     Ok(attachments)
+}
+
+/// Whether a name in the swarm is none of docker's own networks and network modes.
+fn is_user_defined(network: &str) -> bool {
+    !matches!(network, "default" | "bridge" | "host" | "none" | "nat")
+        && !network.starts_with("container:")
 }
 
 fn environment(variables: &ComposeNode) -> Vec<String> {

@@ -65,7 +65,7 @@ impl ComposeError {
     }
 
     /// Sets the output that docker logs before the error.
-    pub(crate) fn after(mut self, notices: &str) -> Self {
+    pub(crate) fn with_notices(mut self, notices: &str) -> Self {
         notices.clone_into(&mut self.notices);
         self
     }

@@ -9,12 +9,12 @@ use std::fmt::Write as _;
 use super::error::ComposeError;
 use super::interpolate::interpolate;
 use super::merge::merge;
-use super::normal::{normalize, pairs, texts, variable_mapping};
+use super::normal::{NormalizedMapping, normalize, pairs, texts, variable_mapping};
 use super::parse::{ParsedFile, parse};
 use super::schema::{KeyEffect, Map, validate};
 use super::tables::{self, EXTENSIONS, FILE, SERVICE};
 use super::template::substitute;
-use super::types::{ServiceConfig, StackConfig, is_external};
+use super::types::{Objects, ServiceConfig, StackConfig, is_external};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::volume;
 use crate::base::budget::TEXT_BYTES_MAX;
@@ -79,30 +79,41 @@ pub(crate) fn load_files(
         purpose,
     };
 
+    // Docker logs notices while it loads, so an error is printed after those so far.
     let mut notices = String::new();
     let mut merged: Option<StackConfig> = None;
     for (name, file) in names.iter().zip(&mut files) {
-        let version = version(&file.root);
-        let result = match &merged {
-            Some(base) if base.version != version => Err(ComposeError::new(format!(
-                "version mismatched between two composefiles : {} and {version}",
-                base.version
-            ))),
-            _ => load_file(name, file, &context, &mut notices),
-        };
-        let loaded = result.map_err(|error| error.in_file(name).after(&notices))?;
+        let loaded = check_same_version(merged.as_ref(), &file.root)
+            .and_then(|()| load_file(name, file, &context, &mut notices))
+            .map_err(|error| error.in_file(name).with_notices(&notices))?;
 
         match &mut merged {
             None => merged = Some(loaded),
-            Some(base) => merge(base, loaded).map_err(|error| error.after(&notices))?,
+            Some(base) => merge(base, loaded).map_err(|error| error.with_notices(&notices))?,
         }
     }
 
-    let mut config = merged.unwrap_or_default();
     let roots: Vec<&ComposeNode> = files.iter().map(|file| &file.root).collect();
-    config.warnings = warnings(&roots);
-    config.notices = notices;
-    Ok(config)
+    Ok(StackConfig {
+        notices,
+        warnings: warnings(&roots),
+        ..merged.unwrap_or_default()
+    })
+}
+
+/// Refuses a file whose version differs from that of the earlier files, if there are any.
+fn check_same_version(
+    earlier: Option<&StackConfig>,
+    root: &ComposeNode,
+) -> Result<(), ComposeError> {
+    let version = version(root);
+    match earlier {
+        Some(earlier) if earlier.version != version => Err(ComposeError::new(format!(
+            "version mismatched between two composefiles : {} and {version}",
+            earlier.version
+        ))),
+        _ => Ok(()),
+    }
 }
 
 /// Reads and parses files. The name `-` stands for standard input.
@@ -269,7 +280,8 @@ fn unset_variables(node: &ComposeNode, client: &HostShells) -> Option<(String, S
     (!names.is_empty()).then(|| (names.join(", "), node.span))
 }
 
-/// Validates and normalises one file. Output that docker logs meanwhile is added to `notices`.
+/// Replaces the variables of one file in place, validates it, and returns its normal form. Output
+/// that docker logs meanwhile is added to `notices`.
 fn load_file(
     name: &str,
     file: &mut ParsedFile,
@@ -287,54 +299,89 @@ fn load_file(
     let root = &file.root;
     check_size_of_named_files(root, context)?;
 
-    let mut config = StackConfig {
-        version,
-        ..StackConfig::default()
-    };
+    let mut services = Vec::new();
     for (entry, unset_in_image) in section(root, "services").iter().zip(unset_in_images) {
-        // The address of a port is all that docker logs about a service.
-        let logged_length = notices.len();
-        let body = load_service(&entry.value, context, notices)?;
-        config.services.push(ServiceConfig {
+        let service = load_service(&entry.value, context, notices)?;
+        services.push(ServiceConfig {
             name: entry.key.clone(),
             file: name.to_owned(),
             span: entry.value.span,
-            body,
+            body: service.node,
             unset_in_image,
             dropped_ports: Vec::new(),
             ignored_keys: ignored_keys(&entry.value),
-            has_port_address: notices.len() > logged_length,
+            has_port_address: service.has_port_address,
         });
     }
-    config.services.order_by(|a, b| a.name.cmp(&b.name));
+    services.order_by(|a, b| a.name.cmp(&b.name));
 
-    load_objects(&mut config, root, minor, context, notices)?;
-    if let ComposeValue::Map(entries) = normalize("", root, &EXTENSIONS, notices)?.data {
-        config.extensions = entries;
-    }
-    Ok(config)
+    Ok(StackConfig {
+        version,
+        services,
+        networks: load_objects(StackObjectKind::Network, root, minor, context, notices)?,
+        volumes: load_objects(StackObjectKind::Volume, root, minor, context, notices)?,
+        secrets: load_objects(StackObjectKind::Secret, root, minor, context, notices)?,
+        configs: load_objects(StackObjectKind::Config, root, minor, context, notices)?,
+        extensions: load_extensions(root, notices)?,
+        ..StackConfig::default()
+    })
 }
 
-/// Adds the networks, volumes, secrets and configs of a file of version 3.`minor` to `config`.
+/// Returns the top-level entries whose keys begin with `x-`.
+fn load_extensions(
+    root: &ComposeNode,
+    notices: &mut String,
+) -> Result<Vec<ComposeEntry>, ComposeError> {
+    match normalize("", root, &EXTENSIONS, notices)?.node.data {
+        ComposeValue::Map(entries) => Ok(entries),
+        _ => Ok(Vec::new()),
+    }
+}
+
+/// What a top-level section other than `services` defines.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum StackObjectKind {
+    Network,
+    Volume,
+    Secret,
+    Config,
+}
+
+impl StackObjectKind {
+    /// The word in docker's messages. Its plural is the key of the section.
+    const fn word(self) -> &'static str {
+        match self {
+            Self::Network => "network",
+            Self::Volume => "volume",
+            Self::Secret => "secret",
+            Self::Config => "config",
+        }
+    }
+
+    const fn schema(self) -> &'static Map {
+        match self {
+            Self::Network => &tables::NETWORK,
+            Self::Volume => &tables::VOLUME,
+            Self::Secret => &tables::SECRET,
+            Self::Config => &tables::CONFIG,
+        }
+    }
+}
+
+/// Normalises the objects of one kind in a file of version 3.`minor`.
 fn load_objects(
-    config: &mut StackConfig,
+    kind: StackObjectKind,
     root: &ComposeNode,
     minor: u8,
     context: &LoadContext<'_>,
     notices: &mut String,
-) -> Result<(), ComposeError> {
-    for (kind, map, objects) in [
-        ("network", &tables::NETWORK, &mut config.networks),
-        ("volume", &tables::VOLUME, &mut config.volumes),
-        ("secret", &tables::SECRET, &mut config.secrets),
-        ("config", &tables::CONFIG, &mut config.configs),
-    ] {
-        for entry in section(root, &format!("{kind}s")) {
-            let object = load_object(kind, map, entry, minor, context, notices)?;
-            objects.insert(entry.key.clone(), object);
-        }
+) -> Result<Objects, ComposeError> {
+    let mut objects = Objects::new();
+    for entry in section(root, &format!("{}s", kind.word())) {
+        let object = load_object(kind, entry, minor, context, notices)?;
+        objects.insert(entry.key.clone(), object);
     }
-    Ok(())
+    Ok(objects)
 }
 
 /// Replaces the variables of a file and validates it. Returns the minor version of its format.
@@ -391,8 +438,9 @@ fn load_service(
     node: &ComposeNode,
     context: &LoadContext<'_>,
     notices: &mut String,
-) -> Result<ComposeNode, ComposeError> {
-    let mut body = normalize("", node, &SERVICE, notices)?;
+) -> Result<NormalizedMapping, ComposeError> {
+    let mut service = normalize("", node, &SERVICE, notices)?;
+    let body = &mut service.node;
     if let Some(volumes) = body.get_mut("volumes")
         && let ComposeValue::List(mounts) = &mut volumes.data
     {
@@ -406,7 +454,7 @@ fn load_service(
     if !variables.is_empty() {
         body.set("environment", variable_mapping(variables), &SERVICE);
     }
-    Ok(body)
+    Ok(service)
 }
 
 /// The variables of env files, overridden by those of the service itself. A variable without a
@@ -421,7 +469,13 @@ fn environment(
         let name = absolute(context.directory, &file);
         let at_files = |why: String| ComposeError::at(files.span, why);
         let content = context.client.read(&name).map_err(at_files)?;
-        read_env_file_into(content, context.client, &mut from_files).map_err(at_files)?;
+        for line in content.strip_prefix('\u{feff}').unwrap_or(content).lines() {
+            let variable = parse_env_line(line, context.client)
+                .map_err(|error| at_files(error.stack_message()))?;
+            if let Some((key, value)) = variable {
+                from_files.insert(key, Some(value));
+            }
+        }
     }
 
     let declared = from_files.into_iter().chain(pairs(node.at("environment")));
@@ -437,39 +491,58 @@ fn environment(
     Ok(resolved.collect_tree())
 }
 
-/// Adds the `KEY=VALUE` lines of an env file to `variables` (docker/cli `opts/file.go`). The map
-/// allows variables without a value, but an env file never adds one.
-pub(crate) fn read_env_file_into(
-    content: &str,
-    client: &HostShells,
-    variables: &mut BTreeMap<String, Option<String>>,
-) -> Result<(), String> {
-    let content = content.strip_prefix('\u{feff}').unwrap_or(content);
-    for line in content.lines() {
-        let line = line.trim_start();
-        if line.is_empty() || line.starts_with('#') {
-            continue;
-        }
+/// Why a line of an env file is refused.
+pub(crate) enum EnvLineError {
+    NoName { line: String },
+    BlankInName { name: String },
+}
 
-        let (key, value) = match line.split_once('=') {
-            Some((key, value)) => (key, Some(value)),
-            None => (line, None),
-        };
-        if key.is_empty() {
-            return Err(format!("no variable name on line '{line}'"));
-        }
-        if key.contains([' ', '\t']) {
-            return Err(format!(
-                "poorly formatted environment: variable '{key}' contains whitespaces"
-            ));
-        }
-
-        // A name without a value takes that of the client's environment, or is omitted.
-        if let Some(value) = value.or_else(|| client.variable(key)) {
-            variables.insert(key.to_owned(), Some(value.to_owned()));
+impl EnvLineError {
+    /// Docker's reason, without the words that a command puts before it.
+    pub(crate) fn reason(&self) -> String {
+        match self {
+            Self::NoName { line } => format!("no variable name on line '{line}'"),
+            Self::BlankInName { name } => format!("variable '{name}' contains whitespaces"),
         }
     }
-    Ok(())
+
+    /// The error of `docker stack`.
+    fn stack_message(&self) -> String {
+        match self {
+            Self::NoName { .. } => self.reason(),
+            Self::BlankInName { .. } => format!("poorly formatted environment: {}", self.reason()),
+        }
+    }
+}
+
+/// Returns the name and the value that a line of an env file sets, if any (docker/cli
+/// `opts/file.go`). A name alone takes the value from the client's environment, or sets nothing.
+pub(crate) fn parse_env_line(
+    line: &str,
+    client: &HostShells,
+) -> Result<Option<(String, String)>, EnvLineError> {
+    let line = line.trim_start();
+    if line.is_empty() || line.starts_with('#') {
+        return Ok(None);
+    }
+
+    let (name, value) = match line.split_once('=') {
+        Some((name, value)) => (name, Some(value)),
+        None => (line, None),
+    };
+    if name.is_empty() {
+        return Err(EnvLineError::NoName {
+            line: line.to_owned(),
+        });
+    }
+    if name.contains([' ', '\t']) {
+        return Err(EnvLineError::BlankInName {
+            name: name.to_owned(),
+        });
+    }
+
+    let value = value.or_else(|| client.variable(name));
+    Ok(value.map(|value| (name.to_owned(), value.to_owned())))
 }
 
 fn section<'n>(root: &'n ComposeNode, name: &str) -> &'n [ComposeEntry] {
@@ -570,38 +643,45 @@ fn explained(keys: &FlatMap<&str, &str>) -> String {
 
 /// Normalises a network, volume, secret or config of a file of version 3.`minor`.
 fn load_object(
-    kind: &str,
-    map: &'static Map,
+    kind: StackObjectKind,
     entry: &ComposeEntry,
     minor: u8,
     context: &LoadContext<'_>,
     notices: &mut String,
 ) -> Result<ComposeNode, ComposeError> {
     let key = &entry.key;
+    let word = kind.word();
+    let schema = kind.schema();
     let refuse = |why: String| ComposeError::at(entry.key_span, why);
-    let mut object = normalize(&format!("[{key}]"), &entry.value, map, notices)?;
+    let mut object = normalize(&format!("[{key}]"), &entry.value, schema, notices)?.node;
 
     if is_external(&object) {
-        if kind == "volume" {
+        if kind == StackObjectKind::Volume {
             check_external_volume(key, &object).map_err(refuse)?;
         }
-        let name = external_name(kind, map, entry, &object, minor, notices).map_err(refuse)?;
-        object.set("name", ComposeValue::Text(name), map);
-    } else if matches!(kind, "network" | "volume") {
-        // Docker keeps extensions only for external objects.
-        if let ComposeValue::Map(entries) = &mut object.data {
-            entries.retain(|field| map.keys.iter().any(|known| known.name == field.key));
+        let name = external_name(word, schema, entry, &object, minor, notices).map_err(refuse)?;
+        object.set("name", ComposeValue::Text(name), schema);
+        return Ok(object);
+    }
+
+    match kind {
+        // Docker keeps the `x-` keys of networks and volumes only if they are external.
+        StackObjectKind::Network | StackObjectKind::Volume => {
+            if let ComposeValue::Map(entries) = &mut object.data {
+                entries.retain(|field| schema.keys.iter().any(|known| known.name == field.key));
+            }
         }
-    } else if object.get("driver").is_some() {
-        // A secret or config takes its content either from a driver or from a file.
-        if object.get("file").is_some() {
-            return Err(refuse(format!(
-                "{kind} {key}: {kind}.driver and {kind}.file conflict; only use {kind}.driver"
-            )));
+        // The content comes either from a file or from a driver.
+        StackObjectKind::Secret | StackObjectKind::Config => {
+            if object.get("driver").is_none() {
+                let file = absolute(context.directory, &object.text_of("file"));
+                object.set("file", ComposeValue::Text(file), schema);
+            } else if object.get("file").is_some() {
+                return Err(refuse(format!(
+                    "{word} {key}: {word}.driver and {word}.file conflict; only use {word}.driver"
+                )));
+            }
         }
-    } else {
-        let file = absolute(context.directory, &object.text_of("file"));
-        object.set("file", ComposeValue::Text(file), map);
     }
     Ok(object)
 }

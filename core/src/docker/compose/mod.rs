@@ -45,7 +45,7 @@ pub use convert::{
 };
 pub(crate) use error::ComposeError;
 pub(crate) use load::{
-    FileUse, env_files, file_uses, load_files, read_env_file_into, referred_files, require_images,
+    FileUse, env_files, file_uses, load_files, parse_env_line, referred_files, require_images,
 };
 pub use load::{Purpose, further_files};
 pub(crate) use outline::StackOutline;

@@ -9,7 +9,7 @@ use std::net::IpAddr;
 
 use super::error::ComposeError;
 use super::schema::{Key, Map, Others, PrintRule, Schema};
-use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve, to_int};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve_plain_scalar, to_int};
 use super::volume;
 use super::yaml::order_names;
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
@@ -61,6 +61,13 @@ pub(super) enum Form {
     Unread,
 }
 
+/// A mapping in normal form.
+pub(super) struct NormalizedMapping {
+    pub(super) node: ComposeNode,
+    /// Whether a port was written with an address, which the normal form lacks.
+    pub(super) has_port_address: bool,
+}
+
 /// Normalises a mapping, which errors call `path`. Output that docker logs meanwhile is added to
 /// `notices`.
 pub(super) fn normalize(
@@ -68,16 +75,20 @@ pub(super) fn normalize(
     node: &ComposeNode,
     map: &Map,
     notices: &mut String,
-) -> Result<ComposeNode, ComposeError> {
+) -> Result<NormalizedMapping, ComposeError> {
     let mut normalizer = Normalizer {
         path: path.to_owned(),
         notices,
         errors: Vec::new(),
+        has_port_address: false,
     };
     let data = normalizer.map(node, map);
     let Some(&(span, _)) = normalizer.errors.first() else {
         let span = node.span;
-        return Ok(ComposeNode { data, span });
+        return Ok(NormalizedMapping {
+            node: ComposeNode { data, span },
+            has_port_address: normalizer.has_port_address,
+        });
     };
 
     let mut message = "decoding failed due to the following error(s):\n".to_owned();
@@ -93,6 +104,7 @@ struct Normalizer<'n> {
     notices: &'n mut String,
     /// The errors so far; docker reports all of them at once.
     errors: Vec<(Span, String)>,
+    has_port_address: bool,
 }
 
 impl Normalizer<'_> {
@@ -224,10 +236,7 @@ impl Normalizer<'_> {
             Form::Variables => variable_mapping(pairs(node)),
             Form::Hosts => text_list(hosts(node)),
             Form::Count => self.count(node),
-            Form::Ratio => {
-                let ratio: Option<f32> = node.printed().and_then(|text| text.parse().ok());
-                resolve(&ratio.unwrap_or_default().to_string())
-            }
+            Form::Ratio => ratio(node),
             Form::Bytes => self.bytes(node),
             // A string is short for a mapping with only the first key.
             Form::Short(map) => match (node.text(), map.keys.first()) {
@@ -240,7 +249,9 @@ impl Normalizer<'_> {
             Form::Ports => self.ports(node, schema),
             Form::Mounts => self.mounts(node, schema),
             Form::Ulimits => self.ulimits(node, schema),
+            // These forms only matter when files are merged.
             Form::References | Form::Logging => self.value(node, schema).data,
+            // The older `external: {name: ...}` means true.
             Form::External => ComposeValue::Bool(!matches!(
                 node.data,
                 ComposeValue::Bool(false) | ComposeValue::Null
@@ -382,6 +393,7 @@ impl Normalizer<'_> {
             return;
         }
 
+        self.has_port_address = true;
         for same_target in ports.chunk_by(|a, b| a.target_port == b.target_port) {
             let published = match same_target {
                 [port] if !written_published.is_empty() => port.published_port.to_string(),
@@ -395,6 +407,13 @@ impl Normalizer<'_> {
             );
         }
     }
+}
+
+/// Rounds a number to a `float32`. The way through text keeps its shortest digits, where a cast
+/// would turn 0.1 into 0.10000000149.
+fn ratio(node: &ComposeNode) -> ComposeValue {
+    let rounded: Option<f32> = node.printed().and_then(|text| text.parse().ok());
+    resolve_plain_scalar(&rounded.unwrap_or_default().to_string())
 }
 
 fn long_port(port: PortConfig) -> ComposeNode {

@@ -49,11 +49,39 @@ pub(crate) struct WrittenKey {
     pub(crate) value_start: usize,
     pub(crate) is_list: bool,
     pub(crate) is_map: bool,
-    /// The items of a list as texts, or the entries of a map as `KEY=VALUE`. A mount in the long
-    /// syntax is `SOURCE:TARGET`.
-    pub(crate) items: Vec<String>,
-    /// The line of each of `items`.
-    pub(crate) item_lines: Vec<u32>,
+    /// The items of a list, or the entries of a mapping.
+    pub(crate) items: Vec<OutlinedItem>,
+}
+
+/// An item of a list, or an entry of a mapping.
+pub(crate) struct OutlinedItem {
+    /// An entry is `KEY=VALUE`, and a mount in the long syntax is `SOURCE:TARGET`.
+    pub(crate) text: String,
+    pub(crate) line: u32,
+}
+
+impl OutlinedItem {
+    fn from_item(item: &ComposeNode) -> Self {
+        let text = match item.text() {
+            Some(text) => text.to_owned(),
+            None => format!("{}:{}", item.text_of("source"), item.text_of("target")),
+        };
+        Self {
+            text,
+            line: item.span.line,
+        }
+    }
+
+    fn from_entry(entry: &ComposeEntry) -> Self {
+        let text = match entry.value.text() {
+            Some(value) => format!("{}={value}", entry.key),
+            None => entry.key.clone(),
+        };
+        Self {
+            text,
+            line: entry.key_span.line,
+        }
+    }
 }
 
 /// A comment of a file.
@@ -180,34 +208,20 @@ impl StackOutline {
             .try_fold(self.root.as_ref()?, |node, key| node.get(key))?
             .entry(last)?;
 
-        // A value is a list or a mapping, so at most one of the two loops runs. List items that are
-        // no strings are written as the short form of a mount.
-        let mut items = Vec::new();
-        let mut item_lines = Vec::new();
-        for item in entry.value.items() {
-            item_lines.push(item.span.line);
-            items.push(match item.text() {
-                Some(text) => text.to_owned(),
-                None => format!("{}:{}", item.text_of("source"), item.text_of("target")),
-            });
-        }
-        for child in entry.value.entries() {
-            item_lines.push(child.key_span.line);
-            items.push(match child.value.text() {
-                Some(value) => format!("{}={value}", child.key),
-                None => child.key.clone(),
-            });
-        }
+        let items: Vec<OutlinedItem> = match &entry.value.data {
+            ComposeValue::List(items) => items.iter().map(OutlinedItem::from_item).collect(),
+            ComposeValue::Map(entries) => entries.iter().map(OutlinedItem::from_entry).collect(),
+            _ => Vec::new(),
+        };
 
         let line = entry.key_span.line;
         Some(WrittenKey {
             line,
-            value_line: item_lines.iter().copied().max().unwrap_or(line),
+            value_line: items.iter().map(|item| item.line).max().unwrap_or(line),
             value_start: entry.value.span.range().start,
             is_list: matches!(entry.value.data, ComposeValue::List(_)),
             is_map: matches!(entry.value.data, ComposeValue::Map(_)),
             items,
-            item_lines,
         })
     }
 

@@ -12,7 +12,7 @@ use libyaml_safer::{
 use super::advice;
 use super::error::ComposeError;
 use super::input::ComposeInput;
-use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve_plain_scalar};
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::diagnostic::{SourceText, Span};
 use crate::shell::file_text;
@@ -35,22 +35,9 @@ pub(super) struct ParsedFile {
 /// Parses the first document of a file.
 pub(super) fn parse(file: &str) -> Result<ParsedFile, ComposeError> {
     let input = ComposeInput::new(file)?;
-    let mut parser = Parser::new();
-    parser.set_encoding(Encoding::Utf8);
-    parser.set_input(input.guarded().as_bytes());
-    let mut reader = ComposeParser {
-        parser,
-        source: SourceText::new(input.text()),
-        input: &input,
-        anchors: BTreeMap::new(),
-        open: Vec::new(),
-        nodes: 0,
-        text_bytes: 0,
-        invalid: None,
-        duplicates: Vec::new(),
-        not_json: None,
-    };
+    let mut reader = ComposeParser::new(&input);
 
+    // Docker reports a syntax error first, then an invalid value, then all repeated keys.
     let root = reader.document()?;
     if let Some(error) = reader.invalid {
         return Err(error);
@@ -112,7 +99,25 @@ struct ComposeParser<'i> {
     not_json: Option<ComposeError>,
 }
 
-impl ComposeParser<'_> {
+impl<'i> ComposeParser<'i> {
+    fn new(input: &'i ComposeInput) -> Self {
+        let mut parser = Parser::new();
+        parser.set_encoding(Encoding::Utf8);
+        parser.set_input(input.guarded().as_bytes());
+        Self {
+            parser,
+            input,
+            source: SourceText::new(input.text()),
+            anchors: BTreeMap::new(),
+            open: Vec::new(),
+            nodes: 0,
+            text_bytes: 0,
+            invalid: None,
+            duplicates: Vec::new(),
+            not_json: None,
+        }
+    }
+
     fn span(&self, start: Mark, end: Mark) -> Span {
         let start = self.input.offset(start.index);
         let end = self.input.offset(end.index);
@@ -219,7 +224,9 @@ impl ComposeParser<'_> {
     /// Reads the value that starts with this event.
     fn read_node(&mut self, event: Event) -> Result<ComposeNode, ComposeError> {
         let mut span = self.span(event.start_mark, event.end_mark);
-        self.count_against_limits(span, self.open.len(), 0)?;
+        // Only the text that aliases repeat counts against the limit.
+        let text_bytes = 0;
+        self.count_against_limits(span, self.open.len(), text_bytes)?;
 
         let is_mapping = matches!(event.data, EventData::MappingStart { .. });
         let (anchor, closing_bracket) = match event.data {
@@ -242,14 +249,8 @@ impl ComposeParser<'_> {
             closing_bracket,
         });
         let duplicates_before = self.duplicates.len();
-        let mut children = Vec::new();
-        span.end = loop {
-            let event = self.next()?;
-            if matches!(event.data, EventData::MappingEnd | EventData::SequenceEnd) {
-                break self.span(event.end_mark, event.end_mark).end;
-            }
-            children.push(self.read_node(event)?);
-        };
+        let (children, end) = self.read_children()?;
+        span.end = self.span(end, end).end;
         self.open.pop();
 
         let data = if is_mapping {
@@ -258,6 +259,18 @@ impl ComposeParser<'_> {
             ComposeValue::List(children)
         };
         Ok(self.register_anchor(anchor, ComposeNode { data, span }))
+    }
+
+    /// Reads the values up to the end of the innermost collection, and also returns that end.
+    fn read_children(&mut self) -> Result<(Vec<ComposeNode>, Mark), ComposeError> {
+        let mut children = Vec::new();
+        loop {
+            let event = self.next()?;
+            if matches!(event.data, EventData::MappingEnd | EventData::SequenceEnd) {
+                return Ok((children, event.end_mark));
+            }
+            children.push(self.read_node(event)?);
+        }
     }
 
     /// Stores a value under its anchor, if it has one, and returns the value.
@@ -343,6 +356,7 @@ impl ComposeParser<'_> {
             ..
         } = event.data
         else {
+            // `read_node` has handled every other event with which a value can start.
             return Ok(ComposeNode::new(ComposeValue::Null));
         };
 
@@ -351,10 +365,11 @@ impl ComposeParser<'_> {
             self.check_question_mark(&value, event.start_mark)?;
         }
 
+        // The parser reads a copy of the file with additions, which must not stay in the value.
         let text = self.input.restore(&value, event.end_mark.index);
         // A bare `!` names no type.
         let data = match tag.as_deref().filter(|tag| *tag != "!") {
-            None if is_plain => resolve(&text),
+            None if is_plain => resolve_plain_scalar(&text),
             None => ComposeValue::Text(text),
             Some(tag) => tagged(tag, text).unwrap_or_else(|why| self.reject(span, &why)),
         };
@@ -387,25 +402,47 @@ impl ComposeParser<'_> {
         children: Vec<ComposeNode>,
         duplicates_before: usize,
     ) -> ComposeValue {
+        let keys = || children.iter().step_by(2);
+        let is_collection =
+            |key: &&ComposeNode| matches!(key.data, ComposeValue::Map(_) | ComposeValue::List(_));
+        if let Some(key) = keys().find(is_collection) {
+            return self.reject(key.span, &format!("invalid map key: {}", go_syntax(key)));
+        }
+        let non_string_key = keys().find(|key| key.text().is_none()).map(|key| key.span);
+        if let Some(span) = non_string_key {
+            self.note_not_json(span, "type: map[interface {}]interface {}");
+        }
+
+        let is_top_level = self.open.is_empty();
+        match self.build_entries(children, duplicates_before) {
+            Err(span) => self.reject(
+                span,
+                "map merge requires map or sequence of maps as the value",
+            ),
+            // Docker refuses a top level with other keys than strings. `parse` reports null with
+            // the same error.
+            Ok(_) if is_top_level && non_string_key.is_some() => ComposeValue::Null,
+            Ok(entries) => ComposeValue::Map(entries),
+        }
+    }
+
+    /// Pairs alternating keys and values, notes repeated keys, and replaces `<<` with the entries
+    /// that it brings in. The error is the location of a value of `<<` that is no mapping.
+    fn build_entries(
+        &mut self,
+        children: Vec<ComposeNode>,
+        duplicates_before: usize,
+    ) -> Result<Vec<ComposeEntry>, Span> {
         let mut entries = Vec::new();
         let mut merge_value = None;
         let mut repeated_keys = Vec::new();
         let mut key_spans: BTreeMap<String, Span> = BTreeMap::new();
-        let mut has_non_string_key = false;
 
         let mut children = children.into_iter();
         while let Some(key) = children.next()
             && let Some(value) = children.next()
         {
             let key_span = key.span;
-            if matches!(key.data, ComposeValue::Map(_) | ComposeValue::List(_)) {
-                return self.reject(key_span, &format!("invalid map key: {}", go_syntax(&key)));
-            }
-            if key.text().is_none() {
-                has_non_string_key = true;
-                self.note_not_json(key_span, "type: map[interface {}]interface {}");
-            }
-
             let key = key.printed().unwrap_or_default();
             if let Some(first) = key_spans.insert(key.clone(), key_span) {
                 repeated_keys.push(RepeatedYamlKey {
@@ -427,19 +464,10 @@ impl ComposeParser<'_> {
         }
         self.note_duplicates(repeated_keys, duplicates_before);
 
-        if let Some(value) = merge_value
-            && let Err(span) = add_merged_entries(value, &mut entries, key_spans)
-        {
-            let why = "map merge requires map or sequence of maps as the value";
-            return self.reject(span, why);
+        if let Some(value) = merge_value {
+            add_merged_entries(value, &mut entries, key_spans)?;
         }
-
-        // Docker refuses a top level with other keys than strings. `parse` reports null with the
-        // same error.
-        if has_non_string_key && self.open.is_empty() {
-            return ComposeValue::Null;
-        }
-        ComposeValue::Map(entries)
+        Ok(entries)
     }
 
     /// Whether a key is `<<` without quotes. In quotes it is an ordinary key.
@@ -493,10 +521,10 @@ fn tagged(tag: &str, text: String) -> Result<ComposeValue, String> {
             .map(|bytes| ComposeValue::Text(file_text(&bytes)))
             .ok_or_else(|| "!!binary value contains invalid base64 data".to_owned()),
         Some(wanted @ ("null" | "bool" | "int" | "float" | "timestamp")) => {
-            let data = resolve(&text);
+            let data = resolve_plain_scalar(&text);
             let actual = match data {
                 ComposeValue::Int(number) if wanted == "float" => {
-                    return Ok(resolve(&format!("{number}.0")));
+                    return Ok(resolve_plain_scalar(&format!("{number}.0")));
                 }
                 ComposeValue::Null => "null",
                 ComposeValue::Bool(_) => "bool",

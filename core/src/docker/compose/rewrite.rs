@@ -40,7 +40,7 @@ pub(crate) fn rewrite(text: &str, edits: &[TreeEdit<'_>]) -> Option<String> {
     let splices_max = SPLICES_PER_CHANGE * (edits.len() + wanted.at("services").entries().len());
     for _ in 0..=splices_max {
         let root = parse(&text).ok()?.root;
-        if root.means(&wanted) {
+        if root.is_equivalent_to(&wanted) {
             return Some(text);
         }
 
@@ -156,12 +156,12 @@ impl TextEditor<'_> {
         let changed = node
             .entries()
             .iter()
-            .find(|entry| !entry.value.means(wanted.at(&entry.key)));
+            .find(|entry| !entry.value.is_equivalent_to(wanted.at(&entry.key)));
         let Some(entry) = changed else {
             let missing = wanted
                 .entries()
                 .iter()
-                .find(|entry| !node.at(&entry.key).means(&entry.value))?;
+                .find(|entry| !node.at(&entry.key).is_equivalent_to(&entry.value))?;
             return self.add_entry(node, &missing.key, &missing.value);
         };
 
@@ -193,16 +193,15 @@ impl TextEditor<'_> {
         let index = items
             .iter()
             .zip(wanted)
-            .take_while(|(a, b)| a.means(b))
+            .take_while(|(a, b)| a.is_equivalent_to(b))
             .count();
-        let new = wanted
-            .get(index)
-            .map(|item| NewYaml::new(item, None, self.text));
+        let new_item = || Some(NewYaml::new(wanted.get(index)?, None, self.text));
         let Some(old) = items.get(index) else {
-            return self.append(list, &NewYaml::List(vec![new?]));
+            return self.append(list, &NewYaml::List(vec![new_item()?]));
         };
 
-        let range = self.written(old)?;
+        let range = self.written_range(old)?;
+        // An alias has the location of its anchor.
         let is_written_elsewhere = !list.span.range().contains(&range.start);
         if is_written_elsewhere {
             return None;
@@ -221,9 +220,9 @@ impl TextEditor<'_> {
         }
 
         let text = if is_flow {
-            new?.flow_in_brackets()
+            new_item()?.flow_in_brackets()
         } else {
-            new?.flow()
+            new_item()?.flow()
         };
         Some(Splice::replace(range, text))
     }
@@ -286,7 +285,7 @@ impl TextEditor<'_> {
             ));
         }
 
-        let end = self.line_end(self.written(node)?.end);
+        let end = self.line_end(self.written_range(node)?.end);
         Some(Splice::insert(
             end,
             self.style.block(new, self.depth(node)?),
@@ -306,7 +305,7 @@ impl TextEditor<'_> {
         let end = if is_alias(entry) {
             self.alias_end(start)?
         } else {
-            self.written(old)?.end.max(start)
+            self.written_range(old)?.end.max(start)
         };
 
         let new = NewYaml::new(wanted, is_alias(entry).then_some(old), self.text);
@@ -375,7 +374,7 @@ impl TextEditor<'_> {
     }
 
     /// Returns the bytes of a value. Its span may reach on to the next token.
-    fn written(&self, node: &ComposeNode) -> Option<Range<usize>> {
+    fn written_range(&self, node: &ComposeNode) -> Option<Range<usize>> {
         let Range { start, end } = node.span.range();
         Some(start..self.content_end(end.min(self.text.len()))?.max(start))
     }

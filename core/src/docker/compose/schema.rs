@@ -255,20 +255,9 @@ impl SchemaCheck {
         });
     }
 
-    /// Validates a value. Its errors are reported at `span`.
+    /// Validates a value, and adds its points to the score. Its errors are reported at `span`.
     fn check_value(&mut self, node: &ComposeNode, span: Span, schema: Schema) {
-        // A value of a fitting type earns points, which decide between alternatives.
-        let is_checked = match schema {
-            Schema::Any | Schema::Unchecked(_) | Schema::As(..) => false,
-            Schema::Either(_) => true,
-            _ => schema.takes(&node.data),
-        };
-        if is_checked {
-            self.score += match node.data {
-                ComposeValue::Null | ComposeValue::Bool(_) => NULL_OR_BOOL_POINTS,
-                _ => OTHER_VALUE_POINTS,
-            };
-        }
+        self.score += type_points(&schema, &node.data);
 
         match schema {
             Schema::Any | Schema::Unchecked(_) => {}
@@ -399,7 +388,7 @@ impl SchemaCheck {
     /// Validates a mapping: first its required keys, then unknown keys, then the values.
     fn check_map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
         let ComposeValue::Map(entries) = &node.data else {
-            return self.report_non_map(node, span, map);
+            return self.check_non_map(node, span, map);
         };
 
         for key in map.required {
@@ -433,7 +422,7 @@ impl SchemaCheck {
     }
 
     /// Validates a value of another type where a mapping is expected.
-    fn report_non_map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
+    fn check_non_map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
         if map.or.iter().any(|kind| kind.fits(&node.data)) {
             return;
         }
@@ -469,18 +458,16 @@ impl SchemaCheck {
             return Some(Schema::Any);
         }
 
-        let is_name = || {
-            !key.is_empty()
-                && key
-                    .bytes()
-                    .all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
-        };
         match map.others {
             Others::Refused => None,
             Others::Tolerated => Some(Schema::Any),
             Others::ToleratedSince(since) => (since <= self.minor).then_some(Schema::Any),
-            Others::Names(schema) => is_name().then_some(*schema),
-            Others::LooseNames(schema) => Some(if is_name() { *schema } else { Schema::Any }),
+            Others::Names(schema) => is_object_name(key).then_some(*schema),
+            Others::LooseNames(schema) => Some(if is_object_name(key) {
+                *schema
+            } else {
+                Schema::Any
+            }),
             Others::AnyKey(schema) => Some(*schema),
             Others::Words(schema) => {
                 let is_word = key.bytes().all(|byte| byte.is_ascii_lowercase());
@@ -488,6 +475,32 @@ impl SchemaCheck {
             }
         }
     }
+}
+
+/// The points that a value earns for having a fitting type. They decide between alternatives.
+fn type_points(schema: &Schema, data: &ComposeValue) -> i64 {
+    let earns_points = match schema {
+        // For `As`, the inner schema gives the points.
+        Schema::Any | Schema::Unchecked(_) | Schema::As(..) => false,
+        Schema::Either(_) => true,
+        _ => schema.takes(data),
+    };
+    if !earns_points {
+        return 0;
+    }
+
+    match data {
+        ComposeValue::Null | ComposeValue::Bool(_) => NULL_OR_BOOL_POINTS,
+        _ => OTHER_VALUE_POINTS,
+    }
+}
+
+/// Whether a key can name a service or another object: `[a-zA-Z0-9._-]+`.
+fn is_object_name(key: &str) -> bool {
+    !key.is_empty()
+        && key
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
 }
 
 impl Map {

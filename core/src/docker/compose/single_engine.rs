@@ -113,7 +113,8 @@ fn literal_value(value: &str) -> Option<&str> {
     is_literal.then_some(content)
 }
 
-/// The docker commands that do what a command asks, as their words.
+/// Loads the files of a Compose command, and returns the shell commands that do what it asks, each
+/// as its words.
 pub(crate) fn commands_for(
     command: &ComposeCommand,
     client: &HostShells,
@@ -128,34 +129,39 @@ pub(crate) fn commands_for(
         services: selected_services(&config, &command.services)?,
     };
 
-    let mut commands = match command.verb {
+    let docker = |commands: Vec<Vec<String>>| docker_commands(&command.global_flags, commands);
+    Ok(match command.verb {
+        // `--quiet` only validates the files, which loading has done.
         ComposeVerb::Config { is_quiet: true, .. } => Vec::new(),
-        // These are shell commands, which must not get the prefix `docker` below.
         ComposeVerb::Config {
             lists_services: true,
             ..
-        } => return Ok(project.echo_services()),
-        ComposeVerb::Config { .. } => vec![stack_config(&files)],
-        ComposeVerb::Build => project.build(),
-        ComposeVerb::Push => project.push(),
-        ComposeVerb::Ps => vec![project.ps()],
-        ComposeVerb::Up => project.up()?,
+        } => project.echo_services(),
+        ComposeVerb::Config { .. } => docker(vec![stack_config(&files)]),
+        ComposeVerb::Build => docker(project.build()),
+        ComposeVerb::Push => docker(project.push()),
+        ComposeVerb::Ps => docker(vec![project.ps()]),
+        ComposeVerb::Up => docker(project.up()?),
         ComposeVerb::Down { removes_volumes } => {
             let mut commands = project.remove_containers();
-            if command.services.is_empty() {
+            let is_whole_project = command.services.is_empty();
+            if is_whole_project {
                 commands.push(arguments(&["network", "rm", &project.network()]));
             }
             if removes_volumes {
                 commands.extend(project.remove_volumes(&config));
             }
-            commands
+            docker(commands)
         }
-    };
+    })
+}
 
-    for words in &mut commands {
-        *words = [&["docker".to_owned()], &command.global_flags[..], words].concat();
-    }
-    Ok(commands)
+/// Puts `docker` and its global flags before the arguments of each command.
+fn docker_commands(global_flags: &[String], commands: Vec<Vec<String>>) -> Vec<Vec<String>> {
+    commands
+        .into_iter()
+        .map(|words| [&["docker".to_owned()][..], global_flags, &words[..]].concat())
+        .collect()
 }
 
 /// Returns the files of `--file`, or else of `COMPOSE_FILE`, or else the default ones that exist.

@@ -1,6 +1,6 @@
 //! Writes new YAML for a stack file in the style of that file.
 
-use super::value::{ComposeNode, ComposeValue, resolve};
+use super::value::{ComposeNode, ComposeValue, resolve_plain_scalar};
 
 const DEFAULT_STEP: usize = 2;
 
@@ -96,7 +96,7 @@ impl NewYaml {
     pub(super) fn new(wanted: &ComposeNode, old: Option<&ComposeNode>, text: &str) -> Self {
         if let Some(old) = old
             && let Some(alias) = Self::alias_to(old, text)
-            && old.means(wanted)
+            && old.is_equivalent_to(wanted)
         {
             return alias;
         }
@@ -134,7 +134,8 @@ impl NewYaml {
         }
 
         for entry in wanted.entries() {
-            let is_inherited = base.is_some_and(|base| base.at(&entry.key).means(&entry.value));
+            let is_inherited =
+                base.is_some_and(|base| base.at(&entry.key).is_equivalent_to(&entry.value));
             if !is_inherited {
                 let old_value = old.and_then(|old| old.get(&entry.key));
                 entries.push((word(&entry.key), Self::new(&entry.value, old_value, text)));
@@ -194,7 +195,7 @@ fn word(text: &str) -> String {
         && !text.ends_with(':');
     let is_plain = has_plain_characters
         && !YAML_1_1_BOOLEANS.contains(&text.to_ascii_lowercase().as_str())
-        && matches!(resolve(text), ComposeValue::Text(_));
+        && matches!(resolve_plain_scalar(text), ComposeValue::Text(_));
     if is_plain {
         text.to_owned()
     } else {

@@ -6,26 +6,42 @@
 
 use std::ops::Range;
 
+/// A text whose valid variables are replaced.
+pub(super) struct ExpandedText {
+    pub(super) text: String,
+    /// Why docker refuses the text, if it does.
+    pub(super) error: Option<SubstitutionError>,
+}
+
+pub(super) enum SubstitutionError {
+    /// A `$` begins no valid substitution.
+    Syntax,
+    /// A required variable, as in `${NAME:?}`, has no value.
+    Missing { message: String },
+}
+
 /// Replaces the variables in a text. The error is the invalid part.
 pub(super) fn substitute<'v>(
     template: &str,
     variable: &impl Fn(&str) -> Option<&'v str>,
 ) -> Result<String, String> {
-    match expand(template, variable, &mut |_, _| {}) {
-        (text, None) => Ok(text),
-        (_, Some(invalid_part)) => Err(invalid_part),
+    let ExpandedText { text, error } = expand(template, variable, &mut |_, _| {});
+    match error {
+        None => Ok(text),
+        Some(SubstitutionError::Syntax) => Err(template.to_owned()),
+        Some(SubstitutionError::Missing { message }) => Err(message),
     }
 }
 
-/// The text with the valid variables replaced, and the invalid part if there is one. `on_variable`
-/// gets the name of each variable, and where its value or its default is in the text.
+/// Replaces the variables in a text, and goes on after an error. `on_variable` gets the name of
+/// each variable, and where its value or its default is in the result.
 pub(super) fn expand<'v>(
     template: &str,
     variable: &impl Fn(&str) -> Option<&'v str>,
     on_variable: &mut dyn FnMut(&str, Range<usize>),
-) -> (String, Option<String>) {
+) -> ExpandedText {
     let mut text = String::with_capacity(template.len());
-    let mut invalid_part: Option<String> = None;
+    let mut error = None;
     let mut unread = template;
 
     while let Some(at) = unread.find('$') {
@@ -38,7 +54,7 @@ pub(super) fn expand<'v>(
         }
 
         let Some((body, after)) = split_substitution(unread) else {
-            invalid_part = Some(template.to_owned());
+            error = Some(SubstitutionError::Syntax);
             continue;
         };
         unread = after;
@@ -47,17 +63,17 @@ pub(super) fn expand<'v>(
         match value(body, variable) {
             Ok(value) => {
                 // As in docker, a valid variable hides an earlier error.
-                invalid_part = None;
+                error = None;
                 text.push_str(&value);
             }
-            Err(missing) => invalid_part = Some(missing),
+            Err(message) => error = Some(SubstitutionError::Missing { message }),
         }
         let name = body.split([':', '-', '?']).next().unwrap_or_default();
         on_variable(name, start..text.len());
     }
 
     text.push_str(unread);
-    (text, invalid_part)
+    ExpandedText { text, error }
 }
 
 /// Splits the text after a `$` into the body of a substitution, without braces, and what follows.

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::parse::parse;
-use super::template::expand;
+use super::template::{SubstitutionError, expand};
 use super::value::{ComposeNode, ComposeValue};
 use crate::base::budget::TEXT_BYTES_MAX;
 use crate::base::collections::FlatSet;
@@ -45,7 +45,7 @@ pub(crate) struct StackText {
     pub(crate) list: Option<usize>,
     /// Whether its list, read as a command, has a credential with one of its unset variables.
     is_in_credential: bool,
-    /// Its line in the stack file.
+    /// The text's line in the stack file.
     pub(crate) line: u32,
     /// The variables that are not set and have no default, so that docker takes them as empty.
     unset: Vec<String>,
@@ -120,7 +120,8 @@ impl StackText {
     }
 }
 
-/// The texts of stack files, and the files that are no YAML.
+/// Reads the scalars of stack files, followed by the variables that their services get from env
+/// files and from the client. The name `-` stands for standard input.
 pub(crate) fn stack_texts(client: &HostShells, names: &[String]) -> TextsOfStack {
     let mut reader = TextReader {
         client,
@@ -135,6 +136,7 @@ pub(crate) fn stack_texts(client: &HostShells, names: &[String]) -> TextsOfStack
             _ => client.read(name),
         };
         let Ok(text) = content else {
+            // Loading the stack reports a file that cannot be read.
             continue;
         };
         match parse(text) {
@@ -192,6 +194,8 @@ fn environment_text(
     value: String,
     line: u32,
 ) -> StackText {
+    // A value that equals the client's variable of that name counts as a use of the variable, as if
+    // the file said `NAME: $NAME`.
     let is_from_client = client.variable(&name).unwrap_or_default() == value;
     let variables = if is_from_client {
         vec![VariableInText {
@@ -318,7 +322,7 @@ impl TextReader<'_> {
     fn add_scalar(&mut self, node: &ComposeNode, path: &[String]) {
         let written = node.printed().unwrap_or_default();
         let mut variables = Vec::new();
-        let (expanded, invalid_part) = expand(
+        let expanded = expand(
             &written,
             &|name| self.counted_value(name),
             &mut |name, range| {
@@ -328,15 +332,14 @@ impl TextReader<'_> {
                 });
             },
         );
-        // For a syntax error, unlike a missing variable, the invalid part is the whole text.
-        let is_refused = invalid_part.as_ref() == Some(&written);
+        let is_refused = matches!(expanded.error, Some(SubstitutionError::Syntax));
 
         self.texts.push(StackText {
             line: node.span.line,
             unset: self.unset_among(&variables, &written),
             path: path.to_vec(),
             written,
-            expanded,
+            expanded: expanded.text,
             variables,
             is_refused,
             list: None,

@@ -30,11 +30,11 @@ pub(super) type Objects = BTreeMap<String, ComposeNode>;
 /// A service.
 #[derive(Clone, Debug)]
 pub struct ServiceConfig {
-    /// Its name in the file.
+    /// The service's name in the file.
     pub name: String,
     /// The last file that defines it.
     pub file: String,
-    /// Its location in that file.
+    /// The service's location in that file.
     pub span: Span,
     pub(super) body: ComposeNode,
     /// The variables in its image that have no value, and the location of the image.

@@ -132,7 +132,7 @@ impl ComposeNode {
 
     /// Whether another value means the same, wherever and however it is written. An empty mapping
     /// or list means the same as null, and so as a key that is absent.
-    pub(super) fn means(&self, other: &Self) -> bool {
+    pub(super) fn is_equivalent_to(&self, other: &Self) -> bool {
         self.printed() == other.printed()
             && self.text().is_some() == other.text().is_some()
             && self.has_same_items(other)
@@ -141,19 +141,19 @@ impl ComposeNode {
 
     fn has_same_items(&self, other: &Self) -> bool {
         let mut pairs = self.items().iter().zip(other.items());
-        self.items().len() == other.items().len() && pairs.all(|(a, b)| a.means(b))
+        self.items().len() == other.items().len() && pairs.all(|(a, b)| a.is_equivalent_to(b))
     }
 
     fn has_same_entries(&self, other: &Self) -> bool {
         let keeps_values = self
             .entries()
             .iter()
-            .all(|entry| entry.value.means(other.at(&entry.key)));
+            .all(|entry| entry.value.is_equivalent_to(other.at(&entry.key)));
         let mut added = other
             .entries()
             .iter()
             .filter(|entry| self.get(&entry.key).is_none());
-        keeps_values && added.all(|entry| entry.value.means(NOTHING))
+        keeps_values && added.all(|entry| entry.value.is_equivalent_to(NOTHING))
     }
 
     /// Returns a mapping or a list without its children, or else null.
@@ -288,38 +288,38 @@ pub(super) fn to_int(number: f64) -> Option<i64> {
     (number.fract() == 0.0 && number.abs() < 9e15).then_some(number as i64)
 }
 
-/// Resolves a plain scalar.
-pub(super) fn resolve(text: &str) -> ComposeValue {
+/// Returns the value of a scalar without quotes, whose spelling decides its type.
+pub(super) fn resolve_plain_scalar(text: &str) -> ComposeValue {
     match text {
-        "" | "~" | "null" | "Null" | "NULL" => return ComposeValue::Null,
-        "true" | "True" | "TRUE" => return ComposeValue::Bool(true),
-        "false" | "False" | "FALSE" => return ComposeValue::Bool(false),
+        "" | "~" | "null" | "Null" | "NULL" => ComposeValue::Null,
+        "true" | "True" | "TRUE" => ComposeValue::Bool(true),
+        "false" | "False" | "FALSE" => ComposeValue::Bool(false),
         ".inf" | ".Inf" | ".INF" | "+.inf" | "+.Inf" | "+.INF" => {
-            return ComposeValue::Float(f64::INFINITY);
+            ComposeValue::Float(f64::INFINITY)
         }
-        "-.inf" | "-.Inf" | "-.INF" => return ComposeValue::Float(f64::NEG_INFINITY),
-        ".nan" | ".NaN" | ".NAN" => return ComposeValue::Float(f64::NAN),
-        _ => {}
+        "-.inf" | "-.Inf" | "-.INF" => ComposeValue::Float(f64::NEG_INFINITY),
+        ".nan" | ".NaN" | ".NAN" => ComposeValue::Float(f64::NAN),
+        _ => parse_time_or_number(text).unwrap_or_else(|| ComposeValue::Text(text.to_owned())),
     }
+}
 
+fn parse_time_or_number(text: &str) -> Option<ComposeValue> {
     if !text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '+' | '-' | '.')) {
-        return ComposeValue::Text(text.to_owned());
+        return None;
     }
     if let Some(time) = Timestamp::parse(text) {
-        return ComposeValue::Time(Box::new(time));
+        return Some(ComposeValue::Time(Box::new(time)));
     }
 
-    let plain = text.replace('_', "");
-    if let Some(number) = parse_int(&plain) {
-        return ComposeValue::Int(number);
+    let digits = text.replace('_', "");
+    if let Some(number) = parse_int(&digits) {
+        return Some(ComposeValue::Int(number));
     }
-    if is_float(&plain)
-        && let Ok(number) = plain.parse::<f64>()
-        && number.is_finite()
-    {
-        return ComposeValue::Float(number);
+    if !is_float(&digits) {
+        return None;
     }
-    ComposeValue::Text(text.to_owned())
+    let number: f64 = digits.parse().ok()?;
+    number.is_finite().then_some(ComposeValue::Float(number))
 }
 
 /// `strconv.ParseInt(text, 0, 64)`
@@ -416,7 +416,7 @@ mod tests {
             ("~", ComposeValue::Null),
             ("TRUE", ComposeValue::Bool(true)),
         ] {
-            assert_eq!(resolve(text), want, "{text}");
+            assert_eq!(resolve_plain_scalar(text), want, "{text}");
         }
     }
 

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use super::normal::sorted_mapping;
 use super::types::StackConfig;
-use super::value::{ComposeEntry, ComposeNode, ComposeValue, go_float, resolve};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue, go_float, resolve_plain_scalar};
 use crate::base::collections::StableSort as _;
 
 /// A longer key is written in the explicit form, after `? `.
@@ -246,7 +246,7 @@ fn fits_block(text: &str) -> bool {
 
 /// Whether some version of YAML would not take the unquoted text for a string.
 fn reads_as_other_type(text: &str) -> bool {
-    let stays_text = matches!(resolve(text), ComposeValue::Text(same) if same == text);
+    let stays_text = matches!(resolve_plain_scalar(text), ComposeValue::Text(same) if same == text);
     !stays_text || YAML_1_1_BOOLEANS.contains(&text) || is_sexagesimal(text)
 }
 

@@ -10,7 +10,7 @@ use super::tasks::{TaskFilters, task_row};
 use super::wait::Wait;
 use super::{Execution, filter, find, join, network};
 use crate::base::classified::Classified;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::FROM_DAEMON;
@@ -19,7 +19,7 @@ use crate::docker::cli::service::{
     ServiceCreate, ServiceLs, ServicePs, ServiceRm, ServiceScale, scaled,
 };
 use crate::docker::cli::values::ListFilter;
-use crate::docker::compose::read_env_file_into;
+use crate::docker::compose::parse_env_line;
 use crate::manager::control::{self, Refusal};
 use crate::shell::HostShells;
 use crate::state::context::Context;
@@ -90,7 +90,7 @@ pub(super) fn complete_environment(
 
     let entries = from_files
         .into_iter()
-        .map(|(name, value)| format!("{name}={}", value.unwrap_or_default()));
+        .map(|(name, value)| format!("{name}={value}"));
     env.splice(0..0, entries);
     Ok(())
 }
@@ -99,19 +99,19 @@ pub(super) fn complete_environment(
 fn read_env_files(
     client: &HostShells,
     files: &[String],
-) -> Result<Vec<(String, Option<String>)>, CommandOutput> {
-    let mut variables: Vec<(String, Option<String>)> = Vec::new();
+) -> Result<Vec<(String, String)>, CommandOutput> {
+    let mut variables: Vec<(String, String)> = Vec::new();
     for name in files {
         let refused = |why: String| CommandOutput::refused(why).as_mistake();
-        // Line by line, because the order of the file is kept.
         for line in client.read(name).map_err(refused)?.lines() {
-            let mut variable = BTreeMap::new();
-            read_env_file_into(line, client, &mut variable).map_err(|why| {
-                let why = why.trim_start_matches("poorly formatted environment: ");
-                refused(format!("invalid env file ({name}): {why}"))
+            let line = line.strip_prefix('\u{feff}').unwrap_or(line);
+            let variable = parse_env_line(line, client).map_err(|error| {
+                refused(format!("invalid env file ({name}): {}", error.reason()))
             })?;
-            variables.retain(|(name, _)| !variable.contains_key(name));
-            variables.extend(variable);
+            if let Some((key, value)) = variable {
+                variables.retain(|(earlier, _)| *earlier != key);
+                variables.push((key, value));
+            }
         }
     }
     Ok(variables)

@@ -350,6 +350,7 @@ impl<'p> StackReview<'p> {
             .iter()
             .filter_map(|file| self.outlines.get(file.as_str())?.key(&path))
             .flat_map(|key| key.items)
+            .map(|item| item.text)
             .collect()
     }
 

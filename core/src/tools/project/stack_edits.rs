@@ -189,7 +189,7 @@ impl EditWriter<'_> {
     /// Returns the index of the first matching item of the list at a path.
     fn item_index(&self, path: &[&str], matches: &dyn Fn(&str) -> bool) -> Option<usize> {
         let list = self.outline.key(path)?;
-        list.items.iter().position(|item| matches(item))
+        list.items.iter().position(|item| matches(&item.text))
     }
 
     /// Adds the volume `key` at the top level, unless the file has it.

@@ -436,8 +436,8 @@ impl StackRating<'_> {
 
         written.stack.files.iter().rev().find_map(|file| {
             let key = self.review.outlines.get(file.as_str())?.key(&path)?;
-            let index = key.items.iter().position(|it| matches(it))?;
-            Some(self.stack.lone.place(file, key.item_lines[index]))
+            let item = key.items.iter().find(|item| matches(&item.text))?;
+            Some(self.stack.lone.place(file, item.line))
         })
     }
 
