@@ -82,6 +82,7 @@ pub(super) fn page_for(swarm: &Swarm, task: TaskId, request: &PageRequest<'_>) -
         return Page::found(body.replace("{client}", client.as_deref().unwrap_or("unknown")));
     }
 
+    // The image is named without its tag here.
     let image = image_of(swarm, task);
     if let Some(answer) = WellKnownImage::of(&image).and_then(|it| it.answer) {
         return Page::found(fill_in_answer(swarm, task, answer));
@@ -93,21 +94,24 @@ pub(super) fn page_for(swarm: &Swarm, task: TaskId, request: &PageRequest<'_>) -
             nginx_file(swarm, task, path, request.is_read)
         }
         "dockersamples/visualizer" => Page::found(visualizer(swarm)),
+        // The catalog needs `well_known_images: true` in the scenario.
         "registry" if path == "/v2/_catalog" && uses_well_known(&swarm.kernel.settings) => {
             Page::found(catalog(swarm))
         }
-        image => {
-            let name = server_name(swarm, task).unwrap_or_default();
-            let node = node_name(swarm, task).unwrap_or_default();
-            let note = format!(
-                "({name} on {node} has answered; to see a page, give {image} an `answer` in the \
-                 scenario)\n"
-            );
-            Page {
-                note,
-                ..Page::found("")
-            }
-        }
+        image => unknown_page(swarm, task, image),
+    }
+}
+
+/// An empty page, with a note that says who has answered and how to declare a page.
+fn unknown_page(swarm: &Swarm, task: TaskId, image: &str) -> Page {
+    let name = server_name(swarm, task).unwrap_or_default();
+    let node = node_name(swarm, task).unwrap_or_default();
+    let note = format!(
+        "({name} on {node} has answered; to see a page, give {image} an `answer` in the scenario)\n"
+    );
+    Page {
+        note,
+        ..Page::found("")
     }
 }
 

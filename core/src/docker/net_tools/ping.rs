@@ -24,6 +24,7 @@ pub(in crate::docker) struct Ping {
     asker: Asker,
     host: String,
     address: Ipv4Addr,
+    /// What the address belongs to, which decides whether there are replies.
     owner: Owner,
     /// The number of requests to send; `None` for no limit.
     count: Option<u64>,
@@ -32,6 +33,7 @@ pub(in crate::docker) struct Ping {
     next_at: SimTime,
     sent: u64,
     received: u64,
+    /// `u64::MAX` until the first reply.
     round_trip_min_ns: u64,
     round_trip_sum_ns: u64,
     round_trip_max_ns: u64,
@@ -49,7 +51,7 @@ fn number_option(options: &ParsedOptions, name: &str) -> Result<Option<u64>, Com
         .map_err(|_| CommandOutput::refused(format!("ping: invalid number '{text}'")))
 }
 
-/// Starts a `ping` command.
+/// Resolves the host of a `ping` command. The first poll sends the first request.
 pub(in crate::docker) fn start(
     swarm: &mut Swarm,
     asker: Asker,

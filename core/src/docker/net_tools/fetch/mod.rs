@@ -66,7 +66,7 @@ struct Fetch {
     max_ns: u64,
     /// The connect timeout.
     connect_ns: u64,
-    /// Whether it tries the other addresses of a name after a failure.
+    /// Whether the client tries the other addresses of a name after a failure.
     tries_all: bool,
     method: String,
     /// The `User-Agent` header.
@@ -141,6 +141,20 @@ enum Fetched {
 }
 
 impl Url {
+    /// The target of a client that connects without sending a request, as `nc -z` does.
+    fn without_request(host: String, port: u32) -> Self {
+        Self {
+            host,
+            port,
+            path: String::new(),
+            is_tls: false,
+        }
+    }
+
+    fn has_request(&self) -> bool {
+        !self.path.is_empty()
+    }
+
     /// Certificates are not simulated, so only a program whose user is told that can use TLS.
     fn parse(text: &str, swarm: &Swarm) -> Result<Self, BadUrl> {
         let (rest, is_tls) = match text.split_once("://") {
@@ -295,10 +309,7 @@ impl Fetch {
         }
 
         let port = self.url.port;
-        let answer = swarm
-            .data_plane()
-            .knock(self.asker, owner, port, &mut attempt.silent_task);
-        self.hops = std::mem::take(&mut swarm.mesh.contacts.hops);
+        let answer = self.send_syn(swarm, owner, &mut attempt);
 
         let failure = match (answer, owner) {
             (ConnectResult::Served(task), _) => {
@@ -307,10 +318,10 @@ impl Fetch {
                 }
                 ConnectResult::Refused
             }
-            // No container listens, but `nc -z`, the only client without a path, also finds the
-            // ports of the engine itself.
+            // No container listens, but `nc -z` also finds the ports of the engine itself. An
+            // empty page tells it that the port is open.
             (ConnectResult::Refused, Owner::Node(node))
-                if self.url.path.is_empty() && nc::is_swarm_port(swarm, node, port) =>
+                if !self.url.has_request() && nc::is_swarm_port(swarm, node, port) =>
             {
                 if !nc::is_blocked(swarm, self.asker.node, node, port) {
                     return Some(Fetched::Page(Page::default()));
@@ -320,6 +331,22 @@ impl Fetch {
             _ => answer,
         };
         self.retry_or_fail(failure, attempt, now)
+    }
+
+    /// Routes a SYN through the mesh to the owner of the address. Notes how far the packet has
+    /// come, and in `attempt` a backend that has not answered.
+    fn send_syn(
+        &mut self,
+        swarm: &mut Swarm,
+        owner: Owner,
+        attempt: &mut ConnectAttempt,
+    ) -> ConnectResult {
+        let answer =
+            swarm
+                .data_plane()
+                .knock(self.asker, owner, self.url.port, &mut attempt.silent_task);
+        self.hops = std::mem::take(&mut swarm.mesh.contacts.hops);
+        answer
     }
 
     /// Schedules the next attempt to connect, or returns the result if none is left.
@@ -361,7 +388,7 @@ impl Fetch {
             .source(self.asker, (address, owner), self.url.port, task);
         swarm.mesh.contacts.server = Some(task);
 
-        if self.url.path.is_empty() {
+        if !self.url.has_request() {
             return Some(Fetched::Page(Page::default()));
         }
         if self.url.is_tls && swarm.mesh.contacts.server_port == Some(HTTP_PORT) {
@@ -374,42 +401,42 @@ impl Fetch {
         None
     }
 
-    /// Polls a request that a task is processing. The task's own work ends at `done_at`. `Err` is
-    /// no failure: the request is pending, and is to be polled again at that time.
+    /// Polls a request that a task is processing: the task works until `work_ends_at`, calls its
+    /// upstreams, and then responds and logs the access. `Err` is no failure: the request is
+    /// pending, and is to be polled again at that time.
     fn poll_response(
         &mut self,
         swarm: &mut Swarm,
         task: TaskId,
-        mut done_at: SimTime,
+        work_ends_at: SimTime,
     ) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
-
-        // After its own work, the task calls its upstreams, and is done when they have answered.
-        let mut relayed = None;
-        if now >= done_at {
-            match self.make_calls(swarm, task) {
-                Ok(page) => {
-                    relayed = page;
-                    if self.calls.has_waited {
-                        done_at = now;
-                    }
-                }
-                Err(next_at) => {
-                    swarm.note_request(task, next_at);
-                    done_at = next_at.max(now + 1);
-                }
-            }
+        if now < work_ends_at {
+            return self.poll_unanswered(swarm, task, work_ends_at);
         }
+
+        let relayed = match self.make_calls(swarm, task) {
+            Ok(page) => page,
+            Err(next_at) => {
+                // A task that finishes its requests on SIGTERM has to live that much longer.
+                swarm.note_request(task, next_at);
+                return self.poll_unanswered(swarm, task, next_at.max(now + 1));
+            }
+        };
 
         // The response arrives unless the container has closed its connections before.
-        let cuts_at = cuts_connections_at(swarm, task);
-        if now >= done_at && cuts_at >= done_at {
-            let page = self.response(swarm, task, relayed);
-            self.log_access(swarm, task, &page);
-            return Ok(Fetched::Page(page));
+        let done_at = if self.calls.have_taken_time {
+            now
+        } else {
+            work_ends_at
+        };
+        if cuts_connections_at(swarm, task) < done_at {
+            return self.poll_unanswered(swarm, task, done_at);
         }
 
-        self.poll_unanswered(swarm, task, done_at, cuts_at)
+        let page = self.response(swarm, task, relayed);
+        self.log_access(swarm, task, &page);
+        Ok(Fetched::Page(page))
     }
 
     /// Ends a request without a response if its connection is closed, or else if it has timed out.
@@ -419,9 +446,9 @@ impl Fetch {
         swarm: &Swarm,
         task: TaskId,
         done_at: SimTime,
-        cuts_at: SimTime,
     ) -> Result<Fetched, SimTime> {
         let now = swarm.kernel.now;
+        let cuts_at = cuts_connections_at(swarm, task);
         let node = swarm.task_of(task).and_then(|task| task.node_id);
         let has_power = node.is_some_and(|node| swarm.has_power(node));
         let deadline = self.began_at + self.max_ns;

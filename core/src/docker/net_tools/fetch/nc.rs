@@ -18,7 +18,7 @@ pub(in crate::docker) struct Nc {
     is_verbose: bool,
 }
 
-/// Starts an `nc -z` command, as a fetch with an empty path, which only connects.
+/// Starts an `nc -z` command, as a fetch that only connects.
 pub(in crate::docker) fn start(
     swarm: &Swarm,
     asker: Asker,
@@ -38,16 +38,13 @@ pub(in crate::docker) fn start(
         [host, port] if options.has("-z") => (host, port),
         _ => return Err(usage()),
     };
+    // `-n` forbids looking up names.
     if options.has("-n") && host.parse::<Ipv4Addr>().is_err() {
         return Err(CommandOutput::refused(format!("nc: bad address '{host}'")));
     }
 
-    let url = Url {
-        host: host.clone(),
-        port: port.parse::<u16>().map_err(|_| usage())?.into(),
-        path: String::new(),
-        is_tls: false,
-    };
+    let port: u16 = port.parse().map_err(|_| usage())?;
+    let url = Url::without_request(host.clone(), port.into());
     let fetch = Fetch {
         tries_all: false,
         ..Fetch::new(swarm, asker, url, timeout_ns)

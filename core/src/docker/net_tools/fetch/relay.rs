@@ -29,17 +29,23 @@ pub(super) struct FetchCalls {
     /// What the proxies on the way do not understand about the request, in whole lines.
     pub(super) note: String,
     /// The number of calls that have succeeded.
-    done: usize,
-    current: Option<Box<Fetch>>,
+    succeeded_count: usize,
+    /// The call that waits for its response.
+    pending: Option<Box<Fetch>>,
     /// The number of tasks that the request has passed before.
-    hops: usize,
+    depth: usize,
     /// The number of calls so far in the whole chain.
-    count: u32,
-    /// Whether the calls have taken time.
-    pub(super) has_waited: bool,
+    total_count: u32,
+    /// Whether any call has been pending.
+    pub(super) have_taken_time: bool,
 }
 
 impl FetchCalls {
+    /// Whether the chain is so deep, or has made so many calls, that it is taken for a cycle.
+    fn is_cycle(&self) -> bool {
+        self.depth >= HOP_COUNT_MAX || self.total_count > CALL_COUNT_MAX
+    }
+
     /// Whether the configuration of the server says something about the answer that is not
     /// understood.
     pub(super) fn is_unknown(&self) -> bool {
@@ -108,36 +114,38 @@ impl Fetch {
         task: TaskId,
     ) -> Result<Option<Page>, SimTime> {
         let Some(handling) = self.calls.handling.clone() else {
+            // The task was already gone when the connection was accepted.
             return Ok(None);
         };
         if let Some(page) = immediate_response(swarm, task, &handling) {
             return Ok(Some(page));
         }
 
-        while let Some(call) = handling.calls().get(self.calls.done) {
-            if self.calls.hops >= HOP_COUNT_MAX || self.calls.count > CALL_COUNT_MAX {
+        while let Some(call) = handling.calls().get(self.calls.succeeded_count) {
+            if self.calls.is_cycle() {
                 return Ok(Some(error_page(LOOP_STATUS)));
             }
-            let running = self.calls.current.take();
-            let Some(mut fetch) = running.or_else(|| self.start_call(swarm, task, call)) else {
+            let pending = self.calls.pending.take();
+            let Some(mut fetch) = pending.or_else(|| self.start_call(swarm, task, call)) else {
                 return Ok(Some(error_page(BAD_GATEWAY)));
             };
 
             let result = fetch.advance(swarm);
-            self.calls.count = fetch.calls.count;
+            // The upstream may have made calls of its own.
+            self.calls.total_count = fetch.calls.total_count;
 
             let fetched = match result {
                 Ok(fetched) => fetched,
                 Err(next_at) => {
-                    self.calls.current = Some(fetch);
-                    self.calls.has_waited = true;
+                    self.calls.pending = Some(fetch);
+                    self.calls.have_taken_time = true;
                     return Err(next_at);
                 }
             };
             if let Some(page) = response_after_call(fetched, &handling) {
                 return Ok(Some(page));
             }
-            self.calls.done += 1;
+            self.calls.succeeded_count += 1;
         }
         Ok(None)
     }
@@ -165,6 +173,7 @@ impl Fetch {
         let port = call
             .port
             .or_else(|| listening_port(swarm, &host, &networks));
+        // A call can have another `Host` header and path than the request that causes it.
         let target = call.target(&self.target());
         let url = Url {
             host,
@@ -173,6 +182,7 @@ impl Fetch {
             is_tls: false,
         };
 
+        // Even a request to the client's own container now reaches beyond that container.
         swarm.mesh.contacts.is_remote = true;
         Some(Box::new(Self {
             connect_ns: call.timeout_ns,
@@ -181,8 +191,8 @@ impl Fetch {
             addresses,
             host: Some(target.host),
             calls: FetchCalls {
-                hops: self.calls.hops + 1,
-                count: self.calls.count + 1,
+                depth: self.calls.depth + 1,
+                total_count: self.calls.total_count + 1,
                 ..FetchCalls::default()
             },
             ..Self::new(swarm, asker, url, call.timeout_ns)
@@ -223,6 +233,7 @@ fn immediate_response(swarm: &Swarm, task: TaskId, handling: &Handling) -> Optio
 }
 
 /// The destinations that a call tries, in order. Empty for a name, which the request resolves.
+/// A call that goes directly to tasks advances the caller's round robin.
 fn upstream_addresses(
     swarm: &mut Swarm,
     caller: TaskId,

@@ -11,8 +11,7 @@ impl Fetch {
     /// `None` while the request is pending.
     pub(super) fn record_trail(&self, swarm: &mut Swarm, fetched: Option<&Fetched>) {
         // Health checks ask their own container all the time, and `nc` sends no request.
-        let only_connects = self.url.path.is_empty();
-        if self.is_to_own_container() || only_connects {
+        if self.is_to_own_container() || !self.url.has_request() {
             return;
         }
 

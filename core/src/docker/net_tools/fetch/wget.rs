@@ -28,8 +28,6 @@ pub(in crate::docker) struct Wget {
     is_spider: bool,
     /// The output file; `-` is the terminal.
     output: Option<String>,
-    /// Whether it has printed the address that it connects to.
-    has_begun: bool,
     printed: CommandOutput,
 }
 
@@ -75,7 +73,6 @@ pub(in crate::docker) fn start(
         is_quiet: options.has("-q"),
         is_spider: options.has("--spider"),
         output: options.value("-O").map(str::to_owned),
-        has_begun: false,
         printed: CommandOutput::default(),
     };
     Ok(HttpClient::Wget(wget))
@@ -85,18 +82,16 @@ impl Wget {
     /// Continues as far as possible at the current time. Returns the outcome or the time of the
     /// next poll.
     pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
-        // The `?` comes later: the address is noted even while the fetch is pending.
-        let fetched = self.fetch.poll(swarm);
+        let fetched = self.fetch.poll(swarm)?;
+
+        // wget tries only the first address of a name. An unknown name has none.
         let address = self.fetch.addresses.front().map(|(address, _)| *address);
-        if let Some(address) = address
-            && !self.has_begun
-        {
-            self.has_begun = true;
+        if let Some(address) = address {
             self.say_connecting(address);
         }
 
         let address = address.map_or_else(String::new, |address| address.to_string());
-        let error = match fetched? {
+        let error = match fetched {
             Fetched::Page(page) if page.status >= 400 => {
                 self.printed.stderr += &page.note;
                 let status = format!("{} {}", page.status, page.reason());
@@ -144,21 +139,25 @@ impl Wget {
         }
     }
 
-    /// Writes the page to the output file or the terminal.
+    /// The name of `-O`, or else the last part of the path.
+    fn output_name(&self) -> &str {
+        if let Some(name) = &self.output {
+            return name;
+        }
+        match self.fetch.url.path.rsplit('/').next() {
+            None | Some("") => "index.html",
+            Some(name) => name,
+        }
+    }
+
+    /// Writes the page to the output file or the terminal, and prints the progress. A file that
+    /// cannot be written fails the command.
     fn save(&mut self, swarm: &mut Swarm, page: &str) {
         if self.is_spider {
             return self.say("remote file exists");
         }
 
-        let default_name = match self.fetch.url.path.rsplit('/').next() {
-            None | Some("") => "index.html",
-            Some(name) => name,
-        };
-        let name = self
-            .output
-            .take()
-            .unwrap_or_else(|| default_name.to_owned());
-
+        let name = self.output_name().to_owned();
         if name == "-" {
             self.say("writing to stdout");
             self.printed.stdout.push_str(page);
@@ -169,6 +168,7 @@ impl Wget {
 
         self.say(&format!("saving to '{name}'"));
         if let Err(why) = write_file(swarm, self.fetch.asker, &name, page) {
+            // A container's error is `FILE: REASON`. That of a machine is the simulator's own.
             let is_in_container = self.fetch.asker.container.is_some();
             let verb = if is_in_container { "can't open " } else { "" };
             let error = why.map(|why| format!("wget: {verb}{why}"));

@@ -75,20 +75,12 @@ impl CurlOptions {
 
     /// Applies one option, given by its short name if it has one.
     fn set(&mut self, option: &str, value: &str) -> Result<(), CommandOutput> {
-        let timeout_ns = || {
-            parse_timeout_ns(value)
-                .ok_or_else(|| misuse(option, "expected a proper numerical parameter"))
-        };
-        let not_simulated = |what: &str| {
-            Err(
-                CommandOutput::not_simulated(format!("curl {option} {what}"))
-                    .with_exit_code(EXIT_USAGE),
-            )
-        };
-
         match option {
             "-d" | "-H" | "-w" if value.starts_with('@') => {
-                return not_simulated("@FILE is not simulated: pass \"$(cat FILE)\"");
+                return Err(not_simulated(
+                    option,
+                    "@FILE is not simulated: pass \"$(cat FILE)\"",
+                ));
             }
             "-s" => self.is_silent = true,
             "-S" => self.shows_errors = true,
@@ -101,6 +93,7 @@ impl CurlOptions {
                 self.method = Some("HEAD".to_owned());
             }
             "-H" => {
+                // A text without a colon is no header, and is ignored.
                 if let Some((name, value)) = value.split_once(':') {
                     self.headers
                         .push((name.to_ascii_lowercase(), value.trim().to_owned()));
@@ -115,17 +108,28 @@ impl CurlOptions {
             "-o" => self.outputs.push_back(value.to_owned()),
             "-w" => {
                 if let Some(name) = unknown_variable(value) {
-                    return not_simulated(&format!("%{{{name}}} is not simulated"));
+                    return Err(not_simulated(
+                        option,
+                        &format!("%{{{name}}} is not simulated"),
+                    ));
                 }
                 value.clone_into(&mut self.write_out);
             }
-            "-m" => self.max_ns = Some(timeout_ns()?),
-            "--connect-timeout" => self.connect_ns = Some(timeout_ns()?),
+            "-m" => self.max_ns = Some(timeout_ns(option, value)?),
+            "--connect-timeout" => self.connect_ns = Some(timeout_ns(option, value)?),
             // The other accepted options have no effect in the simulation.
             _ => {}
         }
         Ok(())
     }
+}
+
+fn timeout_ns(option: &str, value: &str) -> Result<u64, CommandOutput> {
+    parse_timeout_ns(value).ok_or_else(|| misuse(option, "expected a proper numerical parameter"))
+}
+
+fn not_simulated(option: &str, why: &str) -> CommandOutput {
+    CommandOutput::not_simulated(format!("curl {option} {why}")).with_exit_code(EXIT_USAGE)
 }
 
 /// The first `%{NAME}` in the text of `--write-out` that is not simulated.

@@ -45,15 +45,7 @@ impl SocketCurl {
                 "curl with several URLs is not simulated at the socket of an engine",
             ));
         }
-
-        let socket = options.socket.as_deref().unwrap_or_default();
-        // `/var/run` is a link to `/run`.
-        if socket != SOCKET && Some(socket) != SOCKET.strip_prefix("/var") {
-            let mut printed = CommandOutput::default();
-            let message = format!("Couldn't connect to server: {socket}");
-            options.fail(&mut printed, &CurlErrorCode::CouldNotConnect.with(message));
-            return Err(printed);
-        }
+        check_socket(&options)?;
 
         let mut request = Request {
             method: options.method().to_owned(),
@@ -107,6 +99,20 @@ impl SocketCurl {
         self.options.print(transfer, &mut printed, &mut save);
         printed
     }
+}
+
+/// Refuses any socket but that of the engine. The options decide whether curl prints the error.
+fn check_socket(options: &CurlOptions) -> Result<(), CommandOutput> {
+    let socket = options.socket.as_deref().unwrap_or_default();
+    // `/var/run` is a link to `/run`.
+    if socket == SOCKET || Some(socket) == SOCKET.strip_prefix("/var") {
+        return Ok(());
+    }
+
+    let mut printed = CommandOutput::default();
+    let message = format!("Couldn't connect to server: {socket}");
+    options.fail(&mut printed, &CurlErrorCode::CouldNotConnect.with(message));
+    Err(printed)
 }
 
 /// The path and the query of a URL.
