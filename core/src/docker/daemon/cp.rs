@@ -8,7 +8,6 @@ use std::sync::Arc;
 use super::container;
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
-use crate::docker::cli::FROM_DAEMON;
 use crate::docker::cli::container::ContainerCopy;
 use crate::docker::container_fs::{container_files, set_container_files};
 use crate::manager::control::Refusal;
@@ -65,7 +64,7 @@ fn copy_into(
         .as_mistake());
     }
 
-    write_tree(swarm, at, name, source, path, tree)
+    write_tree(swarm, at, name, source, path, tree).map_err(CommandOutput::from)
 }
 
 /// Writes a tree that was read from `source` to a path in a container.
@@ -76,12 +75,15 @@ pub(crate) fn write_tree(
     source: &str,
     path: &str,
     tree: FileTree,
-) -> Result<(), CommandOutput> {
+) -> Result<(), Refusal> {
     let task = container::find(swarm, at, name)?.task;
     let mut files = container_files(swarm, task);
     let destination = destination_of(&tree, source, path, absolute("/", path), &files)?;
     unpack(tree, &destination, &mut files)?;
-    set_container_files(swarm, task, &files).map_err(|why| why.after(FROM_DAEMON).into())
+    set_container_files(swarm, task, &files).map_err(|why| Refusal {
+        is_unsupported: why.is_unsupported,
+        ..Refusal::invalid(why.error)
+    })
 }
 
 /// Reads a tree of a container.
@@ -127,16 +129,16 @@ fn destination_of(
     target: &str,
     root: String,
     files: &Files,
-) -> Result<String, CommandOutput> {
+) -> Result<String, Refusal> {
     // Paths are relative to the source, so a single file has the empty path.
     let is_file = tree.iter().all(|(path, _)| path.is_empty());
     let must_be_directory = target.ends_with('/');
     let root_is_file = files.read(&root).is_some();
     if root_is_file && !is_file {
-        return Err(CommandOutput::refused("cannot copy directory"));
+        return Err(Refusal::by_client("cannot copy directory"));
     }
     if root_is_file && must_be_directory {
-        return Err(CommandOutput::refused("not a directory"));
+        return Err(Refusal::by_client("not a directory"));
     }
 
     if files.is_directory(&root) || (is_file && must_be_directory) {
@@ -152,7 +154,7 @@ fn destination_of(
 }
 
 /// Writes a tree to the path `root`.
-fn unpack(tree: FileTree, root: &str, files: &mut Files) -> Result<(), CommandOutput> {
+fn unpack(tree: FileTree, root: &str, files: &mut Files) -> Result<(), Refusal> {
     for (relative_path, content) in tree {
         let path = format!("{}{relative_path}", root.trim_end_matches('/'));
         if path != "/" {
@@ -164,14 +166,14 @@ fn unpack(tree: FileTree, root: &str, files: &mut Files) -> Result<(), CommandOu
 }
 
 /// Refuses to replace a file with a directory, whose path ends with a slash, or the reverse.
-fn check_overwrite(files: &Files, path: &str, root: &str) -> Result<(), CommandOutput> {
+fn check_overwrite(files: &Files, path: &str, root: &str) -> Result<(), Refusal> {
     let (old_kind, new_kind) = match path.strip_suffix('/') {
         Some(directory) if files.read(directory).is_some() => ("non-directory", "directory"),
         None if files.is_directory(path) => ("directory", "non-directory"),
         _ => return Ok(()),
     };
     let path = path.trim_end_matches('/');
-    Err(CommandOutput::refused_by_daemon(format!(
+    Err(Refusal::invalid(format!(
         "cannot overwrite {old_kind} {path:?} with {new_kind} {root:?}"
     )))
 }

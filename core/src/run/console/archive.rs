@@ -39,21 +39,24 @@ impl Console {
             tree: file_tree(files),
         };
 
-        self.undoable(|console| {
+        let copied = self.undoable(|console| {
             let started = console.state.start_call(node, |_| call);
+            let process = started.process;
             let output = console.state.await_end(node, started);
             if output.exit_code == 0 {
                 return Ok(());
             }
 
+            let error = match console.simulation().answer(process) {
+                Some(response) => response.body.trim_end().to_owned(),
+                // The call has not reached an engine, and has printed why.
+                None => output.stderr.trim_end().to_owned(),
+            };
             // Take back the failed call, so that it does not become a step of the session.
             console.take_back_command();
-            // The call prints what `docker cp` would. A real client adds this prefix itself.
-            let error = output
-                .stderr
-                .trim_start_matches("Error response from daemon: ");
-            Err(error.trim_end().to_owned())
-        })
+            Err(error)
+        });
+        copied.result
     }
 }
 

@@ -7,6 +7,7 @@
 use super::Console;
 use super::commands::table::{self, ConsoleProgramKind};
 use super::output::LineReply;
+use super::undo::Budgeted;
 use crate::base::ids::TaskId;
 use crate::docker::daemon::container_shell;
 use crate::run::scenario::SshCall;
@@ -159,12 +160,12 @@ impl Console {
     }
 
     /// Runs a line while the console is in a container. None if it is in none.
-    pub(super) fn run_line_in_container(&mut self, line: &Line) -> Option<LineReply> {
+    pub(super) fn run_line_in_container(&mut self, line: &Line) -> Option<Budgeted<LineReply>> {
         let inside = self.inside.as_ref()?;
         let forecast = inside.forecast(line);
         let first_command = forecast.head();
 
-        match first_command {
+        Some(match first_command {
             [name, arguments @ ..] if name == "exit" => {
                 // The container's shell has to expand an argument, as in `exit $?`.
                 let text = if arguments.is_empty() {
@@ -174,7 +175,7 @@ impl Console {
                 };
                 self.undoable(|console| console.leave_container(text))
             }
-            [name, ..] if name == "ssh" => Some(LineReply {
+            [name, ..] if name == "ssh" => Budgeted::within_budget(LineReply {
                 text: NO_SSH.to_owned(),
                 exit_code: NOT_FOUND,
             }),
@@ -189,37 +190,41 @@ impl Console {
                 for (name, value) in inside.variables() {
                     shell.set(name, value);
                 }
-                let outcome = self.undoable(|console| console.run_script(script, &shell, None));
-                Some(outcome.into())
+                self.undoable(|console| console.run_script(script, &shell, None).into())
             }
             _ => {
                 let line = inside.exec(line, forecast.reads_status);
                 self.undoable(|console| console.exec_inside(line))
             }
-        }
+        })
     }
 
     /// Gives `exit` to the first process of the container, if the console stands for that.
-    fn leave_container(&mut self, exit: &str) -> Option<LineReply> {
-        let mut inside = self.inside.take()?;
+    fn leave_container(&mut self, exit: &str) -> LineReply {
+        let Some(mut inside) = self.inside.take() else {
+            return LineReply::default();
+        };
         self.inside = inside.outer.take().map(|it| *it);
         if !inside.is_main {
-            return Some(LineReply::default());
+            return LineReply::default();
         }
 
         let attach = BuiltPipeline::typed(&["docker", "attach", &inside.container]);
         let line = attach.reading(Some(&format!("{exit}\n"))).line();
-        Some(self.state.run_line(&inside.node, line))
+        self.state.run_line(&inside.node, line)
     }
 
-    fn exec_inside(&mut self, line: Line) -> Option<LineReply> {
-        let inside = self.inside.as_mut()?;
+    /// Runs a `docker exec` line for the open container, if any, and keeps the state of its shell.
+    fn exec_inside(&mut self, line: Line) -> LineReply {
+        let Some(inside) = &mut self.inside else {
+            return LineReply::default();
+        };
         let answer = self.state.run_line(&inside.node, line);
         match self.state.simulation.container_shell() {
             Some(ended) => inside.shell = ended.shell.clone(),
             // The engine could not start the shell: the container has ended, or its node is down.
             None => self.inside = inside.outer.take().map(|it| *it),
         }
-        Some(answer)
+        answer
     }
 }

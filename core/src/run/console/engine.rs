@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use super::Console;
+use super::undo::Budgeted;
 use crate::base::time::SimTime;
 use crate::docker::cli::container::ContainerExec;
 use crate::docker::daemon::find;
@@ -45,7 +46,7 @@ impl Console {
         let Some((_, why)) = self.simulation().over_budget() else {
             return text;
         };
-        match self.undoable(Self::undo) {
+        match self.undoable(Self::undo).result {
             Ok(undone) => format!("{text}stopped: {why}\n{undone}"),
             Err(_) => format!("{text}stopped: {why}\n"),
         }
@@ -62,9 +63,9 @@ impl Console {
                 console.steps.has_changed = response.status < 400;
                 Ok((response, 0))
             });
-            return match self.steps.over_budget_note.take() {
+            return match answer.over_budget_note {
                 Some(why) => Err(why),
-                None => answer,
+                None => answer.result,
             };
         }
 
@@ -86,7 +87,10 @@ impl Console {
         config: &ExecConfig,
         input: &str,
     ) -> ExecOutput {
-        let output = self.undoable(|console| {
+        let Budgeted {
+            result: output,
+            over_budget_note,
+        } = self.undoable(|console| {
             let detach = false;
             let call = exec_call(container, config, Some(input), detach);
             let started = console.state.start_call(node, call);
@@ -95,9 +99,7 @@ impl Console {
 
         ExecOutput {
             stdout: output.stdout,
-            stderr: output.stderr
-                + &output.note
-                + &self.steps.over_budget_note.take().unwrap_or_default(),
+            stderr: output.stderr + &output.note + &over_budget_note.unwrap_or_default(),
             exit_code: output.exit_code,
         }
     }
@@ -115,7 +117,9 @@ impl Console {
         let input = if gets_input_later { None } else { Some("") };
         let call = exec_call(container, config, input, detach);
 
-        let started = self.undoable(|console| console.state.start_call(node, call));
+        let started = self
+            .undoable(|console| console.state.start_call(node, call))
+            .result;
         ExecSession {
             process: started.process,
             next_record: started.first_record,

@@ -172,7 +172,7 @@ impl Console {
         let write = writing(name, content).line();
         self.steps.command = Some(format!("cat > {name}").into());
         let reply = self.undoable(|console| console.state.run_line(&node, write));
-        reply.exit_code == 0
+        reply.result.exit_code == 0
     }
 
     /// The node of a line, and the line without `@NODE`.

@@ -57,7 +57,7 @@ use container::OpenContainer;
 use output::LineReply;
 use state::ConsoleState;
 use tips::TipMemory;
-use undo::UndoSteps;
+use undo::{Budgeted, UndoSteps};
 
 /// The answer to a line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -213,7 +213,6 @@ impl Console {
     /// Runs a line.
     pub fn type_line(&mut self, line: &str) -> Answer {
         let from = self.now();
-        self.steps.over_budget_note = None;
         self.state.ending = ending::LineEnding {
             earlier_failure_count: self.simulation().failed_lines().len(),
             ..ending::LineEnding::default()
@@ -281,10 +280,13 @@ impl Console {
 
             // `undo` names the command that it takes back.
             self.steps.command = Some(command.text().clone());
-            let reply = self.answer(&command).unwrap_or_else(LineReply::refused);
+            let Budgeted {
+                result: reply,
+                over_budget_note,
+            } = self.answer(&command);
             text += &reply.text;
             // A command that has exceeded the budget ends the line.
-            if let Some(why) = self.steps.over_budget_note.take() {
+            if let Some(why) = over_budget_note {
                 text += &why;
                 self.exit_code = 1;
                 return LineReply { text, exit_code: 1 };
@@ -348,8 +350,8 @@ impl Console {
         let state = ConsoleState::new(scenario, self.interrupter(), budget).map_err(render)?;
 
         self.steps.command = Some(format!("load {name}").into());
-        self.undoable(|console| console.replace_state(state));
-        if let Some(why) = self.steps.over_budget_note.take() {
+        let replaced = self.undoable(|console| console.replace_state(state));
+        if let Some(why) = replaced.over_budget_note {
             return Err(why);
         }
         self.inside = None;

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use super::commands::table::{self, ConsoleProgramKind};
 use super::output::{CallOutcome, LineReply};
+use super::undo::Budgeted;
 use super::{Console, commands};
 use crate::shell::syntax::{ListOperator, Script};
 use crate::shell::{Call, Forecast, Line, split};
@@ -46,21 +47,25 @@ impl Console {
     }
 
     /// Runs a command: in the container, on a machine, or in the console.
-    pub(super) fn answer(&mut self, line: &Line) -> Result<LineReply, String> {
+    pub(super) fn answer(&mut self, line: &Line) -> Budgeted<LineReply> {
         if line.script().is_ok_and(|script| script.items.is_empty()) {
-            return Ok(LineReply::default());
+            return Budgeted::within_budget(LineReply::default());
         }
+
+        let refused = |why: String| Budgeted::within_budget(LineReply::refused(why));
         if let Some((nodes, command)) = addressed(line.text()) {
-            return self.answer_at_each(&nodes, &Line::new(command));
+            return self
+                .answer_at_each(&nodes, &Line::new(command))
+                .unwrap_or_else(refused);
         }
         if let Some(answer) = self.run_line_in_container(line) {
-            return Ok(answer);
+            return answer;
         }
-        self.answer_here(line)
+        self.answer_here(line).unwrap_or_else(refused)
     }
 
     /// Runs a command at the current node: on its machine if possible, or else in the console.
-    fn answer_here(&mut self, line: &Line) -> Result<LineReply, String> {
+    fn answer_here(&mut self, line: &Line) -> Result<Budgeted<LineReply>, String> {
         if let Err(why) = line.parsed()
             && why.is_unsupported
         {
@@ -72,7 +77,9 @@ impl Console {
         let forecast = self.forecast(&node, line, false);
         match forecast.head() {
             // At the start of a command, `exit` leaves the console, and anywhere else a script.
-            words @ [name, ..] if name == "exit" => return Ok(self.answer_exit(words)),
+            words @ [name, ..] if name == "exit" => {
+                return Ok(Budgeted::within_budget(self.answer_exit(words)));
+            }
             [name, ..] if !forecast.may_call && is_unknown_to_machines(name) => {
                 return Err(self.unsupported(commands::unknown(name)));
             }
@@ -84,8 +91,7 @@ impl Console {
             forecast.reads_status && self.state.host(&node).shell().status != self.exit_code;
         if forecast.may_call || needs_exit_code {
             let shell = self.shell();
-            let outcome = self.undoable(|console| console.run_script(script, &shell, None));
-            return Ok(outcome.into());
+            return Ok(self.undoable(|console| console.run_script(script, &shell, None).into()));
         }
         Ok(self.run_at(&node, line))
     }
@@ -104,33 +110,45 @@ impl Console {
     }
 
     /// Runs a line at each machine that a word such as `zone=a` names. The highest exit code
-    /// counts.
-    fn answer_at_each(&mut self, nodes: &str, line: &Line) -> Result<LineReply, String> {
+    /// counts, and the budget note of the last machine that has run the line. A refusal of the line
+    /// replaces the output so far.
+    fn answer_at_each(&mut self, nodes: &str, line: &Line) -> Result<Budgeted<LineReply>, String> {
         let mut combined = LineReply::default();
+        let mut over_budget_note = None;
         for node in self.named_nodes(nodes)? {
-            let reply = self.answer_at(&node, line)?;
-            combined.text += &reply.text;
-            combined.exit_code = combined.exit_code.max(reply.exit_code);
+            match self.answer_at(&node, line) {
+                Ok(reply) => {
+                    combined.text += &reply.result.text;
+                    combined.exit_code = combined.exit_code.max(reply.result.exit_code);
+                    over_budget_note = reply.over_budget_note;
+                }
+                Err(why) => {
+                    combined = LineReply::refused(why);
+                    break;
+                }
+            }
         }
-        Ok(combined)
+        Ok(Budgeted {
+            result: combined,
+            over_budget_note,
+        })
     }
 
     /// `@NODE` at the start of a pipeline: the rest is for the shell of that node, which also
     /// expands it.
-    fn answer_at(&mut self, node: &str, line: &Line) -> Result<LineReply, String> {
+    fn answer_at(&mut self, node: &str, line: &Line) -> Result<Budgeted<LineReply>, String> {
         let script = script_of(line)?;
         let forecast = self.forecast(node, line, false);
         refuse_at_node(forecast.head())?;
 
         if forecast.may_call {
-            let outcome = self.undoable(|console| console.visit(node, script, None));
-            return Ok(outcome.into());
+            return Ok(self.undoable(|console| console.visit(node, script, None).into()));
         }
         Ok(self.run_at(node, line))
     }
 
     /// Runs a line on a machine and waits until it returns.
-    fn run_at(&mut self, node: &str, line: &Line) -> LineReply {
+    fn run_at(&mut self, node: &str, line: &Line) -> Budgeted<LineReply> {
         self.state.hand_over_shell(node);
         self.undoable(|console| {
             let answer = console.state.run_line(node, line.clone());

@@ -30,10 +30,24 @@ pub(super) struct UndoSteps {
     open: Option<Bookmark>,
     /// Whether the running command has made a change that the swarm does not count.
     pub(super) has_changed: bool,
-    /// If the last command has ended over the budget: what the user is told.
-    pub(super) over_budget_note: Option<String>,
     /// The command that is about to run, as `undo` will name it.
     pub(super) command: Option<Arc<str>>,
+}
+
+/// The result of a command that may have exceeded the budget.
+pub(super) struct Budgeted<T> {
+    pub(super) result: T,
+    /// What the user is told if the command has exceeded the budget, and so was taken back.
+    pub(super) over_budget_note: Option<String>,
+}
+
+impl<T> Budgeted<T> {
+    pub(super) const fn within_budget(result: T) -> Self {
+        Self {
+            result,
+            over_budget_note: None,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -83,14 +97,17 @@ impl Console {
 
     /// Runs a command, which becomes an undo step if it changes something. One that exceeds the
     /// budget is taken back.
-    pub(super) fn undoable<T>(&mut self, act: impl FnOnce(&mut Self) -> T) -> T {
+    pub(super) fn undoable<T>(&mut self, act: impl FnOnce(&mut Self) -> T) -> Budgeted<T> {
         self.state.simulation.renew_budget();
         self.open_step();
         let result = act(self);
 
-        self.steps.over_budget_note = self.take_back_if_over_budget();
+        let over_budget_note = self.take_back_if_over_budget();
         self.close_step();
-        result
+        Budgeted {
+            result,
+            over_budget_note,
+        }
     }
 
     /// Takes back a running command that has exceeded the budget, and returns the note about that.

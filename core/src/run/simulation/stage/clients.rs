@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
-use super::{Launch, NO_ENGINE, Stage};
+use super::{Launch, NO_ENGINE, Stage, keep_answer};
 use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::{NO_NODE, cp, exec, fetch_page};
+use crate::docker::http::Response;
+use crate::manager::control::Refusal;
 use crate::run::simulation::ClientCall;
 
 impl Stage {
@@ -41,7 +43,10 @@ impl Stage {
                     cp::write_tree(&mut self.swarm, node, container, ".", path, tree.clone());
                 // `undo` learns from this count that the call has changed something.
                 self.swarm.kernel.edit_count += 1;
-                self.end_program(process, &copied.err().unwrap_or_default());
+                match copied {
+                    Ok(()) => self.end_program(process, &CommandOutput::default()),
+                    Err(refusal) => self.refuse_copy(process, refusal),
+                }
             }
             ClientCall::Exec { command, input, .. } => {
                 let mut started = match exec::start(&self.swarm, node, command) {
@@ -59,5 +64,13 @@ impl Stage {
                 self.enter_container(process, node, started);
             }
         }
+    }
+
+    /// Ends a copy that has failed. The client gets the bare message as its response, and the trace
+    /// shows what `docker cp` would print.
+    fn refuse_copy(&mut self, process: u32, refusal: Refusal) {
+        let response = Response::plain(refusal.code.http_status(), refusal.message.as_str());
+        keep_answer(&mut self.answers, process, response);
+        self.end_program(process, &refusal.into());
     }
 }
