@@ -194,14 +194,7 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
 
     // A file that is plainly no stack file is not blamed for its size or its encoding.
     let is_read_whole = size < INSPECTED_BYTES_MAX;
-    let readable_text = match &decoded {
-        Ok(text) => Some(Cow::Borrowed(text.as_str())),
-        Err(_) => lossy_text(&bytes),
-    };
-    if is_read_whole
-        && let Some(text) = readable_text
-        && !is_stack_candidate(&path.to_string_lossy(), &text)
-    {
+    if is_read_whole && rules_out_stack(path, &bytes, decoded.as_deref().ok()) {
         return Ok(None);
     }
 
@@ -211,6 +204,13 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
         ));
     }
     decoded.map(Some)
+}
+
+/// Whether the content of a file shows that it is no stack file. Without a `decoded` text, what
+/// can be read of its `bytes` decides.
+fn rules_out_stack(path: &Path, bytes: &[u8], decoded: Option<&str>) -> bool {
+    let text = decoded.map(Cow::Borrowed).or_else(|| lossy_text(bytes));
+    text.is_some_and(|text| !is_stack_candidate(&path.to_string_lossy(), &text))
 }
 
 /// Whether a text has a NUL among its first characters, as UTF-32 has when it is misread.

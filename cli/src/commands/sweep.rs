@@ -236,9 +236,9 @@ pub(crate) struct Record<'s> {
 #[derive(Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct Varied<'s> {
-    /// Its name.
+    /// The name of the parameter.
     name: &'s str,
-    /// Its values.
+    /// The values of the parameter.
     values: Vec<Value>,
 }
 

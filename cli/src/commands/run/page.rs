@@ -87,15 +87,27 @@ fn play_and_report(
     };
     let verdict_code = report.write(out)?;
 
+    let Some((target, copy)) = copy else {
+        return Ok(verdict_code);
+    };
+    let copy_code = write_or_refuse_copy(copy, path, target, out)?;
+    Ok(verdict_code.max(copy_code))
+}
+
+/// Writes the marked copy of `original` to `target`, or says below the report why there is none.
+fn write_or_refuse_copy(
+    copy: Result<MarkedCopy, String>,
+    original: &Path,
+    target: &Path,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    out.flush()?;
     match copy {
-        None => Ok(verdict_code),
-        Some((target, Ok(copy))) => {
-            out.flush()?;
-            copy.write(out, path, target)?;
-            Ok(verdict_code)
+        Ok(copy) => {
+            copy.write(out, original, target)?;
+            Ok(ExitCode::Ok)
         }
-        Some((target, Err(why))) => {
-            out.flush()?;
+        Err(why) => {
             let why = mask::current().text(&why).into_owned();
             complain!("swarmlab: {} is not written: {why}", target.display());
             Ok(ExitCode::Input)

@@ -340,28 +340,12 @@ pub(super) fn describe_guess(swarm: &Swarm, service: &Service, language: &str) -
 }
 
 /// Returns something in the current spec of a service that the simulator has noted as a gap: it
-/// could not simulate it, or had to guess. `spec_since` is when that spec got its first task. An
-/// older gap may stem from an earlier spec, so it counts only if the current one mentions it.
+/// could not simulate it, or had to guess. `spec_since` is when that spec got its first task.
 fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Option<String> {
-    let command = custom_command(context, &service.spec.task);
-    let check = health_command(&service.spec.task).map(|words| words.join(" "));
-
-    let mentions = |text: Option<&str>, detail: &str| text.is_some_and(|it| it.contains(detail));
-    let applies = |kind: GapKind, is_recent: bool, detail: &str| match kind {
-        GapKind::HealthCheck | GapKind::Port => check
-            .as_ref()
-            .is_some_and(|text| is_recent || text.contains(detail)),
-        GapKind::Server | GapKind::Internet | GapKind::NotSimulated | GapKind::Limit => command
-            .as_ref()
-            .is_some_and(|text| is_recent || text.contains(detail)),
-        // There is no text to search for a template. A gap that names none counts at any time.
-        GapKind::Template => is_recent || detail.is_empty(),
-        // The simulator also guesses about programs that `docker exec` runs. Count only the
-        // guesses about something that the service's command or health check mentions.
-        GapKind::Program | GapKind::Absent | GapKind::Answer => {
-            mentions(command.as_deref(), detail) || mentions(check.as_deref(), detail)
-        }
-        GapKind::Engine | GapKind::Route | GapKind::DeployOrder => false,
+    let spec = CurrentSpecCommands {
+        command: custom_command(context, &service.spec.task),
+        health_check: health_command(&service.spec.task).map(|words| words.join(" ")),
+        since: spec_since,
     };
 
     let mut gaps = context
@@ -369,12 +353,41 @@ fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Optio
         .iter()
         .filter(|gap| gap.subject == service.name());
     gaps.find_map(|gap| {
-        let is_recent = gap.first_at >= spec_since;
         gap.details
             .iter()
-            .find(|detail| applies(gap.kind, is_recent, detail))
+            .find(|detail| spec.has_gap(gap.kind, gap.first_at, detail))
             .cloned()
     })
+}
+
+/// What the current spec of a service runs, and since when.
+struct CurrentSpecCommands {
+    command: Option<String>,
+    health_check: Option<String>,
+    since: SimTime,
+}
+
+impl CurrentSpecCommands {
+    /// Returns whether a `detail` of a gap of the service is about this spec. A gap that is older
+    /// than the spec may stem from an earlier one, so it counts only if this one mentions it.
+    fn has_gap(&self, kind: GapKind, noted_at: SimTime, detail: &str) -> bool {
+        let is_recent = noted_at >= self.since;
+        let command = self.command.as_deref();
+        let check = self.health_check.as_deref();
+        let is_in = |text: Option<&str>| text.is_some_and(|it| it.contains(detail));
+
+        match kind {
+            GapKind::HealthCheck | GapKind::Port => (is_recent && check.is_some()) || is_in(check),
+            GapKind::Server | GapKind::Internet | GapKind::NotSimulated | GapKind::Limit => {
+                (is_recent && command.is_some()) || is_in(command)
+            }
+            // There is no text to search for a template. A gap that names none counts at any time.
+            GapKind::Template => is_recent || detail.is_empty(),
+            // Even a recent guess may be about a program that `docker exec` has run.
+            GapKind::Program | GapKind::Absent | GapKind::Answer => is_in(command) || is_in(check),
+            GapKind::Engine | GapKind::Route | GapKind::DeployOrder => false,
+        }
+    }
 }
 
 /// If a service is a proxy, returns something that keeps its routes from being known.

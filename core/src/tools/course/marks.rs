@@ -209,10 +209,22 @@ fn mark_with_observer(
         Err(why) => return Mark::unmarked(name, why).into(),
     };
 
+    grade_session(name, &session, lesson, language, budget, observe)
+}
+
+/// Replays a session in its lesson. Returns its mark, with what the learner typed and looked up.
+fn grade_session(
+    name: &str,
+    session: &Exercise,
+    lesson: &Exercise,
+    language: &str,
+    budget: Budget,
+    observe: &mut dyn FnMut(&Simulation),
+) -> MarkedSession {
     // A saved session ends right after its last line, so its end is the learner's current time.
     let now = session.scenario.until.unwrap_or_default();
     let work = LearnerWork::from_session(&session.scenario, &lesson.scenario, now);
-    let grader = LessonGrader::new(lesson, rules_for(&session, lesson), budget);
+    let grader = LessonGrader::new(lesson, rules_for(session, lesson), budget);
 
     let is_command = |step: &&Step| matches!(step.action, Action::Run { .. });
     let mark = match grader.goals_with_observer(&work, language, observe) {

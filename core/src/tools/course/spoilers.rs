@@ -98,43 +98,52 @@ fn harmful_updates(
     context: &Context,
     service: &Service,
 ) -> Vec<(AnswerKind, String)> {
-    let name = service.name();
-    let spec = &service.spec.task;
-    let must_keep = |property| is_fixed(lesson, LessonObjectKind::Service, name, property);
-
     // These updates are meant to break the service, so turn off automatic rollback, which would
     // repair it.
     let rolls_back = service
         .spec
         .update
         .is_some_and(|update| update.failure_action == FailureAction::Rollback);
-    let no_rollback = if rolls_back {
-        "--update-failure-action pause "
+    let update = if rolls_back {
+        "docker service update -d --update-failure-action pause"
     } else {
-        ""
+        "docker service update -d"
     };
-    let mut commands = Vec::new();
-    let mut update = |kind, options: &str| {
-        let line = format!("docker service update -d {no_rollback}{options} {name}");
-        commands.push((kind, line));
-    };
+
+    harmful_options(lesson, context, service)
+        .into_iter()
+        .map(|(kind, options)| (kind, format!("{update} {options} {}", service.name())))
+        .collect()
+}
+
+/// Returns the options for each of the [`harmful_updates`] of a service.
+fn harmful_options(
+    lesson: &ParsedScenario,
+    context: &Context,
+    service: &Service,
+) -> Vec<(AnswerKind, String)> {
+    let spec = &service.spec.task;
+    let must_keep =
+        |property| is_fixed(lesson, LessonObjectKind::Service, service.name(), property);
+    let mut updates = Vec::new();
+    let mut add = |kind, options: &str| updates.push((kind, options.to_owned()));
 
     // The tag here, and `curl` below, are misspelt on purpose.
     let image = familiar(&spec.container.image);
     let (repository, _) = split_name(&image);
-    update(
+    add(
         AnswerKind::UnknownImage,
         &format!("--image {repository}:lastest"),
     );
     if must_keep("command") || custom_command(context, spec).is_some() {
-        update(AnswerKind::OtherCommand, "--entrypoint sleep --args 1d");
+        add(AnswerKind::OtherCommand, "--entrypoint sleep --args 1d");
     }
 
     if health_command(spec).is_some() {
-        update(AnswerKind::BrokenCheck, "--health-cmd 'crul -f localhost'");
+        add(AnswerKind::BrokenCheck, "--health-cmd 'crul -f localhost'");
         if listening_port(context, spec) != Some(WRONG_PORT) {
             let options = format!("--health-cmd 'curl -f localhost:{WRONG_PORT}'");
-            update(AnswerKind::BrokenCheck, &options);
+            add(AnswerKind::BrokenCheck, &options);
         }
     }
 
@@ -142,15 +151,15 @@ fn harmful_updates(
         && must_keep("mounts")
     {
         let options = format!("--mount-rm {}", quoted(&mount.target));
-        update(AnswerKind::SideEffect, &options);
+        add(AnswerKind::SideEffect, &options);
     }
     if let Some(secret) = spec.container.runtime.secrets.first()
         && must_keep("secrets")
     {
         let options = format!("--secret-rm {}", quoted(&secret.source));
-        update(AnswerKind::SideEffect, &options);
+        add(AnswerKind::SideEffect, &options);
     }
-    commands
+    updates
 }
 
 /// Returns whether the lesson's `free` key does not let a learner change a property.

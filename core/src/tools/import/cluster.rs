@@ -172,36 +172,38 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
 
         let mut names = FlatSet::new();
         let mut addresses = FlatSet::new();
-        for InputNode {
-            part,
-            inspected,
-            setup,
-        } in claimants
-        {
-            let hostname = std::mem::take(&mut setup.name);
-            setup.name = claim_name(&hostname, &hostnames, &mut names);
-            if setup.name != hostname {
-                let message = format!(
-                    "a second node is called `{hostname}`: steps and reports call this one `{}`",
-                    setup.name
-                );
-                self.reader.warn(part, message);
-            }
+        for node in claimants {
+            let name = claim_name(&node.setup.name, &hostnames, &mut names);
+            self.name_node(node, name);
 
             // An empty address stands for one that is not known.
-            if !setup.address.is_empty() && !addresses.insert(setup.address.clone()) {
-                let message = format!("the address {} is that of another node", setup.address);
-                self.reader.leave_out(part, message);
-                setup.address.clear();
+            let address = &mut node.setup.address;
+            if !address.is_empty() && !addresses.insert(address.clone()) {
+                let message = format!("the address {address} is that of another node");
+                self.reader.leave_out(node.part, message);
+                address.clear();
             }
-
-            let imported = ImportedNode {
-                id: inspected.id.clone(),
-                hostname: (setup.name != hostname).then_some(hostname),
-                state: inspected.state_if_not_ready(),
-            };
-            self.snapshot.nodes.insert(setup.name.clone(), imported);
         }
+    }
+
+    /// Gives a node its unique name, and adds it to the snapshot. Warns if the name is not the
+    /// node's hostname.
+    fn name_node(&mut self, node: &mut InputNode<'_>, name: String) {
+        let hostname = std::mem::replace(&mut node.setup.name, name.clone());
+        let is_renamed = name != hostname;
+        if is_renamed {
+            let message = format!(
+                "a second node is called `{hostname}`: steps and reports call this one `{name}`"
+            );
+            self.reader.warn(node.part, message);
+        }
+
+        let imported = ImportedNode {
+            id: node.inspected.id.clone(),
+            hostname: is_renamed.then_some(hostname),
+            state: node.inspected.state_if_not_ready(),
+        };
+        self.snapshot.nodes.insert(name, imported);
     }
 
     /// Adds a machine to the scenario. A node that is down crashes at the start.
@@ -408,24 +410,22 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
             service.past.failures = failure::find(&service, &history, now);
             tags.record_images(&service, &history);
             current_tasks.extend(task::select_current_tasks(&mut service, history));
-
-            if service.past != ImportedService::default() {
-                self.snapshot
-                    .services
-                    .insert(service.spec.name.clone(), service.past);
-            }
-            self.scenario
-                .existing
-                .services
-                .push(without_span(service.spec));
+            self.add_service(service);
         }
-
-        // The snapshot gets the newest digest of each image tag.
-        tags.put_into(&mut self.snapshot);
+        tags.store_digests_in(&mut self.snapshot);
 
         current_tasks.order_by(|a, b| a.service.cmp(&b.service));
         // `None` says that the inputs list no tasks at all, so that the placement is guessed.
         self.scenario.existing.tasks = (!tasks.is_empty()).then_some(current_tasks);
+    }
+
+    /// Adds the spec of a service to the scenario, and its past, if it has one, to the snapshot.
+    fn add_service(&mut self, service: ServiceRead) {
+        let ServiceRead { spec, past, .. } = service;
+        if past != ImportedService::default() {
+            self.snapshot.services.insert(spec.name.clone(), past);
+        }
+        self.scenario.existing.services.push(without_span(spec));
     }
 }
 

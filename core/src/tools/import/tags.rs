@@ -68,7 +68,7 @@ impl TagHistory {
 
     /// Stores for each tag the digest that appeared last. If the tag last appeared without a
     /// digest, marks it as unresolved.
-    pub(super) fn put_into(self, snapshot: &mut ImportedState) {
+    pub(super) fn store_digests_in(self, snapshot: &mut ImportedState) {
         for (tag, digests) in self.digests_by_tag {
             if let Some((Some(digest), _)) = digests.into_iter().max_by_key(|(_, at)| *at) {
                 snapshot.tags.insert(tag, digest);

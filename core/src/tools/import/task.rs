@@ -286,6 +286,20 @@ struct LatestAttempt {
     changed_at: WallTime,
 }
 
+impl LatestAttempt {
+    /// Returns whether a task of the slot that ended at `ended_at` has been followed by a change of
+    /// the spec, and then by this attempt.
+    fn follows_reset(&self, ended_at: WallTime, spec_changed_at: Option<WallTime>) -> bool {
+        self.is_wanted && spec_changed_at.is_some_and(|at| ended_at < at && at < self.created_at)
+    }
+
+    /// Returns the end of the restart policy's window. A slot that was given up is judged as of its
+    /// last failure.
+    const fn window_end(&self, now: WallTime) -> WallTime {
+        if self.is_wanted { now } else { self.changed_at }
+    }
+}
+
 /// Marks the tasks that no longer count towards `max_attempts`, because they ended before the
 /// window of the restart policy, or before a change of the service reset the count.
 pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: WallTime) {
@@ -312,18 +326,9 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
             continue;
         };
 
-        // A slot that was given up is judged as of its last failure.
-        let window_end = if latest.is_wanted {
-            now
-        } else {
-            latest.changed_at
-        };
-        let is_before_window =
-            policy.window > 0 && read.changed_at.0.saturating_add(policy.window) < window_end.0;
-        let is_before_reset = latest.is_wanted
-            && service
-                .spec_changed_at
-                .is_some_and(|at| read.changed_at < at && at < latest.created_at);
+        let counts_until = WallTime(read.changed_at.0.saturating_add(policy.window));
+        let is_before_window = policy.window > 0 && counts_until < latest.window_end(now);
+        let is_before_reset = latest.follows_reset(read.changed_at, service.spec_changed_at);
         read.task.expired =
             !is_wanted && read.has_current_spec() && (is_before_window || is_before_reset);
     }

@@ -253,6 +253,13 @@ fn docker_arguments(words: &[WrittenWord]) -> WrittenArguments {
     }
 }
 
+/// Turns `ID=$(docker ...)` into `ID=  docker ...`, in which the words keep their offsets. Returns
+/// `None` for any other command.
+fn without_substitution(text: &str) -> Option<String> {
+    let (name, arguments) = text.strip_suffix(')')?.split_once("=$(docker ")?;
+    (!name.contains(' ')).then(|| format!("{name}=  docker {arguments}"))
+}
+
 impl WrittenCall {
     pub(super) fn parse(text: &str) -> Self {
         let is_remote = text.split_whitespace().take(3).any(|it| it == "ssh");
@@ -262,13 +269,8 @@ impl WrittenCall {
             QuotedText::OneWord
         };
 
-        // Parse `ID=$(docker ...)` as the docker command inside it, because that decides on which
-        // machine it can run. Two blanks replace `$(`, so that the words keep their offsets.
-        let assigned = text
-            .strip_suffix(')')
-            .and_then(|it| it.split_once("=$(docker "))
-            .filter(|(name, _)| !name.contains(' '));
-        let opened = assigned.map(|(name, arguments)| format!("{name}=  docker {arguments}"));
+        // The docker command inside an assignment decides on which machine the line can run.
+        let opened = without_substitution(text);
         let words: Vec<WrittenWord> = split(opened.as_deref().unwrap_or(text), quoted)
             .into_iter()
             .skip_while(|it| it.text == "sudo")

@@ -492,21 +492,10 @@ impl<'p> ContextReader<'p> {
         let no_line_marks = MarkedTexts::default();
 
         for (turn, &node) in machines.typed_on.iter().enumerate() {
-            let is_manager = machines
-                .explicit
-                .or(node)
-                .is_some_and(|machine| self.machines[machine].is_manager);
-            // The command's token decides the role. If it does not tell, the machine's role does,
-            // or what `finder` has concluded from the page's other tokens.
-            let joins_as_manager = self
-                .tokens
-                .joins_as_manager(entry)
-                .unwrap_or(is_manager || finder.joins_as_manager);
-            let pieces = PlaceholderFinder {
-                joins_as_manager,
+            let finder = PlaceholderFinder {
+                joins_as_manager: self.joins_as_manager(&finder, machines.explicit.or(node)),
                 ..finder
-            }
-            .pieces(&no_line_marks);
+            };
 
             // A wait that the comment states passes once, unless the command is that wait.
             let is_repeat = turn > 0;
@@ -515,7 +504,7 @@ impl<'p> ContextReader<'p> {
                 delay_ns = delay_ns.max(waits::stated_ns(&entry.comment));
             }
 
-            block.commands.push(pieces);
+            block.commands.push(finder.pieces(&no_line_marks));
             block.contexts.push(CommandContext {
                 node: node.map(|machine| self.machines[machine].name.clone()),
                 is_repeat,
@@ -523,6 +512,15 @@ impl<'p> ContextReader<'p> {
                 ..context.clone()
             });
         }
+    }
+
+    /// Returns whether a join on `machine` needs a manager's token. The command's token decides. If
+    /// that does not tell, the machine's role does, or what `finder` has from the page's tokens.
+    fn joins_as_manager(&self, finder: &PlaceholderFinder<'_>, machine: Option<usize>) -> bool {
+        let is_manager = machine.is_some_and(|index| self.machines[index].is_manager);
+        self.tokens
+            .joins_as_manager(finder.entry)
+            .unwrap_or(is_manager || finder.joins_as_manager)
     }
 
     /// Returns where the fence or the text before a block says to type it. `guess` is the machine

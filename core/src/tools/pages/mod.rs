@@ -423,16 +423,7 @@ impl MarkdownPage {
         let mut machines = choose_cluster(&mut draft, text, origin)?;
         finish_blocks(&mut draft, text, &mut machines)?;
 
-        for block in &draft.page.blocks {
-            // The machines of an example are not known here.
-            if draft.page.example.is_none() {
-                check_node(block, &machines)?;
-            }
-            if !is_stored {
-                check_placeholder_count(block)?;
-                check_placeholder_spelling(block)?;
-            }
-        }
+        check_blocks(&draft.page, &machines, origin)?;
         Ok(draft)
     }
 }
@@ -468,6 +459,25 @@ fn choose_cluster(
         page.is_cluster_inferred = page.scenario != course_beginning();
     }
     machines_of(&page.scenario, draft.cluster_line.unwrap_or(1))
+}
+
+/// Checks the machines that the blocks are marked with, and the placeholders of a new page.
+fn check_blocks(
+    page: &MarkdownPage,
+    machines: &[PageMachine],
+    origin: PageOrigin<'_>,
+) -> Result<(), PageError> {
+    for block in &page.blocks {
+        // The machines of an example are not known here.
+        if page.example.is_none() {
+            check_node(block, machines)?;
+        }
+        if origin == PageOrigin::New {
+            check_placeholder_count(block)?;
+            check_placeholder_spelling(block)?;
+        }
+    }
+    Ok(())
 }
 
 /// Turns the classified code blocks into the blocks of the page, now that its machines are known.

@@ -294,21 +294,8 @@ impl<'p> PagePlayer<'p> {
         let mut block = original.clone();
         let mut has_failed = false;
         for (index, context) in original.contexts.iter().enumerate() {
-            self.marks = LineMarks::of_line(context.line);
-            self.usual_ns = usual_delay_ns(index);
-            let result = self.run_command(&mut block, index);
-            let was_typed = self.typed_line.is_some();
-            self.record_reached_command(original);
-            match result {
-                Ok(()) => {}
-                Err(PageCommandError::WrongOutcome(failure)) => self.note_failure(Err(failure)),
-                Err(PageCommandError::EndsBlock(failure)) => return Err(failure),
-            }
-
-            // In a block marked `fails`, following a log counts as the failure, because version 0.3
-            // required that setting if the log was quiet.
-            let fails =
-                was_typed && (self.console.has_failed() || self.console.ending().was_followed);
+            let fails = self.run_and_record(&mut block, original, index)?;
+            // A line that a mark adds is not the failure that the page means.
             has_failed |= fails && !context.is_added;
             if context.fails && !fails {
                 self.note_failure(Err(BlockFailure::Succeeds));
@@ -319,6 +306,31 @@ impl<'p> PagePlayer<'p> {
             return Err(BlockFailure::Succeeds);
         }
         Ok(())
+    }
+
+    /// Runs the command at `index` of `block`, the working copy of `original`, and records it even
+    /// if it ends the block. Returns whether it has failed as the mark `fails` demands.
+    fn run_and_record(
+        &mut self,
+        block: &mut PageBlock,
+        original: &PageBlock,
+        index: usize,
+    ) -> Result<bool, BlockFailure> {
+        self.marks = LineMarks::of_line(original.contexts[index].line);
+        self.usual_ns = usual_delay_ns(index);
+        let result = self.run_command(block, index);
+        let was_typed = self.typed_line.is_some();
+        self.record_reached_command(original);
+
+        match result {
+            Ok(()) => {}
+            Err(PageCommandError::WrongOutcome(failure)) => self.note_failure(Err(failure)),
+            Err(PageCommandError::EndsBlock(failure)) => return Err(failure),
+        }
+
+        // Following a log counts as a failure, because version 0.3 required the mark `fails` if the
+        // log was quiet.
+        Ok(was_typed && (self.console.has_failed() || self.console.ending().was_followed))
     }
 
     /// Moves what has been done for the current command into the result, without the values that
@@ -497,27 +509,37 @@ impl<'p> PagePlayer<'p> {
                 return Ok(step);
             };
 
-            // A login to some machine would move all later commands there.
-            let may_choose =
-                !block.is_exact && !WrittenCall::parse(&block.written(index)).logs_in();
-            if may_choose && let Some(first) = step.choices.into_iter().next() {
-                // Record the value under any policy, because it is suggested if it is not taken.
-                self.run
-                    .chosen
-                    .push((open.text.clone(), first.value.clone()));
-                if matches!(self.policy, RepairPolicy::Taken { .. }) {
-                    // Plan the command again with this value.
-                    block.values.insert(open.text, first.value);
-                    continue;
-                }
-            }
-
-            // An empty value in a mark leaves the choice to the reader.
-            self.marks
-                .values
-                .insert(value_key(&open.text), String::new());
-            return Err(BlockFailure::Unfilled(open.text));
+            let Some(value) = self.choose_for_reader(block, index, &open.text, step) else {
+                // An empty value in a mark leaves the choice to the reader.
+                self.marks
+                    .values
+                    .insert(value_key(&open.text), String::new());
+                return Err(BlockFailure::Unfilled(open.text));
+            };
+            // Plan the command again with this value.
+            block.values.insert(open.text, value);
         }
+    }
+
+    /// Records the likeliest of a step's choices for its open `placeholder`, so that it can be
+    /// suggested. Returns that value only if repairs are taken.
+    fn choose_for_reader(
+        &mut self,
+        block: &PageBlock,
+        index: usize,
+        placeholder: &str,
+        step: PageStep,
+    ) -> Option<String> {
+        // An exact block takes no guess, and a guessed login would move all later commands.
+        if block.is_exact || WrittenCall::parse(&block.written(index)).logs_in() {
+            return None;
+        }
+
+        let value = step.choices.into_iter().next()?.value;
+        self.run
+            .chosen
+            .push((placeholder.to_owned(), value.clone()));
+        matches!(self.policy, RepairPolicy::Taken { .. }).then_some(value)
     }
 
     /// Records the values of a step's placeholders: all in the result, and those that last for the

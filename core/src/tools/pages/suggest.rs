@@ -71,10 +71,19 @@ impl MarkdownPage {
             run.chosen.clear();
             run.repairs.clear();
         }
-        if !may_help {
-            return;
+        if may_help {
+            self.add_tested_repairs(start, load_files, runs);
         }
+    }
 
+    /// Plays the page with repairs, both with and without the missing joins, and adds to `runs`
+    /// those that cure a block.
+    fn add_tested_repairs(
+        &self,
+        start: &Console,
+        load_files: LineFileLoader<'_>,
+        runs: &mut [BlockRun],
+    ) {
         // `joins_from` is the index of the first block at which missing joins are made up for.
         let mut play = |joins_from| {
             let policy = RepairPolicy::Taken { joins_from };
@@ -91,21 +100,18 @@ impl MarkdownPage {
             suggested_machines: BTreeSet::new(),
         };
 
-        // Suggest for each block the repairs of the better run, which has the lower rank.
         for index in 0..runs.len() {
-            let unjoined = &without_joins[index];
-            let joined = &search.with_joins[index];
-            let needs_joins = rank(joined) < rank(unjoined);
-            let best = if needs_joins { joined } else { unjoined };
-            // The suggestion names `--repair`, which takes all joins, so the block has to pass with
-            // them.
-            if joined.failure.is_some() || !is_cured(&runs[index], best) {
+            let Some(BlockCure {
+                repaired,
+                needs_joins,
+            }) = search.cure_for(index, &runs[index])
+            else {
                 continue;
-            }
+            };
 
-            let other_repairs = best.repairs.iter().filter(|it| !is_join(it));
+            let other_repairs = repaired.repairs.iter().filter(|it| !is_join(it));
             runs[index].repairs.extend(other_repairs.cloned());
-            runs[index].chosen.clone_from(&best.chosen);
+            runs[index].chosen.clone_from(&repaired.chosen);
 
             if needs_joins && let Some((join_index, joins)) = search.new_joins_for(index) {
                 // The joins come before the other repairs of their block.
@@ -114,6 +120,12 @@ impl MarkdownPage {
             }
         }
     }
+}
+
+/// The run with repairs in which a block does best.
+struct BlockCure<'s> {
+    repaired: &'s BlockRun,
+    needs_joins: bool,
 }
 
 /// Finds how late machines can join. All its runs take the repairs other than joins.
@@ -127,7 +139,25 @@ struct JoinSearch<'s> {
     suggested_machines: BTreeSet<String>,
 }
 
-impl JoinSearch<'_> {
+impl<'s> JoinSearch<'s> {
+    /// Returns the better run of the block at `index`, if that cures its `original` one. Of two
+    /// equal runs, the one without joins wins.
+    fn cure_for(&self, index: usize, original: &BlockRun) -> Option<BlockCure<'s>> {
+        let unjoined = &self.without_joins[index];
+        let joined = &self.with_joins[index];
+        // The suggestion names `--repair`, which takes all joins, so the block must pass with them.
+        if joined.failure.is_some() {
+            return None;
+        }
+
+        let needs_joins = rank(joined) < rank(unjoined);
+        let repaired = if needs_joins { joined } else { unjoined };
+        is_cured(original, repaired).then_some(BlockCure {
+            repaired,
+            needs_joins,
+        })
+    }
+
     /// Returns the index of the block at which machines have to join to cure the block at `index`,
     /// and their joins. Returns `None` if all of those have been suggested before.
     fn new_joins_for(&mut self, index: usize) -> Option<(usize, Vec<PageRepair>)> {

@@ -367,30 +367,17 @@ impl<'p> StackReview<'p> {
     /// Marks a finding as intended if the stack files ask for the behaviour. The finding of a
     /// one-off task also stops failing, and that of a password from the shell gets other advice.
     fn mark_if_intended(&self, finding: &mut RatedFinding, service: &Service) {
-        use FindingKind as Kind;
-
-        match finding.kind {
-            Kind::Outage
-            | Kind::Short
-            | Kind::RestartsUsedUp
-            | Kind::NeverRestarts
-            | Kind::NoRestartWindow
-            | Kind::EndsIfUnhealthy
-            | Kind::OneTask
-            | Kind::RunsTwice
-                if self.is_working_one_off(service) =>
-            {
-                finding.severity = FindingSeverity::Low;
-                finding.fails = false;
-                finding.remedy = None;
-            }
-            Kind::Exits
-                if !finding.fails
-                    && let Some(variable) = self.password_from_shell(service) =>
-            {
-                finding.remedy = Some(message::export_value(variable));
-            }
-            _ => return,
+        if presumes_lasting_task(finding.kind) && self.is_working_one_off(service) {
+            finding.severity = FindingSeverity::Low;
+            finding.fails = false;
+            finding.remedy = None;
+        } else if finding.kind == FindingKind::Exits
+            && !finding.fails
+            && let Some(variable) = self.password_from_shell(service)
+        {
+            finding.remedy = Some(message::export_value(variable));
+        } else {
+            return;
         }
 
         let review = finding.review.get_or_insert_default();
@@ -615,6 +602,23 @@ fn adapt_remedy(finding: &mut RatedFinding, service: &Service) {
         }
         _ => {}
     }
+}
+
+/// Whether a kind of finding is only a problem for a task that is meant to keep running.
+const fn presumes_lasting_task(kind: FindingKind) -> bool {
+    use FindingKind as Kind;
+
+    matches!(
+        kind,
+        Kind::Outage
+            | Kind::Short
+            | Kind::RestartsUsedUp
+            | Kind::NeverRestarts
+            | Kind::NoRestartWindow
+            | Kind::EndsIfUnhealthy
+            | Kind::OneTask
+            | Kind::RunsTwice
+    )
 }
 
 /// Returns the path of keys below a service that a kind of finding is about. An empty path stands

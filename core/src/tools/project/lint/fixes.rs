@@ -254,24 +254,29 @@ impl<'s> StackVersion<'s> {
             };
             let has_attempt = attempts.contains_key(&scope)
                 || attempts.values().any(|it| it.mistake.subject == service);
-            if has_attempt {
-                continue;
-            }
-
-            let untried = cluster
-                .proposals(finding)
-                .into_iter()
-                .filter(|fix| self.may_offer(fix, finding))
-                .map(|fix| FixAttempt {
-                    mistake: weakness(finding),
-                    advice: fix.advice,
-                })
-                .find(|attempt| !rejected.contains(attempt));
-            if let Some(attempt) = untried {
+            if !has_attempt && let Some(attempt) = self.untried_fix(&cluster, finding, rejected) {
                 attempts.insert(scope, attempt);
             }
         }
         attempts.into_values().collect()
+    }
+
+    /// Returns the first proposal for a mistake that may be offered and has not been rejected.
+    fn untried_fix(
+        &self,
+        cluster: &TrialCluster<'_>,
+        mistake: &RatedFinding,
+        rejected: &[FixAttempt],
+    ) -> Option<FixAttempt> {
+        cluster
+            .proposals(mistake)
+            .into_iter()
+            .filter(|fix| self.may_offer(fix, mistake))
+            .map(|fix| FixAttempt {
+                mistake: weakness(mistake),
+                advice: fix.advice,
+            })
+            .find(|attempt| !rejected.contains(attempt))
     }
 
     /// Returns the attempts that have not ended their restart loop. The fixes of other services are

@@ -120,19 +120,44 @@ fn add_conflicts(
     }
 }
 
+/// The exclusive names of each stack, by its index.
+struct ClaimedStackNames {
+    by_stack: Vec<FlatSet<ExclusiveName>>,
+}
+
+impl ClaimedStackNames {
+    fn new(stacks: &[DeployedStack]) -> Self {
+        let by_stack = stacks
+            .iter()
+            .map(|stack| claims(stack).map(|(_, name)| name).collect())
+            .collect();
+        Self { by_stack }
+    }
+
+    /// Returns whether a stack is not in a group yet, and claims no name of a member.
+    fn can_join(&self, group: &[usize], stack: usize) -> bool {
+        let mut taken = group
+            .iter()
+            .flat_map(|&member| self.by_stack[member].iter());
+        !group.contains(&stack) && !taken.any(|name| self.by_stack[stack].contains(name))
+    }
+
+    /// Returns a group of `proxy` and each of the `candidates` that fits beside those before it.
+    fn group_around(&self, proxy: usize, candidates: impl Iterator<Item = usize>) -> Vec<usize> {
+        let mut group = vec![proxy];
+        for candidate in candidates {
+            if self.can_join(&group, candidate) {
+                group.push(candidate);
+            }
+        }
+        group
+    }
+}
+
 /// Returns groups of stacks that can run in one swarm, by their indexes. Each stack with routes
 /// shares a group with each Traefik that it does not conflict with.
 fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
-    let claimed_names: Vec<FlatSet<ExclusiveName>> = stacks
-        .iter()
-        .map(|stack| claims(stack).map(|(_, name)| name).collect())
-        .collect();
-    let can_join = |group: &[usize], new: usize| {
-        let mut taken = group
-            .iter()
-            .flat_map(|&member| claimed_names[member].iter());
-        !group.contains(&new) && !taken.any(|it| claimed_names[new].contains(it))
-    };
+    let names = ClaimedStackNames::new(stacks);
     let proxies = stacks_with(stacks, ProxyView::runs_traefik);
     let routed = stacks_with(stacks, is_routed);
 
@@ -140,25 +165,18 @@ fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
     for &proxy in &proxies {
         // The stacks with routes that fit beside this proxy, and share no group with it yet.
         let mut ungrouped = routed.clone();
-        ungrouped.retain(|&it| can_join(&[proxy], it));
+        ungrouped.retain(|&stack| names.can_join(&[proxy], stack));
+        for group in groups.iter().filter(|group| group.contains(&proxy)) {
+            ungrouped.retain(|stack| !group.contains(stack));
+        }
 
         // These stacks may conflict with each other, and then need several groups. Each new group
         // takes at least the first of them.
-        loop {
-            for group in groups.iter().filter(|it| it.contains(&proxy)) {
-                ungrouped.retain(|it| !group.contains(it));
-            }
-            if ungrouped.is_empty() {
-                break;
-            }
-
+        while !ungrouped.is_empty() {
             // Every stack that fits joins, since it may define a middleware for the others.
-            let mut group = vec![proxy];
-            for &candidate in ungrouped.iter().chain(&proxies).chain(&routed) {
-                if can_join(&group, candidate) {
-                    group.push(candidate);
-                }
-            }
+            let candidates = ungrouped.iter().chain(&proxies).chain(&routed);
+            let group = names.group_around(proxy, candidates.copied());
+            ungrouped.retain(|stack| !group.contains(stack));
             groups.push(group);
         }
     }

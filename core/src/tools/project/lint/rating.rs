@@ -118,21 +118,19 @@ impl DeployedStack {
             .routes
             .unwrap_or_else(|| SwarmRoutes::new(swarm).of_stack(&self.lone));
 
-        let mut observed = Verdict::empty();
-        observed.findings = [
+        let mut candidates = [
             rating.review.spec_findings(&deployed.cluster),
             rating.task_findings(),
             routes.findings,
             neighbourhood.conflicts,
         ]
         .concat();
-
-        let warnings = doubts::warnings(&self.lone, &swarm.kernel);
-        add_new_warnings(&mut observed.findings, warnings);
-
-        observed
-            .findings
-            .retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
+        add_new_warnings(&mut candidates, doubts::warnings(&self.lone, &swarm.kernel));
+        candidates.retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
+        let mut observed = Verdict {
+            findings: candidates,
+            ..Verdict::empty()
+        };
 
         // Give each finding its line, and note those that the files ask for as intended.
         rating.review.relate_to_files(&mut observed);

@@ -266,8 +266,6 @@ impl LintReport {
         let failing =
             self.listed_findings().filter(|it| it.fails).count() + self.verdict.error_count();
         let warnings = self.listed_findings().filter(|it| !it.fails).count();
-        let unchecked = self.unchecked_count;
-        let skipped = self.skipped_file_count();
 
         // With `--fail-on`, findings fail by their severity, and need not be mistakes.
         let noun = if self.options.fail_on.is_some() {
@@ -282,14 +280,7 @@ impl LintReport {
         if warnings > 0 {
             let _ = write!(text, " and {}", counted(warnings, "warning"));
         }
-        let _ = write!(text, " in {}", counted(self.stacks.len(), "stack"));
-        if unchecked > 0 {
-            let _ = write!(text, ", of which {unchecked} could not be checked");
-        }
-        if skipped > 0 {
-            let _ = write!(text, ", without {}", counted(skipped, "other file"));
-        }
-        text += ".";
+        let _ = write!(text, " in {}.", self.describe_scope());
 
         let findings = self.verdict.findings.iter();
         let ignored = findings.filter(|it| it.accepted.is_some()).count();
@@ -299,6 +290,21 @@ impl LintReport {
 
         if let Some(hint) = self.hint_on_next_step(failing) {
             let _ = write!(text, " {hint}");
+        }
+        text
+    }
+
+    /// Counts the stacks, and what was left unchecked, as in `3 stacks, without 1 other file`.
+    fn describe_scope(&self) -> String {
+        let unchecked = self.unchecked_count;
+        let skipped = self.skipped_file_count();
+
+        let mut text = counted(self.stacks.len(), "stack");
+        if unchecked > 0 {
+            let _ = write!(text, ", of which {unchecked} could not be checked");
+        }
+        if skipped > 0 {
+            let _ = write!(text, ", without {}", counted(skipped, "other file"));
         }
         text
     }
