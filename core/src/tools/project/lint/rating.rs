@@ -127,10 +127,9 @@ impl DeployedStack {
         .concat();
         add_new_warnings(&mut candidates, doubts::warnings(&self.lone, &swarm.kernel));
         candidates.retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
-        let mut observed = Verdict {
-            findings: candidates,
-            ..Verdict::empty()
-        };
+
+        let mut observed = Verdict::empty();
+        observed.findings = candidates;
 
         // Give each finding its line, and note those that the files ask for as intended.
         rating.review.relate_to_files(&mut observed);
