@@ -210,13 +210,17 @@ impl SequencePlayer {
         seed: u64,
         path: &[OperationChoices],
     ) -> Option<&SequenceBranch> {
+        if self.seed != seed {
+            self.seed = seed;
+            self.branches.clear();
+        }
+
         let shared_count = self
             .branches
             .iter()
             .zip(path)
-            .take_while(|((cached, _), wanted)| self.seed == seed && cached == *wanted)
+            .take_while(|((cached, _), wanted)| cached == *wanted)
             .count();
-        self.seed = seed;
         // If all of `path` is cached, keep the longer sequence for later calls.
         if shared_count < path.len() {
             self.branches.truncate(shared_count);

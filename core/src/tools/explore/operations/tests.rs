@@ -1,13 +1,33 @@
-//! The law that a search with more runs grants every draw that a search with fewer does.
+//! Tests of the grants of a search, and of the player's cache.
 
 use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::SequenceSearch;
 use super::batch::SequenceBatch;
+use super::play::SequencePlayer;
+use super::space::SearchSpace;
 use super::tree::TreeRun;
 use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::RunOptions;
+use crate::state::chance::DrawScript;
 use crate::tools::batch::BatchInput;
+
+#[test]
+fn a_player_forgets_the_clusters_of_another_seed() {
+    let (scenario, _) =
+        ParsedScenario::parse("cluster: {managers: 1, workers: 1}").expect("a scenario");
+    let space = SearchSpace::new(&scenario, &RunOptions::default(), &SequenceSearch::new(1))
+        .expect("a search");
+    let set_up = [(None, DrawScript::default())];
+
+    let mut player = SequencePlayer::default();
+    player.reach(&space, 1, &set_up);
+    assert!(player.reach(&space, 2, &[]).is_none());
+
+    let branch = player.reach(&space, 2, &set_up).expect("a cluster");
+    assert_eq!(branch.run.swarm().kernel.settings.seed, 2);
+}
 
 fn listed(text: &str, search: &SequenceSearch) -> Vec<TreeRun> {
     let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
