@@ -183,11 +183,24 @@ impl Alignment {
         };
         let has_same_text = counterpart.text == event.text;
         if !has_same_text {
+            // The later events of this subject can no longer be paired.
             sequence.ahead.clear();
             sequence.has_diverged = true;
         } else if sequence.ahead.is_empty() {
             self.open.remove(&subject);
         }
+        self.compare_pair(side, subject, event, counterpart);
+    }
+
+    /// Records how an event of the run `side` differs from its counterpart, if it does.
+    fn compare_pair(
+        &mut self,
+        side: WhichRun,
+        subject: EventSubject,
+        event: AlignedEvent,
+        counterpart: AlignedEvent,
+    ) {
+        let has_same_text = counterpart.text == event.text;
         if has_same_text && counterpart.at_ms() == event.at_ms() {
             return;
         }

@@ -126,19 +126,7 @@ impl VariantNumber {
         let &(_, most) = AMOUNTS.iter().find(|(name, _)| *name == key)?;
 
         let (changes, amount) = if key == ADD_WORKER {
-            let repeats: Vec<usize> = (0..edits.len())
-                .filter(|&it| edits[it].setting == edit.setting)
-                .collect();
-            let is_first = repeats[0] == change;
-            if !is_first {
-                return None;
-            }
-            let amount = WrittenAmount {
-                sign: "+",
-                value: u32::try_from(repeats.len()).ok()?,
-                unit: "",
-            };
-            (repeats, amount)
+            Self::added_workers(edits, change)?
         } else {
             (vec![change], WrittenAmount::parse(&edit.setting.value)?)
         };
@@ -156,6 +144,27 @@ impl VariantNumber {
             least: value.min(1),
             most: most.max(value),
         })
+    }
+
+    /// Counts equal `add-worker` edits as one number, such as `+3`, and returns their indexes with
+    /// it. Only the first of them has the number, so the result is `None` for any other `change`.
+    fn added_workers(
+        edits: &[ScenarioEdit],
+        change: usize,
+    ) -> Option<(Vec<usize>, WrittenAmount<'static>)> {
+        let repeats: Vec<usize> = (0..edits.len())
+            .filter(|&it| edits[it].setting == edits[change].setting)
+            .collect();
+        if repeats.first() != Some(&change) {
+            return None;
+        }
+
+        let amount = WrittenAmount {
+            sign: "+",
+            value: u32::try_from(repeats.len()).ok()?,
+            unit: "",
+        };
+        Some((repeats, amount))
     }
 
     /// Leaves out the numbers of nodes that are too small for the scenario.

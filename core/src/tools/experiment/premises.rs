@@ -1,6 +1,7 @@
 //! What holds for all runs of a variant: when its events begin, and what it does not try.
 
 use super::columns::ExperimentColumn;
+use super::untried::UnusedSetting;
 use super::{ExperimentRun, PreparedColumn, untried};
 use crate::base::collections::FlatSet;
 use crate::base::time::SimTime;
@@ -42,23 +43,18 @@ pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<Va
 
     let mut premises = Vec::new();
     for (index, (column, run)) in variants().enumerate() {
-        let mut untried: Vec<Message> = Vec::new();
-        if !column.changes.is_empty() {
-            // A setting that all variants have is not what the experiment asks about.
-            let varied = unused_by_variant[index].iter().filter(|setting| {
-                unused_by_variant
-                    .iter()
-                    .any(|other| setting.differs_from(other))
-            });
-            untried.extend(varied.map(|setting| setting.reason.clone()));
-        }
+        let mut reasons = if column.changes.is_empty() {
+            Vec::new()
+        } else {
+            reasons_for_varied(&unused_by_variant[index], &unused_by_variant)
+        };
 
         // Failing that, see whether a change from the command line has had no effect.
-        if untried.is_empty()
+        if reasons.is_empty()
             && column.is_trial
             && let Some(baseline) = baseline
         {
-            untried.extend(untried::idle_change(
+            reasons.extend(untried::idle_change(
                 column,
                 &run.simulation,
                 &baseline.simulation,
@@ -67,11 +63,24 @@ pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<Va
 
         premises.push(VariantPremises {
             event_times: events_by_variant[index].clone(),
-            untried,
+            untried: reasons,
             unknown_tags: untried::unknown_tags(run.simulation.swarm()),
         });
     }
     premises
+}
+
+/// Says why each of a variant's `unused` settings has no effect. Skips those that are equal in all
+/// variants, because the experiment does not ask about them.
+fn reasons_for_varied(
+    unused: &[UnusedSetting],
+    unused_by_variant: &[Vec<UnusedSetting>],
+) -> Vec<Message> {
+    unused
+        .iter()
+        .filter(|setting| unused_by_variant.iter().any(|it| setting.differs_from(it)))
+        .map(|setting| setting.reason.clone())
+        .collect()
 }
 
 /// Returns when each service of a run was created, including those that were removed since.

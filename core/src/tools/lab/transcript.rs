@@ -37,22 +37,13 @@ impl Lab {
             lines.push(format!("seed {}", scenario.seed));
         }
 
-        let mut shown_count = 0;
-        let mut show = |session: &Session| {
-            let steps = session.saved().scenario.steps;
-            let new_steps = steps.iter().skip(shown_count);
-            lines.extend(new_steps.map(|step| format!("$ {}", step.action.line())));
-            lines.extend(session.placement().iter().map(|it| format!("  {it}")));
-            shown_count = steps.len();
-        };
-
         // Each error is returned only after the commands that led to it are shown.
         let begun = session.begin_operations();
-        show(&session);
+        let mut shown_count = Self::transcribe_progress(&session, 0, lines);
         begun?;
         for operation in operations {
             let applied = session.apply(operation);
-            show(&session);
+            shown_count = Self::transcribe_progress(&session, shown_count, lines);
             applied?;
         }
 
@@ -60,6 +51,20 @@ impl Lab {
             lines.extend(session.explain_service(&service.name)?.first_lines());
         }
         Ok(())
+    }
+
+    /// Appends the steps after the first `shown_count`, and the present placement. Returns how many
+    /// steps are shown now.
+    fn transcribe_progress(
+        session: &Session,
+        shown_count: usize,
+        lines: &mut Vec<String>,
+    ) -> usize {
+        let steps = session.saved().scenario.steps;
+        let new_steps = steps.iter().skip(shown_count);
+        lines.extend(new_steps.map(|step| format!("$ {}", step.action.line())));
+        lines.extend(session.placement().iter().map(|it| format!("  {it}")));
+        steps.len()
     }
 }
 

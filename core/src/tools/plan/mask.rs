@@ -115,33 +115,39 @@ impl HiddenValues {
         let plain_before = texts(field.before.as_ref());
         let plain_after = texts(field.after.as_ref());
 
-        // The environment loses all its values, and the open fields show their old ones.
+        let field_mask = self.mask_values(service, field);
+        mark_hidden_changes(field, &plain_before, &plain_after);
+        self.mask_path(&mut field.path, &field_mask);
+    }
+
+    /// Masks the old and the new value of a field. Returns the mask for the variables that may end
+    /// up in this very field.
+    fn mask_values(&self, service: &str, field: &mut Field) -> ValueMask {
         let is_environment = field.path.ends_with("ContainerSpec.Env");
-        let hides_old_words = !is_environment && !shows_old_value(&field.path);
+        if is_environment {
+            let values = field.before.iter_mut().chain(&mut field.after);
+            each_text(values, &mut keep_variable_name);
+            return mask_for_field(std::iter::empty());
+        }
+
+        let hides_old_words = !shows_old_value(&field.path);
         let variables = if hides_old_words {
             self.variables_in(service, &field.path)
         } else {
             Vec::new()
         };
-        // This mask hides the values of the variables that may end up in this very field.
         let field_mask = mask_for_field(variables.iter().copied());
-
         let values = field.before.iter_mut().chain(&mut field.after);
-        if is_environment {
-            each_text(values, &mut keep_variable_name);
-        } else {
-            each_text(values, &mut |text| {
-                field_mask.edit(text);
-                self.mask.edit(text);
-            });
-        }
+        each_text(values, &mut |text| {
+            field_mask.edit(text);
+            self.mask.edit(text);
+        });
+
         if hides_old_words {
             let is_free_text = !variables.is_empty() || holds_free_text(&field.path);
             self.hide_unknown_values(field, is_free_text);
         }
-
-        mark_hidden_changes(field, &plain_before, &plain_after);
-        self.mask_path(&mut field.path, &field_mask);
+        field_mask
     }
 
     /// Masks the path of a field, because the key of a label or an option can come from a variable.

@@ -58,6 +58,24 @@ pub(crate) fn rehearsal_of(
         .map(|(name, text)| (renamed(name), text.clone()))
         .collect_tree();
 
+    let line = deployment_line(stacks, cluster, options, &renamed);
+    let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
+    add_deployment_step(&mut scenario, at, line);
+
+    let used_variables = super::variables::used(cluster, stacks);
+    scenario
+        .environment
+        .retain(|name, _| used_variables.contains(name));
+    scenario
+}
+
+/// Returns a line that deploys the stacks from their `renamed` files, and stops at the first error.
+fn deployment_line(
+    stacks: &[Deployment],
+    cluster: &ParsedScenario,
+    options: &PlanOptions,
+    renamed: &dyn Fn(&String) -> String,
+) -> String {
     let lines: Vec<String> = stacks
         .iter()
         .map(|stack| {
@@ -69,14 +87,7 @@ pub(crate) fn rehearsal_of(
             moved.line(cluster, options)
         })
         .collect();
-    let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
-    add_deployment_step(&mut scenario, at, lines.join(" && "));
-
-    let used_variables = super::variables::used(cluster, stacks);
-    scenario
-        .environment
-        .retain(|name, _| used_variables.contains(name));
-    scenario
+    lines.join(" && ")
 }
 
 /// Whether a file in `directory` would overwrite a file of the cluster under its relative name. A

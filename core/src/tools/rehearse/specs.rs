@@ -341,32 +341,25 @@ fn find_rival<'s>(
     writers: &[&'s Service],
 ) -> Option<RivalWriter<'s>> {
     let reach = StorageReach::of_mount(mount);
-    let on_same_node = || {
-        let other = writers
-            .iter()
-            .copied()
-            .find(|other| can_share_node(swarm, service, other))?;
-        Some(RivalWriter {
+    let mut others = writers.iter().copied();
+
+    // Tasks on one node share their files wherever these are stored.
+    if reach != StorageReach::AllNodes
+        && let Some(other) = others.clone().find(|it| can_share_node(swarm, service, it))
+    {
+        return Some(RivalWriter {
             service: other,
             assumes_shared_path: false,
-        })
-    };
-    let on_any_node = || {
-        let other = writers
-            .iter()
-            .copied()
-            .find(|other| can_run_together(swarm, service, other))?;
-        Some(RivalWriter {
-            service: other,
-            assumes_shared_path: reach == StorageReach::ProbablyAllNodes,
-        })
-    };
-
-    match reach {
-        StorageReach::OneNode => on_same_node(),
-        StorageReach::AllNodes => on_any_node(),
-        StorageReach::ProbablyAllNodes => on_same_node().or_else(on_any_node),
+        });
     }
+    if reach == StorageReach::OneNode {
+        return None;
+    }
+
+    Some(RivalWriter {
+        service: others.find(|it| can_run_together(swarm, service, it))?,
+        assumes_shared_path: reach == StorageReach::ProbablyAllNodes,
+    })
 }
 
 /// Returns the services that write to the source of a service's `mount`. The service itself comes

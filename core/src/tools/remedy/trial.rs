@@ -200,12 +200,7 @@ impl TrialCluster<'_> {
         let with_change = ServiceProbe::run(changed, service);
         check_probe(&with_change, service, finding)?;
 
-        // The command that makes the change must succeed, and leave no more tasks without a node.
-        let command_outages = match change.command() {
-            Some(command) => probe::outages_from_command(self.settled, command)
-                .ok_or_else(|| rejected_for("the running cluster does not take it"))?,
-            None => Vec::new(),
-        };
+        let command_costs = self.try_command(change)?;
 
         let without_change = ServiceProbe::run(self.settled, service);
         let mut costs = Vec::new();
@@ -225,15 +220,28 @@ impl TrialCluster<'_> {
             ));
         }
 
-        // With stack files, the change is deployed and not typed.
-        if self.input.takes_settings() {
-            for outage in &command_outages {
-                costs.push(format!("while the command takes effect, {outage}"));
-            }
-        }
-
+        costs.extend(command_costs);
         costs.extend(update_costs(service, &without_change, &with_change));
         Ok(costs)
+    }
+
+    /// Types the command of a change into the running cluster, and describes the outages that it
+    /// causes. Rejects the change if the command fails, or leaves more tasks without a node.
+    fn try_command(&self, change: &RemedyChange) -> Result<Vec<String>, TrialFailure> {
+        let Some(command) = change.command() else {
+            return Ok(Vec::new());
+        };
+        let outages = probe::outages_from_command(self.settled, command)
+            .ok_or_else(|| rejected_for("the running cluster does not take it"))?;
+
+        // With stack files, the change is deployed and not typed.
+        if !self.input.takes_settings() {
+            return Ok(Vec::new());
+        }
+        Ok(outages
+            .iter()
+            .map(|outage| format!("while the command takes effect, {outage}"))
+            .collect())
     }
 
     /// Whether a change can lead to a finding. A change of one service also shifts the ties and

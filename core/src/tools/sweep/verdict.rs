@@ -162,19 +162,22 @@ fn capitalized(phrase: &str) -> String {
 /// `is_selected` has an entry for each combination, with the first parameter changing slowest.
 /// Without parameters, the only combination is described by an empty line if it is selected.
 fn describe_variants(variations: &[Variation], is_selected: &[bool]) -> Vec<String> {
+    let lines = phrases_by_line(variations, is_selected);
+    lines.iter().map(|phrases| phrases.join(" with ")).collect()
+}
+
+/// Returns the lines of [`describe_variants`], each as one phrase for each parameter.
+fn phrases_by_line(variations: &[Variation], is_selected: &[bool]) -> Vec<Vec<String>> {
     let Some((first, others)) = variations.split_first() else {
         // No parameter is left, so a selected combination needs no more words.
-        return is_selected
-            .iter()
-            .filter(|&&it| it)
-            .map(|_| String::new())
-            .collect();
+        let selected_count = is_selected.iter().filter(|&&it| it).count();
+        return vec![Vec::new(); selected_count];
     };
 
     // For each value of the first parameter, describe the selected values of the others.
-    let lines_by_value: Vec<Vec<String>> = is_selected
+    let lines_by_value: Vec<_> = is_selected
         .chunks(is_selected.len() / first.values.len())
-        .map(|part| describe_variants(others, part))
+        .map(|part| phrases_by_line(others, part))
         .collect();
 
     // The values with the same description share their lines.
@@ -189,14 +192,11 @@ fn describe_variants(variations: &[Variation], is_selected: &[bool]) -> Vec<Stri
             .map(|other| other == other_lines)
             .collect();
         let values = describe_values(first, &alike);
-        lines.extend(
-            other_lines
-                .iter()
-                .map(|other_values| match other_values.as_str() {
-                    "" => values.clone(),
-                    other_values => format!("{values} with {other_values}"),
-                }),
-        );
+        for other_phrases in other_lines {
+            let mut phrases = vec![values.clone()];
+            phrases.extend_from_slice(other_phrases);
+            lines.push(phrases);
+        }
     }
     lines
 }

@@ -393,26 +393,34 @@ impl<'r> FactSource<'r> {
                 continue;
             }
 
-            let masked_line = &run.mask().text(line);
-            let title = compare::value(&shortened(masked_line));
-            let mut fact =
-                OutcomeFact::new(FactTopic::Command, masked_line, title, message::works());
-            fact.place = step.at.as_nanos();
-
             let unexpected = unexpected_results.get(&(step.at, line)).copied();
             let has_failed = match unexpected {
                 Some(result) => result.failure.is_some(),
                 None => step.fails,
             };
-            if has_failed {
-                fact = self.refused_command(fact, step.at, unexpected);
+
+            let working = self.working_command(line, step.at);
+            let mut fact = if has_failed {
+                self.refused_command(working, step.at, unexpected)
             } else if waiting.contains(&line) {
-                fact = fact.bad(message::hangs(), 0, Some(message::never_converges()));
-            }
+                working.bad(message::hangs(), 0, Some(message::never_converges()))
+            } else {
+                working
+            };
             if fact.is_bad {
                 fact.harm = Some(FactHarm::passing(FindingSeverity::Medium));
             }
             self.facts.push(fact);
+        }
+    }
+
+    /// Returns the fact that a command works. Its time tells it apart from equal commands.
+    fn working_command(&self, line: &str, typed_at: SimTime) -> OutcomeFact {
+        let masked_line = self.simulation.mask().text(line);
+        let title = compare::value(&shortened(&masked_line));
+        OutcomeFact {
+            place: typed_at.as_nanos(),
+            ..OutcomeFact::new(FactTopic::Command, &masked_line, title, message::works())
         }
     }
 

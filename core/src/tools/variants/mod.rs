@@ -494,23 +494,42 @@ fn notes_on_other_runs(
             && run.unmet_expectation_count() > 0
     };
 
-    let note = |verb: &str, lines_of: fn(&VariantOutcome) -> &[String]| {
-        let first_lines = lines_of(first_run);
-        let worse_runs = other_runs
-            .iter()
-            .copied()
-            .filter(|run| lines_of(run).len() > first_lines.len() && !is_in_table(run));
-        let example = worse_runs
-            .clone()
-            .flat_map(lines_of)
-            .find(|line| !first_lines.contains(line))?;
+    let unreported: Vec<_> = other_runs
+        .iter()
+        .copied()
+        .filter(|run| !is_in_table(run))
+        .collect();
 
-        let count = worse_runs.count();
-        let total = other_runs.len();
-        Some(format!("{count} of {total} more runs {verb}: {example}"))
-    };
+    let total = other_runs.len();
+    let mut notes = Vec::new();
+    if let Some((count, example)) = runs_with_more_lines(first_run, &unreported, |it| &it.failed) {
+        notes.push(format!("{count} of {total} more runs fail: {example}"));
+    }
+    if let Some((count, example)) = runs_with_more_lines(first_run, &unreported, |it| &it.cut_short)
+    {
+        notes.push(format!(
+            "{count} of {total} more runs leave open: {example}"
+        ));
+    }
+    notes
+}
 
-    let failures = note("fail", |run| &run.failed);
-    let open_questions = note("leave open", |run| &run.cut_short);
-    failures.into_iter().chain(open_questions).collect()
+/// Counts the `runs` for which `lines_of` returns more lines than for `first_run`, and quotes a
+/// line that `first_run` lacks. Returns `None` if they have no such line.
+fn runs_with_more_lines<'r>(
+    first_run: &VariantOutcome,
+    runs: &[&'r VariantOutcome],
+    lines_of: fn(&VariantOutcome) -> &[String],
+) -> Option<(usize, &'r str)> {
+    let first_lines = lines_of(first_run);
+    let longer = runs
+        .iter()
+        .copied()
+        .map(lines_of)
+        .filter(|lines| lines.len() > first_lines.len());
+    let example = longer
+        .clone()
+        .flatten()
+        .find(|line| !first_lines.contains(line))?;
+    Some((longer.count(), example.as_str()))
 }

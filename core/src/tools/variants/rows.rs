@@ -415,8 +415,6 @@ impl OutcomeRow {
     /// Whether the row says something that neither the variants' changes nor the other `rows` do.
     /// `topic_row_count` rows have its topic.
     fn is_informative(&self, rows: &RowsBySubject<'_>, topic_row_count: usize) -> bool {
-        let row_on = |topic| rows.get(&(topic, self.subject.as_str())).copied();
-
         match self.topic {
             _ if self.is_detail() => false,
             FactTopic::Failed => true,
@@ -434,35 +432,14 @@ impl OutcomeRow {
             FactTopic::Fewest => self.has_frequent_partial_loss(),
             FactTopic::Zones if self.is_in_one_zone_or_nowhere() => false,
             FactTopic::Tasks if self.is_clear() => !self.is_as_created,
-            FactTopic::Latency => {
-                // Response times only matter if the failed requests do not differ. The row for all
-                // clients together has no subject.
-                let requests = rows.get(&(FactTopic::Requests, "")).copied();
-                self.is_clear() && self.is_in_all() && !requests.is_some_and(Self::is_clear)
-            }
+            FactTopic::Latency => self.is_latency_informative(rows),
             FactTopic::Nodes | FactTopic::Zones => {
                 let has_shared_cause = self.cause.is_some() && !self.differs;
                 (self.is_clear() && self.is_in_all()) || has_shared_cause
             }
-            // A pitfall is only shown if no more important topic differs.
-            FactTopic::Pitfall => {
-                self.is_clear()
-                    && !rows
-                        .values()
-                        .any(|row| row.is_clear() && row.topic < self.topic)
-            }
-            FactTopic::Start => {
-                let repeats_outage = self.cause.is_some()
-                    && row_on(FactTopic::Outage).is_some_and(|row| row.cause == self.cause);
-                !repeats_outage && self.do_start_times_differ()
-            }
-            // The length of a shortage matters if the variants lose as many replicas, and recover.
-            FactTopic::Shortage => {
-                self.is_clear()
-                    && row_on(FactTopic::Fewest)
-                        .is_some_and(|row| !row.is_clear() && row.has_frequent_partial_loss())
-                    && !row_on(FactTopic::Tasks).is_some_and(Self::has_bad_outcome)
-            }
+            FactTopic::Pitfall => self.is_clear() && !self.is_outranked(rows),
+            FactTopic::Start => !self.repeats_cause_of_outage(rows) && self.do_start_times_differ(),
+            FactTopic::Shortage => self.is_shortage_informative(rows),
 
             // If some variants lack the service, show its data or outage row only for a bad
             // outcome. The row of task counts already shows that the service is missing.
@@ -475,6 +452,34 @@ impl OutcomeRow {
                     || topic_row_count <= EQUAL_COUNT_MAX
             }
         }
+    }
+
+    /// Whether response times differ clearly, while the failed requests do not.
+    fn is_latency_informative(&self, rows: &RowsBySubject<'_>) -> bool {
+        // The row for all clients together has no subject.
+        let requests = rows.get(&(FactTopic::Requests, "")).copied();
+        self.is_clear() && self.is_in_all() && !requests.is_some_and(Self::is_clear)
+    }
+
+    /// Whether a row with a more important topic differs clearly.
+    fn is_outranked(&self, rows: &RowsBySubject<'_>) -> bool {
+        rows.values()
+            .any(|row| row.is_clear() && row.topic < self.topic)
+    }
+
+    fn repeats_cause_of_outage(&self, rows: &RowsBySubject<'_>) -> bool {
+        let key = (FactTopic::Outage, self.subject.as_str());
+        self.cause.is_some() && rows.get(&key).is_some_and(|row| row.cause == self.cause)
+    }
+
+    /// Whether shortages differ clearly in length, although the variants lose as many replicas and
+    /// recover.
+    fn is_shortage_informative(&self, rows: &RowsBySubject<'_>) -> bool {
+        let row_on = |topic| rows.get(&(topic, self.subject.as_str())).copied();
+        let lose_as_many = row_on(FactTopic::Fewest)
+            .is_some_and(|row| !row.is_clear() && row.has_frequent_partial_loss());
+        let stays_short = row_on(FactTopic::Tasks).is_some_and(Self::has_bad_outcome);
+        self.is_clear() && lose_as_many && !stays_short
     }
 
     fn is_clear(&self) -> bool {

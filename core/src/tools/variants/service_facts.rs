@@ -270,21 +270,34 @@ impl<'r> FactSource<'r> {
         if let Some(shortage) = self.take_finding(&SHORTAGES, name)
             && !(shortage.kind == FindingKind::Short && is_made_up_for)
         {
-            fact.is_bad = true;
-            fact.obstacle = details::reason_of(shortage);
-            fact.cause = Some(details::reason_or_message(shortage));
-            if !is_lost {
-                fact.harm = Some(FactHarm::of(shortage));
-            }
-            if shortage.kind != FindingKind::Loop {
-                fact = fact.because(shortage.cause.clone());
-            }
+            let harm = (!is_lost).then(|| FactHarm::of(shortage));
+            fact = Self::with_shortage(fact, shortage, harm);
         }
 
         self.facts.push(fact);
         if !status.is_job {
             self.facts.extend(placement::facts(swarm, service));
         }
+    }
+
+    /// Marks a count of tasks as bad, and explains it by the finding on their `shortage`.
+    fn with_shortage(
+        fact: OutcomeFact,
+        shortage: &RatedFinding,
+        harm: Option<FactHarm>,
+    ) -> OutcomeFact {
+        let fact = OutcomeFact {
+            is_bad: true,
+            obstacle: details::reason_of(shortage),
+            cause: Some(details::reason_or_message(shortage)),
+            harm,
+            ..fact
+        };
+        // A restart loop keeps the finding's own words, which a chain of causes would replace.
+        if shortage.kind == FindingKind::Loop {
+            return fact;
+        }
+        fact.because(shortage.cause.clone())
     }
 
     /// Adds how the last update of a service has failed or how long it took, if there was one.

@@ -390,22 +390,23 @@ impl Counterexample {
                 lines.push(line.clone());
             }
 
+            // Step 0 is the state after the set-up. Only the later steps are numbered in the text.
+            if number == 0 {
+                let introduction = if lines.is_empty() { "at first" } else { "then" };
+                lines.extend(Self::set_up_line(step, introduction));
+                continue;
+            }
+
             let what = step.what();
             let placement = step.placement_text();
             // Omit a placement that results from other steps which are only listed below.
             let is_placed_later = other_steps
                 .peek()
                 .is_some_and(|(at, _)| *at < step.placed_at);
-            // Step 0 is the state after the set-up. Only the later steps are numbered in the text.
-            if number == 0 && what.is_empty() && placement.is_empty() {
-                continue;
-            }
-            lines.push(match number {
-                0 if !what.is_empty() => format!("before any operation {what}, then {placement}"),
-                0 if lines.is_empty() => format!("at first {placement}"),
-                0 => format!("then {placement}"),
-                _ if is_placed_later || placement.is_empty() => format!("{number}. {what}"),
-                _ => format!("{number}. {what}, then {placement}"),
+            lines.push(if is_placed_later || placement.is_empty() {
+                format!("{number}. {what}")
+            } else {
+                format!("{number}. {what}, then {placement}")
             });
         }
 
@@ -416,6 +417,17 @@ impl Counterexample {
             }
         }
         lines
+    }
+
+    /// Describes the failures before the first operation, and the placement after them. A placement
+    /// without failures follows the `introduction`.
+    fn set_up_line(step: &StoryStep, introduction: &str) -> Option<String> {
+        let failures = step.what();
+        let placement = step.placement_text();
+        if !failures.is_empty() {
+            return Some(format!("before any operation {failures}, then {placement}"));
+        }
+        (!placement.is_empty()).then(|| format!("{introduction} {placement}"))
     }
 }
 

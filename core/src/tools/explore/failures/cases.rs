@@ -336,6 +336,11 @@ pub(crate) fn combinations(
     }
     sources.push(Box::new(consecutive_cases(latest(single_faults), seeds)));
 
+    take_in_turn(sources, count_max)
+}
+
+/// Takes cases from the `sources` in round-robin order, until it has `count_max` or all have ended.
+fn take_in_turn(mut sources: Vec<impl Iterator<Item = Case>>, count_max: usize) -> Vec<Case> {
     let mut cases = Vec::new();
     while cases.len() < count_max && !sources.is_empty() {
         // Take one case from each source, and drop the sources that have none left.
@@ -410,21 +415,29 @@ fn legacy_combinations(
     for fault_count in 2..=search.fault_count_max {
         // The remaining numbers of faults share the remaining cases evenly.
         let wanted_count = (count_max - cases.len()) / (search.fault_count_max + 1 - fault_count);
-        let mut picked: BTreeSet<Case> = BTreeSet::new();
-        let mut miss_count = 0;
-        // Allow twice as many attempts as needed, because some combinations come up more than once.
-        for _ in 0..wanted_count.saturating_mul(2) {
-            if picked.len() >= wanted_count || miss_count >= MISS_COUNT_MAX {
-                break;
-            }
+        cases.extend(distinct_cases(wanted_count, || {
             let seed = seeds[pick(rng, seeds.len())];
-            let faults = pick_overlapping(single_faults, &by_subject, fault_count, rng);
-            let is_new = faults.is_some_and(|faults| picked.insert(Case { seed, faults }));
-            miss_count = if is_new { 0 } else { miss_count + 1 };
-        }
-        cases.extend(picked);
+            let faults = pick_overlapping(single_faults, &by_subject, fault_count, rng)?;
+            Some(Case { seed, faults })
+        }));
     }
     cases
+}
+
+/// Calls `draw` until it has returned `wanted_count` different cases, or too many attempts have
+/// brought no new one.
+fn distinct_cases(wanted_count: usize, mut draw: impl FnMut() -> Option<Case>) -> BTreeSet<Case> {
+    let mut picked: BTreeSet<Case> = BTreeSet::new();
+    let mut miss_count = 0;
+    // Allow twice as many attempts as needed, because some combinations come up more than once.
+    for _ in 0..wanted_count.saturating_mul(2) {
+        if picked.len() >= wanted_count || miss_count >= MISS_COUNT_MAX {
+            break;
+        }
+        let is_new = draw().is_some_and(|case| picked.insert(case));
+        miss_count = if is_new { 0 } else { miss_count + 1 };
+    }
+    picked
 }
 
 /// Picks up to `count` distinct numbers below `end` at random, with Floyd's algorithm.

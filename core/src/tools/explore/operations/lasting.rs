@@ -42,28 +42,10 @@ pub(crate) fn derive(
         .map(|it| it.claim.strict())
         .collect();
 
-    // A node is drained only if some service can do without it, and nothing needs it.
-    let mut needed_nodes: FlatSet<&str> = claims.iter().copied().filter_map(named_node).collect();
-    let mut drainable_nodes = FlatSet::new();
-    let mut growable_services = FlatSet::new();
-    for service in swarm.kernel.store.services() {
-        if service.spec.mode.is_job() {
-            continue;
-        }
-
-        let capacity = ServiceCapacity::new(swarm, service);
-        if capacity.can_grow(&claims) {
-            growable_services.insert(service.name());
-        }
-        for &(hostname, room) in &capacity.room_by_node {
-            if capacity.can_lose_node(room, &claims) {
-                drainable_nodes.insert(hostname);
-            } else {
-                needed_nodes.insert(hostname);
-            }
-        }
-    }
-    drainable_nodes.retain(|hostname| !needed_nodes.contains(hostname));
+    let LastingTargets {
+        drainable_nodes,
+        growable_services,
+    } = LastingTargets::find(swarm, &claims);
 
     let permanent = temporary.iter().filter_map(|operation| {
         let name = operation.subject.as_str();
@@ -78,6 +60,45 @@ pub(crate) fn derive(
         }
     });
     permanent.collect()
+}
+
+/// The nodes and services that can change for good without contradicting a spec or a claim.
+struct LastingTargets<'s> {
+    drainable_nodes: FlatSet<&'s str>,
+    growable_services: FlatSet<&'s str>,
+}
+
+impl<'s> LastingTargets<'s> {
+    fn find(swarm: &'s Swarm, claims: &[&'s Claim]) -> Self {
+        // A node is drained only if some service can do without it, and nothing needs it.
+        let mut needed_nodes: FlatSet<&str> =
+            claims.iter().copied().filter_map(named_node).collect();
+        let mut drainable_nodes = FlatSet::new();
+        let mut growable_services = FlatSet::new();
+        for service in swarm.kernel.store.services() {
+            if service.spec.mode.is_job() {
+                continue;
+            }
+
+            let capacity = ServiceCapacity::new(swarm, service);
+            if capacity.can_grow(claims) {
+                growable_services.insert(service.name());
+            }
+            for &(hostname, room) in &capacity.room_by_node {
+                if capacity.can_lose_node(room, claims) {
+                    drainable_nodes.insert(hostname);
+                } else {
+                    needed_nodes.insert(hostname);
+                }
+            }
+        }
+        drainable_nodes.retain(|hostname| !needed_nodes.contains(hostname));
+
+        Self {
+            drainable_nodes,
+            growable_services,
+        }
+    }
 }
 
 fn named_node(claim: &Claim) -> Option<&str> {

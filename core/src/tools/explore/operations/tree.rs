@@ -279,12 +279,7 @@ impl SequenceTree {
         }
 
         // The new state stands for the equal ones that are further from the set-up.
-        for index in equal_first.into_iter().chain(equal_other) {
-            let equal = &mut self.states[index];
-            if equal.level > level {
-                equal.is_repeat = true;
-            }
-        }
+        self.mark_deeper_as_repeats(equal_first.into_iter().chain(equal_other), level);
 
         let new = self.states.len();
         if let Some(key) = end.key {
@@ -307,6 +302,16 @@ impl SequenceTree {
         });
         self.waiting[level].push(new);
         new
+    }
+
+    /// Marks the states with these indexes as repetitions, if they are beyond `level`.
+    fn mark_deeper_as_repeats(&mut self, indexes: impl Iterator<Item = usize>, level: usize) {
+        for index in indexes {
+            let state = &mut self.states[index];
+            if state.level > level {
+                state.is_repeat = true;
+            }
+        }
     }
 
     /// Counts the placements of a new state that `run` has reached, and returns its sort key.

@@ -125,12 +125,8 @@ impl BaselineRun {
             .map(|at| FaultMoment::reach(&mut simulation, at))
             .collect();
 
-        // Note in the verdict what the search cannot test.
-        let cut_short = &mut outcome.verdict.cut_short;
-        if let Some(loops) = &restart_loops {
-            cut_short.push(loops.untested_note());
-        }
-        cut_short.extend(unfinished_jobs(ended.swarm(), None));
+        let notes = Self::untested_notes(&ended, restart_loops.as_ref());
+        outcome.verdict.cut_short.extend(notes);
 
         Ok(Self {
             moments,
@@ -143,6 +139,13 @@ impl BaselineRun {
             dropped_moments,
             ended,
         })
+    }
+
+    /// Returns notes on the restart loops and unfinished jobs, which a search cannot test.
+    fn untested_notes(ended: &Simulation, restart_loops: Option<&RestartLoops>) -> Vec<String> {
+        let mut notes = Vec::from_iter(restart_loops.map(RestartLoops::untested_note));
+        notes.extend(unfinished_jobs(ended.swarm(), None));
+        notes
     }
 }
 
@@ -201,15 +204,7 @@ fn moments_after_changes(
     }
 
     if let Some(&last) = moments.last() {
-        let mut settled_at = last + SETTLED_AFTER_NS;
-        // Delay the last failure until the services have warmed up, because a failure only tests an
-        // available service.
-        if restart_loops.is_none()
-            && let Some(&warm_at) = available_since.values().max()
-        {
-            settled_at = settled_at.max(just_after(warm_at));
-        }
-        moments.push(settled_at);
+        moments.push(settled_moment(last, restart_loops, available_since));
     }
 
     // Without a step at time zero, the changes at that time are the initial tasks of an import.
@@ -217,6 +212,20 @@ fn moments_after_changes(
         moments.retain(|&at| at > SimTime::ZERO);
     }
     moments
+}
+
+/// Returns the moment for a failure in the settled swarm. Without restart loops, it waits until all
+/// services have warmed up, because a failure only tests an available service.
+fn settled_moment(
+    last_change: SimTime,
+    restart_loops: Option<&RestartLoops>,
+    available_since: &FlatMap<ServiceId, SimTime>,
+) -> SimTime {
+    let quiet_at = last_change + SETTLED_AFTER_NS;
+    match available_since.values().max() {
+        Some(&warm_at) if restart_loops.is_none() => quiet_at.max(just_after(warm_at)),
+        _ => quiet_at,
+    }
 }
 
 fn stateful_services(ended: &Simulation) -> Vec<String> {

@@ -125,7 +125,7 @@ pub(crate) fn assign_certainty<'r>(
 /// Returns a sentence for each expectation that held, and one for each group of services or
 /// clients that met the same built-in requirements.
 fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
-    let mut sentences = Vec::new();
+    let mut on_expectations = Vec::new();
     let mut outcomes_by_subject = FlatMap::<&str, Vec<&str>>::new();
     for requirement in unbroken {
         // Do not report success for a requirement that a finding contradicts. Some findings only
@@ -141,7 +141,7 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
 
         let outcome = match requirement {
             Requirement::Expected { claim, .. } => {
-                sentences.push(format!("`{claim}` held."));
+                on_expectations.push(format!("`{claim}` held."));
                 continue;
             }
             Requirement::Served { .. } => "kept serving",
@@ -157,13 +157,18 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
             .push(outcome);
     }
 
+    let mut sentences = with_surplus_counted(on_expectations);
+    sentences.extend(describe_outcomes(outcomes_by_subject));
+    sentences
+}
+
+/// Keeps the first sentences on expectations that held, and replaces the others by their number.
+fn with_surplus_counted(mut sentences: Vec<String>) -> Vec<String> {
     // A single further expectation is named, because counting it would take a sentence too.
     if sentences.len() > NAMED_EXPECTATION_COUNT_MAX + 1 {
         let others = sentences.split_off(NAMED_EXPECTATION_COUNT_MAX);
         sentences.push(format!("{} more expectations held.", others.len()));
     }
-
-    sentences.extend(describe_outcomes(outcomes_by_subject));
     sentences
 }
 

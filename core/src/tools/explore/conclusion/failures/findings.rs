@@ -191,6 +191,21 @@ struct ViolationTally {
     rarity: CaseRarity,
 }
 
+impl ViolationTally {
+    /// Returns the report's entry for `failures`, which `tried_count` cases have had.
+    fn into_failure_set(self, failures: &[&Mishap], tried_count: usize, worst: Case) -> Way {
+        Way {
+            broken: self.count,
+            // A random run can fail later than its case does, and so violate a requirement for
+            // which the case itself is too early.
+            of: tried_count.max(self.count),
+            cost: self.cost,
+            worst,
+            mishaps: failures.iter().copied().cloned().collect(),
+        }
+    }
+}
+
 /// Returns for each requirement a tally of each set of failures that violated it.
 fn tally_violations<'c>(
     check: &'c Check,
@@ -229,13 +244,7 @@ fn by_requirement(
     check: &Check,
     results: &[CaseResult],
 ) -> (Vec<Finding>, FlatMap<FailureSetIndex, FailureSetOrigin>) {
-    let mut cases_by_failures: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
-    for case in &check.cases {
-        cases_by_failures
-            .entry(failures(case))
-            .or_default()
-            .push(case);
-    }
+    let cases_by_failures = group_by_failures(&check.cases);
     let untested: Vec<&Requirement> = check.untested().collect();
     let tallies = tally_violations(check, results);
 
@@ -250,19 +259,10 @@ fn by_requirement(
         for (way, (failures, tally)) in worst_first.into_iter().enumerate() {
             let worst_result = &results[tally.worst_case];
             let origin = FailureSetOrigin::of(check, tally.worst_case, worst_result, requirement);
-            let tried_count = cases_by_failures[&failures]
+            let tried = cases_by_failures[&failures]
                 .iter()
-                .filter(|case| monitored.counts_case(case))
-                .count();
-            ways.push(Way {
-                broken: tally.count,
-                // A random run can fail later than its case does, and so violate a requirement
-                // for which the case itself is too early.
-                of: tried_count.max(tally.count),
-                cost: tally.cost,
-                worst: origin.start.case(),
-                mishaps: failures.into_iter().cloned().collect(),
-            });
+                .filter(|case| monitored.counts_case(case));
+            ways.push(tally.into_failure_set(&failures, tried.count(), origin.start.case()));
             origins.insert(FailureSetIndex { requirement, way }, origin);
         }
 
@@ -274,6 +274,15 @@ fn by_requirement(
         });
     }
     (findings, origins)
+}
+
+/// Groups the cases that have the same failures, whatever their moments and seeds.
+fn group_by_failures(cases: &[Case]) -> FlatMap<Vec<&Mishap>, Vec<&Case>> {
+    let mut groups: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
+    for case in cases {
+        groups.entry(failures(case)).or_default().push(case);
+    }
+    groups
 }
 
 /// Counts the violations that also occur with fewer faults, but only for the requirements that no
