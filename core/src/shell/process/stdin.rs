@@ -33,7 +33,7 @@ impl Stdin {
 
             let has_more = self.is_open || length_bytes < unread.len();
             let is_incomplete = !line.ends_with('\n')
-                || line.ends_with("\\\n")
+                || ends_with_escaped_newline(line)
                 || script.as_ref().is_err_and(|it| it.error.is_incomplete);
             if !is_incomplete || !has_more {
                 return Some(ArrivedCommand {
@@ -44,6 +44,15 @@ impl Stdin {
         }
         None
     }
+}
+
+/// Two backslashes stand for a literal one, so only an odd number of them escapes the newline.
+fn ends_with_escaped_newline(line: &str) -> bool {
+    let Some(text) = line.strip_suffix('\n') else {
+        return false;
+    };
+    let backslash_count = text.len() - text.trim_end_matches('\\').len();
+    backslash_count % 2 == 1
 }
 
 impl Process {
@@ -143,6 +152,30 @@ impl Process {
         match command.script {
             Ok(script) => self.frames.push(Frame::list(Arc::new(script))),
             Err(error) => self.refuse_script(files, error),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_escaped_backslash_does_not_continue_a_line() {
+        let stdin = Stdin {
+            is_open: true,
+            is_terminal: false,
+        };
+
+        for (line, continues) in [
+            ("echo a", false),
+            (r"echo a\", true),
+            (r"echo a\\", false),
+            (r"echo a\\\", true),
+            (r"echo 'a\\", true),
+        ] {
+            let command = stdin.first_command(&format!("{line}\n"));
+            assert_eq!(command.is_none(), continues, "{line}");
         }
     }
 }
