@@ -47,39 +47,16 @@ fn remove_placeholder(text: &str, placeholder: Range<usize>, line_break: &str) -
 
 /// Returns how the top-level list is written, or `None` for a mapping or invalid YAML.
 fn detect_layout(text: &str) -> Option<ListLayout> {
-    let mut depth = 0_usize;
-    let mut list_start = 0;
-    let mut last_item_end_chars = None;
-
     for event in Parser::new_from_str(text) {
         let (event, span) = event.ok()?;
-        let start_chars = span.start.index();
+        let start = byte_offset(text, span.start.index());
         match event {
-            Event::Scalar(value, ..) if depth == 0 => {
-                return Some(scalar_layout(text, byte_offset(text, start_chars), &value));
+            Event::Scalar(value, ..) => return Some(scalar_layout(text, start, &value)),
+            Event::MappingStart(..) => return None,
+            Event::SequenceStart(..) if text[start..].starts_with('[') => {
+                return detect_bracket_layout(text, start);
             }
-            Event::MappingStart(..) if depth == 0 => return None,
-            Event::SequenceStart(..) if depth == 0 => {
-                depth = 1;
-                list_start = byte_offset(text, start_chars);
-                if !text[list_start..].starts_with('[') {
-                    return Some(ListLayout::Block);
-                }
-            }
-            Event::SequenceEnd if depth == 1 => {
-                let close = byte_offset(text, start_chars);
-                let last_item_end = last_item_end_chars.map(|end| byte_offset(text, end));
-                return Some(bracket_layout(text, list_start, last_item_end, close));
-            }
-
-            // The other events belong to the items of a list in brackets.
-            Event::SequenceStart(..) | Event::MappingStart(..) => depth += 1,
-            Event::SequenceEnd | Event::MappingEnd => {
-                depth -= 1;
-                // The span of a bracket includes a comment after it, so its end is of no use.
-                last_item_end_chars = Some(start_chars + 1);
-            }
-            Event::Scalar(..) | Event::Alias(_) => last_item_end_chars = Some(span.end.index()),
+            Event::SequenceStart(..) => return Some(ListLayout::Block),
             // The start and end of the stream or the document say nothing about the layout.
             _ => {}
         }
@@ -87,6 +64,34 @@ fn detect_layout(text: &str) -> Option<ListLayout> {
 
     // The text has no content.
     Some(ListLayout::Block)
+}
+
+/// The layout of a top-level list whose `[` is at byte `list_start`, or `None` for invalid YAML.
+fn detect_bracket_layout(text: &str, list_start: usize) -> Option<ListLayout> {
+    let mut depth = 0_usize;
+    let mut last_item_end_chars = None;
+
+    for event in Parser::new_from_str(text) {
+        let (event, span) = event.ok()?;
+        let start_chars = span.start.index();
+        match event {
+            Event::SequenceEnd if depth == 1 => {
+                let close = byte_offset(text, start_chars);
+                let last_item_end = last_item_end_chars.map(|end| byte_offset(text, end));
+                return Some(bracket_layout(text, list_start, last_item_end, close));
+            }
+            Event::SequenceStart(..) | Event::MappingStart(..) => depth += 1,
+            Event::SequenceEnd | Event::MappingEnd => {
+                depth -= 1;
+                // The span of a bracket includes a comment after it, so its end is of no use.
+                last_item_end_chars = Some(start_chars + 1);
+            }
+            Event::Scalar(..) | Event::Alias(_) => last_item_end_chars = Some(span.end.index()),
+            // The start of the stream and of the document.
+            _ => {}
+        }
+    }
+    None
 }
 
 /// The layout of a document that is one scalar: a written one such as `null`, or an implied one.

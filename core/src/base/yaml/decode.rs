@@ -151,24 +151,57 @@ fn spelling_hint(word: &str, expected: &[&str]) -> String {
     }
 }
 
-/// Hints for scalars whose type differs from what the author probably expected.
+/// The types for which YAML has a common mistake.
+#[derive(Clone, Copy)]
+enum ExpectedScalar {
+    Boolean,
+    WholeNumber,
+    Text,
+}
+
+impl ExpectedScalar {
+    /// Recognises a type by its description, which is all that serde passes on from a visitor.
+    fn from_description(description: &str) -> Option<Self> {
+        if description.contains("`true`") {
+            Some(Self::Boolean)
+        } else if description.starts_with("a whole number") {
+            Some(Self::WholeNumber)
+        } else if description == "text" {
+            Some(Self::Text)
+        } else {
+            None
+        }
+    }
+}
+
+/// A hint for a scalar that its author probably took for one of the `expected` type. A text is
+/// judged in the shortened form that the message shows.
 fn type_hint(expected: &str, node: NodeRef<'_>) -> Option<String> {
-    match node.scalar()? {
-        Scalar::Text(text) if expected.contains("`true`") => {
-            let boolean = match shorten(text).to_ascii_lowercase().as_str() {
-                "yes" | "on" | "y" => "true",
-                "no" | "off" | "n" => "false",
-                _ => return None,
-            };
+    match (ExpectedScalar::from_description(expected)?, node.scalar()?) {
+        (ExpectedScalar::Boolean, Scalar::Text(text)) => {
+            let boolean = yaml_1_1_boolean(&shorten(text))?;
             Some(format!("did you mean `{boolean}`?"))
         }
-        Scalar::Text(text) if expected.starts_with("a whole number") => {
-            let is_number = shorten(text).trim_end_matches('`').parse::<u64>().is_ok();
-            is_number.then(|| "write it without quotes and leading zeros".to_owned())
+        (ExpectedScalar::WholeNumber, Scalar::Text(text)) if is_whole_number(&shorten(text)) => {
+            Some("write it without quotes and leading zeros".to_owned())
         }
-        Scalar::Null if expected == "text" => Some("write \"\" for an empty text".to_owned()),
+        (ExpectedScalar::Text, Scalar::Null) => Some("write \"\" for an empty text".to_owned()),
         _ => None,
     }
+}
+
+/// The value of a word that is a boolean in YAML 1.1, but a text in YAML 1.2.
+fn yaml_1_1_boolean(word: &str) -> Option<bool> {
+    match word.to_ascii_lowercase().as_str() {
+        "yes" | "on" | "y" => Some(true),
+        "no" | "off" | "n" => Some(false),
+        _ => None,
+    }
+}
+
+/// Whether a text is a whole number, apart from backticks at its end.
+fn is_whole_number(text: &str) -> bool {
+    text.trim_end_matches('`').parse::<u64>().is_ok()
 }
 
 /// The path as a message prefix, such as `` `cluster.nodes[1].cpus`: ``; empty for the root.

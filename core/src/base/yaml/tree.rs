@@ -26,7 +26,7 @@ pub(super) struct YamlNode {
     pub(super) weight: u32,
     /// The height of this subtree, with aliases expanded.
     pub(super) height: u16,
-    /// Whether it was reported as invalid; dropped nodes are invisible to readers of the tree.
+    /// Whether the node was reported as invalid, which hides it from readers of the tree.
     pub(super) dropped: bool,
 }
 
