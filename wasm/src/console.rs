@@ -45,7 +45,7 @@ pub struct Answer {
 pub struct Completions {
     /// The start of the replaced part, in UTF-16 units.
     pub start: u32,
-    /// Its end, exclusive.
+    /// The end of the replaced part, exclusive.
     pub end: u32,
     /// The possible replacements, sorted.
     pub words: Vec<String>,

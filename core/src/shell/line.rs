@@ -38,7 +38,7 @@ impl Line {
         self.script.as_ref()
     }
 
-    /// Its words, if it is one command of which a shell expands nothing.
+    /// The words of the line, if it is one command of which a shell expands nothing.
     pub(crate) fn plain_words(&self) -> Option<Vec<String>> {
         let words = simple_words(self.script.as_ref().ok()?)?;
         if words

@@ -24,7 +24,7 @@ pub struct Item {
     pub is_background: bool,
     /// The commands, each reading the output of the one before.
     pub commands: Arc<[Arc<Command>]>,
-    /// Its bytes in the parsed text.
+    /// The bytes of the pipeline in the parsed text.
     pub range: Range<usize>,
 }
 
@@ -66,7 +66,7 @@ pub enum CommandKind {
     If(Arc<[(Arc<Script>, Arc<Script>)]>),
     /// `while` and `until`
     While {
-        /// Whether it is `until`.
+        /// Whether the keyword is `until`.
         is_until: bool,
         /// Runs before each iteration.
         condition: Arc<Script>,
@@ -77,7 +77,7 @@ pub enum CommandKind {
     For {
         /// The variable.
         name: String,
-        /// Its values.
+        /// The values that the variable takes.
         words: Vec<Word>,
         /// The commands of an iteration.
         body: Arc<Script>,
@@ -96,7 +96,7 @@ pub enum CommandKind {
 pub struct Redirection {
     /// 0, 1 or 2.
     pub descriptor: u8,
-    /// Its target.
+    /// Where the descriptor leads.
     pub target: Target,
 }
 
@@ -118,16 +118,16 @@ pub enum Target {
 /// A word before expansion.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Word {
-    /// Its parts, joined without spaces.
+    /// The parts of the word, joined without spaces.
     pub parts: Vec<Part>,
 }
 
 /// A piece of a word.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
-    /// Whether it is quoted: not split into fields, and no pattern.
+    /// Whether the part is quoted: not split into fields, and no pattern.
     pub is_quoted: bool,
-    /// Its value.
+    /// The content of the part.
     pub kind: PartKind,
 }
 

@@ -273,9 +273,19 @@ impl<'t> Parser<'t> {
                 break;
             }
 
-            let mut item = self.pipeline(joint)?;
-            joint = self.operator_after(&mut item)?;
-            items.push(item);
+            let pipeline = self.pipeline()?;
+            let end = self.pipeline_end()?;
+            items.push(Item {
+                joint,
+                is_negated: pipeline.is_negated,
+                is_background: end == PipelineEnd::Ampersand,
+                commands: pipeline.commands.into(),
+                range: pipeline.range,
+            });
+            joint = match end {
+                PipelineEnd::Operator(operator) => operator,
+                PipelineEnd::Ampersand => ListOperator::Then,
+            };
         }
 
         self.depth -= 1;
@@ -288,30 +298,30 @@ impl<'t> Parser<'t> {
             || ends.contains(&self.peek_word())
     }
 
-    /// Consumes the operator after a pipeline. `&` puts the pipeline in the background.
-    fn operator_after(&mut self, item: &mut Item) -> ParseResult<ListOperator> {
+    /// Consumes the operator after a pipeline, if there is one.
+    fn pipeline_end(&mut self) -> ParseResult<PipelineEnd> {
         self.skip_blanks();
         if self.eat("&&") {
-            return Ok(ListOperator::And);
+            return Ok(PipelineEnd::Operator(ListOperator::And));
         }
         if self.eat("||") {
-            return Ok(ListOperator::Or);
+            return Ok(PipelineEnd::Operator(ListOperator::Or));
         }
-        // `;;` is left for the enclosing `case`.
-        if self.rest().starts_with(";;") || self.eat(";") {
-            return Ok(ListOperator::Then);
+        if self.eat("&") {
+            return Ok(PipelineEnd::Ampersand);
         }
 
-        item.is_background = self.eat("&");
-        let is_at_end = matches!(self.peek(), None | Some(b'\n' | b')'));
-        if !item.is_background && !is_at_end {
-            return Err(self.unexpected());
+        // These ends are left for the enclosing list, subshell or `case`.
+        let is_at_end =
+            matches!(self.peek(), None | Some(b'\n' | b')')) || self.rest().starts_with(";;");
+        if is_at_end || self.eat(";") {
+            return Ok(PipelineEnd::Operator(ListOperator::Then));
         }
-        Ok(ListOperator::Then)
+        Err(self.unexpected())
     }
 
-    /// Parses `[!] COMMAND | ...`. `joint` is the operator between it and the pipeline before.
-    fn pipeline(&mut self, joint: ListOperator) -> ParseResult<Item> {
+    /// Parses `[!] COMMAND | ...`.
+    fn pipeline(&mut self) -> ParseResult<ParsedPipeline> {
         let start = self.at;
         let mut is_negated = false;
         while self.eat_keyword("!") {
@@ -339,12 +349,9 @@ impl<'t> Parser<'t> {
             self.skip_blank_lines();
         };
 
-        Ok(Item {
-            joint,
+        Ok(ParsedPipeline {
             is_negated,
-            // `operator_after` sets this if `&` follows.
-            is_background: false,
-            commands: commands.into(),
+            commands,
             range: start..end,
         })
     }
@@ -618,6 +625,22 @@ impl<'t> Parser<'t> {
             Some(_) => self.word(),
         }
     }
+}
+
+/// A pipeline, without the operators around it.
+struct ParsedPipeline {
+    is_negated: bool,
+    commands: Vec<Arc<Command>>,
+    /// The bytes of the pipeline in the text.
+    range: std::ops::Range<usize>,
+}
+
+/// What follows a pipeline.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PipelineEnd {
+    Operator(ListOperator),
+    /// `&`, which puts the pipeline in the background.
+    Ampersand,
 }
 
 /// A redirection as it is written, which may stand for two.

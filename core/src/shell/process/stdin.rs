@@ -65,7 +65,7 @@ impl Process {
         self.with_input(Some("".into()))
     }
 
-    /// Appends to its standard input, and may close it.
+    /// Appends to the standard input, and may close it.
     pub(crate) fn send_input(&mut self, text: &str, closes: bool) {
         if let Some(stdin) = &mut self.stdin
             && let Some(input) = self.inputs.first_mut()
@@ -84,12 +84,12 @@ impl Process {
         self.send_input("", true);
     }
 
-    /// How much of its standard input it has not read yet.
+    /// How much of its standard input the process has not read yet.
     pub(crate) fn unread_bytes(&self) -> usize {
         self.inputs.first().map_or(0, |input| input.unread().len())
     }
 
-    /// Whether it is a shell that reads commands as they arrive.
+    /// Whether the process is a shell that reads commands as they arrive.
     pub(crate) fn is_interactive(&self) -> bool {
         self.frames
             .iter()

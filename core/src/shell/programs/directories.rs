@@ -270,19 +270,43 @@ enum TransferMode {
     Move,
 }
 
+/// The last operand of `cp` or `mv`.
+struct TransferTarget<'n> {
+    /// The operand as it was typed.
+    name: &'n str,
+    path: String,
+    is_directory: bool,
+}
+
+impl TransferTarget<'_> {
+    /// The absolute path that a source is copied to.
+    fn destination(&self, source_name: &str, source_path: &str) -> String {
+        // `DIRECTORY/.` stands for the contents of the directory.
+        let is_contents = source_name == "." || source_name.ends_with("/.");
+        if !self.is_directory || is_contents {
+            return self.path.clone();
+        }
+
+        let base_name = source_path.rsplit('/').next().unwrap_or_default();
+        format!("{}/{base_name}", self.path.trim_end_matches('/'))
+    }
+}
+
 /// Runs `cp` or `mv`, and returns the exit code.
 fn transfer(io: &mut Io<'_>, mode: TransferMode) -> u8 {
-    let moves = mode == TransferMode::Move;
-    let is_recursive = moves || io.options.has("-r");
-    let (sources, target) = match io.arguments {
+    let (sources, target_name) = match io.arguments {
         [sources @ .., target] if !sources.is_empty() => (sources, target),
         _ => return io.complain("missing file operand"),
     };
 
-    let target_path = io.path(target);
-    let is_into_directory = io.files.is_directory(&target_path);
-    if sources.len() > 1 && !is_into_directory {
-        return io.complain(format!("target '{target}' is not a directory"));
+    let path = io.path(target_name);
+    let target = TransferTarget {
+        name: target_name,
+        is_directory: io.files.is_directory(&path),
+        path,
+    };
+    if sources.len() > 1 && !target.is_directory {
+        return io.complain(format!("target '{target_name}' is not a directory"));
     }
 
     let mut code = 0;
@@ -290,31 +314,40 @@ fn transfer(io: &mut Io<'_>, mode: TransferMode) -> u8 {
         if !io.pay_for_file_table() {
             break;
         }
-        io.note_file_lookup(name);
-        let source = io.path(name);
-        if moves && !io.allow_or_report(PathChange::Removal, &source) {
-            continue;
-        }
-
-        // `DIRECTORY/.` stands for the contents of the directory.
-        let is_contents = name == "." || name.ends_with("/.");
-        let destination = if is_into_directory && !is_contents {
-            let base_name = source.rsplit('/').next().unwrap_or_default();
-            format!("{}/{base_name}", target_path.trim_end_matches('/'))
-        } else {
-            target_path.clone()
-        };
-
-        if source == destination {
-            code = io.complain(format!("'{name}' and '{target}' are the same file"));
-        } else if let Err(why) = copy(io, name, &source, &destination, is_recursive) {
+        if let Err(why) = transfer_source(io, name, &target, mode) {
             code = io.complain(why);
-        } else if moves && !io.has_met_unsupported() {
-            // After a write that is not simulated, there may be no copy, so the source stays.
-            io.files.remove(&source);
         }
     }
     code
+}
+
+/// Copies or moves one source. The error is a message to print. A change that is not simulated is
+/// no error here: `io` reports it, and makes the program fail.
+fn transfer_source(
+    io: &mut Io<'_>,
+    name: &str,
+    target: &TransferTarget<'_>,
+    mode: TransferMode,
+) -> Result<(), String> {
+    let moves = mode == TransferMode::Move;
+    io.note_file_lookup(name);
+    let source = io.path(name);
+    if moves && !io.allow_or_report(PathChange::Removal, &source) {
+        return Ok(());
+    }
+
+    let destination = target.destination(name, &source);
+    if source == destination {
+        return Err(format!("'{name}' and '{}' are the same file", target.name));
+    }
+    let is_recursive = moves || io.options.has("-r");
+    copy(io, name, &source, &destination, is_recursive)?;
+
+    // After a write that is not simulated, there may be no copy, so the source stays.
+    if moves && !io.has_met_unsupported() {
+        io.files.remove(&source);
+    }
+    Ok(())
 }
 
 /// Copies a file or a directory between absolute paths. `name` is the source as it was typed.

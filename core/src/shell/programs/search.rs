@@ -21,6 +21,12 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
         Err(why) => return io.fail_unsupported(why),
     };
 
+    search_files(io, &regexes, names)
+}
+
+/// Searches the files of the operands, and prints the results. Returns the exit code of `grep`.
+fn search_files(io: &mut Io<'_>, regexes: &[Regex], names: &[String]) -> u8 {
+    let options = io.options;
     let names = if options.has("-r") {
         files_in(io, names)
     } else {
@@ -44,12 +50,12 @@ pub(super) fn grep(io: &mut Io<'_>) -> u8 {
                 name
             },
             shows_name: shows_names,
-            selected: select_lines(io, &regexes, &lines),
+            selected: select_lines(io, regexes, &lines),
             lines,
         };
         has_match |= !file.selected.is_empty();
         if !options.has("-q") {
-            print_file(io, &regexes, &file);
+            print_file(io, regexes, &file);
         }
     }
 
@@ -160,32 +166,40 @@ fn compile_patterns(
     allowance: &Allowance,
 ) -> Result<Vec<Regex>, String> {
     // The fixed strings of `-F` are escaped to extended expressions.
-    let is_extended = options.has("-E") || options.has("-F");
-    let (open, close) = if is_extended {
-        ("(", ")")
-    } else {
-        ("\\(", "\\)")
-    };
     let flags = RegexFlags {
-        is_extended,
+        is_extended: options.has("-E") || options.has("-F"),
         ignores_case: options.has("-i"),
     };
 
-    let regexes = patterns.iter().map(|&text| {
-        let mut pattern = if options.has("-F") {
-            escape_regex(text)
+    patterns
+        .iter()
+        .map(|pattern| Regex::parse(&regex_text(pattern, options, flags), flags, allowance))
+        .collect()
+}
+
+/// The regular expression for a pattern: escaped with `-F`, and anchored to whole words with `-w`
+/// or to whole lines with `-x`.
+fn regex_text(pattern: &str, options: &ParsedOptions, flags: RegexFlags) -> String {
+    let grouped = |text: &str| {
+        if flags.is_extended {
+            format!("({text})")
         } else {
-            text.to_owned()
-        };
-        if options.has("-w") {
-            pattern = format!("\\b{open}{pattern}{close}\\b");
+            format!("\\({text}\\)")
         }
-        if options.has("-x") {
-            pattern = format!("^{open}{pattern}{close}$");
-        }
-        Regex::parse(&pattern, flags, allowance)
-    });
-    regexes.collect()
+    };
+
+    let mut text = if options.has("-F") {
+        escape_regex(pattern)
+    } else {
+        pattern.to_owned()
+    };
+    if options.has("-w") {
+        text = format!("\\b{}\\b", grouped(&text));
+    }
+    if options.has("-x") {
+        text = format!("^{}$", grouped(&text));
+    }
+    text
 }
 
 /// The extended regular expression that matches a text literally.

@@ -208,7 +208,11 @@ impl SedCycle {
                 }
             }
             SedAction::Transliterate { from, to } => {
-                if allowance.spend_product(self.line.len(), from.len() + 8) {
+                /// The work for each character, apart from looking it up in `from`.
+                const LETTER_WORK: usize = 8;
+
+                // If the budget is used up, the shell ends the script and says why.
+                if allowance.spend_product(self.line.len(), from.len() + LETTER_WORK) {
                     self.line = transliterate(&self.line, from, to);
                 }
             }

@@ -149,6 +149,32 @@ struct WcRow<'n> {
     counts: Vec<usize>,
 }
 
+impl WcRow<'_> {
+    /// The sums of the columns of at least one row.
+    fn total(rows: &[Self]) -> Self {
+        let counts = (0..rows[0].counts.len())
+            .map(|column| rows.iter().map(|row| row.counts[column]).sum())
+            .collect();
+        Self {
+            name: Some("total"),
+            counts,
+        }
+    }
+
+    /// The row as a line, with each count padded to `width`.
+    fn line(&self, width: usize) -> String {
+        let mut cells: Vec<String> = self
+            .counts
+            .iter()
+            .map(|count| format!("{count:>width$}"))
+            .collect();
+        if let Some(name) = self.name {
+            cells.push(name.to_owned());
+        }
+        cells.join(" ")
+    }
+}
+
 /// Prints a row of counts for each file, and their total if there are several.
 pub(super) fn wc(io: &mut Io<'_>) -> u8 {
     /// The width of a column for input from a pipe, which has no known size.
@@ -170,13 +196,7 @@ pub(super) fn wc(io: &mut Io<'_>) -> u8 {
         });
     }
     if rows.len() > 1 {
-        let counts = (0..rows[0].counts.len())
-            .map(|column| rows.iter().map(|row| row.counts[column]).sum())
-            .collect();
-        rows.push(WcRow {
-            name: Some("total"),
-            counts,
-        });
+        rows.push(WcRow::total(&rows));
     }
 
     // A lone count is not padded. Otherwise the total size sets the width: no count exceeds it.
@@ -187,10 +207,8 @@ pub(super) fn wc(io: &mut Io<'_>) -> u8 {
         _ => total_bytes.to_string().len(),
     };
 
-    for WcRow { name, counts } in rows {
-        let mut cells: Vec<String> = counts.iter().map(|it| format!("{it:>width$}")).collect();
-        cells.extend(name.map(str::to_owned));
-        let _ = writeln!(io.out, "{}", cells.join(" "));
+    for row in rows {
+        let _ = writeln!(io.out, "{}", row.line(width));
     }
     code
 }

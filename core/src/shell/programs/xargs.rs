@@ -72,17 +72,15 @@ impl<'o> XargsSettings<'o> {
         };
 
         for (name, value) in options.all() {
-            match (name, value) {
-                ("-0", _) | ("-d", "\\0") => settings.delimiter = Some('\0'),
-                ("-d", "\\n") => settings.delimiter = Some('\n'),
-                ("-d", "\\t") => settings.delimiter = Some('\t'),
-                ("-d", _) => match value.parse() {
-                    Ok(letter) => settings.delimiter = Some(letter),
-                    Err(_) => {
+            match name {
+                "-0" => settings.delimiter = Some('\0'),
+                "-d" => {
+                    let Some(delimiter) = parse_delimiter(value) else {
                         return Err(io.fail_unsupported(format!("-d {value} is not simulated")));
-                    }
-                },
-                ("-n" | "-L", _) => {
+                    };
+                    settings.delimiter = Some(delimiter);
+                }
+                "-n" | "-L" => {
                     let Ok(count @ 1..) = value.parse::<usize>() else {
                         return Err(io.complain(format!("invalid number '{value}'")));
                     };
@@ -181,6 +179,16 @@ impl<'o> XargsSettings<'o> {
             items.push(item);
         }
         Ok(items)
+    }
+}
+
+/// The value of `-d`: a single character, or an escape for one.
+fn parse_delimiter(value: &str) -> Option<char> {
+    match value {
+        "\\0" => Some('\0'),
+        "\\n" => Some('\n'),
+        "\\t" => Some('\t'),
+        _ => value.parse().ok(),
     }
 }
 
