@@ -26,7 +26,7 @@ const FAILING_MIN_S: f64 = 1.0;
 /// One service on a drained manager, `node1`, and three workers. Times are in seconds.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Story {
-    /// Its name.
+    /// The name of the story.
     pub name: String,
     /// The number of workers that are active at the start.
     workers: u32,

@@ -23,7 +23,7 @@ pub type Results = BTreeMap<String, u64>;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Experiment {
-    /// Its name.
+    /// The name of the experiment.
     pub name: String,
     /// The version of Docker.
     pub engine: String,

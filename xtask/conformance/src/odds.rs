@@ -30,7 +30,7 @@ pub(crate) type OutcomeCounts = BTreeMap<String, u32>;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RecordedOdds {
-    /// Its name.
+    /// The name of the recording.
     pub name: String,
     /// The version of Docker that made the choice.
     pub engine: String,

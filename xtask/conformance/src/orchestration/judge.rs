@@ -192,23 +192,31 @@ fn play_replacements(vector: &Vector) -> Expectation {
         play.run_until(SimTime::ZERO + SETTLE_LIMIT_NS);
     }
 
+    replacement_outcome(&play)
+}
+
+/// Counts the replacements in each slot, and the tasks in each state.
+fn replacement_outcome(play: &Play<'_>) -> Expectation {
     let mut created: BTreeMap<u64, u32> = BTreeMap::new();
     let mut states: BTreeMap<String, u32> = BTreeMap::new();
     for task in play.tasks() {
         // IDs count up, and the vector's own tasks were created first.
-        let is_initial = task.id.index() < vector.tasks.len();
+        let is_initial = task.id.index() < play.vector.tasks.len();
         if !is_initial {
             *created.entry(task.slot).or_default() += 1;
         }
-        let name = if is_initial { "initial" } else { "replacement" };
-        let state = format!(
-            "{name}:desired={},state={}",
+
+        // The keys have the form that the vectors use.
+        let origin = if is_initial { "initial" } else { "replacement" };
+        let key = format!(
+            "{origin}:desired={},state={}",
             task.desired_state, task.status.state
         );
-        *states.entry(state).or_default() += 1;
+        *states.entry(key).or_default() += 1;
     }
+
     Expectation {
-        tasks_created_per_slot: Some(created).filter(|created| !created.is_empty()),
+        tasks_created_per_slot: (!created.is_empty()).then_some(created),
         final_tasks: Some(states),
         ..Expectation::default()
     }

@@ -88,6 +88,39 @@ fn config(update: &Update) -> UpdateConfig {
     }
 }
 
+/// A swarm with the nodes, the service and the tasks of a vector.
+struct InitialSwarm {
+    swarm: Swarm,
+    nodes: Vec<NodeId>,
+    service: ServiceId,
+}
+
+impl InitialSwarm {
+    fn new(vector: &Vector, replicas: u64, seed: Option<u64>) -> Self {
+        // The objects have to exist before the orchestrators start, and `founded` returns no IDs.
+        let mut ids = None;
+        let swarm = Swarm::founded(settings(seed), |tx| {
+            let nodes: Vec<NodeId> = vector
+                .nodes
+                .iter()
+                .map(|name| create_node(tx, name))
+                .collect();
+            let service = create_service(tx, vector, replicas);
+            for task in &vector.tasks {
+                create_task(tx, vector, service, task, &nodes);
+            }
+            ids = Some((nodes, service));
+        });
+
+        let (nodes, service) = ids.expect("founding runs the transaction");
+        Self {
+            swarm,
+            nodes,
+            service,
+        }
+    }
+}
+
 impl<'v> Play<'v> {
     /// Creates the initial cluster, with this many replicas.
     pub(super) fn new(vector: &'v Vector, replicas: u64) -> Self {
@@ -96,22 +129,12 @@ impl<'v> Play<'v> {
 
     /// Creates the initial cluster. A seed decides its races; without one, ties go by name.
     pub(super) fn with_seed(vector: &'v Vector, replicas: u64, seed: Option<u64>) -> Self {
-        // `founded` returns only the swarm, so its closure hands out the IDs through these.
-        let mut nodes = Vec::new();
-        let mut service = ServiceId(0);
-        let swarm = Swarm::founded(settings(seed), |tx| {
-            nodes.extend(vector.nodes.iter().map(|name| create_node(tx, name)));
-            service = create_service(tx, vector, replicas);
-            for task in &vector.tasks {
-                create_task(tx, vector, service, task, &nodes);
-            }
-        });
-
+        let initial = InitialSwarm::new(vector, replicas, seed);
         let mut play = Self {
             vector,
-            swarm,
-            service,
-            nodes,
+            swarm: initial.swarm,
+            service: initial.service,
+            nodes: initial.nodes,
             acts: BTreeMap::new(),
             armed: BTreeSet::new(),
             act_count: 0,
@@ -120,16 +143,20 @@ impl<'v> Play<'v> {
             is_watching: false,
         };
 
-        // Existing tasks may need an action, too.
         if vector.agent.is_some() {
-            for task in play.tasks() {
-                play.schedule_next_act(&task);
-                if task.status.state == TaskState::Running {
-                    play.schedule_exit(&task);
-                }
-            }
+            play.schedule_initial_acts();
         }
         play
+    }
+
+    /// Schedules what the agents do with the tasks that exist at the start.
+    fn schedule_initial_acts(&mut self) {
+        for task in self.tasks() {
+            self.schedule_next_act(&task);
+            if task.status.state == TaskState::Running {
+                self.schedule_exit(&task);
+            }
+        }
     }
 
     /// Starts counting running tasks.

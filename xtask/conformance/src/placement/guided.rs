@@ -15,6 +15,7 @@ use super::cluster::Cluster;
 use super::replay::Outcomes;
 use super::summary::{Level, branch_value, effective_levels};
 use super::ties;
+use super::vector::Outcome;
 
 /// The weight of each branch, by the label values that lead to it.
 type BranchWeights<'n> = BTreeMap<Vec<&'n str>, i64>;
@@ -48,20 +49,7 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
     let outcomes = applied.outcomes();
     let before = outcomes.get(service.name())?;
     let after = recorded.get(service.name())?;
-
-    let mut weights = BranchWeights::new();
-    for node in context.store.nodes() {
-        let tasks_before = i64::from(before.on[node.id.index()]);
-        let tasks_after = i64::from(after.on[node.id.index()]);
-        let weight = match order {
-            Order::Total => tasks_after,
-            Order::Gain => tasks_after - tasks_before,
-        };
-        // A node counts for its branch at every level.
-        for depth in 1..=levels.len() {
-            *weights.entry(path(&levels[..depth], node)).or_default() += weight;
-        }
-    }
+    let weights = branch_weights(applied, &levels, before, after, order);
 
     let mut cluster = applied.clone();
     cluster.swarm.write(|tx| {
@@ -71,6 +59,31 @@ pub(super) fn relabelled(applied: &Cluster, recorded: &Outcomes, order: Order) -
         }
     });
     Some(cluster)
+}
+
+/// Weighs the branches by the tasks that a service has on their nodes `before` and `after` a step.
+fn branch_weights<'c>(
+    cluster: &'c Cluster,
+    levels: &[Level<'_>],
+    before: &Outcome,
+    after: &Outcome,
+    order: Order,
+) -> BranchWeights<'c> {
+    let mut weights = BranchWeights::new();
+    for node in cluster.swarm.kernel.store.nodes() {
+        let tasks_before = i64::from(before.on[node.id.index()]);
+        let tasks_after = i64::from(after.on[node.id.index()]);
+        let weight = match order {
+            Order::Total => tasks_after,
+            Order::Gain => tasks_after - tasks_before,
+        };
+
+        // A node counts for its branch at every level.
+        for depth in 1..=levels.len() {
+            *weights.entry(path(&levels[..depth], node)).or_default() += weight;
+        }
+    }
+    weights
 }
 
 /// Whether a constraint mentions the label of a level. Rewriting that label could change which

@@ -5,6 +5,8 @@
 //! schedulers in one process, and now and then a filter compared a node with the task of another
 //! vector. This module looks for signs of that.
 
+use std::cmp::Ordering;
+
 use swarmlab_core::context::Context;
 use swarmlab_core::ids::NodeId;
 use swarmlab_core::model::Task;
@@ -14,6 +16,7 @@ use swarmlab_core::scheduler::view::SchedulerView;
 use super::cluster::Cluster;
 use super::replay::{Outcomes, have_same_unassigned};
 use super::ties::{self, Waiting};
+use super::vector::Outcome;
 
 /// A sign that a filter answered for another task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,21 +64,17 @@ pub(super) fn sign(applied: &Cluster, recorded: &Outcomes, by_name: &Outcomes) -
             continue;
         };
 
+        let loads = gains_against_capacity(context, scheduler.view(), group.sample, before, after);
+        if loads.contains(&Ordering::Greater) {
+            return Some(Sign::Misplaced);
+        }
+
         // Room that is left is only a sign if no other group competed for it, and if the pending
         // tasks could have gone to any node.
         let has_pending_tasks = after.un > 0;
         let should_fill_nodes = groups.len() == 1 && has_pending_tasks && group.bound.is_empty();
-        let tasks_by_node = before.on.iter().zip(&after.on);
-        for (index, (&tasks_before, &tasks_after)) in tasks_by_node.enumerate() {
-            let gained = i64::from(tasks_after.saturating_sub(tasks_before));
-            let node = NodeId::from_index(index);
-            let capacity = capacity(context, scheduler.view(), node, group.sample);
-            if gained > capacity {
-                return Some(Sign::Misplaced);
-            }
-            if should_fill_nodes && gained < capacity {
-                is_refused = true;
-            }
+        if should_fill_nodes && loads.contains(&Ordering::Less) {
+            is_refused = true;
         }
     }
 
@@ -83,6 +82,25 @@ pub(super) fn sign(applied: &Cluster, recorded: &Outcomes, by_name: &Outcomes) -
         return Some(Sign::Refused);
     }
     have_same_unassigned(recorded, by_name).then_some(Sign::Uneven)
+}
+
+/// For each node, how the number of tasks like `sample` that it has gained compares with the number
+/// that it could take.
+fn gains_against_capacity(
+    context: &Context,
+    view: &SchedulerView,
+    sample: &Task,
+    before: &Outcome,
+    after: &Outcome,
+) -> Vec<Ordering> {
+    let tasks_by_node = before.on.iter().zip(&after.on);
+    tasks_by_node
+        .enumerate()
+        .map(|(index, (&tasks_before, &tasks_after))| {
+            let gained = i64::from(tasks_after.saturating_sub(tasks_before));
+            gained.cmp(&capacity(context, view, NodeId::from_index(index), sample))
+        })
+        .collect()
 }
 
 fn uses_filter_with_memory(group: &Waiting<'_>) -> bool {

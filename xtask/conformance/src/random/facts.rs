@@ -62,35 +62,43 @@ impl Facts {
             facts.add(Weight::Placed, "containers", node, steady);
         }
 
-        // Everything else comes from a manager.
-        if !has_manager_answered {
-            return facts;
+        if has_manager_answered {
+            facts.add_manager_view(step, state, looped);
         }
+        facts
+    }
 
+    /// Adds what only a manager knows: the nodes, the services, their tasks and the other objects.
+    fn add_manager_view(
+        &mut self,
+        step: &RandomStep,
+        state: &SwarmState,
+        looped: &BTreeSet<String>,
+    ) {
         for (name, node) in &state.nodes {
-            facts.add_node(name, node);
+            self.add_node(name, node);
         }
-        facts.add(Weight::Judged, "objects", "", &state.objects);
+        self.add(Weight::Judged, "objects", "", &state.objects);
         let orphan_states: BTreeSet<_> = state.tasks_of(REMOVED).map(|task| &task.state).collect();
-        facts.add(Weight::Judged, "history", REMOVED, orphan_states);
+        self.add(Weight::Judged, "history", REMOVED, orphan_states);
 
         for (name, service) in &state.services {
-            facts.add_service(name, service);
+            self.add_service(name, service);
 
             let tasks: Vec<&SeenTask> = state.tasks_of(name).collect();
             let (live, ended): (Vec<&SeenTask>, Vec<&SeenTask>) =
                 tasks.iter().copied().partition(|task| task.is_live());
-            if is_in_restart_loop(name) {
-                facts.add_restart_loop(name, service, &live);
-                facts.add_task_ends(name, &tasks);
+            let is_in_restart_loop = step.restless.contains(name);
+            if is_in_restart_loop {
+                self.add_restart_loop(name, service, &live);
+                self.add_task_ends(name, &tasks);
             } else {
-                facts.add_idle_service(name, service, &live);
+                self.add_idle_service(name, service, &live);
             }
             if !looped.contains(name) {
-                facts.add_history(name, &ended);
+                self.add_history(name, &ended);
             }
         }
-        facts
     }
 
     /// Where a model differs from these facts, the weightiest first.

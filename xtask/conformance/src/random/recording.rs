@@ -35,7 +35,7 @@ pub struct RandomStep {
     pub run: Option<String>,
     /// The files that it reads.
     pub files: BTreeMap<String, String>,
-    /// Its result.
+    /// The command's result.
     #[serde(flatten)]
     pub printed: Printed,
     /// The machine that loses power.
@@ -70,9 +70,9 @@ pub struct RandomStep {
 pub struct Printed {
     /// None if it was still waiting after 30 s.
     pub exit: Option<i32>,
-    /// Its standard output.
+    /// The command's standard output.
     pub stdout: String,
-    /// Its standard error.
+    /// The command's standard error.
     pub stderr: String,
 }
 
@@ -111,15 +111,15 @@ pub struct SeenNode {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct SeenService {
-    /// Its spec without empty values.
+    /// The service's spec without empty values.
     pub spec: Value,
-    /// Its previous spec without empty values.
+    /// The service's previous spec without empty values.
     pub previous: Value,
     /// The state of its update.
     pub update: Option<String>,
     /// The message of its update.
     pub message: String,
-    /// Its published ports: `ingress:8080:80/tcp`.
+    /// The service's published ports: `ingress:8080:80/tcp`.
     pub ports: Vec<String>,
     /// The column `REPLICAS` of `docker service ls`.
     pub replicas: Option<String>,
@@ -130,17 +130,17 @@ pub struct SeenService {
 /// A task.
 #[derive(Clone, Debug, Default, Deserialize)]
 pub struct SeenTask {
-    /// Its service, or `(removed)`.
+    /// The task's service, or `(removed)`.
     pub service: String,
-    /// Its slot.
+    /// The task's slot.
     pub slot: u64,
-    /// Its node; empty for none.
+    /// The task's node; empty for none.
     pub node: String,
-    /// Its desired state.
+    /// The task's desired state.
     pub desired: String,
-    /// Its state.
+    /// The task's state.
     pub state: String,
-    /// Its error.
+    /// The task's error.
     pub error: String,
     /// Which spec of its service it has: `current`, `previous` or `older`.
     pub spec: String,

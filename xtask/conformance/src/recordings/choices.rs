@@ -229,8 +229,7 @@ impl TaskChoiceReader<'_> {
         let node = node_of(task);
         let writes_ns = writes_ns(self.recording, task).unwrap_or(0);
         let is_checked = self.has_health_check(task);
-        // With a health check, RUNNING shows when the container was healthy, not when it started.
-        let started_at = if is_checked { None } else { times.running };
+        let started_at = self.seen_start_at(task, &times);
 
         let exit = self.recorded_exit(task, &times);
         let assumed_start_ns = exit.as_ref().and_then(|exit| exit.assumed_start_ns);
@@ -300,18 +299,11 @@ impl TaskChoiceReader<'_> {
         }
 
         let exited_at = ended.t - GATHERING_S;
-        // With a health check, RUNNING shows when the container was healthy, not when it started.
-        let is_checked = self.has_health_check(task);
-        let (started_at, assumed_start_ns) = if !is_checked && let Some(running_at) = times.running
-        {
-            (running_at, None)
+        let (started_at, assumed_start_ns) = if let Some(at) = self.seen_start_at(task, times) {
+            (at, None)
         } else {
             let starting_at = times.starting?;
-            let start_s = if is_checked {
-                UNHEALTHY_START_S
-            } else {
-                (exited_at - UNSEEN_RUN_S - starting_at).max(0.0)
-            };
+            let start_s = self.assumed_start_s(task, starting_at, exited_at);
             (starting_at + start_s, nanoseconds(start_s))
         };
 
@@ -320,6 +312,25 @@ impl TaskChoiceReader<'_> {
             run_ns: nanoseconds(exited_at - started_at)?,
             code: ended.exit_code.unwrap_or(0),
         })
+    }
+
+    /// When the process started, if the recording shows that.
+    fn seen_start_at(&self, task: &RecordedTask, times: &AgentStartTimes) -> Option<f64> {
+        // With a health check, RUNNING shows when the container was healthy, not when it started.
+        if self.has_health_check(task) {
+            None
+        } else {
+            times.running
+        }
+    }
+
+    /// How long the start of a process is taken to have lasted, if only its exit was seen.
+    fn assumed_start_s(&self, task: &RecordedTask, starting_at: f64, exited_at: f64) -> f64 {
+        if self.has_health_check(task) {
+            UNHEALTHY_START_S
+        } else {
+            (exited_at - UNSEEN_RUN_S - starting_at).max(0.0)
+        }
     }
 
     /// How long the process runs, and its exit code. A recorded command that has ended the process

@@ -216,13 +216,13 @@ fn compare_stories(recording: &Recording, played: &Played) -> Findings {
 
     let mut findings = Findings::default();
     for (expected, actual) in stories {
-        findings.append(story_findings(recording, expected, actual));
+        findings.append(story_findings(recording, expected, &actual));
     }
     findings
 }
 
 /// Compares the stories of one kind of object, and applies the rules for known differences.
-fn story_findings(recording: &Recording, mut expected: Stories, actual: Stories) -> Findings {
+fn story_findings(recording: &Recording, mut expected: Stories, actual: &Stories) -> Findings {
     let mut findings = Findings::default();
     let end = losses::watched_until(recording);
 
@@ -234,41 +234,38 @@ fn story_findings(recording: &Recording, mut expected: Stories, actual: Stories)
         findings.explain(difference, &NETWORK_GONE);
     }
 
-    findings.append(compare_until_job_removal(recording, expected, actual, end));
+    findings.append(compare_until_job_removal(recording, &expected, actual, end));
     findings
 }
 
-/// Compares stories up to the time `end`. That those of a removed job differ after its removal is
-/// a known difference. The `what` of each difference is the key of its story.
+/// Compares stories up to the time `end`. The stories of a removed job have to agree only up to its
+/// removal; the rest is a known difference.
 fn compare_until_job_removal(
     recording: &Recording,
-    mut expected: Stories,
-    mut actual: Stories,
+    expected: &Stories,
+    actual: &Stories,
     end: f64,
 ) -> Findings {
     let removed_jobs = jobs::removed(recording);
-    let job_removed_at = |difference: &Difference| {
-        let service = stories::service_of(&difference.what)?;
-        removed_jobs.get(service).copied()
-    };
-
     let mut findings = Findings::default();
-    for difference in stories::compare(&expected, &actual, end) {
-        let Some(removed_at) = job_removed_at(&difference) else {
-            findings.unexplained.push(difference);
+    let mut differences_before_removal = Vec::new();
+
+    for pair in stories::pairs(expected, actual) {
+        let Some(difference) = pair.difference(end) else {
             continue;
         };
-        stories::cut(&mut expected, &difference.what, removed_at);
-        stories::cut(&mut actual, &difference.what, removed_at);
-        findings.explain(difference, &JOB_TASKS_STAY);
-    }
 
-    // The stories of removed jobs now end at the removal, and have to agree up to there.
-    for difference in stories::compare(&expected, &actual, end) {
-        if job_removed_at(&difference).is_some() {
+        if let Some(service) = pair.service()
+            && let Some(&removed_at) = removed_jobs.get(service)
+        {
+            findings.explain(difference, &JOB_TASKS_STAY);
+            differences_before_removal.extend(pair.difference_before(removed_at, end));
+        } else {
             findings.unexplained.push(difference);
         }
     }
+
+    findings.unexplained.extend(differences_before_removal);
     findings
 }
 

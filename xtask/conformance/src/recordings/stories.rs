@@ -92,7 +92,7 @@ fn observed_states(task: &RecordedTask, node: NodeInStory) -> Vec<Moment> {
         }
         append(&mut story, change.t, text);
 
-        // It is up to chance which scheduling attempt finds which nodes available.
+        // Chance decides which scheduling attempt finds which nodes available.
         let has_reason = change.state == TaskState::Pending && !change.err.is_empty();
         if has_reason && let Some(last) = story.last_mut() {
             last.may_be_overtaken = true;
@@ -251,19 +251,54 @@ pub fn service_of(name: &str) -> Option<&str> {
     task.split('.').next()
 }
 
-/// Removes the states of a story from a time on.
-pub fn cut(stories: &mut Stories, name: &str, from: f64) {
-    if let Some(story) = stories.get_mut(name) {
-        story.retain(|moment| moment.t < from - PASSING_S);
+/// The recorded and the simulated story of one task, service or node.
+pub(super) struct StoryPair<'s> {
+    name: &'s str,
+    expected: &'s [Moment],
+    actual: &'s [Moment],
+}
+
+impl StoryPair<'_> {
+    /// The service that the stories are about. `None` for those of a node.
+    pub(super) fn service(&self) -> Option<&str> {
+        service_of(self.name)
     }
+
+    /// Where the stories part, in runs that were watched up to `end`.
+    pub(super) fn difference(&self, end: f64) -> Option<Difference> {
+        compare_story(self.name, self.expected, self.actual, end)
+    }
+
+    /// Like [`Self::difference`], but only for the states that began clearly before `cut_at`.
+    pub(super) fn difference_before(&self, cut_at: f64, end: f64) -> Option<Difference> {
+        let cut = |story: &[Moment]| -> Vec<Moment> {
+            story
+                .iter()
+                .filter(|moment| moment.t < cut_at - PASSING_S)
+                .cloned()
+                .collect()
+        };
+        compare_story(self.name, &cut(self.expected), &cut(self.actual), end)
+    }
+}
+
+/// Pairs the stories of two runs by name. A story that one run lacks is empty there.
+pub(super) fn pairs<'s>(
+    expected: &'s Stories,
+    actual: &'s Stories,
+) -> impl Iterator<Item = StoryPair<'s>> {
+    let names: BTreeSet<&String> = expected.keys().chain(actual.keys()).collect();
+    names.into_iter().map(move |name| StoryPair {
+        name,
+        expected: story(expected, name),
+        actual: story(actual, name),
+    })
 }
 
 /// The differences between two runs. States just before the end may be missing on one side.
 pub fn compare(expected: &Stories, actual: &Stories, end: f64) -> Vec<Difference> {
-    let names: BTreeSet<&String> = expected.keys().chain(actual.keys()).collect();
-    names
-        .into_iter()
-        .filter_map(|name| compare_story(name, story(expected, name), story(actual, name), end))
+    pairs(expected, actual)
+        .filter_map(|pair| pair.difference(end))
         .collect()
 }
 
