@@ -40,13 +40,7 @@ impl AttendedCommand {
                     has_password: false,
                     password_stdin: false,
                     ..
-                }) => {
-                    let login_end = ["docker", "login"].len() + global_flags.len();
-                    let (before, after) = call.words.split_at(login_end);
-                    Some(Self::Login(
-                        [before, &login_flags(has_user), after].concat(),
-                    ))
-                }
+                }) => Some(Self::Login(with_login_flags(call, global_flags, has_user))),
                 _ => None,
             },
             _ => None,
@@ -61,6 +55,14 @@ impl AttendedCommand {
             _ => false,
         }
     }
+}
+
+/// The words of a call of `docker login`, with [`login_flags`] right after `login`.
+fn with_login_flags(call: &Call, global_flags: &[String], has_user: bool) -> Vec<String> {
+    // The words begin with `docker`, its global flags, and `login`.
+    let login_index = 1 + global_flags.len();
+    let (before, after) = call.words.split_at(login_index + 1);
+    [before, &login_flags(has_user), after].concat()
 }
 
 /// The flags with which `docker login` asks no question. `--password-stdin` needs a user name, so

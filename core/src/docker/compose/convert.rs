@@ -391,7 +391,6 @@ fn references(
     references: &ComposeNode,
     definitions: &Objects,
 ) -> Result<Vec<FileReference>, ConvertError> {
-    let default = FileReference::default();
     let mut converted = Vec::new();
     for reference in references.items() {
         let key = reference.text_of("source");
@@ -404,25 +403,33 @@ fn references(
             ));
         };
 
-        let text_or = |field: &str, fallback: &str| {
-            let text = reference.at(field).text();
-            text.unwrap_or(fallback).to_owned()
-        };
-        let mode = reference.count_of("mode");
-        converted.push(FileReference {
-            id: None,
-            source: name_of(stack, &key, object),
-            target: text_or("target", &key),
-            uid: text_or("uid", &default.uid),
-            gid: text_or("gid", &default.gid),
-            mode: mode
-                .and_then(|mode| u32::try_from(mode).ok())
-                .unwrap_or(default.mode),
-        });
+        converted.push(file_reference(
+            reference,
+            &key,
+            name_of(stack, &key, object),
+        ));
     }
 
     converted.order_by(|a, b| a.source.cmp(&b.source));
     Ok(converted)
+}
+
+/// Converts a reference to the object that the file calls `key`, and the swarm `source`.
+fn file_reference(reference: &ComposeNode, key: &str, source: String) -> FileReference {
+    let default = FileReference::default();
+    let text = |field: &str| reference.at(field).text().map(str::to_owned);
+    let mode = reference
+        .count_of("mode")
+        .and_then(|mode| u32::try_from(mode).ok());
+
+    FileReference {
+        id: None,
+        source,
+        target: text("target").unwrap_or_else(|| key.to_owned()),
+        uid: text("uid").unwrap_or(default.uid),
+        gid: text("gid").unwrap_or(default.gid),
+        mode: mode.unwrap_or(default.mode),
+    }
 }
 
 fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {

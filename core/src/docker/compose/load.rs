@@ -463,32 +463,44 @@ fn environment(
     node: &ComposeNode,
     context: &LoadContext<'_>,
 ) -> Result<BTreeMap<String, Option<String>>, ComposeError> {
-    let mut from_files = BTreeMap::new();
-    let files = node.at("env_file");
-    for file in texts(files) {
-        let name = absolute(context.directory, &file);
-        let at_files = |why: String| ComposeError::at(files.span, why);
-        let content = context.client.read(&name).map_err(at_files)?;
-        for line in content.strip_prefix('\u{feff}').unwrap_or(content).lines() {
-            let variable = parse_env_line(line, context.client)
-                .map_err(|error| at_files(error.stack_message()))?;
-            if let Some((key, value)) = variable {
-                from_files.insert(key, Some(value));
-            }
-        }
-    }
+    let from_files = env_file_variables(node.at("env_file"), context)?
+        .into_iter()
+        .map(|(name, value)| (name, Some(value)));
+    let declared = from_files.chain(pairs(node.at("environment")));
 
-    let declared = from_files.into_iter().chain(pairs(node.at("environment")));
     let resolved = declared.map(|(name, value)| {
-        let client_value = context.client.variable(&name).map(str::to_owned);
-        let value = match value {
-            Some(value) if value.is_empty() => Some(client_value.unwrap_or(value)),
-            Some(value) => Some(value),
-            None => client_value,
+        let lacks_value = value.as_deref().is_none_or(str::is_empty);
+        let value = match context.client.variable(&name) {
+            Some(client_value) if lacks_value => Some(client_value.to_owned()),
+            _ => value,
         };
         (name, value)
     });
     Ok(resolved.collect_tree())
+}
+
+/// Reads the files of the key `env_file`. The last line that sets a variable counts.
+fn env_file_variables(
+    files: &ComposeNode,
+    context: &LoadContext<'_>,
+) -> Result<BTreeMap<String, String>, ComposeError> {
+    const BYTE_ORDER_MARK: char = '\u{feff}';
+
+    let at_files = |why: String| ComposeError::at(files.span, why);
+    let mut variables = BTreeMap::new();
+    for file in texts(files) {
+        let path = absolute(context.directory, &file);
+        let content = context.client.read(&path).map_err(at_files)?;
+        let text = content.strip_prefix(BYTE_ORDER_MARK).unwrap_or(content);
+        for line in text.lines() {
+            let variable = parse_env_line(line, context.client)
+                .map_err(|error| at_files(error.stack_message()))?;
+            if let Some((name, value)) = variable {
+                variables.insert(name, value);
+            }
+        }
+    }
+    Ok(variables)
 }
 
 /// Why a line of an env file is refused.

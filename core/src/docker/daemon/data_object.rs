@@ -13,7 +13,7 @@ use crate::docker::cli::values::ListFilter;
 use crate::manager::control::{self, DataObject, Refusal};
 use crate::state::api::{self, to_base64};
 use crate::state::context::Context;
-use crate::state::model::{Annotations, Config, Secret, ServiceSpec};
+use crate::state::model::{Annotations, Config, FileReference, Secret, ServiceSpec};
 
 /// Runs a command of `docker config` or `docker secret`.
 pub(super) fn run<T: DataObject>(context: &mut Context, command: &DataCommand) -> CommandOutput {
@@ -213,16 +213,7 @@ fn resolve_references<T: DataObject>(
     }
 
     let word = T::WORD;
-    let unresolved: Vec<_> = references.iter().filter(|it| it.id.is_none()).collect();
-    for (index, reference) in unresolved.iter().enumerate() {
-        let earlier = &unresolved[..index];
-        if earlier.iter().any(|other| other.target == reference.target) {
-            let name = &reference.source;
-            return Err(Refusal::by_client(format!(
-                "duplicate {word} target for {name} not allowed"
-            )));
-        }
-    }
+    check_distinct_targets(word, references)?;
 
     let task = Arc::make_mut(&mut spec.task);
     for reference in T::references_mut(&mut task.container.runtime) {
@@ -234,6 +225,21 @@ fn resolve_references<T: DataObject>(
             return Err(Refusal::by_client(format!("{word} not found: {name}")));
         };
         reference.id = Some(object.id().into());
+    }
+    Ok(())
+}
+
+/// Refuses two references without an id that have the same target. `word` names their kind.
+fn check_distinct_targets(word: &str, references: &[FileReference]) -> Result<(), Refusal> {
+    let mut targets: Vec<&str> = Vec::new();
+    for reference in references.iter().filter(|it| it.id.is_none()) {
+        if targets.contains(&reference.target.as_str()) {
+            let name = &reference.source;
+            return Err(Refusal::by_client(format!(
+                "duplicate {word} target for {name} not allowed"
+            )));
+        }
+        targets.push(&reference.target);
     }
     Ok(())
 }

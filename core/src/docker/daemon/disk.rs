@@ -226,6 +226,28 @@ struct PruneCandidate {
     size_bytes: u64,
 }
 
+/// What a prune has removed of its candidates.
+#[derive(Default)]
+struct RemovedCandidates {
+    references: Vec<String>,
+    size_bytes: u64,
+}
+
+/// Removes each candidate. One that the engine refuses to remove is in use, and is skipped.
+fn remove_unused<T>(
+    candidates: Vec<PruneCandidate>,
+    mut remove: impl FnMut(&str) -> Result<T, Refusal>,
+) -> RemovedCandidates {
+    let mut removed = RemovedCandidates::default();
+    for candidate in candidates {
+        if remove(&candidate.reference).is_ok() {
+            removed.references.push(candidate.reference);
+            removed.size_bytes += candidate.size_bytes;
+        }
+    }
+    removed
+}
+
 /// Removes the containers that do not run.
 pub(in crate::docker) fn prune_containers(
     swarm: &mut Swarm,
@@ -245,18 +267,12 @@ pub(in crate::docker) fn prune_containers(
         })
         .collect();
 
-    let mut deleted = Vec::new();
-    let mut reclaimed_bytes = 0;
-    for candidate in candidates {
-        // The engine refuses to remove a running container.
-        if lifecycle::remove(swarm, at, &candidate.reference, ContainerRemoval::default()).is_ok() {
-            deleted.push(candidate.reference);
-            reclaimed_bytes += candidate.size_bytes;
-        }
-    }
+    let removed = remove_unused(candidates, |id| {
+        lifecycle::remove(swarm, at, id, ContainerRemoval::default())
+    });
     Ok(Pruned {
-        space_reclaimed: Some(reclaimed_bytes),
-        containers_deleted: Some(deleted),
+        space_reclaimed: Some(removed.size_bytes),
+        containers_deleted: Some(removed.references),
         ..Pruned::default()
     })
 }
@@ -301,30 +317,20 @@ pub(in crate::docker) fn prune_volumes(
     let host = &swarm.kernel.machine(at).hostname;
     let local_volumes = swarm.kernel.volumes.get(host).into_iter().flatten();
     let candidates: Vec<_> = local_volumes
-        .filter(|(_, candidate)| {
-            (includes_named || candidate.labels.contains_key(volume::ANONYMOUS))
-                && candidate.options.is_empty()
-                && is_selected(&candidate.labels, candidate.created_at)
-        })
+        .filter(|(_, local)| includes_named || local.labels.contains_key(volume::ANONYMOUS))
+        .filter(|(_, local)| local.options.is_empty())
+        .filter(|(_, local)| is_selected(&local.labels, local.created_at))
         .map(|(name, _)| PruneCandidate {
             reference: name.clone(),
             size_bytes: volume_bytes(swarm, host, name),
         })
         .collect();
 
-    let mut deleted = Vec::new();
-    let mut reclaimed_bytes = 0;
     let force = false;
-    for candidate in candidates {
-        // The engine refuses to remove a volume that is in use.
-        if volume::remove(swarm, at, &candidate.reference, force).is_ok() {
-            deleted.push(candidate.reference);
-            reclaimed_bytes += candidate.size_bytes;
-        }
-    }
+    let removed = remove_unused(candidates, |name| volume::remove(swarm, at, name, force));
     Ok(Pruned {
-        space_reclaimed: Some(reclaimed_bytes),
-        volumes_deleted: Some(deleted),
+        space_reclaimed: Some(removed.size_bytes),
+        volumes_deleted: Some(removed.references),
         ..Pruned::default()
     })
 }

@@ -158,13 +158,8 @@ impl Layout {
                 timestamps,
                 details,
             } => {
-                let no_resolve = true;
-                let [node, service, task] = source(context, task, no_resolve).ids;
                 let prefix = if *details {
-                    format!(
-                        "com.docker.swarm.node.id={node},com.docker.swarm.service.id={service},\
-                         com.docker.swarm.task.id={task} "
-                    )
+                    api_details(context, task)
                 } else {
                     String::new()
                 };
@@ -174,6 +169,16 @@ impl Layout {
             }
         }
     }
+}
+
+/// The ids that the Engine API puts before a line of a task if details are asked for.
+fn api_details(context: &Context, task: TaskId) -> String {
+    let no_resolve = true;
+    let [node, service, task] = source(context, task, no_resolve).ids;
+    format!(
+        "com.docker.swarm.node.id={node},com.docker.swarm.service.id={service},\
+         com.docker.swarm.task.id={task} "
+    )
 }
 
 /// The output of one container.

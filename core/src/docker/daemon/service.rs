@@ -285,21 +285,21 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
     let mut printed = CommandOutput::default();
     let mut waits = Vec::new();
     let mut errors = Vec::new();
-    for (name, count) in &command.services {
-        let result = match count {
-            Ok(count) => scale_one(context, name, *count)
-                .map(|id| (id, count))
-                .map_err(|why| why.after(name)),
-            // The argument has no valid number.
-            Err(why) => Err(Classified::from(why.clone())),
+    for (name, parsed_count) in &command.services {
+        let count = match parsed_count {
+            Ok(count) => *count,
+            Err(why) => {
+                errors.push(Classified::from(why.clone()));
+                continue;
+            }
         };
-        match result {
-            Ok((id, count)) => {
+        match scale_one(context, name, count) {
+            Ok(id) => {
                 let _ = writeln!(printed.stdout, "{name} scaled to {count}");
                 let quiet = false;
                 waits.push(Wait::new(id, name.clone(), quiet));
             }
-            Err(why) => errors.push(why),
+            Err(why) => errors.push(why.after(name)),
         }
     }
 

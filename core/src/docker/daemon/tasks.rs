@@ -131,27 +131,14 @@ fn parse_desired_state(value: &str) -> Result<TaskState, Refusal> {
 
 /// A task as a row of a table.
 pub(super) fn task_row(context: &Context, task: &Task, options: &TaskListOptions) -> TaskRow {
-    let service = task.service_id.and_then(|id| context.store.service(id));
-    let service_name = match (service, task.service_id) {
-        (Some(service), _) if !options.no_resolve => service.name().to_owned(),
-        (_, Some(id)) => context.ids.text(id),
-        (_, None) => String::new(),
-    };
-    // A task of a global service has no slot, and is named after its node.
-    let slot_or_node = match (task.slot, task.node_id) {
-        (0, node) => node.map(|node| context.ids.text(node)).unwrap_or_default(),
-        (slot, _) => slot.to_string(),
-    };
-    let node = task.node_id.and_then(|id| context.store.node(id));
-    let node_name = match (node, task.node_id) {
-        (Some(node), _) if !options.no_resolve => context.hostname(node).to_owned(),
-        (_, Some(id)) => context.ids.text(id),
-        (_, None) => String::new(),
+    let node_name = match task.node_id {
+        Some(node) => node_label(context, node, options),
+        None => String::new(),
     };
 
     TaskRow {
         id: context.ids.text(task.id),
-        name: format!("{service_name}.{slot_or_node}"),
+        name: task_label(context, task, options),
         created_at: task.meta.created_at,
         image: task.spec.container.reference(),
         node: node_name,
@@ -164,5 +151,34 @@ pub(super) fn task_row(context: &Context, task: &Task, options: &TaskListOptions
             TaskState::Running => task.host_ports().copied().collect(),
             _ => Vec::new(),
         },
+    }
+}
+
+/// `SERVICE.SLOT`, or `SERVICE.NODE_ID` for a task of a global service, whose slot is 0.
+fn task_label(context: &Context, task: &Task, options: &TaskListOptions) -> String {
+    let service = match task.service_id {
+        Some(service) => service_label(context, service, options),
+        None => String::new(),
+    };
+    match (task.slot, task.node_id) {
+        (0, Some(node)) => format!("{service}.{}", context.ids.text(node)),
+        (0, None) => format!("{service}."),
+        (slot, _) => format!("{service}.{slot}"),
+    }
+}
+
+/// The name of a service, or its id with `--no-resolve` and after its removal.
+fn service_label(context: &Context, id: ServiceId, options: &TaskListOptions) -> String {
+    match context.store.service(id) {
+        Some(service) if !options.no_resolve => service.name().to_owned(),
+        _ => context.ids.text(id),
+    }
+}
+
+/// The hostname of a node, or its id with `--no-resolve` and after its removal.
+fn node_label(context: &Context, id: NodeId, options: &TaskListOptions) -> String {
+    match context.store.node(id) {
+        Some(node) if !options.no_resolve => context.hostname(node).to_owned(),
+        _ => context.ids.text(id),
     }
 }

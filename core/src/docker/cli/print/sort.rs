@@ -33,7 +33,7 @@ struct NumberSortKey<'t> {
     leading_zeros: usize,
 }
 
-/// Removes the leading digits from a text, and returns their number.
+/// Removes the leading digits from a text, and returns the number that they spell.
 fn take_number<'t>(text: &mut &'t [u8]) -> NumberSortKey<'t> {
     let end = text
         .iter()

@@ -187,19 +187,19 @@ pub(in crate::docker::cli) fn apply_health_flags(
             test: vec![DISABLED_TEST.to_owned()],
             ..HealthConfig::default()
         });
-        return Ok(());
+    } else if HEALTH_SETTINGS.iter().any(|name| matches.changed(name)) {
+        set_health_settings(matches, health.get_or_insert_default());
     }
-    if !HEALTH_SETTINGS.iter().any(|name| matches.changed(name)) {
-        return Ok(());
-    }
+    Ok(())
+}
 
-    // Any setting enables a check that was disabled.
-    let health = health.get_or_insert_default();
-    if health
+/// Copies the `--health-*` flags that were given into a check, which is no longer disabled then.
+fn set_health_settings(matches: &Matches, health: &mut HealthConfig) {
+    let was_disabled = health
         .test
         .first()
-        .is_some_and(|word| word == DISABLED_TEST)
-    {
+        .is_some_and(|word| word == DISABLED_TEST);
+    if was_disabled {
         health.test.clear();
     }
 
@@ -222,7 +222,6 @@ pub(in crate::docker::cli) fn apply_health_flags(
         Some(command) => health.test = vec!["CMD-SHELL".to_owned(), command],
         None => {}
     }
-    Ok(())
 }
 
 /// Adds and drops capabilities. A capability that is both added and dropped is added. Adding one

@@ -222,17 +222,17 @@ pub(in crate::docker) fn send_input(
 
     swarm.with_standalone(standalone.task.id, |_, standalone| {
         let config = &standalone.settings.config;
-        let mut piece = input.stdin.as_str();
         // A terminal turns Ctrl-D into the end of the input.
-        if config.tty
-            && let Some(text) = piece.strip_suffix(END_OF_TRANSMISSION)
-        {
-            piece = text;
-            standalone.is_input_closed = true;
-        }
-        if input.close && config.stdin_once {
-            standalone.is_input_closed = true;
-        }
+        let before_ctrl_d = if config.tty {
+            input.stdin.strip_suffix(END_OF_TRANSMISSION)
+        } else {
+            None
+        };
+        // Without `stdin_once`, the input stays open for the next client.
+        let is_closed_by_client = input.close && config.stdin_once;
+        standalone.is_input_closed |= before_ctrl_d.is_some() || is_closed_by_client;
+
+        let piece = before_ctrl_d.unwrap_or(input.stdin.as_str());
         if !piece.is_empty() {
             standalone.input.push(piece.into());
         }

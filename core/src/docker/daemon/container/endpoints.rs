@@ -183,14 +183,8 @@ pub(super) fn plan(
         return Err(Refusal::new(GrpcCode::Unknown, message));
     }
 
-    // Each run of the container gets another endpoint id.
-    let exit_count = standalone.exit_count;
-    let purpose = format!(
-        "endpoint {exit_count} of container {} in {network_id}",
-        container.0
-    );
     let endpoint = LocalEndpoint {
-        id: engine_id(context.settings.seed, &purpose),
+        id: endpoint_id(context, standalone, &network_id),
         container,
         name: standalone.name.clone(),
         host: standalone.host.clone(),
@@ -208,6 +202,14 @@ pub(super) fn plan(
         endpoint,
         overlay: network.overlay,
     })
+}
+
+/// The id of a container's endpoint in a network. Each run of the container gets another one.
+fn endpoint_id(context: &Context, standalone: &Standalone, network_id: &str) -> String {
+    let exit_count = standalone.exit_count;
+    let TaskId(container) = standalone.task.id;
+    let purpose = format!("endpoint {exit_count} of container {container} in {network_id}");
+    engine_id(context.settings.seed, &purpose)
 }
 
 /// Finds a local network of the container's machine, or else an attachable overlay network.

@@ -17,9 +17,9 @@ use crate::state::registry::local_name;
 /// What a client does about the image of a service.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Lookup {
-    /// Whether it asks the registry for the digest.
+    /// Whether the client asks the registry for the digest.
     pub(crate) resolves: bool,
-    /// Whether it sends a login; none if it leaves the login of the service as it is.
+    /// Whether the client sends a login; `None` if it leaves the login of the service as it is.
     pub(crate) login: Option<bool>,
 }
 

@@ -119,35 +119,55 @@ pub(crate) fn pull_with_progress(
     has_credentials: bool,
 ) -> Result<(Vec<Progress>, SimTime), Refusal> {
     let name = parse_name(reference)?;
-    let (repository, tag) = split_name(&name);
     let store_before = context.images.of(host, context.now);
-    let (content, ready_at) =
-        agent::pull(context, host, reference, has_credentials).map_err(|error| {
-            Refusal::not_found(match error {
-                PullError::Denied => format!(
-                    "pull access denied for {repository}, repository does not exist or may require \
-                     'docker login': {DENIED}"
-                ),
-                PullError::UnknownManifest => {
-                    format!("manifest for {name} not found: manifest unknown: manifest unknown")
-                }
-            })
-        })?;
+    let (content, ready_at) = match agent::pull(context, host, reference, has_credentials) {
+        Ok(pulled) => pulled,
+        Err(PullError::Denied) => return Err(pull_denied_error(&name)),
+        Err(PullError::UnknownManifest) => return Err(unknown_manifest_error(&name)),
+    };
 
-    let path = locate(reference).path;
-    let mut progress = vec![line(tag, format!("Pulling from {path}"))];
-    let cached = store_before.with_digest(&content.digest);
-    if cached.is_none() {
-        progress.push(line(short(&layer_id(&content.digest)), "Pull complete"));
-    }
-    let status = if cached.is_some_and(|it| it.names.contains(&name)) {
+    let location = locate(reference);
+    let progress = pull_messages(&store_before, &name, &location, &content.digest);
+    Ok((progress, ready_at))
+}
+
+fn pull_denied_error(name: &str) -> Refusal {
+    let repository = repository_of(name);
+    Refusal::not_found(format!(
+        "pull access denied for {repository}, repository does not exist or may require \
+         'docker login': {DENIED}"
+    ))
+}
+
+fn unknown_manifest_error(name: &str) -> Refusal {
+    Refusal::not_found(format!(
+        "manifest for {name} not found: manifest unknown: manifest unknown"
+    ))
+}
+
+/// The messages of a successful pull, which depend on what the machine had before.
+fn pull_messages(
+    store_before: &ImageStore,
+    name: &str,
+    location: &RepositoryLocation,
+    digest: &str,
+) -> Vec<Progress> {
+    let (_, tag) = split_name(name);
+    let cached = store_before.with_digest(digest);
+    // Content that the machine had only under another name counts as new, but needs no layer.
+    let status = if cached.is_some_and(|image| image.names.contains(name)) {
         "Image is up to date"
     } else {
         "Downloaded newer image"
     };
-    progress.push(status_line(format!("Digest: {}", content.digest)));
+
+    let mut progress = vec![line(tag, format!("Pulling from {}", location.path))];
+    if cached.is_none() {
+        progress.push(line(short(&layer_id(digest)), "Pull complete"));
+    }
+    progress.push(status_line(format!("Digest: {digest}")));
     progress.push(status_line(format!("Status: {status} for {name}")));
-    Ok((progress, ready_at))
+    progress
 }
 
 /// Pushes an image of a machine, which takes no time. The local image gains the name

@@ -40,21 +40,9 @@ pub(crate) fn remove(
         .iter()
         .find(|view| view.container.runs_at(context.now));
     let is_running = running.is_some();
-    let user = running.or(users.first());
-    let name = local_name(text);
-    let conflict = if image.names.contains(&name) {
-        conflict_by_name(context, &image, text, user, force)
-    } else {
-        conflict_by_id(context, &image, user, force)
-    };
-    if let Some(why) = conflict {
-        return Err(Refusal::new(
-            GrpcCode::AlreadyExists,
-            format!("conflict: {why}"),
-        ));
-    }
+    check_removal(context, &image, text, running.or(users.first()), force)?;
 
-    let mut steps = untag(&mut image, &name);
+    let mut steps = untag(&mut image, &local_name(text));
     // The image is put back with its remaining names, or without any for a running container.
     let store = swarm.kernel.images.of_mut(&host, swarm.kernel.now);
     store.images.retain(|other| other.content != image.content);
@@ -65,6 +53,30 @@ pub(crate) fn remove(
         store.add(image);
     }
     Ok(steps)
+}
+
+/// Refuses a removal by `text`, a name or id, that is in conflict with other uses of the image.
+/// `user` is a container of the image, a running one if there is any.
+fn check_removal(
+    context: &Context,
+    image: &LocalImage,
+    text: &str,
+    user: Option<&ContainerOf<'_>>,
+    force: bool,
+) -> Result<(), Refusal> {
+    let conflict = if image.names.contains(&local_name(text)) {
+        conflict_by_name(context, image, text, user, force)
+    } else {
+        conflict_by_id(context, image, user, force)
+    };
+    match conflict {
+        // This code becomes the HTTP status 409, Conflict.
+        Some(why) => Err(Refusal::new(
+            GrpcCode::AlreadyExists,
+            format!("conflict: {why}"),
+        )),
+        None => Ok(()),
+    }
 }
 
 /// Returns why a name has to stay: it is the last one of an image with a container, `user`.

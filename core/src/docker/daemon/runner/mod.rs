@@ -15,8 +15,8 @@ use credentials::{credentials_of, without_credentials};
 pub(super) use monitor::HealthMonitor;
 pub(super) use script::ContainerScript;
 pub(crate) use site::ContainerSite;
-use unknown::Unknown;
 pub(super) use unknown::{CommandOfService, SnapshotEvidence};
+use unknown::{ProgramPresence, Unknown};
 use wake::Usage;
 pub(super) use wake::{Ambience, Wake};
 
@@ -211,9 +211,13 @@ impl Runner {
             self.call_output = Some(not_found());
             return Unknown::of_program(swarm, site, name).map(RunnerStep::NeedsUnknown);
         };
-        if unknown::lacks_program(swarm, site, program, name, self.is_probe) {
-            self.call_output = Some(not_found());
-            return None;
+        match unknown::program_presence(swarm, site, program, name, self.is_probe) {
+            ProgramPresence::Present => {}
+            ProgramPresence::Doubtful => site.note(swarm, GapKind::Program, name),
+            ProgramPresence::Missing => {
+                self.call_output = Some(not_found());
+                return None;
+            }
         }
 
         self.note_assumed_absent(swarm, site);
@@ -227,13 +231,7 @@ impl Runner {
         site: ContainerSite,
         call: &Call,
     ) -> Option<RunnerStep> {
-        // The mesh records the hosts and ports that a program contacts. Clear earlier records.
-        swarm.mesh.take_contacts();
-        swarm.mesh.contacts.is_unattended = true;
-        swarm.mesh.contacts.is_probe = self.is_probe;
-        let execution = ask_network(swarm, site.node, Some(site.id), call);
-        let contacts = swarm.mesh.take_contacts();
-
+        let (execution, contacts) = self.start_recording_contacts(swarm, site, call);
         let (output, wait) = match execution {
             Execution::Waits(output, mut waits) => (output, waits.pop()),
             Execution::Ended(output) => (output, None),
@@ -243,11 +241,9 @@ impl Runner {
         if let Some(host) = contacts.internet.clone() {
             // The program fails, unless the caller assumes another result.
             self.call_output = Some(CommandOutput::default().with_exit_code(1));
-            let is_endless = call.program == Some(Outside::Ping)
-                && call.options().is_ok_and(|options| !options.has("-c"));
             return Some(RunnerStep::NeedsUnknown(Unknown::Internet {
                 host,
-                is_endless,
+                is_endless: is_endless_ping(call),
             }));
         }
 
@@ -259,6 +255,22 @@ impl Runner {
         None
     }
 
+    /// Starts a network program, and also returns the hosts and ports that it has contacted.
+    fn start_recording_contacts(
+        &self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        call: &Call,
+    ) -> (Execution, Contacts) {
+        // The mesh has one record for all programs, so that of an earlier one is dropped.
+        swarm.mesh.take_contacts();
+        swarm.mesh.contacts.is_unattended = true;
+        swarm.mesh.contacts.is_probe = self.is_probe;
+
+        let execution = ask_network(swarm, site.node, Some(site.id), call);
+        (execution, swarm.mesh.take_contacts())
+    }
+
     /// Lets a network program go on. None if the process can go on.
     fn poll_network_program(
         &mut self,
@@ -266,6 +278,7 @@ impl Runner {
         site: ContainerSite,
     ) -> Option<RunnerStep> {
         let (mut wait, contacts) = self.wait.take()?;
+        // While the program is polled, the mesh adds to the record of what it has contacted.
         swarm.mesh.contacts = contacts;
         let step = wait.poll(swarm);
         let text = wait.take_printed();
@@ -312,8 +325,14 @@ impl Runner {
             )));
         }
 
+        unknown::note_port_assumption(swarm, site, contacts);
         let reads_page = self.process.captures_output();
-        Unknown::assess_answer(swarm, site, contacts, call_output, reads_page)
+        Unknown::of_answer(swarm, site, contacts, call_output, reads_page)
             .map(RunnerStep::NeedsUnknown)
     }
+}
+
+/// Whether a call is a `ping` without a count.
+fn is_endless_ping(call: &Call) -> bool {
+    call.program == Some(Outside::Ping) && call.options().is_ok_and(|options| !options.has("-c"))
 }

@@ -254,7 +254,8 @@ impl Probe {
         }
     }
 
-    /// Returns the assumed result of the probe, or `None` if it can go on without the unknown.
+    /// Notes a gap where the probe needs an assumption. Returns the assumed result of the whole
+    /// probe, or `None` if its process goes on.
     fn handle_unknown(
         &mut self,
         swarm: &mut Swarm,
@@ -262,45 +263,63 @@ impl Probe {
         unknown: Unknown,
     ) -> Option<HealthProbeStatus> {
         match unknown {
+            // A `ping` without a count runs into the timeout of the probe.
             Unknown::Internet {
                 is_endless: true, ..
-            } => self.sleeps_until = SimTime::MAX,
+            } => {
+                self.sleeps_until = SimTime::MAX;
+                None
+            }
             // The limit has ended the process, whose exit code then decides.
-            Unknown::Limit(why) => site.note(swarm, GapKind::Limit, why),
-            Unknown::Content { name, .. } => {
-                // Variables are named as in a shell, with their `$`.
-                let is_variable = name.starts_with('$');
-                if is_variable || name.starts_with("/proc/") {
-                    return Some(assume_pass_if_warm(swarm, site, &name));
-                }
+            Unknown::Limit(why) => {
+                site.note(swarm, GapKind::Limit, why);
+                None
+            }
+            Unknown::Content { name, .. } if is_ordinary_file(&name) => {
                 self.runner.continue_without(swarm, site, name);
+                None
+            }
+            Unknown::Content { name: what, .. } | Unknown::Syntax(what) => {
+                Some(assume_pass_if_warm(swarm, site, &what))
             }
             Unknown::Answer(image) => {
-                return Some(assume_pass_if_warm(
-                    swarm,
-                    site,
-                    &format!("the answer of {image}"),
-                ));
+                let what = format!("the answer of {image}");
+                Some(assume_pass_if_warm(swarm, site, &what))
             }
-            Unknown::Syntax(why) => return Some(assume_pass_if_warm(swarm, site, &why)),
             Unknown::Program(what)
             | Unknown::Tool(what)
             | Unknown::Feature(what)
             | Unknown::Internet { host: what, .. } => {
-                let status = assume_pass_if_warm(swarm, site, &what);
-                // The rest of the check still counts, unless it needs the unknown output.
-                if self.runner.process.captures_output() {
-                    return Some(status);
-                }
-                let exit_code = match status {
-                    HealthProbeStatus::Passed => 0,
-                    HealthProbeStatus::Failed | HealthProbeStatus::PausedUntil(_) => 1,
-                };
-                self.runner.call_output = Some(CommandOutput::default().with_exit_code(exit_code));
+                self.assume_command_result(swarm, site, &what)
             }
         }
+    }
+
+    /// Gives a command that is not simulated an assumed exit code, so that the rest of the check
+    /// still counts. If the check reads its output, returns the assumption as the probe's result.
+    fn assume_command_result(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        what: &str,
+    ) -> Option<HealthProbeStatus> {
+        let status = assume_pass_if_warm(swarm, site, what);
+        if self.runner.process.captures_output() {
+            return Some(status);
+        }
+
+        let exit_code = match status {
+            HealthProbeStatus::Passed => 0,
+            HealthProbeStatus::Failed | HealthProbeStatus::PausedUntil(_) => 1,
+        };
+        self.runner.call_output = Some(CommandOutput::default().with_exit_code(exit_code));
         None
     }
+}
+
+/// Whether missing content is neither a variable, such as `$PORT`, nor a file of the kernel.
+fn is_ordinary_file(name: &str) -> bool {
+    !name.starts_with('$') && !name.starts_with("/proc/")
 }
 
 /// Notes a gap for something unknown, which is taken to pass once the image is warm.

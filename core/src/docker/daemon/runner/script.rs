@@ -285,15 +285,7 @@ impl ContainerScript {
 
         let starts_server = self.starts_server(&swarm.kernel.settings, view.spec, &unknown);
         match unknown {
-            Unknown::Program(name) => {
-                if is_attached(swarm, site)
-                    && let Some(why) = absent_tool(&name)
-                {
-                    self.refuse(swarm, site, GapKind::NotSimulated, &why);
-                } else {
-                    self.become_server(swarm, site, &name);
-                }
-            }
+            Unknown::Program(name) => self.handle_image_program(swarm, site, &name),
             Unknown::Internet { host, is_endless } if is_endless => {
                 site.note(swarm, GapKind::Internet, &host);
                 self.publish(swarm, site);
@@ -315,6 +307,18 @@ impl ContainerScript {
                 self.refuse(swarm, site, GapKind::NotSimulated, &why);
             }
             Unknown::Limit(why) => self.refuse(swarm, site, GapKind::Limit, why),
+        }
+    }
+
+    /// Takes a program of the image for a server. A tool that is not simulated is refused instead
+    /// if a command is attached, which would otherwise wait for ever.
+    fn handle_image_program(&mut self, swarm: &mut Swarm, site: ContainerSite, name: &str) {
+        if is_attached(swarm, site)
+            && let Some(why) = absent_tool(name)
+        {
+            self.refuse(swarm, site, GapKind::NotSimulated, &why);
+        } else {
+            self.become_server(swarm, site, name);
         }
     }
 
@@ -545,9 +549,7 @@ impl Rounds {
         runner: &mut Runner,
         until: SimTime,
     ) {
-        let process = &runner.process;
-        let usage = runner.usage;
-        let files = if usage.files {
+        let files = if runner.usage.files {
             container_files(swarm, site.id)
         } else {
             Files::default()
@@ -555,17 +557,12 @@ impl Rounds {
         self.pause_count = self.pause_count.saturating_add(1);
         self.pauses_since_mark += 1;
 
-        let mark = self.mark.as_ref();
-        let repeats_mark = !usage.clock
-            && mark.is_some_and(|mark| mark.process.is_like(process) && mark.files == files);
-        let seems_endless = || self.pause_count > PAUSES_MAX && process.is_in_unconditional_loop();
-        if repeats_mark || seems_endless() {
-            let began_at = mark.map_or(until, |mark| mark.ended_at);
-            // Only a round of a single pause that changes, prints and sends nothing can be skipped.
-            let has_effects =
-                !repeats_mark || self.has_printed || usage.network || self.pauses_since_mark > 1;
+        let repeats_mark = self.repeats_mark(runner, &files);
+        if repeats_mark || self.seems_endless(&runner.process) {
+            let began_at = self.mark.as_ref().map_or(until, |mark| mark.ended_at);
+            let has_effects = !repeats_mark || !self.is_round_idle(runner);
             self.cycle = Some(SteadyLoop {
-                reads: ReadSet::new(swarm, site, usage, began_at, has_effects),
+                reads: ReadSet::new(swarm, site, runner.usage, began_at, has_effects),
                 period_ns: until.since(swarm.kernel.now),
             });
             self.window = self.pauses_since_mark;
@@ -578,6 +575,25 @@ impl Rounds {
         }
 
         self.move_mark(runner, files, until);
+    }
+
+    /// Whether the script and its files are as at the mark, without having depended on the time.
+    fn repeats_mark(&self, runner: &Runner, files: &Files) -> bool {
+        let Some(mark) = &self.mark else {
+            return false;
+        };
+        !runner.usage.clock && mark.process.is_like(&runner.process) && mark.files == *files
+    }
+
+    /// Whether a loop counts as endless even if its state keeps changing, as with a counter.
+    fn seems_endless(&self, process: &Process) -> bool {
+        self.pause_count > PAUSES_MAX && process.is_in_unconditional_loop()
+    }
+
+    /// Whether the round since the mark is a single pause that prints and sends nothing. Only such
+    /// a round can be skipped.
+    fn is_round_idle(&self, runner: &Runner) -> bool {
+        self.pauses_since_mark == 1 && !self.has_printed && !runner.usage.network
     }
 
     /// Makes the current pause the mark, and forgets what the script has read and printed.

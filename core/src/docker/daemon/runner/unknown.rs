@@ -102,41 +102,48 @@ impl Unknown {
 
     /// Returns [`Self::Answer`] if the real server may answer a finished request differently: the
     /// script reads a page (`reads_page`) whose content is unknown, or the request has failed at a
-    /// server with its own configuration. Also notes a gap for any assumption about the port.
-    pub(super) fn assess_answer(
-        swarm: &mut Swarm,
+    /// server with its own configuration.
+    pub(super) fn of_answer(
+        swarm: &Swarm,
         site: ContainerSite,
         contacts: &Contacts,
         output: &CommandOutput,
         reads_page: bool,
     ) -> Option<Self> {
         let view = site.get(swarm)?;
-        let settings = &swarm.kernel.settings;
-        let listening = Listening::of(settings, view.spec, Some(view.container));
-        let assumes_usual_port =
-            matches!(listening, Listening::On(_)) && !has_declared_port(settings, view.spec);
-        let is_own_port_closed = contacts
-            .own_port
-            .is_some_and(|port| !listening.includes(port));
-
-        if listening == Listening::Anywhere
-            && let Some(detail) = port_assumption(view.ports, contacts)
-        {
-            site.note(swarm, GapKind::Port, &detail);
-        }
-
-        let server = match contacts.server {
-            Some(server) => server,
+        let server = match (contacts.server, contacts.own_port) {
+            (Some(server), _) => server,
             // The container's own server may be configured to listen on the port that was tried.
-            None if is_own_port_closed && assumes_usual_port => site.id,
-            None => return None,
+            (None, Some(port)) if is_port_assumed_closed(swarm, &view, port) => site.id,
+            (None, _) => return None,
         };
+
         let is_guess = if output.exit_code == 0 {
             reads_page && contacts.is_page_unknown
         } else {
             is_configured(swarm, server)
         };
         is_guess.then(|| Self::Answer(image_of(swarm, server)))
+    }
+}
+
+/// Whether a port of a container is closed only because its server is taken to use its usual ones.
+fn is_port_assumed_closed(swarm: &Swarm, view: &ContainerOf<'_>, port: u32) -> bool {
+    let settings = &swarm.kernel.settings;
+    let listening = Listening::of(settings, view.spec, Some(view.container));
+    let assumes_usual_ports =
+        matches!(listening, Listening::On(_)) && !has_declared_port(settings, view.spec);
+    assumes_usual_ports && !listening.includes(port)
+}
+
+/// Notes a gap if a request of a container to itself rests on a guess about its ports.
+pub(super) fn note_port_assumption(swarm: &mut Swarm, site: ContainerSite, contacts: &Contacts) {
+    let Some(view) = site.get(swarm) else { return };
+    let listening = Listening::of(&swarm.kernel.settings, view.spec, Some(view.container));
+    if listening == Listening::Anywhere
+        && let Some(detail) = port_assumption(view.ports, contacts)
+    {
+        site.note(swarm, GapKind::Port, &detail);
     }
 }
 
@@ -240,22 +247,34 @@ pub(super) fn likely_exists(swarm: &Swarm, site: ContainerSite, path: &str) -> b
         || directories.any(|top| below(path, top).is_some())
 }
 
-/// Returns whether a container is known to lack a program. The table of well-known images decides
-/// that only for health probes. In other doubtful cases the program is assumed to exist, and a gap
-/// is noted.
-pub(super) fn lacks_program(
-    swarm: &mut Swarm,
+/// Whether a container has a program that the simulation can run.
+#[derive(Clone, Copy)]
+pub(super) enum ProgramPresence {
+    Present,
+    /// The program runs, but the user is told that the real image may lack it.
+    Doubtful,
+    Missing,
+}
+
+/// Judges whether a container has a program. The table of well-known images can rule one out only
+/// for a health probe, and only if the scenario does not describe the image itself.
+pub(super) fn program_presence(
+    swarm: &Swarm,
     site: ContainerSite,
     program: Outside,
     name: &str,
     is_probe: bool,
-) -> bool {
+) -> ProgramPresence {
     let Some(view) = site.get(swarm) else {
-        return false;
+        return ProgramPresence::Present;
     };
     // A closed lesson lists the programs of its images.
     if let Some(has_program) = is_installed(&swarm.kernel, view.spec, name) {
-        return !has_program;
+        return if has_program {
+            ProgramPresence::Present
+        } else {
+            ProgramPresence::Missing
+        };
     }
 
     let settings = &swarm.kernel.settings;
@@ -267,15 +286,13 @@ pub(super) fn lacks_program(
         Outside::Curl | Outside::Wget | Outside::Nc | Outside::Ping
     );
 
-    let is_assumed = match WellKnownImage::has_program(container, file_name) {
-        Some(true) => false,
-        Some(false) if probes_unlisted_image && uses_well_known(settings) => return true,
-        Some(false) => true,
+    match WellKnownImage::has_program(container, file_name) {
+        Some(false) if probes_unlisted_image && uses_well_known(settings) => {
+            ProgramPresence::Missing
+        }
+        Some(false) => ProgramPresence::Doubtful,
         // The table does not know the image or the program.
-        None => probes_unlisted_image && is_network_client,
-    };
-    if is_assumed {
-        site.note(swarm, GapKind::Program, name);
+        None if probes_unlisted_image && is_network_client => ProgramPresence::Doubtful,
+        Some(true) | None => ProgramPresence::Present,
     }
-    false
 }

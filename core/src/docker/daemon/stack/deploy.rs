@@ -418,28 +418,25 @@ impl StackDeployer<'_> {
 
         let mut resolves_image = self.resolve != ResolveImage::Never;
         if let Some(existing) = existing {
-            let old_task = &existing.spec.task;
-            let is_same_image = existing.spec.annotations.labels.get(LABEL_IMAGE)
-                == spec.annotations.labels.get(LABEL_IMAGE);
-            if is_same_image && self.resolve != ResolveImage::Always {
-                // The service keeps the digest that it is pinned to.
+            if self.keeps_digest(spec, &existing.spec) {
                 resolves_image = false;
-                task.container
-                    .set_reference(&old_task.container.reference());
+                let pinned = existing.spec.task.container.reference();
+                Arc::make_mut(&mut spec.task)
+                    .container
+                    .set_reference(&pinned);
             }
-            task.container.pull.has_login = old_task.container.pull.has_login;
-            task.force_update = old_task.force_update;
-
-            // An import cannot tell whether these fields were set. Most likely the file is as it
-            // was, so a default that it spells out is no change.
-            let unsure_fields = context.observed.unsure.get(&existing.id);
-            for field in unsure_fields.into_iter().flatten() {
-                field.unset(spec);
-            }
+            keep_unstated_fields(context, spec, existing);
         }
 
         let lookup = Lookup::of_client(context, spec, resolves_image, self.with_registry_auth);
         Ok(pin(context, spec, lookup))
+    }
+
+    /// Whether a service stays pinned to its digest. A label has the image as the file names it.
+    fn keeps_digest(&self, new: &ServiceSpec, old: &ServiceSpec) -> bool {
+        let is_same_image =
+            old.annotations.labels.get(LABEL_IMAGE) == new.annotations.labels.get(LABEL_IMAGE);
+        is_same_image && self.resolve != ResolveImage::Always
     }
 
     /// Asks the manager to create a service, or to update the existing one.
@@ -502,6 +499,21 @@ impl StackDeployer<'_> {
         } else {
             message::free_port(name)
         }
+    }
+}
+
+/// Keeps a deployment from changing what a stack file does not decide about an existing service.
+fn keep_unstated_fields(context: &Context, spec: &mut ServiceSpec, existing: &Service) {
+    let old_task = &existing.spec.task;
+    let task = Arc::make_mut(&mut spec.task);
+    task.container.pull.has_login = old_task.container.pull.has_login;
+    task.force_update = old_task.force_update;
+
+    // An import cannot tell whether these fields were set. Most likely the file is as it was, so a
+    // default that it spells out is no change.
+    let unsure_fields = context.observed.unsure.get(&existing.id);
+    for field in unsure_fields.into_iter().flatten() {
+        field.unset(spec);
     }
 }
 

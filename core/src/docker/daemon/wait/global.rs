@@ -10,7 +10,7 @@ use super::{
 };
 use crate::docker::cli::print::{ProgressMessage, Screen, short_id};
 use crate::state::context::Context;
-use crate::state::model::{Service, TaskState};
+use crate::state::model::{Service, Task, TaskState};
 
 /// The progress of a global service since the wait began.
 #[derive(Clone, Debug, Default)]
@@ -46,29 +46,30 @@ impl GlobalProgress {
         self.is_done &= by_node
             .values()
             .all(|task| task.status.state == TaskState::Running);
-        let mut running = 0;
-        for (node, task) in &by_node {
-            // Tasks without a node, or on a node that is down, do not count as running.
-            let node = match *node {
-                Some(node) if is_node_up(context, task) => node,
-                _ => continue,
-            };
-            if runs(task) {
-                running += 1;
-            }
-            if self.is_done || wanted > BAR_COUNT_MAX {
-                continue;
-            }
-            let id = context.ids.text(node);
-            if let Some(message) = task_progress_row(short_id(&id), task) {
-                screen.show(message);
-            }
-        }
+
+        // Tasks without a node, or on a node that is down, are neither shown nor counted as running.
+        let reachable = || {
+            by_node
+                .values()
+                .filter(|task| task.node_id.is_some() && is_node_up(context, task))
+        };
+        let running = reachable().filter(|task| runs(task)).count() as u64;
 
         if !self.is_done {
+            if wanted <= BAR_COUNT_MAX {
+                for row in reachable().filter_map(|task| node_row(context, task)) {
+                    screen.show(row);
+                }
+            }
             screen.show(ProgressMessage::overall(running, wanted, rolling_back));
             self.is_done = running == wanted;
         }
         running == wanted
     }
+}
+
+/// The progress row of a task, labelled with the id of its node.
+fn node_row(context: &Context, task: &Task) -> Option<ProgressMessage> {
+    let node_id = context.ids.text(task.node_id?);
+    task_progress_row(short_id(&node_id), task)
 }

@@ -14,7 +14,7 @@ use crate::state::model::{JobIteration, NodeState, Service, ServiceMode, Task, T
 /// The progress of a job since the wait began.
 #[derive(Clone, Debug, Default)]
 pub(super) struct JobProgress {
-    /// The iteration that was seen first.
+    /// The iteration of a replicated job that was seen first.
     iteration: Option<JobIteration>,
     /// The nodes of a global job that had tasks when tasks were first seen.
     nodes: Option<BTreeSet<NodeId>>,
@@ -40,42 +40,59 @@ impl JobProgress {
         service: &Service,
         screen: &mut Screen,
     ) -> bool {
-        let current = service
-            .job_status
-            .map(|status| status.iteration)
-            .unwrap_or_default();
-        let is_first = self.iteration.is_none();
-        let first_seen = *self.iteration.get_or_insert(current);
-        let up_to_date: Vec<&Task> = up_to_date_tasks(context, service).collect();
-        let of_iteration = |iteration: JobIteration| {
-            let tasks = up_to_date.iter().copied();
-            tasks.filter(move |task| task.job_iteration == Some(iteration))
-        };
-
-        if let ServiceMode::ReplicatedJob {
-            max_concurrent,
-            total_completions,
-        } = service.spec.mode
-        {
-            if is_first {
-                begin_replicated(screen, max_concurrent, total_completions);
+        match service.spec.mode {
+            ServiceMode::ReplicatedJob {
+                max_concurrent,
+                total_completions,
+            } => {
+                if self.iteration.is_none() {
+                    begin_replicated(screen, max_concurrent, total_completions);
+                }
+                let first_seen = *self
+                    .iteration
+                    .get_or_insert_with(|| current_iteration(service));
+                let tasks = tasks_of_iteration(context, service, first_seen);
+                show_replicated(tasks, screen, max_concurrent, total_completions)
             }
-            let tasks = of_iteration(first_seen);
-            return show_replicated(tasks, screen, max_concurrent, total_completions);
+            _ => self.update_global(context, service, screen),
         }
+    }
 
-        // The first tasks of a global job tell the client on which nodes it runs.
-        if self.nodes.is_none() && up_to_date.is_empty() && is_any_node_up(context) {
+    /// Updates the progress of a global job, whose first tasks tell the client on which nodes it
+    /// runs. Returns whether the job is complete.
+    fn update_global(&mut self, context: &Context, service: &Service, screen: &mut Screen) -> bool {
+        if self.nodes.is_none() && awaits_first_tasks(context, service) {
             screen.show(ProgressMessage::waiting_for_job());
             return false;
         }
-        let nodes = self.nodes.get_or_insert_with(|| {
-            of_iteration(current)
-                .filter_map(|task| task.node_id)
-                .collect_tree()
-        });
-        show_global(context, of_iteration(current), nodes, screen)
+
+        let tasks = || tasks_of_iteration(context, service, current_iteration(service));
+        let nodes = self
+            .nodes
+            .get_or_insert_with(|| tasks().filter_map(|task| task.node_id).collect_tree());
+        show_global(context, tasks(), nodes, screen)
     }
+}
+
+fn current_iteration(service: &Service) -> JobIteration {
+    service
+        .job_status
+        .map(|status| status.iteration)
+        .unwrap_or_default()
+}
+
+/// The tasks of one run of a job that match its current spec.
+fn tasks_of_iteration<'c>(
+    context: &'c Context,
+    service: &'c Service,
+    iteration: JobIteration,
+) -> impl Iterator<Item = &'c Task> {
+    up_to_date_tasks(context, service).filter(move |task| task.job_iteration == Some(iteration))
+}
+
+/// Whether a global job has no task of its current spec yet, although a node is up.
+fn awaits_first_tasks(context: &Context, service: &Service) -> bool {
+    up_to_date_tasks(context, service).next().is_none() && is_any_node_up(context)
 }
 
 fn is_any_node_up(context: &Context) -> bool {
