@@ -116,7 +116,7 @@ pub fn parse_all<S: AsRef<str>>(expressions: &[S]) -> Result<Vec<Constraint>, Co
 pub struct NodeProperties<'n> {
     /// The node.
     pub node: &'n Node,
-    /// Its ID text.
+    /// The node's ID text.
     pub id: &'n str,
 }
 

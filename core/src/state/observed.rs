@@ -75,13 +75,13 @@ pub(crate) struct ObservedFailure {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum FailureStage {
-    /// Its container is not created.
+    /// The task's container is not created.
     Create,
-    /// Its process does not start.
+    /// The task's process does not start.
     Start,
-    /// Its process ends before it is healthy.
+    /// The task's process ends before it is healthy.
     Health,
-    /// It runs, and its process ends.
+    /// The task runs, and its process ends.
     #[default]
     Run,
 }

@@ -17,7 +17,7 @@ use crate::shell::{absolute, file_text};
 /// A secret or config as a container sees it.
 pub(crate) struct PayloadFile {
     pub(crate) path: String,
-    /// Its content; the template itself if that cannot be expanded.
+    /// The file's content; the template itself if that cannot be expanded.
     pub(crate) text: String,
     pub(crate) error: Option<PayloadError>,
 }

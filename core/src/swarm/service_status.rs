@@ -21,7 +21,7 @@ use crate::state::model::{
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ServiceStatus {
     pub(crate) is_job: bool,
-    /// Its replicas, its total completions, or the nodes on which it is to have a task.
+    /// The service's replicas, its total completions, or the nodes on which it is to have a task.
     pub(crate) wanted: u64,
     /// Tasks that are to run, that the managers see running, and whose containers do run.
     pub(crate) running: u64,
@@ -87,7 +87,7 @@ impl ServiceStatus {
         self.running + self.completed
     }
 
-    /// Whether it has all its tasks, of its current spec.
+    /// Whether the service has all its tasks, of its current spec.
     pub(crate) const fn is_converged(self) -> bool {
         self.present() >= self.wanted && self.outdated == 0 && !self.is_updating
     }

@@ -119,7 +119,7 @@ impl std::error::Error for ControlError {}
 /// An error with which an engine, or the docker client, refuses a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refusal {
-    /// Its kind, which decides the HTTP status.
+    /// The refusal's kind, which decides the HTTP status.
     pub code: GrpcCode,
     /// The message of the engine.
     pub message: String,

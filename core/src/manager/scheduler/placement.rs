@@ -112,11 +112,11 @@ impl Placing<'_> {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Turn {
-    /// It is the best of all.
+    /// The candidate is the best of all.
     Best,
     /// The previous node got a task, and now this one is better.
     NextIsBetter,
-    /// It got the previous task, and the next candidate is still not better.
+    /// The candidate got the previous task, and the next candidate is still not better.
     Stay,
     /// Every candidate has had its share; now they take turns.
     InTurn,

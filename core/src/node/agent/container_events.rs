@@ -19,15 +19,15 @@ const REMOVED_COUNT_MAX: usize = 256;
 pub enum ContainerEvent {
     /// The container was created.
     Created,
-    /// Its process was started.
+    /// The container's process was started.
     Started,
-    /// Its health status changed.
+    /// The container's health status changed.
     Health(HealthState),
     /// This signal was sent to its process.
     Signalled(u32),
     /// The engine stopped it.
     Stopped,
-    /// Its process exited.
+    /// The container's process exited.
     Died {
         /// The exit code.
         code: i32,
@@ -36,15 +36,15 @@ pub enum ContainerEvent {
     },
     /// The container was removed.
     Removed,
-    /// Its process was frozen.
+    /// The container's process was frozen.
     Paused,
-    /// Its process was thawed.
+    /// The container's process was thawed.
     Unpaused,
     /// `docker restart` has started it again.
     Restarted,
     /// The container got another name.
     Renamed,
-    /// Its limits or its restart policy were changed.
+    /// The container's limits or its restart policy were changed.
     Updated,
 }
 
@@ -53,7 +53,7 @@ pub enum ContainerEvent {
 pub(super) struct Signalled {
     pub(super) at: SimTime,
     pub(super) signal: u32,
-    /// Whether it belongs to a stop, after which the engine kills the process if necessary.
+    /// Whether the signal is part of a stop, after which the engine kills the process if need be.
     pub(super) is_stop: bool,
 }
 

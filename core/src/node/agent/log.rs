@@ -18,7 +18,7 @@ const LOG_LINES_MAX: usize = 10_000;
 pub struct LogLine {
     /// When it was printed.
     pub at: SimTime,
-    /// Whether it is on standard error.
+    /// Whether the line is on standard error.
     pub is_error: bool,
     /// The text.
     pub text: Arc<str>,

@@ -187,19 +187,19 @@ pub(crate) enum EngineState {
 pub struct ContainerOf<'a> {
     /// The task.
     pub task: TaskId,
-    /// Its service.
+    /// The task's service.
     pub service: Option<ServiceId>,
     /// The name of the service when the task was assigned.
     pub service_name: &'a str,
-    /// Its slot; 0 for tasks of global services.
+    /// The task's slot; 0 for tasks of global services.
     pub slot: u64,
-    /// Its spec.
+    /// The task's spec.
     pub spec: &'a TaskSpec,
-    /// Its published ports.
+    /// The task's published ports.
     pub ports: &'a [PortConfig],
     /// The container.
     pub container: &'a Container,
-    /// Its further state, if no task manages it.
+    /// The container's further state, if no task manages it.
     pub(crate) standalone: Option<&'a Standalone>,
 }
 
@@ -326,7 +326,7 @@ impl Agent {
         container.filter(|container| !container.is_removed)
     }
 
-    /// Whether it has a task whose container runs, or may still start.
+    /// Whether the agent has a task whose container runs, or may still start.
     pub(crate) fn is_at_work_on(&self, task: TaskId, now: SimTime) -> bool {
         let container = self.container(task);
         if container.is_some_and(|it| it.exit_code_at(now).is_some()) {

@@ -52,7 +52,7 @@ impl Listening {
         usual_port.map_or(Self::Anywhere, Self::On)
     }
 
-    /// Whether it listens on a port.
+    /// Whether the process listens on a port.
     pub(crate) fn includes(self, port: u32) -> bool {
         match self {
             Self::Anywhere => true,

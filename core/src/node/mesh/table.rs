@@ -16,7 +16,7 @@ pub struct BackendTable {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct TableEntry {
     pub(crate) task: TaskId,
-    /// Whether it accepts new connections.
+    /// Whether the backend accepts new connections.
     pub(crate) is_open: bool,
 }
 

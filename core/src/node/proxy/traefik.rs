@@ -30,7 +30,7 @@ const INTERNAL_PORT: u32 = 8080;
 pub(super) struct Traefik {
     pub(super) options: TraefikOptions,
     pub(super) entry_points: FlatMap<String, TraefikKeys>,
-    /// Whether it asks the engine of its own node.
+    /// Whether the proxy asks the engine of its own node.
     pub(super) uses_socket: bool,
     pub(super) reads_swarm: bool,
     /// The providers that are not modelled.
@@ -164,7 +164,7 @@ impl Traefik {
         self.options.has_unread_file || self.options.version.major() < 2
     }
 
-    /// Whether it may have a provider besides that of the swarm.
+    /// Whether the proxy may have a provider besides that of the swarm.
     pub(super) fn may_have(&self, provider: &str) -> bool {
         self.has_unread_config() || self.other_providers.iter().any(|it| it == provider)
     }

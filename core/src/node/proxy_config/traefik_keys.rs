@@ -33,7 +33,7 @@ impl KeyRow {
         })
     }
 
-    /// Whether it stands for a whole section, whose keys are not listed.
+    /// Whether the row stands for a whole section, whose keys are not listed.
     fn is_open(&self) -> bool {
         self.parts.last() == Some(&"**")
     }
@@ -113,12 +113,12 @@ impl TraefikVersion {
         self.0[0]
     }
 
-    /// Its name for the provider that reads a swarm.
+    /// The version's name for the provider that reads a swarm.
     pub(crate) const fn provider(self) -> &'static str {
         if self.major() < 3 { "docker" } else { "swarm" }
     }
 
-    /// Whether it asks with version 1.24 of the Engine API, whatever the engine has.
+    /// Whether this Traefik asks with version 1.24 of the Engine API, whatever the engine has.
     pub(crate) fn has_old_client(self) -> bool {
         self.0 < [2, 11, 31] || ([3, 0, 0]..[3, 6, 1]).contains(&self.0)
     }

@@ -10,9 +10,9 @@ use crate::state::model::PortProtocol;
 /// A client that sends requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientSetup {
-    /// Its name.
+    /// The client's name.
     pub name: String,
-    /// Its target.
+    /// The client's target.
     pub target: TrafficTarget,
     /// TCP or UDP.
     pub protocol: PortProtocol,
@@ -42,7 +42,7 @@ pub struct ClientSetup {
     pub retry_after: Duration,
     /// Whether each request is logged.
     pub log: bool,
-    /// Its position in the file.
+    /// The client's position in the file.
     pub span: Span,
 }
 

@@ -9,9 +9,9 @@ use crate::state::model::Labels;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct DataSpec {
-    /// Its name.
+    /// The object's name.
     pub name: String,
-    /// Its labels.
+    /// The object's labels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub labels: Option<Labels>,
     /// The content in base64. Docker never shows that of a secret.

@@ -13,20 +13,20 @@ use crate::state::model::{Annotations, Cidr, IpamConfig, Labels, NetworkSpec};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct Network {
-    /// Its name.
+    /// The network's name.
     pub name: String,
-    /// Its driver: `overlay`.
+    /// The network's driver: `overlay`.
     pub driver: String,
-    /// Its subnets and gateways.
+    /// The network's subnets and gateways.
     #[serde(rename = "IPAM", skip_serializing_if = "is_default")]
     pub ipam: Ipam,
-    /// Its scope: `swarm`, or empty.
+    /// The network's scope: `swarm`, or empty.
     #[serde(skip_serializing, deserialize_with = "swarm_scope")]
     pub scope: String,
-    /// Whether it is the ingress network of the routing mesh.
+    /// Whether the network is the ingress network of the routing mesh.
     #[serde(skip_serializing_if = "is_default")]
     pub ingress: bool,
-    /// Whether it has no external access.
+    /// Whether the network has no external access.
     #[serde(skip_serializing_if = "is_default")]
     pub internal: bool,
     /// Whether standalone containers can attach to it.
@@ -35,7 +35,7 @@ pub struct Network {
     /// Options of its driver.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub options: Labels,
-    /// Its labels.
+    /// The network's labels.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
 }

@@ -18,14 +18,14 @@ use crate::state::model::{
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct ServiceSpec {
-    /// Its name.
+    /// The service's name.
     pub name: String,
-    /// Its labels.
+    /// The service's labels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub labels: Option<Labels>,
     /// The spec of its tasks.
     pub task_template: TaskSpec,
-    /// Its mode: replicated, global or a job.
+    /// The service's mode: replicated, global or a job.
     pub mode: Mode,
     /// How it is updated.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -33,7 +33,7 @@ pub struct ServiceSpec {
     /// How it is rolled back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rollback_config: Option<UpdateConfig>,
-    /// Its endpoint mode and published ports.
+    /// The service's endpoint mode and published ports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint_spec: Option<EndpointSpec>,
     /// The deprecated place of the task's networks, which docker-py and Ansible still use.

@@ -14,7 +14,7 @@ use crate::state::model::Root;
 
 /// The subject of a root certificate (`ca/certificates.go` DefaultRootCN).
 const COMMON_NAME: &str = "swarm-ca";
-/// Its validity (`RootCAExpiration`): 20 years of 365 days.
+/// The root certificate's validity (`RootCAExpiration`): 20 years of 365 days.
 const VALID_SECONDS: u64 = 630_720_000;
 /// The number of random 16-byte blocks per certificate.
 const BLOCKS: u32 = 16;

@@ -80,7 +80,7 @@ choices! {
 }
 
 impl ChoiceKind {
-    /// Its name in scenario files, such as `loss-noticed`.
+    /// The kind's name in scenario files, such as `loss-noticed`.
     pub const fn as_str(self) -> &'static str {
         Self::NAMES[self as usize]
     }
@@ -123,7 +123,7 @@ impl ChoiceKind {
         Self::FORMS[self as usize]
     }
 
-    /// Its options, if they are two words.
+    /// The kind's options, if they are two words.
     pub(crate) fn words(self) -> Option<[&'static str; 2]> {
         match self {
             Self::Crash => Some(["runs", "crashes"]),

@@ -25,7 +25,7 @@ pub struct Choice {
     pub nth: Option<u32>,
     /// The option that is taken.
     pub is: ChoiceValue,
-    /// Its position in a file.
+    /// The choice's position in a file.
     pub span: Span,
 }
 
@@ -92,12 +92,12 @@ impl Choice {
 }
 
 impl ChoiceList {
-    /// Its entries.
+    /// The list's entries.
     pub fn entries(&self) -> &[Choice] {
         &self.entries
     }
 
-    /// Whether it has none.
+    /// Whether the list has no entries.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }

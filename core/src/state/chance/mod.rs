@@ -90,7 +90,7 @@ pub(crate) struct RaceRun {
     pub(crate) at: SimTime,
     /// The task, or else the service.
     pub(crate) subject: String,
-    /// Whether it had the rarer outcome.
+    /// Whether the race had the rarer outcome.
     pub(crate) is_upset: bool,
 }
 
@@ -122,7 +122,7 @@ impl Chance {
         }
     }
 
-    /// Whether it has been given another seed, from which it draws everything.
+    /// Whether the run has been given another seed, from which it draws everything.
     pub(crate) const fn is_reseeded(&self) -> bool {
         self.is_reseeded
     }
@@ -469,7 +469,7 @@ impl Chooser<'_> {
 }
 
 impl ChoiceSubject<'_> {
-    /// Its name in lists; empty for the swarm.
+    /// The subject's name in lists; empty for the swarm.
     pub(crate) fn name(self, store: &Store) -> String {
         match self {
             Self::Swarm => String::new(),

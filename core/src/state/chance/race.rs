@@ -9,7 +9,7 @@ use super::ChoiceKind;
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Race {
-    /// Its kind.
+    /// The race's kind.
     pub kind: ChoiceKind,
     /// The default and the other one. The default is the commoner, except for `network-join`.
     pub outcomes: [RaceOutcome; 2],
@@ -23,9 +23,9 @@ pub struct Race {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct RaceOutcome {
-    /// Its name in a list of choices.
+    /// The outcome's name in a list of choices.
     pub word: &'static str,
-    /// Its odds against the other outcome.
+    /// The outcome's odds against the other outcome.
     pub weight: u64,
     /// What happens to the subject of the race, as the rest of a sentence.
     pub what: &'static str,

@@ -49,7 +49,7 @@ pub type RecordedSlot = (String, String);
 /// The recorded decisions about one task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TaskChoice {
-    /// Its image.
+    /// The task's image.
     pub image: String,
     /// The hostname of its node, if it was assigned to one.
     pub node: Option<String>,

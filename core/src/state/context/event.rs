@@ -114,7 +114,7 @@ pub enum Event {
     Raft(RaftEvent),
     /// A scenario step.
     ScenarioStep {
-        /// Its index.
+        /// The step's index.
         index: u32,
     },
     /// A running command checks what it is waiting for.

@@ -189,7 +189,7 @@ impl EngineBug {
         &Self::ROWS[self as usize]
     }
 
-    /// Its stable name, such as `job-runs-twice`.
+    /// The bug's stable name, such as `job-runs-twice`.
     pub const fn as_str(self) -> &'static str {
         self.row().id
     }

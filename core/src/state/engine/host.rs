@@ -76,9 +76,9 @@ impl Hosts {
 /// A user-defined bridge network.
 #[derive(Clone, Debug)]
 pub struct LocalNetwork {
-    /// Its id.
+    /// The network's id.
     pub id: String,
-    /// Its settings, with subnet and gateway filled in.
+    /// The network's settings, with subnet and gateway filled in.
     pub spec: NetworkSpec,
     /// When it was created.
     pub created_at: SimTime,
@@ -87,7 +87,7 @@ pub struct LocalNetwork {
 /// A standalone container in a network.
 #[derive(Clone, Debug)]
 pub struct LocalEndpoint {
-    /// Its id.
+    /// The endpoint's id.
     pub id: String,
     /// The container.
     pub container: TaskId,
@@ -99,7 +99,7 @@ pub struct LocalEndpoint {
     pub network_id: String,
     /// The name of the network.
     pub network: String,
-    /// Its address; none in the networks `host` and `none`.
+    /// The endpoint's address; none in the networks `host` and `none`.
     pub address: Option<Cidr>,
     /// The address of the machine in a bridge network; otherwise empty.
     pub gateway: String,

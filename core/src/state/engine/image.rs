@@ -50,7 +50,7 @@ pub struct Image {
 }
 
 impl Image {
-    /// Whether it says more than how the image is pulled.
+    /// Whether the declaration says more than how the image is pulled.
     pub(crate) fn describes_process(&self) -> bool {
         self.start.is_some()
             || self.stop.is_some()
@@ -104,10 +104,10 @@ impl Serving {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum OnSigterm {
-    /// It accepts no new requests and finishes the open ones.
+    /// The process accepts no new requests and finishes the open ones.
     #[default]
     Finish,
-    /// It drops them at once.
+    /// The process drops its open requests at once.
     Drop,
 }
 

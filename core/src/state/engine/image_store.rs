@@ -19,7 +19,7 @@ pub const ALL_OTHER_IMAGES: &str = "*";
 pub struct Content {
     /// The digest of its manifest.
     pub digest: Arc<str>,
-    /// Its first name, under which the scenario describes it.
+    /// The image's first name, under which the scenario describes it.
     pub origin: Arc<str>,
     /// When it was built.
     pub created_at: SimTime,
@@ -60,9 +60,9 @@ fn name_by_digest(name: &str, digest: &str) -> String {
 pub struct LocalImage {
     /// What it is.
     pub content: Content,
-    /// Its tags and digests.
+    /// The image's tags and digests.
     pub names: BTreeSet<String>,
-    /// Its size; 0 if the scenario gives none.
+    /// The image's size; 0 if the scenario gives none.
     pub size_bytes: u64,
 }
 
@@ -88,17 +88,17 @@ impl LocalImage {
         image
     }
 
-    /// Its id.
+    /// The image's id.
     pub fn id(&self) -> String {
         image_id(&self.content.digest)
     }
 
-    /// Its names with a tag.
+    /// The image's names with a tag.
     pub fn tags(&self) -> impl Iterator<Item = &String> {
         self.names.iter().filter(|name| !name.contains('@'))
     }
 
-    /// Its names with a digest. An image that was never pushed has none.
+    /// The image's names with a digest. An image that was never pushed has none.
     pub fn digests(&self) -> impl Iterator<Item = &String> {
         self.names.iter().filter(|name| name.contains('@'))
     }

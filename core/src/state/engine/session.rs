@@ -23,6 +23,6 @@ pub struct StatusReport {
     pub node: NodeId,
     /// The task.
     pub task: TaskId,
-    /// Its status.
+    /// The task's status.
     pub status: TaskStatus,
 }

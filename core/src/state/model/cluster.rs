@@ -117,7 +117,7 @@ impl RootCa {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Root {
-    /// Its number.
+    /// The root's number.
     pub number: u32,
     /// When it was created.
     pub created_at: SimTime,
@@ -295,7 +295,7 @@ impl Default for CaConfig {
 pub struct ExternalCa {
     /// `cfssl`.
     pub protocol: String,
-    /// Its URL.
+    /// The CA's URL.
     #[serde(rename = "URL")]
     pub url: String,
     /// Additional options.
@@ -322,7 +322,7 @@ pub type Data = Arc<[u8]>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Secret {
-    /// Its ID.
+    /// The secret's ID.
     #[serde(rename = "ID")]
     pub id: SecretId,
     /// Version and timestamps.
@@ -341,7 +341,7 @@ pub struct Secret {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Config {
-    /// Its ID.
+    /// The config's ID.
     #[serde(rename = "ID")]
     pub id: ConfigId,
     /// Version and timestamps.

@@ -49,7 +49,7 @@ impl SpecPart {
         1 << self as u16
     }
 
-    /// Its path in the Docker API.
+    /// The part's path in the Docker API.
     pub(crate) const fn path(self) -> &'static str {
         match self {
             Self::Resources => "TaskTemplate.Resources",
@@ -65,7 +65,7 @@ impl SpecPart {
         }
     }
 
-    /// Whether it has another value than its default, so that it must be set.
+    /// Whether the part has another value than its default, so that it must be set.
     fn has_value(self, spec: &ServiceSpec) -> bool {
         let task = &spec.task;
         let runtime = &task.container.runtime;

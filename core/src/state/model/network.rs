@@ -20,7 +20,7 @@ pub const PREDEFINED_LABEL: &str = "com.docker.swarm.predefined";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Network {
-    /// Its ID.
+    /// The network's ID.
     #[serde(rename = "ID")]
     pub id: NetworkId,
     /// Version and timestamps.
@@ -50,7 +50,7 @@ impl Network {
         }
     }
 
-    /// Its name.
+    /// The network's name.
     pub fn name(&self) -> &str {
         &self.spec.annotations.name
     }
@@ -64,7 +64,7 @@ impl Network {
         }
     }
 
-    /// Whether it is predefined: a swarm object that stands for each node's own network.
+    /// Whether the network is predefined: a swarm object that stands for each node's own network.
     pub fn is_predefined(&self) -> bool {
         let label = self.spec.annotations.labels.get(PREDEFINED_LABEL);
         label.is_some_and(|value| value == "true")
@@ -90,11 +90,11 @@ pub struct NetworkSpec {
     /// The requested subnets; one from the default pools if empty.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ipam: Vec<IpamConfig>,
-    /// Whether it is isolated from external networks.
+    /// Whether the network is isolated from external networks.
     pub internal: bool,
     /// Whether standalone containers can attach to it.
     pub attachable: bool,
-    /// Whether it is the ingress network of the routing mesh.
+    /// Whether the network is the ingress network of the routing mesh.
     pub ingress: bool,
 }
 

@@ -13,7 +13,7 @@ use crate::base::ids::NodeId;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Node {
-    /// Its ID.
+    /// The node's ID.
     #[serde(rename = "ID")]
     pub id: NodeId,
     /// Version and timestamps.
@@ -22,11 +22,11 @@ pub struct Node {
     pub spec: NodeSpec,
     /// The description that it sent with its last session; absent before the first.
     pub description: Option<Arc<NodeDescription>>,
-    /// Its status as observed by the managers.
+    /// The node's status as observed by the managers.
     pub status: NodeStatus,
-    /// Its current role, which can differ from the desired one.
+    /// The node's current role, which can differ from the desired one.
     pub role: NodeRole,
-    /// Its networks, with the addresses of its load balancers.
+    /// The node's networks, with the addresses of its load balancers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub attachments: Vec<NetworkAttachment>,
     /// The state of its certificate, as it reports it.
@@ -89,7 +89,7 @@ pub struct NodeSpec {
     pub annotations: Annotations,
     /// The desired role.
     pub desired_role: NodeRole,
-    /// Whether it accepts tasks.
+    /// Whether the node accepts tasks.
     pub availability: Availability,
 }
 
@@ -97,15 +97,15 @@ pub struct NodeSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct NodeDescription {
-    /// Its hostname.
+    /// The node's hostname.
     pub hostname: String,
     /// Operating system and architecture.
     pub platform: Option<Platform>,
-    /// Its total resources.
+    /// The node's total resources.
     pub resources: Option<Resources>,
-    /// Its container engine.
+    /// The node's container engine.
     pub engine: Option<Engine>,
-    /// Its CSI plugins, by name.
+    /// The node's CSI plugins, by name.
     #[serde(rename = "CSIInfo", skip_serializing_if = "BTreeMap::is_empty")]
     pub csi_info: BTreeMap<String, NodeCsiInfo>,
 }
@@ -157,11 +157,11 @@ pub struct Platform {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct Engine {
-    /// Its version, such as `28.2.2`.
+    /// The engine's version, such as `28.2.2`.
     pub engine_version: String,
     /// The engine labels.
     pub labels: Labels,
-    /// Its plugins.
+    /// The engine's plugins.
     pub plugins: Vec<Plugin>,
 }
 
@@ -172,7 +172,7 @@ pub struct Plugin {
     /// `Volume`, `Network` or `Log`.
     #[serde(rename = "Type")]
     pub kind: String,
-    /// Its name, possibly with a tag.
+    /// The plugin's name, possibly with a tag.
     pub name: String,
 }
 
@@ -188,11 +188,11 @@ pub struct NodeCsiInfo {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct NodeStatus {
-    /// Its state.
+    /// The node's state.
     pub state: NodeState,
     /// The reason for its state.
     pub message: Text,
-    /// Its address as seen by the managers, without port.
+    /// The node's address as seen by the managers, without port.
     pub addr: String,
 }
 
@@ -240,11 +240,11 @@ named_enum!(
         /// Unknown, for example after a leader election.
         #[default]
         Unknown = "unknown",
-        /// It missed its heartbeats.
+        /// The node missed its heartbeats.
         Down = "down",
-        /// It is connected.
+        /// The node is connected.
         Ready = "ready",
-        /// It closed its session.
+        /// The node closed its session.
         Disconnected = "disconnected",
     }
 );
@@ -252,12 +252,12 @@ named_enum!(
 named_enum!(
     /// Whether a node accepts tasks.
     Availability {
-        /// It accepts tasks.
+        /// The node accepts tasks.
         #[default]
         Active = "active",
-        /// It keeps its tasks but accepts no new ones.
+        /// The node keeps its tasks but accepts no new ones.
         Pause = "pause",
-        /// Its tasks are moved to other nodes.
+        /// The node's tasks are moved to other nodes.
         Drain = "drain",
     }
 );
@@ -265,10 +265,10 @@ named_enum!(
 named_enum!(
     /// The role of a node.
     NodeRole {
-        /// It only runs tasks.
+        /// The node only runs tasks.
         #[default]
         Worker = "worker",
-        /// It runs tasks and is a Raft member.
+        /// The node runs tasks and is a Raft member.
         Manager = "manager",
     }
 );

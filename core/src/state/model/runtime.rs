@@ -172,7 +172,7 @@ impl Default for FileReference {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct Ulimit {
-    /// Its name.
+    /// The limit's name.
     pub name: String,
     /// The soft limit.
     pub soft: i64,

@@ -17,7 +17,7 @@ use crate::base::time::{SECOND, SimTime};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Service {
-    /// Its ID.
+    /// The service's ID.
     #[serde(rename = "ID")]
     pub id: ServiceId,
     /// Version and timestamps.
@@ -37,7 +37,7 @@ pub struct Service {
     /// The form of the previous spec.
     #[serde(skip)]
     pub previous_form: SpecForm,
-    /// Its allocated ports and virtual IPs.
+    /// The service's allocated ports and virtual IPs.
     pub endpoint: Option<Arc<Endpoint>>,
     /// The status of its last rolling update.
     pub update_status: Option<UpdateStatus>,
@@ -63,7 +63,7 @@ impl Service {
         }
     }
 
-    /// Its name.
+    /// The service's name.
     pub fn name(&self) -> &str {
         &self.spec.annotations.name
     }
@@ -282,7 +282,7 @@ pub struct Mount {
     pub source: String,
     /// Path in the container.
     pub target: String,
-    /// Whether it is read-only.
+    /// Whether the mount is read-only.
     pub read_only: bool,
     /// Driver for creating the volume; empty for the default.
     pub volume_driver: String,
@@ -427,9 +427,9 @@ pub struct Placement {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct DriverConfig {
-    /// Its name.
+    /// The driver's name.
     pub name: String,
-    /// Its options.
+    /// The driver's options.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub options: Labels,
 }
@@ -465,7 +465,7 @@ named_enum!(
     RestartCondition {
         /// None.
         None = "none",
-        /// Those that failed.
+        /// The tasks that failed.
         OnFailure = "on-failure",
         /// All.
         #[default]
@@ -537,7 +537,7 @@ named_enum!(
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct UpdateStatus {
-    /// Its state.
+    /// The update's state.
     pub state: UpdateState,
     /// When it started.
     pub started_at: Option<SimTime>,
@@ -586,7 +586,7 @@ pub struct Endpoint {
     /// The allocated ports.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<PortConfig>,
-    /// Its virtual IPs, at most one per network.
+    /// The service's virtual IPs, at most one per network.
     #[serde(rename = "VirtualIPs", skip_serializing_if = "Vec::is_empty")]
     pub virtual_ips: Vec<VirtualIp>,
 }

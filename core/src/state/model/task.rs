@@ -18,7 +18,7 @@ use crate::base::time::SimTime;
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Task {
-    /// Its ID.
+    /// The task's ID.
     #[serde(rename = "ID")]
     pub id: TaskId,
     /// Version and timestamps.
@@ -30,7 +30,7 @@ pub struct Task {
     pub form: SpecForm,
     /// The version of the service's spec. Tasks without one are scheduled one by one.
     pub spec_version: Option<Version>,
-    /// Its service. Network attachment tasks have none.
+    /// The task's service. Network attachment tasks have none.
     #[serde(rename = "ServiceID")]
     pub service_id: Option<ServiceId>,
     /// The slot in a replicated service, starting at 1; 0 for tasks of global services.
@@ -42,10 +42,10 @@ pub struct Task {
     pub status: TaskStatus,
     /// The state that the managers want it to reach.
     pub desired_state: TaskState,
-    /// Its networks, with its addresses.
+    /// The task's networks, with its addresses.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<NetworkAttachment>,
-    /// Its published ports.
+    /// The task's published ports.
     pub endpoint: Option<Arc<Endpoint>>,
     /// The log driver.
     pub log_driver: Option<Arc<DriverConfig>>,
@@ -96,7 +96,7 @@ impl Task {
         }
     }
 
-    /// Whether it is on an overlay network, the ingress network included.
+    /// Whether the task is on an overlay network, the ingress network included.
     pub(crate) fn has_overlay_address(&self) -> bool {
         self.networks.iter().any(|it| it.address.is_some())
     }
@@ -156,7 +156,7 @@ impl Task {
         }
     }
 
-    /// Its ports in host mode: as its agent has reported them, or else as the service asks for
+    /// The ports in host mode: as the agent has reported them, or else as the service asks for
     /// them.
     pub fn host_ports(&self) -> impl Iterator<Item = &PortConfig> {
         let bound = self
@@ -239,7 +239,7 @@ pub enum TaskState {
     /// Created by an orchestrator.
     #[default]
     New = 0,
-    /// Its networks are allocated; it is waiting for a node.
+    /// The task's networks are allocated; it is waiting for a node.
     Pending = 64,
     /// Assigned to a node.
     Assigned = 192,
@@ -253,17 +253,17 @@ pub enum TaskState {
     Starting = 448,
     /// The container is running.
     Running = 512,
-    /// It exited with code 0.
+    /// The task exited with code 0.
     Complete = 576,
-    /// It was stopped on request.
+    /// The task was stopped on request.
     Shutdown = 640,
-    /// It failed.
+    /// The task failed.
     Failed = 704,
-    /// It could not be prepared, or its node can no longer run it.
+    /// The task could not be prepared, or its node can no longer run it.
     Rejected = 768,
     /// Only as a desired state: stop and delete the task.
     Remove = 800,
-    /// Its node has been lost for too long.
+    /// The task's node has been lost for too long.
     Orphaned = 832,
 }
 

@@ -13,11 +13,11 @@ use crate::base::time::SimTime;
 /// A local volume of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LocalVolume {
-    /// Its driver.
+    /// The volume's driver.
     pub driver: String,
-    /// Its labels.
+    /// The volume's labels.
     pub labels: Labels,
-    /// Its driver options.
+    /// The volume's driver options.
     pub options: Labels,
     /// When it was created.
     pub created_at: SimTime,
@@ -27,20 +27,20 @@ pub struct LocalVolume {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Volume {
-    /// Its ID.
+    /// The volume's ID.
     #[serde(rename = "ID")]
     pub id: VolumeId,
     /// Version and timestamps.
     pub meta: Meta,
     /// Name and labels.
     pub annotations: Annotations,
-    /// Its group; empty for none.
+    /// The volume's group; empty for none.
     pub group: String,
     /// The plugin that provides it.
     pub driver: String,
     /// How it can be shared.
     pub access: VolumeAccess,
-    /// Whether it can be used.
+    /// Whether the volume can be used.
     pub availability: VolumeAvailability,
     /// The plugin's ID for it; empty until the plugin has created it.
     pub plugin_volume_id: String,
@@ -62,7 +62,7 @@ pub struct Volume {
 pub struct VolumeRequest {
     /// Plugin options.
     pub options: Labels,
-    /// Whether it is a block device without a file system.
+    /// Whether the volume is a block device without a file system.
     pub is_block: bool,
     /// Minimum size in bytes; 0 for any.
     pub required_bytes: i64,
@@ -70,9 +70,9 @@ pub struct VolumeRequest {
     pub limit_bytes: i64,
     /// Secrets for the plugin, by the plugin's names for them.
     pub secrets: Labels,
-    /// It has to be accessible from one of these topologies.
+    /// The volume has to be accessible from one of these topologies.
     pub requisite: Vec<Labels>,
-    /// It should be accessible from these topologies.
+    /// The volume should be accessible from these topologies.
     pub preferred: Vec<Labels>,
 }
 
@@ -115,7 +115,7 @@ named_enum!(
 named_enum!(
     /// Whether a volume can be used.
     VolumeAvailability {
-        /// It can be used.
+        /// The volume can be used.
         #[default]
         Active = "active",
         /// New tasks cannot use it.

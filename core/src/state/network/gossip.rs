@@ -29,7 +29,7 @@ pub(crate) struct Absence {
     pub(crate) back_at: SimTime,
     /// When it knew the other nodes again.
     pub(crate) synced_at: SimTime,
-    /// Whether it told its peers that it leaves.
+    /// Whether the engine told its peers that it leaves.
     pub(crate) is_announced: bool,
     /// Whether the rules for published ports outlived the tables, so that packets are dropped and
     /// not refused.

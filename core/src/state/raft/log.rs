@@ -26,9 +26,9 @@ pub enum Payload {
 /// An entry in a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Its term.
+    /// The entry's term.
     pub term: Term,
-    /// Its payload.
+    /// The entry's payload.
     pub payload: Payload,
 }
 

@@ -37,7 +37,7 @@ pub enum RaftMessage {
     Append {
         /// The entry before them.
         prev_index: Index,
-        /// Its term.
+        /// The term of the entry at `prev_index`.
         prev_term: Term,
         /// The entries.
         entries: Vec<Entry>,
@@ -68,7 +68,7 @@ pub enum RaftMessage {
     Snapshot {
         /// The last entry that it covers.
         index: Index,
-        /// Its term.
+        /// The term of the entry at `index`.
         term: Term,
         /// The members.
         voters: Vec<MemberId>,

@@ -15,7 +15,7 @@ pub struct Surroundings<'k, E> {
     pub now: SimTime,
     /// The queue for its timers.
     pub queue: &'k mut EventQueue<E>,
-    /// Its random stream.
+    /// The group's random stream.
     pub stream: &'k mut Stream,
     /// The network between the hosts.
     pub network: &'k HostNetwork,

@@ -26,9 +26,9 @@ const COLUMNS: [&str; 9] = [
 /// Whether one manager can reach another, as far as it knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reachability {
-    /// Its last message was answered.
+    /// The last message to the member was answered.
     Reachable,
-    /// Its last message was not answered.
+    /// The last message to the member was not answered.
     Unreachable,
 }
 
@@ -37,9 +37,9 @@ pub enum Reachability {
 pub struct Standing {
     /// The node it runs on.
     pub host: NodeId,
-    /// Its role or process state.
+    /// The member's role or process state.
     pub role: String,
-    /// Its current term.
+    /// The member's current term.
     pub term: Term,
     /// The index of the last entry in its log.
     pub last_index: Index,

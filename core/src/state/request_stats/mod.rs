@@ -21,17 +21,17 @@ pub const INTERVAL_NS: u64 = SECOND;
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", schemars(rename = "Outcome"))]
 pub enum RequestResult {
-    /// It was answered.
+    /// The request was answered.
     Ok,
     /// The connection was refused.
     Refused,
     /// The connection was reset because the process exited.
     Reset,
-    /// It timed out.
+    /// The request timed out.
     TimedOut,
     /// The service name could not be resolved.
     Unresolved,
-    /// It was answered with an HTTP error.
+    /// The request was answered with an HTTP error.
     Error,
 }
 

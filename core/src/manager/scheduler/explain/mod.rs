@@ -56,11 +56,11 @@ pub struct Explanation {
 #[serde(rename_all = "kebab-case", tag = "verdict")]
 #[cfg_attr(feature = "schema", schemars(rename = "Verdict"))]
 pub enum PlacementVerdict {
-    /// It is assigned to a node.
+    /// The task is assigned to a node.
     Placed {
         /// The node.
         node: NodeId,
-        /// Its hostname.
+        /// The node's hostname.
         hostname: String,
         /// Why this candidate was chosen.
         turn: Turn,
@@ -69,10 +69,10 @@ pub enum PlacementVerdict {
     Confirmed {
         /// The node.
         node: NodeId,
-        /// Its hostname.
+        /// The node's hostname.
         hostname: String,
     },
-    /// It stays pending.
+    /// The task stays pending.
     Unplaced {
         /// SwarmKit's error text.
         err: String,
@@ -85,7 +85,7 @@ pub enum PlacementVerdict {
 pub struct NodeReport {
     /// The node.
     pub node: NodeId,
-    /// Its hostname.
+    /// The node's hostname.
     pub hostname: String,
     /// Every filter that applies to the task, with the comparisons that failed.
     pub filters: Vec<FilterReport>,
@@ -122,7 +122,7 @@ pub struct FilterReport {
 pub struct Ranked {
     /// The node.
     pub node: NodeId,
-    /// Its hostname.
+    /// The node's hostname.
     pub hostname: String,
     /// Recent failures of the service on the node; 0 below the limit from which they count.
     pub failures: u32,

@@ -31,7 +31,7 @@ pub struct Remedy {
     pub changes: Vec<AnyChange>,
     /// The node that could then run the task.
     pub node: NodeId,
-    /// Its hostname.
+    /// The node's hostname.
     pub hostname: String,
 }
 

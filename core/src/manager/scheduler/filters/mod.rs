@@ -90,7 +90,7 @@ pub trait FilterChange {
     /// Applies the change to copies.
     fn apply(&self, trial: &mut Trial);
 
-    /// Whether it only takes back what other tasks hold on the node.
+    /// Whether the change only takes back what other tasks hold on the node.
     fn moves_others(&self) -> bool {
         false
     }

@@ -11,27 +11,27 @@ use crate::state::model::{Labels, MountType, Privileges, RestartCondition};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct TaskSpec {
-    /// Its container.
+    /// The task's container.
     pub container_spec: ContainerSpec,
-    /// Its resource limits and reservations.
+    /// The task's resource limits and reservations.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resources: Option<Resources>,
     /// When it is restarted, that is, replaced by a new task.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restart_policy: Option<RestartPolicy>,
-    /// Its placement constraints and preferences.
+    /// The task's placement constraints and preferences.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub placement: Option<Placement>,
-    /// Its networks.
+    /// The task's networks.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<Networking>,
-    /// Its log driver.
+    /// The task's log driver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub log_driver: Option<Driver>,
     /// A counter. Changing it replaces all tasks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub force_update: Option<u64>,
-    /// Its runtime, such as `container`.
+    /// The task's runtime, such as `container`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub runtime: String,
 }
@@ -40,9 +40,9 @@ pub struct TaskSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct ContainerSpec {
-    /// Its image.
+    /// The container's image.
     pub image: String,
-    /// Its labels.
+    /// The container's labels.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
     /// Overrides the entrypoint of the image.
@@ -51,10 +51,10 @@ pub struct ContainerSpec {
     /// Overrides the command of the image.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub args: Vec<String>,
-    /// Its hostname.
+    /// The container's hostname.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub hostname: String,
-    /// Its environment variables.
+    /// The container's environment variables.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub env: Vec<String>,
     /// The working directory of its process.
@@ -66,7 +66,7 @@ pub struct ContainerSpec {
     /// Supplementary groups of its process.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
-    /// Its security options.
+    /// The container's security options.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub privileges: Option<Privileges>,
     /// Whether an init process reaps its zombie processes.
@@ -75,7 +75,7 @@ pub struct ContainerSpec {
     /// The signal that stops its process.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub stop_signal: String,
-    /// Whether it has a terminal.
+    /// Whether the container has a terminal.
     #[serde(rename = "TTY", skip_serializing_if = "is_default")]
     pub tty: bool,
     /// Whether its standard input stays open.
@@ -84,31 +84,31 @@ pub struct ContainerSpec {
     /// Whether its root file system is read-only.
     #[serde(skip_serializing_if = "is_default")]
     pub read_only: bool,
-    /// Its mounts.
+    /// The container's mounts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub mounts: Vec<Mount>,
     /// The time between the stop signal and `SIGKILL`, in nanoseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_grace_period: Option<u64>,
-    /// Its health check.
+    /// The container's health check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub healthcheck: Option<Healthcheck>,
     /// Lines of its `/etc/hosts`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hosts: Vec<String>,
-    /// Its DNS settings.
+    /// The container's DNS settings.
     #[serde(rename = "DNSConfig", skip_serializing_if = "Option::is_none")]
     pub dns_config: Option<Dns>,
-    /// Its secrets.
+    /// The container's secrets.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub secrets: Vec<SecretReference>,
-    /// Its configs.
+    /// The container's configs.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub configs: Vec<ConfigReference>,
-    /// Its isolation technology (Windows).
+    /// The container's isolation technology (Windows).
     #[serde(skip_serializing_if = "String::is_empty")]
     pub isolation: String,
-    /// Its kernel parameters.
+    /// The container's kernel parameters.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub sysctls: Labels,
     /// Capabilities in addition to the defaults.
@@ -117,10 +117,10 @@ pub struct ContainerSpec {
     /// Default capabilities that it lacks.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub capability_drop: Vec<String>,
-    /// Its ulimits.
+    /// The container's ulimits.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ulimits: Vec<Limit>,
-    /// Its priority for the kernel's OOM killer.
+    /// The container's priority for the kernel's OOM killer.
     #[serde(skip_serializing_if = "is_default")]
     pub oom_score_adj: i64,
 }
@@ -129,7 +129,7 @@ pub struct ContainerSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct Mount {
-    /// Its type.
+    /// The mount's type.
     #[serde(rename = "Type")]
     pub kind: MountType,
     /// The volume or the path on the node.
@@ -138,10 +138,10 @@ pub struct Mount {
     /// The path in the container.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub target: String,
-    /// Whether it is read-only.
+    /// Whether the mount is read-only.
     #[serde(skip_serializing_if = "is_default")]
     pub read_only: bool,
-    /// Its consistency requirement, which has no effect on Linux.
+    /// The mount's consistency requirement, which has no effect on Linux.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub consistency: String,
     /// Options of a bind mount.
@@ -187,13 +187,13 @@ pub struct VolumeOptions {
     /// Whether a new volume stays empty instead of getting the files of the image.
     #[serde(skip_serializing_if = "is_default")]
     pub no_copy: bool,
-    /// Its labels.
+    /// The volume's labels.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
     /// The directory in the volume that is mounted.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub subpath: String,
-    /// Its driver.
+    /// The volume's driver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub driver_config: Option<Driver>,
 }
@@ -202,10 +202,10 @@ pub struct VolumeOptions {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct TmpfsOptions {
-    /// Its size in bytes.
+    /// The file system's size in bytes.
     #[serde(skip_serializing_if = "is_default")]
     pub size_bytes: i64,
-    /// Its permissions.
+    /// The file system's permissions.
     #[serde(skip_serializing_if = "is_default")]
     pub mode: i64,
     /// Mount options: each a flag, or a name and a value.
@@ -217,10 +217,10 @@ pub struct TmpfsOptions {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct Driver {
-    /// Its name.
+    /// The driver's name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// Its options.
+    /// The driver's options.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub options: Labels,
 }
@@ -268,15 +268,15 @@ pub struct Dns {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct Reference {
-    /// Its name in the container.
+    /// The file's name in the container.
     pub name: String,
-    /// Its owner.
+    /// The file's owner.
     #[serde(rename = "UID")]
     pub uid: String,
-    /// Its group.
+    /// The file's group.
     #[serde(rename = "GID")]
     pub gid: String,
-    /// Its permissions.
+    /// The file's permissions.
     pub mode: u32,
 }
 
@@ -310,7 +310,7 @@ pub struct ConfigReference {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct Limit {
-    /// Its name, such as `nofile`.
+    /// The limit's name, such as `nofile`.
     pub name: String,
     /// The hard limit.
     pub hard: i64,
@@ -352,7 +352,7 @@ pub struct Amounts {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct Generic {
-    /// Its kind and amount.
+    /// The resource's kind and amount.
     #[serde(rename = "DiscreteResourceSpec")]
     pub discrete: Discrete,
 }
