@@ -339,9 +339,13 @@ fn held_addresses(store: &Store) -> impl Iterator<Item = HeldAddress<'_>> {
     of_tasks.chain(of_nodes).chain(of_services)
 }
 
-/// Describes the first object that an index of the store misses or misplaces: the indices of tasks
-/// by slot, service and node, and that of services by name.
+/// Describes the first object that an index of the store misses or misplaces.
 fn wrong_index(store: &Store) -> Option<String> {
+    wrong_task_index(store).or_else(|| wrong_name_index(store))
+}
+
+/// Describes the first mistake in the indices of tasks by slot, by service and by node.
+fn wrong_task_index(store: &Store) -> Option<String> {
     let mut services_with_tasks = BTreeSet::new();
     let mut task_counts: FlatMap<NodeId, usize> = FlatMap::new();
     for task in store.tasks() {
@@ -370,7 +374,11 @@ fn wrong_index(store: &Store) -> Option<String> {
             return Some(format!("tasks of node {}", node.0));
         }
     }
+    None
+}
 
+/// Describes the first service that is not found by its name.
+fn wrong_name_index(store: &Store) -> Option<String> {
     let lost = store.services().find(|service| {
         let by_name = store.service_by_name(service.name());
         by_name.map(|it| it.id) != Some(service.id)

@@ -489,25 +489,34 @@ impl Swarm {
             return self.report(node, reports);
         }
 
-        if let Some(SessionCall { manager, at }) = call {
-            let now = self.kernel.now;
-            let reception = self.reception_of(node, manager, at);
-            let failed_at = reception.failure_time(at).max(now);
-            if reception.keeps_waiting(at, now) {
-                let poll_at = failed_at.min(now + POLL_NS);
-                let event = Event::AgentRegisters { node };
-                lost.timer = Some(self.kernel.queue.push(poll_at, event));
-                return self.set_session(node, AgentSession::Lost(lost));
-            }
-
-            lost.retries.fail(failed_at);
-            lost.failure_count += 1;
-            self.lower_weight(node, manager);
+        lost.timer = None;
+        if let Some(call) = call {
+            self.await_or_fail_call(node, &mut lost, call);
         }
 
-        lost.timer = None;
+        let is_waiting = lost.timer.is_some();
         self.set_session(node, AgentSession::Lost(lost));
-        self.seek_session(node);
+        if !is_waiting {
+            self.seek_session(node);
+        }
+    }
+
+    /// Sets the timer of `lost` for the next poll, if the manager keeps the call waiting. Otherwise
+    /// counts the failure, and lowers the agent's weight of that manager.
+    fn await_or_fail_call(&mut self, node: NodeId, lost: &mut LostSession, call: SessionCall) {
+        let now = self.kernel.now;
+        let reception = self.reception_of(node, call.manager, call.at);
+        let fails_at = reception.failure_time(call.at).max(now);
+
+        if reception.keeps_waiting(call.at, now) {
+            let poll_at = fails_at.min(now + POLL_NS);
+            let event = Event::AgentRegisters { node };
+            lost.timer = Some(self.kernel.queue.push(poll_at, event));
+        } else {
+            lost.retries.fail(fails_at);
+            lost.failure_count += 1;
+            self.lower_weight(node, call.manager);
+        }
     }
 
     /// Returns the member through which a node's call gets to the leader, if it does.

@@ -13,10 +13,15 @@ use crate::state::store::{Store, Transaction};
 
 const MESSAGE_CREATED: Text = Text::constant("created");
 
+/// The ID of a task until the store assigns the real one.
+const UNSTORED_ID: TaskId = TaskId(0);
+
 /// The slot of the tasks of global services and global jobs, which belong to a node instead.
 pub(super) const NO_SLOT: u64 = 0;
 
-/// Returns a new task of a service, in a slot or on a node. The caller writes it to the store.
+/// Returns a new task of a service that should run. The caller writes it to the store.
+///
+/// A global task has the slot 0 and a `node`. Any other gets its node from the scheduler.
 #[inline]
 pub fn new_task(
     cluster: &Cluster,
@@ -33,28 +38,27 @@ pub fn new_task(
             ..Endpoint::default()
         })
     });
+    let default_log_driver = cluster.spec.task_log_driver.as_ref();
+    let log_driver = spec.task.log_driver.as_ref().or(default_log_driver);
 
-    // The store assigns the real ID.
-    let mut task = Task::new(TaskId(0), Arc::clone(&spec.task));
-    task.form = service.form;
-    task.spec_version = Some(service.spec_version);
-    task.service_id = Some(service.id);
-    task.slot = slot;
-    task.node_id = node;
-    task.status = TaskStatus {
-        timestamp: now,
-        state: TaskState::New,
-        message: MESSAGE_CREATED,
-        ..TaskStatus::default()
-    };
-    task.job_iteration = service.job_status.map(|status| status.iteration);
-    task.endpoint = endpoint;
-    task.log_driver = spec
-        .task
-        .log_driver
-        .clone()
-        .or_else(|| cluster.spec.task_log_driver.clone());
-    task
+    Task {
+        service_id: Some(service.id),
+        spec_version: Some(service.spec_version),
+        // The form says which optional parts of the spec the client has sent.
+        form: service.form,
+        job_iteration: service.job_status.map(|status| status.iteration),
+        slot,
+        node_id: node,
+        status: TaskStatus {
+            timestamp: now,
+            state: TaskState::New,
+            message: MESSAGE_CREATED,
+            ..TaskStatus::default()
+        },
+        endpoint,
+        log_driver: log_driver.cloned(),
+        ..Task::new(UNSTORED_ID, Arc::clone(&spec.task))
+    }
 }
 
 /// Whether a node can run no tasks: it is deleted, DOWN or drained.

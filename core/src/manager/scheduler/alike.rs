@@ -213,31 +213,43 @@ impl ExploredGroup<'_> {
     ) {
         leaf.order_by_key(|candidate| candidate.key);
 
-        // A leaf that is visited again is sorted again, and then nodes tie that did not at first.
-        // So all its nodes count as one tie.
-        let is_revisited = !self.spreads.is_empty() && self.task_count > 1;
+        // With spread preferences, the scheduler can return to a leaf for a later task and sort it
+        // again. Nodes then tie that did not at first, so the whole order has to be decided.
+        let may_be_revisited = !self.spreads.is_empty() && self.task_count > 1;
+        if may_be_revisited {
+            arranged.extend(self.arrange_tie(explorer, &leaf, leaf.len(), ArrangeAs::Order));
+            return;
+        }
+
         // If each task gets a node of its own, it only matters which nodes those are.
-        let is_set = !is_revisited && self.task_count <= emptiest_count(&leaf);
-        let mode = if is_set {
+        let mode = if self.task_count <= emptiest_count(&leaf) {
             ArrangeAs::Set
         } else {
             ArrangeAs::Order
         };
 
+        // Only the places that can still get a task are decided.
         let mut tasks_left = self.task_count;
-        for tie in leaf.chunk_by(|a, b| a.key == b.key || is_revisited) {
-            let order_matters = tasks_left > 0 && tie.len() > 1;
-            let mut nodes = self.with_kinds(explorer, tie, order_matters);
-
-            // The search decides only the places that can still get a task.
-            let place_count = if is_revisited { usize::MAX } else { tasks_left };
-            // The task's service sets the priority with which the search tries other orders.
-            explorer.decide_for(self.store, self.task, |explorer| {
-                explorer.arrange(&mut nodes, place_count, mode);
-            });
-            tasks_left = tasks_left.saturating_sub(nodes.len());
-            arranged.extend(nodes.into_iter().map(|(_, node)| node));
+        for tie in leaf.chunk_by(|a, b| a.key == b.key) {
+            arranged.extend(self.arrange_tie(explorer, tie, tasks_left, mode));
+            tasks_left = tasks_left.saturating_sub(tie.len());
         }
+    }
+
+    /// Returns the nodes of a tie, of which the search picks the first `place_count`.
+    fn arrange_tie(
+        &self,
+        explorer: &mut Explorer,
+        tie: &[LeafCandidate],
+        place_count: usize,
+        mode: ArrangeAs,
+    ) -> impl Iterator<Item = NodeId> {
+        let mut nodes = self.with_kinds(explorer, tie, place_count);
+        // The task's service sets the priority with which the search tries other orders.
+        explorer.decide_for(self.store, self.task, |explorer| {
+            explorer.arrange(&mut nodes, place_count, mode);
+        });
+        nodes.into_iter().map(|(_, node)| node)
     }
 
     /// Pairs the nodes of a tie with their kinds. Where their order does not matter, all are of one
@@ -246,8 +258,9 @@ impl ExploredGroup<'_> {
         &self,
         explorer: &Explorer,
         tie: &[LeafCandidate],
-        order_matters: bool,
+        place_count: usize,
     ) -> Vec<(Alike, NodeId)> {
+        let order_matters = place_count > 0 && tie.len() > 1;
         tie.iter()
             .map(|&LeafCandidate { node, .. }| {
                 let kind = digest(order_matters.then(|| self.node_kind(explorer, node)));

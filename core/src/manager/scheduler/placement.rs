@@ -392,20 +392,29 @@ impl<O: Observer> Descent<'_, '_, O> {
         has_room: &[bool],
         share: EvenShare,
     ) -> Vec<usize> {
+        let mut visits: Vec<usize> = (0..branches.len()).filter(|&i| has_room[i]).collect();
+        let PlacementState { chooser, .. } = &mut *self.placement;
+        if chooser.chance.is_explored() {
+            arrange_branches(chooser, &self.tree, branches, &mut visits, share.remainder);
+        }
+
+        self.order_by_seed_or_choice(&mut visits, branches);
+        self.put_wished_first(&mut visits, branches, share);
+        visits
+    }
+
+    /// Applies the order of branches that the user has chosen, or else a drawn one.
+    fn order_by_seed_or_choice(&mut self, visits: &mut [usize], branches: &[SpreadBranch]) {
         let PlacementState {
             chooser,
             ties,
             node_map,
             ..
         } = &mut *self.placement;
-        let mut visits: Vec<usize> = (0..branches.len()).filter(|&i| has_room[i]).collect();
-        if chooser.chance.is_explored() {
-            arrange_branches(chooser, &self.tree, branches, &mut visits, share.remainder);
-        }
 
         // `order` only calls `draw` if ties are seeded. With realistic ties, for which there is a
         // map of nodes, the draw has the odds of a Go map.
-        let realistic_visits = node_map.is_some().then(|| visits.clone());
+        let realistic_visits = node_map.is_some().then(|| visits.to_vec());
         let mut draw = |order: &mut [usize]| match &realistic_visits {
             Some(listed) => realistic::branch_order(ties, branches, listed, order),
             None => ties.shuffle(order),
@@ -413,14 +422,11 @@ impl<O: Observer> Descent<'_, '_, O> {
         chooser.order(
             ChoiceKind::BranchOrder,
             ChoiceSubject::Service(self.service),
-            &mut visits,
+            visits,
             &mut draw,
             // A list of choices names a branch by its label value.
             &|_, &index| branches[index].value.to_string(),
         );
-
-        self.put_wished_first(&mut visits, branches, share);
-        visits
     }
 
     /// Moves the branches that are wished more than their share to the front, where they get the

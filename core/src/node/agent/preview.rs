@@ -98,9 +98,7 @@ impl Preview {
 
             // Back in an earlier state, the script repeats what it has printed since.
             if let Some(earlier) = pauses.iter().find(|it| it.process.is_like(&process)) {
-                for line in &mut preview.output[earlier.line_count..] {
-                    line.every = Some(Duration(age_ns - earlier.age_ns));
-                }
+                preview.repeat_output(earlier, age_ns);
                 return Some(preview);
             }
             pauses.push(PausedScript {
@@ -110,6 +108,14 @@ impl Preview {
             });
         }
         None
+    }
+
+    /// Lets the lines that were printed between an earlier pause and `age_ns` repeat forever.
+    fn repeat_output(&mut self, earlier: &PausedScript, age_ns: u64) {
+        let period = Duration(age_ns - earlier.age_ns);
+        for line in &mut self.output[earlier.line_count..] {
+            line.every = Some(period);
+        }
     }
 
     /// Adds what a process has printed. None unless that is whole lines on standard output.

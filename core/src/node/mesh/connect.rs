@@ -102,12 +102,15 @@ impl DataPlane<'_> {
         }
 
         // Machines know each other's hostnames, and containers use their machine's resolver.
+        Vec::from_iter(self.find_machine(host))
+    }
+
+    /// Returns the address of the first node with a hostname; `0.0.0.0` if it has no valid one.
+    fn find_machine(&self, hostname: &str) -> Option<(Ipv4Addr, Owner)> {
         let mut nodes = self.cluster.context.store.nodes();
-        let Some(node) = nodes.find(|node| node.hostname() == host) else {
-            return Vec::new();
-        };
+        let node = nodes.find(|node| node.hostname() == hostname)?;
         let address = node.status.addr.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
-        vec![(address, Owner::Node(node.id))]
+        Some((address, Owner::Node(node.id)))
     }
 
     /// Opens a TCP connection. A retry is sent to the same backend that did not answer (`silent`),

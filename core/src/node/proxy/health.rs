@@ -72,10 +72,10 @@ impl ServerHealth {
         let mut next_at = SimTime::MAX;
 
         for (index, route) in table.routes.iter().enumerate() {
-            // Only routes with a health check and a list of tasks are probed, not virtual IPs.
             let (Some(check), Handling::Forwards(call)) = (route.check, &*route.handling) else {
                 continue;
             };
+            // Probes of a virtual IP are not simulated.
             let Upstream::Tasks {
                 services, tasks, ..
             } = &call.upstream

@@ -517,6 +517,9 @@ impl Reader<'_> {
     /// Returns the routes of a server: exact locations, then prefixes, the longest first, then the
     /// server itself. Notes in the table the URLs that may keep nginx from starting.
     fn read_locations(&mut self, http: &Directive, server: &Directive) -> Vec<ProxyRoute> {
+        /// The precedence of a prefix is its length, so `location /` comes last.
+        const ROOT_PRECEDENCE: usize = "/".len();
+
         let outer_doubts: Vec<String> = unmodelled(http).chain(unmodelled(server)).collect();
         let server_scope = NginxScope {
             block: server,
@@ -541,15 +544,17 @@ impl Reader<'_> {
         }
         routes.order_by_key(|(precedence, _)| Reverse(*precedence));
 
-        // The precedence of a prefix is its length, so `location /` comes last.
         let has_root_location = routes
             .last()
-            .is_some_and(|(precedence, _)| *precedence == "/".len());
+            .is_some_and(|(precedence, _)| *precedence == ROOT_PRECEDENCE);
+        let mut routes: Vec<ProxyRoute> = routes.into_iter().map(|(_, route)| route).collect();
+
+        // The server itself answers the requests that match no location.
         if !has_root_location {
             let any_path = Matcher::PathPrefix(String::new());
-            routes.push((0, self.read_route(server_scope, any_path, &outer_doubts)));
+            routes.push(self.read_route(server_scope, any_path, &outer_doubts));
         }
-        routes.into_iter().map(|(_, route)| route).collect()
+        routes
     }
 
     /// Checks the URL in a location that gets no route, since it can still keep nginx from

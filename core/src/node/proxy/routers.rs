@@ -511,35 +511,46 @@ impl<'s> DynamicConfig<'s> {
     ) -> Result<(), Message> {
         let mut index = 0;
         while let Some(&reference) = references.get(index) {
-            let is_understood = if index < MIDDLEWARE_COUNT_MAX
-                && let Some(name) = self.local_name(reference)
-            {
-                let definitions = self.middlewares.get(name).map(Vec::as_slice);
-                let Some([middleware, duplicates @ ..]) = definitions else {
-                    return Err(message::no_middleware(router, reference));
-                };
-
-                effect.doubts.extend_from_slice(&middleware.owner.doubts);
-                references.extend(items(middleware.keys.get("chain.middlewares")));
-                match MiddlewareAction::from_labels(middleware.keys) {
-                    Some(action) => {
-                        effect.apply(action, has_tls);
-                        self.is_unambiguous(*middleware, duplicates)
-                    }
-                    None => false,
-                }
+            // The limit ends a cycle of chains.
+            let definitions = if index < MIDDLEWARE_COUNT_MAX {
+                self.middleware_definitions(router, reference)?
             } else {
-                // The chains may form a cycle, or another provider defines the middleware.
-                false
+                &[]
             };
-
-            if !is_understood {
-                let doubt = format!("the middleware {reference} lets requests pass");
-                effect.doubts.push(doubt);
-            }
             index += 1;
+
+            let doubt = || format!("the middleware {reference} lets requests pass");
+            let [middleware, duplicates @ ..] = definitions else {
+                effect.doubts.push(doubt());
+                continue;
+            };
+            effect.doubts.extend_from_slice(&middleware.owner.doubts);
+            references.extend(items(middleware.keys.get("chain.middlewares")));
+
+            let action = MiddlewareAction::from_labels(middleware.keys);
+            if action.is_none() || !self.is_unambiguous(*middleware, duplicates) {
+                effect.doubts.push(doubt());
+            }
+            if let Some(action) = action {
+                effect.apply(action, has_tls);
+            }
         }
         Ok(())
+    }
+
+    /// Returns the labels that define a middleware, which are none if another provider does that.
+    fn middleware_definitions(
+        &self,
+        router: &str,
+        reference: &'s str,
+    ) -> Result<&[LabelSection<'s>], Message> {
+        let Some(name) = self.local_name(reference) else {
+            return Ok(&[]);
+        };
+        match self.middlewares.get(name) {
+            Some(definitions) if !definitions.is_empty() => Ok(definitions),
+            _ => Err(message::no_middleware(router, reference)),
+        }
     }
 
     /// Whether all labels of a middleware are understood, and its other definitions agree.

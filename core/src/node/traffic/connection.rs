@@ -255,8 +255,10 @@ impl Traffic {
         times: AcceptedTimes,
         swarm: &SwarmAccess<'_>,
     ) {
+        // Only calls between tasks, proxies and declared calls need a relay.
         let may_relay = attempt.parent.is_some() || !swarm.proxies.is_empty();
         let is_relayed = may_relay && self.try_start_relay(attempt, path, times, swarm);
+
         let mut request = ActiveRequest {
             done_ns: times.done_ns,
             first_ns: attempt.first_ns,

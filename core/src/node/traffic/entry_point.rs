@@ -164,14 +164,26 @@ impl EntryPoint {
 
         // A port in host mode has an entry point on every node, and no table on any.
         if candidates.is_empty() && matches!(destination.address, Address::Port(_)) {
-            let cause =
-                Balancer::default().why_no_backend(context, candidates.iter(), self.node, now);
-            self.vacancy = Forwarding::Refused(cause);
-            self.table = None;
-            self.listed.clear();
-            self.paths.clear();
-            return;
+            self.clear_table(context, now);
+        } else {
+            self.rebuild_table(now, routing);
         }
+    }
+
+    /// Forgets all balanced backends, so that connections to the routing mesh are refused.
+    fn clear_table(&mut self, context: &Context, now: SimTime) {
+        let cause = Balancer::default().why_no_backend(context, std::iter::empty(), self.node, now);
+        self.vacancy = Forwarding::Refused(cause);
+        self.table = None;
+        self.listed.clear();
+        self.paths.clear();
+    }
+
+    /// Replays the gossip until `now`, and writes the result to the node's table in the mesh.
+    fn rebuild_table(&mut self, now: SimTime, routing: &mut RoutingContext<'_>) {
+        let context = routing.context;
+        let destination = &routing.destinations[self.destination as usize];
+        let candidates = &destination.candidates[..];
 
         // Open connections last while the service lists their backend, whatever the port's table
         // says.

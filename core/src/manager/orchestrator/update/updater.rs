@@ -278,7 +278,7 @@ impl Updater {
     }
 
     /// Counts the failure of a task that this update has created, which may pause the update or
-    /// roll it back. Before the monitoring period, the updater still waits for its workers then.
+    /// roll it back. The updater only ends here if it is already in its monitoring period.
     pub(super) fn task_failed(
         &mut self,
         context: &mut Context,
@@ -703,16 +703,22 @@ impl HasStateFacts for Updater {
             facts.add_for_task(task, "awaited", ());
         }
         for (&id, created_task) in created {
-            let Some(task) = store.task(id) else {
-                continue;
-            };
-            // A failure only counts within the time of monitoring, so all greater ages are alike.
-            let monitored_age_ns = created_task
-                .started_at
-                .map(|at| facts.now.since(at))
-                .filter(|&age_ns| age_ns <= self.config.monitor_ns.max(MINUTE));
-            let fact = (created_task.seen, created_task.is_counted, monitored_age_ns);
-            facts.add_for_task(task, "created", fact);
+            if let Some(task) = store.task(id) {
+                created_task.add_facts(facts, task, self.config.monitor_ns);
+            }
         }
+    }
+}
+
+impl CreatedTask {
+    /// Adds what decides whether a failure of `task` counts against its update.
+    fn add_facts(&self, facts: &mut StateFacts<'_>, task: &Task, monitor_ns: u64) {
+        // A failure only counts within the time of monitoring, so all greater ages are alike.
+        let monitored_age_ns = self
+            .started_at
+            .map(|at| facts.now.since(at))
+            .filter(|&age_ns| age_ns <= monitor_ns.max(MINUTE));
+        let fact = (self.seen, self.is_counted, monitored_age_ns);
+        facts.add_for_task(task, "created", fact);
     }
 }

@@ -25,10 +25,21 @@ pub(super) struct Contestant {
     pub(super) passes: bool,
     /// The tasks that the node has already got from this batch.
     pub(super) dealt_count: u32,
-    /// The tasks of the service on the node once the whole batch is placed.
-    pub(super) final_count: u32,
-    /// Whether the node still passes the filters once the whole batch is placed.
+}
+
+/// A node once the whole batch is placed.
+#[derive(Clone, Copy)]
+pub(super) struct NodeAfterBatch {
+    /// The tasks of the service on the node.
+    pub(super) task_count: u32,
+    /// Whether the node still passes the filters.
     pub(super) has_room_left: bool,
+}
+
+/// The result of placing the tasks that the scheduler handles together.
+pub(super) struct PlacedBatch {
+    pub(super) size: u32,
+    pub(super) nodes: FlatMap<NodeId, NodeAfterBatch>,
 }
 
 /// All nodes at the moment at which one of them gets a task.
@@ -39,8 +50,8 @@ pub(super) struct Contest {
     pub(super) spreads: Vec<SpreadPreference>,
     /// For each spread, the group whose refused share the winner's group is taking, if any.
     pub(super) handed_on_from: Vec<Option<String>>,
-    /// The number of tasks that the scheduler places together.
-    pub(super) batch_size: u32,
+    /// The task's batch, once that is placed. A task that is placed on its own has none.
+    pub(super) batch: Option<PlacedBatch>,
     pub(super) tie_break: TieBreak,
 }
 
@@ -100,6 +111,21 @@ impl TieBreak {
 }
 
 impl Contest {
+    fn batch_size(&self) -> u32 {
+        self.batch.as_ref().map_or(1, |batch| batch.size)
+    }
+
+    /// Returns what the batch has made of a node. Without a batch, the node counts as unchanged.
+    fn after_batch(&self, node: &Contestant) -> NodeAfterBatch {
+        match self.batch.as_ref().and_then(|it| it.nodes.get(&node.id)) {
+            Some(&after) => after,
+            None => NodeAfterBatch {
+                task_count: node.key.service_tasks(),
+                has_room_left: node.passes,
+            },
+        }
+    }
+
     /// Returns the reason for the outermost choice. The choices within it are its details.
     pub(super) fn reason(&self) -> PlacementReason {
         let winner = self.winner();
@@ -136,7 +162,7 @@ impl Contest {
             .filter(|rival| self.compare_nodes(rival).rule == PlacementRule::Tie);
         let nodes: Vec<NodeId> = equals.chain([winner]).map(|it| it.id).collect();
 
-        let winner_count = self.batch_size as usize;
+        let winner_count = self.batch_size() as usize;
         let are_all_equal = nodes.len() == self.nodes.iter().filter(|it| it.passes).count();
         let follows_map = winner_count == 1 || (are_all_equal && self.spreads.is_empty());
         (follows_map && winner_count < nodes.len()).then_some(NodeTie {
@@ -169,8 +195,9 @@ impl Contest {
         for node in self.siblings(level) {
             let load = loads.entry(&node.path[level]).or_default();
             load.count += u64::from(node.key.service_tasks());
-            load.final_count += u64::from(node.final_count);
-            load.has_room_left |= node.has_room_left;
+            let after = self.after_batch(node);
+            load.final_count += u64::from(after.task_count);
+            load.has_room_left |= after.has_room_left;
         }
 
         let count = loads[self.winner().path[level].as_str()].count;
@@ -285,7 +312,7 @@ impl Contest {
                 return rival.loses(PlacementRule::Tie, self.tie_break.against(name));
             }
             // The winner is no better, but the nodes take turns within a batch.
-            let why = message::turn(self.batch_size.into(), winner_count, name, rival_count);
+            let why = message::turn(self.batch_size().into(), winner_count, name, rival_count);
             return rival.loses(PlacementRule::Turn, why);
         }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::contest::{Contest, Contestant, TieBreak};
+use super::contest::{Contest, Contestant, NodeAfterBatch, PlacedBatch, TieBreak};
 use super::{
     BranchReport, Explanation, FilterReport, NodeReport, PlacementVerdict, Ranked, TaskDecision,
     remedy,
@@ -13,6 +13,7 @@ use crate::base::time::SimTime;
 use crate::manager::scheduler::filters::Pipeline;
 use crate::manager::scheduler::placement::{BranchAsked, Keys, Observer, Placing, spreads_of};
 use crate::manager::scheduler::round::no_suitable_node_text;
+use crate::manager::scheduler::tree::SpreadPreference;
 use crate::manager::scheduler::view::{NodeInfo, SchedulerView};
 use crate::state::context::Context;
 use crate::state::model::Task;
@@ -71,47 +72,50 @@ impl<'r> Recorder<'r> {
         })
     }
 
-    /// Returns the state of all nodes just before the task is placed, as if it were the only one of
-    /// its batch. `group_ends` corrects `batch_size`, `final_count` and `has_room_left` afterwards.
+    /// Returns the contest that the chosen node has won, or `None` if the view lacks a node.
     fn build_contest(&self, placing: &Placing<'_>) -> Option<Contest> {
+        let spreads = spreads_of(placing.task);
+        let nodes = self.contestants(placing, &spreads)?;
+        let winner = nodes.iter().position(|it| it.id == placing.node)?;
+        let handed_on_from = (0..spreads.len())
+            .map(|level| self.refused_share(level))
+            .collect();
+
+        Some(Contest {
+            nodes,
+            winner,
+            spreads,
+            handed_on_from,
+            batch: None,
+            tie_break: self.tie_break,
+        })
+    }
+
+    /// Returns the state of all nodes just before the task is placed.
+    fn contestants(
+        &self,
+        placing: &Placing<'_>,
+        spreads: &[SpreadPreference],
+    ) -> Option<Vec<Contestant>> {
         let view = placing.view;
         let keys = Keys::new(view, placing.task, self.now);
-        let spreads = spreads_of(placing.task);
 
         let mut nodes = Vec::new();
         for (rank, id) in view.ordered_nodes().into_iter().enumerate() {
             let info = view.node(id)?;
-            let key = keys.key(view, id, rank);
-            let passes = placing
-                .pipeline
-                .first_failure(view, info, self.ids)
-                .is_none();
+            let failed_filter = placing.pipeline.first_failure(view, info, self.ids);
+            let label_values = spreads.iter().map(|spread| spread.value(&info.node));
             nodes.push(Contestant {
                 id,
                 hostname: info.node.hostname().to_owned(),
-                path: spreads
-                    .iter()
-                    .map(|spread| spread.value(&info.node).to_owned())
-                    .collect(),
-                key,
+                path: label_values.map(str::to_owned).collect(),
+                key: keys.key(view, id, rank),
                 failures: keys.failures_on(id),
-                passes,
+                passes: failed_filter.is_none(),
                 dealt_count: self.dealt.get(&id).copied().unwrap_or(0),
-                final_count: key.service_tasks(),
-                has_room_left: passes,
             });
         }
-
-        Some(Contest {
-            winner: nodes.iter().position(|it| it.id == placing.node)?,
-            nodes,
-            handed_on_from: (0..spreads.len())
-                .map(|level| self.refused_share(level))
-                .collect(),
-            spreads,
-            batch_size: 1,
-            tie_break: self.tie_break,
-        })
+        Some(nodes)
     }
 
     /// If the open branch of a level is being asked for a second time, returns a branch that has
@@ -284,13 +288,19 @@ impl Observer for Recorder<'_> {
         if !self.is_done
             && let Some(contest) = &mut self.contest
         {
-            contest.batch_size += dealt.values().sum::<u32>();
-            for node in &mut contest.nodes {
-                node.final_count = view.active_tasks_of_service(self.service, node.id);
-                node.has_room_left = view
-                    .node(node.id)
-                    .is_some_and(|info| pipeline.first_failure(view, info, self.ids).is_none());
-            }
+            let passes = |info| pipeline.first_failure(view, info, self.ids).is_none();
+            let nodes = contest.nodes.iter().map(|node| {
+                let after = NodeAfterBatch {
+                    task_count: view.active_tasks_of_service(self.service, node.id),
+                    has_room_left: view.node(node.id).is_some_and(passes),
+                };
+                (node.id, after)
+            });
+            let other_task_count: u32 = dealt.values().sum();
+            contest.batch = Some(PlacedBatch {
+                size: other_task_count + 1,
+                nodes: nodes.collect(),
+            });
         }
     }
 
