@@ -109,29 +109,24 @@ impl Console {
         }
     }
 
-    /// Runs a line at each machine that a word such as `zone=a` names. The highest exit code
-    /// counts, and the budget note of the last machine that has run the line. A refusal of the line
-    /// replaces the output so far.
+    /// Runs a line at each machine that a word such as `zone=a` names, up to the first at which it
+    /// exceeds the budget. The highest exit code counts. A refusal of the line replaces the output
+    /// so far.
     fn answer_at_each(&mut self, nodes: &str, line: &Line) -> Result<Budgeted<LineReply>, String> {
         let mut combined = LineReply::default();
-        let mut over_budget_note = None;
         for node in self.named_nodes(nodes)? {
-            match self.answer_at(&node, line) {
-                Ok(reply) => {
-                    combined.text += &reply.result.text;
-                    combined.exit_code = combined.exit_code.max(reply.result.exit_code);
-                    over_budget_note = reply.over_budget_note;
-                }
-                Err(why) => {
-                    combined = LineReply::refused(why);
-                    break;
-                }
+            let reply = self.answer_at(&node, line)?;
+            combined.text += &reply.result.text;
+            combined.exit_code = combined.exit_code.max(reply.result.exit_code);
+
+            if reply.over_budget_note.is_some() {
+                return Ok(Budgeted {
+                    result: combined,
+                    over_budget_note: reply.over_budget_note,
+                });
             }
         }
-        Ok(Budgeted {
-            result: combined,
-            over_budget_note,
-        })
+        Ok(Budgeted::within_budget(combined))
     }
 
     /// `@NODE` at the start of a pipeline: the rest is for the shell of that node, which also

@@ -230,6 +230,20 @@ fn a_console_takes_the_line_back_and_goes_on() {
 }
 
 #[test]
+fn a_line_for_several_machines_stops_at_the_first_that_exceeds_the_budget() {
+    let mut console = Console::start(scenario(&json!({})), BUDGET).expect("a swarm");
+    let answer = console
+        .type_line("@manager1+worker1 docker service create -d --replicas 5000 nginx; echo next");
+
+    assert_eq!(answer.exit_code, 1);
+    expect![[r#"
+        Error response from daemon: rpc error: code = Unimplemented desc = stopped: the run is over its budget of memory
+        stopped: the run is over its budget of memory, 2 MiB
+        the command is taken back
+    "#]].assert_eq(&answer.text);
+}
+
+#[test]
 fn a_check_names_the_limit_that_only_a_run_with_a_failure_exceeds() {
     // The container loops while `db` has no address, which only a failure brings about.
     let text = "\
