@@ -124,15 +124,16 @@ impl Swarm {
     /// The services that requests to an entrance reach, through proxies and declared calls.
     pub(crate) fn services_behind(&self, entrance: &Entrance) -> FlatSet<ServiceId> {
         let context = &self.kernel;
+        let Some(service) = context.store.service_by_name(&entrance.service) else {
+            return FlatSet::new();
+        };
         let mut queue = VecDeque::new();
-        if let Some(service) = context.store.service_by_name(&entrance.service) {
-            queue.push_back(RequestHop {
-                service: service.id,
-                request: entrance.request.clone(),
-                port: Some(entrance.port.target_port),
-                depth: 0,
-            });
-        }
+        queue.push_back(RequestHop {
+            service: service.id,
+            request: entrance.request.clone(),
+            port: Some(entrance.port.target_port),
+            depth: 0,
+        });
 
         let mut reached = FlatSet::new();
         let mut followed = Vec::new();

@@ -342,14 +342,14 @@ impl Allocator {
 
         // Keep the attachments that are still wanted, and cross their networks off.
         let mut missing = distinct;
-        let mut attachments = node.attachments.clone();
-        attachments.retain(|attachment| {
-            let stays = missing.remove(&attachment.network.id);
-            if !stays {
+        let mut attachments = Vec::with_capacity(missing.len());
+        for attachment in &node.attachments {
+            if missing.remove(&attachment.network.id) {
+                attachments.push(attachment.clone());
+            } else {
                 self.free_attachments(std::slice::from_ref(attachment));
             }
-            stays
-        });
+        }
 
         // Attach the node to each missing network once, in the order of `wanted`.
         for network_id in wanted {

@@ -111,12 +111,7 @@ fn look_up_in_service(
     let updates = gossip_updates(context, &candidates, node, &mut GossipDelays::default());
     let balancer = Balancer::of_service(candidates.len(), &updates, context.now);
 
-    let vip = service
-        .endpoint
-        .iter()
-        .flat_map(|endpoint| &endpoint.virtual_ips)
-        .filter(|vip| vip.network == network)
-        .find_map(|vip| vip.address);
+    let vip = virtual_ip_in(service, network);
     let service_name = service.name().to_lowercase();
 
     for backend in balancer.backends {
@@ -127,7 +122,7 @@ fn look_up_in_service(
         };
         // A task that takes no new connections keeps only the virtual IP resolvable.
         let task_address = if backend.is_open {
-            attachment.address
+            attachment.address.map(|cidr| cidr.address)
         } else {
             None
         };
@@ -137,17 +132,28 @@ fn look_up_in_service(
         };
 
         if names_service(name)
-            && let Some(cidr) = vip.or(task_address)
+            && let Some(address) = vip.or(task_address)
         {
-            addresses.insert(cidr.address);
+            addresses.insert(address);
         }
 
         let names_task = name.strip_prefix("tasks.").is_some_and(names_service)
             || names_container(context, service, candidate, name);
-        if names_task && let Some(cidr) = task_address {
-            addresses.insert(cidr.address);
+        if names_task && let Some(address) = task_address {
+            addresses.insert(address);
         }
     }
+}
+
+/// The virtual IP of a service in a network. Without one, its name resolves to its tasks.
+fn virtual_ip_in(service: &Service, network: NetworkId) -> Option<Ipv4Addr> {
+    let endpoint = service.endpoint.as_ref()?;
+    let cidr = endpoint
+        .virtual_ips
+        .iter()
+        .filter(|vip| vip.network == network)
+        .find_map(|vip| vip.address)?;
+    Some(cidr.address)
 }
 
 /// Whether a lower-case name is the hostname, the short ID or the name of a task's container.

@@ -518,10 +518,17 @@ impl Proxies {
     /// Lets each proxy do what is due at `now`, and forgets those whose tasks have ended.
     #[inline(never)]
     fn read_due(&mut self, context: &mut Context, agents: &Agents, now: SimTime) {
-        self.due_at = None;
-        self.has_unstarted = false;
         // Proxies read the time from the context, so its clock shows `now` until they are done.
         let context_now = std::mem::replace(&mut context.now, now);
+        self.catch_up_all(context, agents);
+        context.now = context_now;
+    }
+
+    /// Lets each running proxy catch up, drops those that have ended, and finds the next due time.
+    fn catch_up_all(&mut self, context: &mut Context, agents: &Agents) {
+        let now = context.now;
+        self.due_at = None;
+        self.has_unstarted = false;
         let mut shared = SharedReading {
             labels: &mut self.labels,
             are_labels_current: false,
@@ -549,8 +556,6 @@ impl Proxies {
             self.due_at = Some(self.due_at.unwrap_or(SimTime::MAX).min(proxy.next_at));
             true
         });
-
-        context.now = context_now;
     }
 
     /// The routes that a task has. None if it is no proxy.

@@ -294,21 +294,7 @@ impl<'s> Exposed<'s> {
                 .or_insert_with(|| ServerGroup::new(proxy.traefik, keys));
             group.doubts.extend_from_slice(&self.doubts);
 
-            let is_merged = match keys.get(PORT).and_then(|it| it.parse().ok()) {
-                Some(port) => {
-                    let servers = self.discover_servers(proxy, port);
-                    if servers.network.is_some_and(|it| it.is_lucky) {
-                        group.doubts.push(self.random_network_doubt());
-                        risks.extend(self.random_network_risk(proxy.traefik));
-                    }
-                    group.merge(servers.handling)
-                }
-                None => false,
-            };
-            if !is_merged || !group.keys.agrees_with(keys) {
-                let doubt = format!("the service {name} of {service_name}");
-                group.doubts.push(doubt);
-            }
+            self.merge_into(group, risks, proxy, name, keys);
 
             // Probes of a virtual IP are not simulated.
             let is_check_in_doubt = keys.has_below("loadbalancer.healthcheck.")
@@ -317,6 +303,34 @@ impl<'s> Exposed<'s> {
                 let doubt = format!("{service_name} answers the health check of Traefik");
                 group.doubts.push(doubt);
             }
+        }
+    }
+
+    /// Adds the servers that the labels `keys` define to the group `name`. Notes a doubt if they
+    /// have no port, or disagree with what other services have given to the group.
+    fn merge_into(
+        &self,
+        group: &mut ServerGroup<'s>,
+        risks: &mut Vec<RouteRisk>,
+        proxy: TraefikTask<'_>,
+        name: &str,
+        keys: &TraefikKeys,
+    ) {
+        let doubt = || format!("the service {name} of {}", self.service.name());
+        let Some(port) = keys.get(PORT).and_then(|it| it.parse().ok()) else {
+            group.doubts.push(doubt());
+            return;
+        };
+
+        let servers = self.discover_servers(proxy, port);
+        if servers.network.is_some_and(|it| it.is_lucky) {
+            group.doubts.push(self.random_network_doubt());
+            risks.extend(self.random_network_risk(proxy.traefik));
+        }
+
+        let is_merged = group.merge(servers.handling);
+        if !is_merged || !group.keys.agrees_with(keys) {
+            group.doubts.push(doubt());
         }
     }
 

@@ -67,14 +67,10 @@ impl Traffic {
         };
         attempt.entry_point = Some(entry_point);
 
-        let Some(path) = self.enter(&attempt, entry_point, now_ns, swarm) else {
+        let Some((path, times)) = self.open_connection(&mut attempt, entry_point, now_ns, swarm)
+        else {
             return;
         };
-        attempt.backend = Some(path.backend);
-        let Some(times) = self.connect(&attempt, entry_point, path, now_ns, swarm) else {
-            return;
-        };
-
         if let Some(slot) = slot {
             let connection = Connection {
                 entry_point,
@@ -85,6 +81,22 @@ impl Traffic {
             self.keep_connection(attempt.client, slot, connection, now_ns);
         }
         self.accept(&attempt, path, times, swarm);
+    }
+
+    /// Connects through an entry point, and notes the backend in `attempt`. Returns `None` after it
+    /// has failed the attempt or scheduled its next step.
+    #[inline]
+    fn open_connection(
+        &mut self,
+        attempt: &mut RequestAttempt,
+        entry_point: u32,
+        now_ns: u64,
+        swarm: &mut SwarmAccess<'_>,
+    ) -> Option<(BackendPath, AcceptedTimes)> {
+        let path = self.enter(attempt, entry_point, now_ns, swarm)?;
+        attempt.backend = Some(path.backend);
+        let times = self.connect(attempt, entry_point, path, now_ns, swarm)?;
+        Some((path, times))
     }
 
     /// Sends a new connection to an entry point, and returns where that forwards it to. None if the

@@ -47,18 +47,17 @@ impl Filter for PluginFilter {
         on_nodes("missing plugin", nodes)
     }
 
-    /// Collects the drivers that a node needs plugins for, which excludes default drivers (without
-    /// a name), `local` and `none`. Returns `None` if the filter does not apply to the task.
+    /// Collects the drivers that a node needs plugins for. A driver without a name is the default
+    /// one, and needs none. Returns `None` if the filter does not apply to the task.
     fn compile(task: &Task) -> Option<Self> {
-        let volume_drivers: Vec<String> = task
-            .spec
-            .container
-            .mounts
-            .iter()
+        let mounts = task.spec.container.mounts.iter();
+        let volume_drivers: Vec<String> = mounts
             .filter(|mount| mount.kind == MountType::Volume)
-            .map(|mount| mount.volume_driver.clone())
-            .filter(|driver| !driver.is_empty() && driver != "local")
+            .map(|mount| &mount.volume_driver)
+            .filter(|&driver| !driver.is_empty() && driver != "local")
+            .cloned()
             .collect();
+
         let is_enabled = !volume_drivers.is_empty()
             || !task.networks.is_empty()
             || task.spec.log_driver.is_some();

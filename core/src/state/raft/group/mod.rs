@@ -529,14 +529,7 @@ impl Group {
         host: NodeId,
         surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
-        // A worker needs no phase, but skipping its draw would change the runs of existing seeds.
-        let mut phase_ns = surroundings.stream.below(TICK_NS);
-        if self.member_on(host).is_some() {
-            // A search or a list of choices may replace the phase that was drawn.
-            phase_ns =
-                surroundings.choose_ns(ChoiceKind::TickPhase, host, [0, TICK_NS - 1], phase_ns);
-        }
-
+        let phase_ns = self.draw_restart_phase_ns(host, surroundings);
         self.change_seats_on(host, surroundings, |seat, now| {
             if seat.process == ProcessState::Gone {
                 seat.process = ProcessState::Runs;
@@ -559,6 +552,22 @@ impl Group {
             seat.member.campaign(is_transfer);
         }
         self.flush(surroundings);
+    }
+
+    /// Decides the phase at which the manager on a node ticks after a restart.
+    fn draw_restart_phase_ns(
+        &self,
+        host: NodeId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) -> u64 {
+        // A worker needs no phase, but skipping its draw would change the runs of existing seeds.
+        let drawn_ns = surroundings.stream.below(TICK_NS);
+        if self.member_on(host).is_none() {
+            return drawn_ns;
+        }
+
+        // A search or a list of choices may replace the phase that was drawn.
+        surroundings.choose_ns(ChoiceKind::TickPhase, host, [0, TICK_NS - 1], drawn_ns)
     }
 
     /// Suspends the process on a node; its state is kept.
