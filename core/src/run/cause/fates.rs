@@ -188,11 +188,11 @@ impl SwarmCauseIndex<'_> {
         }
 
         // The managers may still count on the old task, whether or not its container runs.
-        let old_task = slot.old.and_then(|it| store.task(it.task.id));
-        let old_container_runs = old_task.is_some_and(|it| self.swarm.is_alive(it));
-        if let Some(task) = slot.old.and_then(|it| self.wanted_task(it)) {
+        if let Some(old) = slot.old
+            && let Some(task) = self.wanted_task(old)
+        {
             let is_starting = task.status.state < TaskState::Running;
-            return if old_container_runs || is_starting {
+            return if is_starting || self.container_runs(old) {
                 TaskFate::Kept
             } else {
                 TaskFate::StoppedUnnoticed
@@ -208,23 +208,34 @@ impl SwarmCauseIndex<'_> {
             };
         }
 
-        let Some(current) = slot.current else {
-            return match newest.and_then(TaskLifecycle::exit_state) {
-                Some(TaskState::Complete) => TaskFate::Completed,
-                _ => TaskFate::NotReplaced,
-            };
-        };
+        if let Some(current) = slot.current {
+            return self.fate_with_new_task(slot.old, current);
+        }
+        match newest.and_then(TaskLifecycle::exit_state) {
+            Some(TaskState::Complete) => TaskFate::Completed,
+            _ => TaskFate::NotReplaced,
+        }
+    }
 
-        let is_placed = current.status.state >= TaskState::Assigned;
-        match slot.old {
+    /// Classifies a slot in which the managers count on a `new` task: its first one, or the
+    /// replacement of `old`.
+    fn fate_with_new_task(&self, old: Option<&TaskLifecycle<'_>>, new: &Task) -> TaskFate {
+        let is_placed = new.status.state >= TaskState::Assigned;
+        match old {
             None if is_placed => TaskFate::Added,
-            None if current.status.state == TaskState::New => TaskFate::Unallocated,
+            None if new.status.state == TaskState::New => TaskFate::Unallocated,
             None => TaskFate::Pending,
             Some(_) if !is_placed => TaskFate::AwaitsReplacement,
-            Some(_) if old_container_runs => TaskFate::Duplicated,
+            Some(old) if self.container_runs(old) => TaskFate::Duplicated,
             Some(old) if self.was_only_cut_off(old) => TaskFate::ReplacedWhileCutOff,
             Some(_) => TaskFate::Replaced,
         }
+    }
+
+    /// Whether a task is still in the store and its container runs, whatever the managers believe.
+    fn container_runs(&self, life: &TaskLifecycle<'_>) -> bool {
+        let stored = self.swarm.kernel.store.task(life.task.id);
+        stored.is_some_and(|task| self.swarm.is_alive(task))
     }
 
     /// Whether the managers gave a task up because of a partition, which did not stop its

@@ -191,33 +191,20 @@ impl<'s> SwarmCauseIndex<'s> {
             .filter_map(|tasks| EmptySlot::new(tasks, period))
             .collect();
 
-        // The waits are those of the slot that has recovered, or else of the one that was lost
-        // last.
-        let mut waits = WaitList::new(self, period.from, period.until);
-        if period.is_over
-            && let Some(recovered) = service
+        let recovered = if period.is_over {
+            service
                 .slots
                 .values()
                 .find_map(|tasks| RecoveredSlot::new(tasks, period.until))
-        {
-            waits.await_tasks(recovered.recent_tasks(period));
-            waits.end_with_available_task(
-                recovered.life,
-                recovered.started_at,
-                recovered.last_obstacle,
-            );
+        } else {
+            None
+        };
+        let waits = if let Some(recovered) = recovered {
             recovered.drop_unrelated(&mut empty_slots, period);
-        } else if let Some(slot) = last_lost(&empty_slots)
-            && let Some(newest) = slot.tasks.last()
-        {
-            waits.await_tasks(slot.tasks);
-            if period.is_over {
-                // No task came back, so the period has ended because fewer were desired.
-                waits.end_without_task(newest);
-            } else {
-                waits.end_with_ongoing_wait(newest);
-            }
-        }
+            self.waits_until_recovery(&recovered, period)
+        } else {
+            self.waits_without_recovery(&empty_slots, period)
+        };
 
         let mut triggers = self.why_empty(&empty_slots, period);
         // What has prolonged a wait, such as the loss of the leader, is a cause too.
@@ -226,6 +213,38 @@ impl<'s> SwarmCauseIndex<'s> {
             triggers,
             waits: waits.parts,
         }
+    }
+
+    /// Divides a period into the waits of the slot whose task has ended it.
+    fn waits_until_recovery(
+        &self,
+        slot: &RecoveredSlot<'_, 's>,
+        period: UnderReplicatedPeriod,
+    ) -> WaitList<'_, 's> {
+        let mut waits = WaitList::new(self, period.from, period.until);
+        waits.await_tasks(slot.recent_tasks(period));
+        waits.end_with_available_task(slot.life, slot.started_at, slot.last_obstacle);
+        waits
+    }
+
+    /// Divides a period that no task has ended into the waits of the slot that was lost last.
+    fn waits_without_recovery(
+        &self,
+        empty_slots: &[EmptySlot<'_, 's>],
+        period: UnderReplicatedPeriod,
+    ) -> WaitList<'_, 's> {
+        let mut waits = WaitList::new(self, period.from, period.until);
+        if let Some(slot) = last_lost(empty_slots)
+            && let Some(newest) = slot.tasks.last()
+        {
+            waits.await_tasks(slot.tasks);
+            if period.is_over {
+                waits.end_without_task(newest);
+            } else {
+                waits.end_with_ongoing_wait(newest);
+            }
+        }
+        waits
     }
 
     /// Returns the events that emptied the slots, and those that kept them empty.

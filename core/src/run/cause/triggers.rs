@@ -263,36 +263,36 @@ impl<'s> SwarmCauseIndex<'s> {
     /// Returns why the managers have marked the node of a task as down although the node was
     /// working at that moment.
     fn why_no_session(&self, life: &TaskLifecycle<'s>, at: SimTime) -> Vec<Trigger<'s>> {
-        let at = self.down_since(life.node, at).unwrap_or(at);
+        let marked_at = self.down_since(life.node, at).unwrap_or(at);
         let mut triggers = vec![Trigger {
             subject: self.hostname(life.node).to_owned(),
-            ..self.task_trigger(life, at, TriggerKind::MarkedDown)
+            ..self.task_trigger(life, marked_at, TriggerKind::MarkedDown)
         }];
+        if let Some(node) = life.node {
+            triggers.extend(self.why_session_lost(node, marked_at));
+        }
+        triggers
+    }
 
-        let last_lost_session = life
-            .node
-            .and_then(|id| self.nodes.get(&id))
-            .and_then(|node| {
-                node.lost_sessions
-                    .iter()
-                    .rfind(|(lost_at, _)| *lost_at <= at)
-            });
-        let Some(&(lost_at, manager)) = last_lost_session else {
-            return triggers;
+    /// For the last session that a node has lost up to `by`, returns what has silenced either end
+    /// of it, and the causes of each loss of the leader since.
+    fn why_session_lost(&self, node: NodeId, by: SimTime) -> Vec<Trigger<'s>> {
+        let last_loss = self
+            .nodes
+            .get(&node)
+            .and_then(|history| history.lost_sessions.iter().rfind(|(at, _)| *at <= by));
+        let Some(&(lost_at, manager)) = last_loss else {
+            return Vec::new();
         };
 
-        // Blame what has silenced either end of the session, and each loss of the leader since.
-        triggers.extend(
-            self.silencing_setback(life.node, lost_at)
-                .map(Trigger::from),
-        );
-        triggers.extend(
-            self.silencing_setback(Some(manager), lost_at)
-                .map(Trigger::from),
-        );
+        let mut triggers: Vec<_> = [node, manager]
+            .into_iter()
+            .filter_map(|end| self.silencing_setback(Some(end), lost_at))
+            .map(Trigger::from)
+            .collect();
         for gap in &self.leader_gaps {
-            if lost_at <= gap.time.end && gap.time.start <= at {
-                triggers.extend(self.why_no_leader(gap, at));
+            if lost_at <= gap.time.end && gap.time.start <= by {
+                triggers.extend(self.why_no_leader(gap, by));
             }
         }
         triggers

@@ -61,7 +61,7 @@ impl Console {
     }
 
     /// Notes that an error is the simulator's own, and returns it.
-    pub(super) fn unsupported(&mut self, why: impl Into<String>) -> String {
+    pub(super) fn note_unsupported(&mut self, why: impl Into<String>) -> String {
         self.state.ending.unsupported.insert(why.into()).clone()
     }
 }

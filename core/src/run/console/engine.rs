@@ -23,9 +23,9 @@ use crate::state::context::RecordKind;
 /// The output and exit code of a program in a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExecOutput {
-    /// Its standard output.
+    /// The program's standard output.
     pub stdout: String,
-    /// Its standard error.
+    /// The program's standard error.
     pub stderr: String,
     /// 0 if all went well.
     pub exit_code: u8,

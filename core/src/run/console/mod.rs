@@ -1,7 +1,7 @@
 //! The console: runs typed lines and advances simulated time as they ask.
 //!
-//! It is behind `swarmlab shell`, `swarmlab serve` and the terminal in the browser. It does no I/O:
-//! for files, the caller gets a [`CallerRequest`].
+//! The console is behind `swarmlab shell`, `swarmlab serve` and the terminal in the browser. It
+//! does no I/O: for files, the caller gets a [`CallerRequest`].
 //!
 //! Each typed line runs at a moment at which nothing else happens: if the current moment is busy,
 //! that is the next free millisecond. So a session can be saved as a scenario with the same

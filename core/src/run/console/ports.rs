@@ -9,7 +9,7 @@ use crate::swarm::Swarm;
 /// A published TCP port.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PublishedPort {
-    /// Its number.
+    /// The port number.
     pub port: u16,
     /// The machine that has it; `None` for a port of the routing mesh, which all nodes have.
     pub node: Option<String>,

@@ -66,10 +66,11 @@ impl Console {
 
     /// Runs a command at the current node: on its machine if possible, or else in the console.
     fn answer_here(&mut self, line: &Line) -> Result<Budgeted<LineReply>, String> {
+        // `script_of` refuses syntax that is not simulated, but that is no mistake of the user.
         if let Err(why) = line.parsed()
             && why.is_unsupported
         {
-            self.unsupported(why.error.to_string());
+            self.note_unsupported(why.error.to_string());
         }
         let script = script_of(line)?;
 
@@ -81,19 +82,24 @@ impl Console {
                 return Ok(Budgeted::within_budget(self.answer_exit(words)));
             }
             [name, ..] if !forecast.may_call && is_unknown_to_machines(name) => {
-                return Err(self.unsupported(commands::unknown(name)));
+                return Err(self.note_unsupported(commands::unknown(name)));
             }
             _ => {}
         }
 
-        // The machine does not know how the last program of the console has ended.
-        let needs_exit_code =
-            forecast.reads_status && self.state.host(&node).shell().status != self.exit_code;
-        if forecast.may_call || needs_exit_code {
+        if self.needs_console_shell(&node, &forecast) {
             let shell = self.shell();
             return Ok(self.undoable(|console| console.run_script(script, &shell, None).into()));
         }
         Ok(self.run_at(&node, line))
+    }
+
+    /// Whether a machine cannot run a line by itself: the line may call a program of the console,
+    /// or reads a `$?` that the machine does not know, because such a program has set it.
+    fn needs_console_shell(&self, node: &str, forecast: &Forecast) -> bool {
+        let lacks_exit_code =
+            forecast.reads_status && self.state.host(node).shell().status != self.exit_code;
+        forecast.may_call || lacks_exit_code
     }
 
     fn answer_exit(&mut self, words: &[String]) -> LineReply {

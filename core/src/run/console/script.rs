@@ -112,7 +112,8 @@ impl Console {
                 _ if self.simulation().is_over_budget() => return,
                 _ if is_too_long => {
                     let limits = format!("{CALL_COUNT_MAX} calls or {EVENTS_PER_LINE_MAX} events");
-                    let why = self.unsupported(format!("stopped: more than {limits} in one line"));
+                    let why =
+                        self.note_unsupported(format!("stopped: more than {limits} in one line"));
                     run.process.abort(&why);
                 }
                 ProcessStep::Run(call) => self.call_for_script(run, &call),

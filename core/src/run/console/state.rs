@@ -75,6 +75,34 @@ pub(super) enum StopReason {
     TooLong,
 }
 
+/// Decides for how long the simulation runs while a process has not ended.
+struct ProcessWaiter {
+    process: u32,
+    /// The end of the wait, while the process follows output as `docker service logs -f` does.
+    follow_until: Option<SimTime>,
+}
+
+impl ProcessWaiter {
+    /// Sets the deadline when the process begins to follow output, and drops it when it stops.
+    fn update_deadline(&mut self, run: &Simulation) {
+        if !run.follows_output(self.process) {
+            self.follow_until = None;
+        } else if self.follow_until.is_none() {
+            self.follow_until = Some(run.moment().time + FOLLOW_NS);
+        }
+    }
+
+    fn is_worth_continuing(&self, run: &Simulation) -> bool {
+        if !run.is_waiting(self.process) {
+            return false;
+        }
+        match (self.follow_until, run.next_at()) {
+            (Some(until), Some(next_event_at)) => next_event_at <= until,
+            _ => !run.is_settled(),
+        }
+    }
+}
+
 /// Why the console interrupts a process.
 enum InterruptCause {
     /// The user has pressed Ctrl-C.
@@ -470,22 +498,13 @@ impl ConsoleState {
     /// why it has to be interrupted.
     fn wait_for(&mut self, process: u32) -> Option<InterruptCause> {
         let began = self.now();
-        let mut follow_until = None;
+        let mut wait = ProcessWaiter {
+            process,
+            follow_until: None,
+        };
         let halt = self.run_while(self.limit(began + RUN_NS_MAX), |run| {
-            // Output is followed for a fixed time from when the process begins to follow it.
-            if !run.follows_output(process) {
-                follow_until = None;
-            } else if follow_until.is_none() {
-                follow_until = Some(run.moment().time + FOLLOW_NS);
-            }
-
-            if !run.is_waiting(process) {
-                return false;
-            }
-            match (follow_until, run.next_at()) {
-                (Some(until), Some(next_at)) => next_at <= until,
-                _ => !run.is_settled(),
-            }
+            wait.update_deadline(run);
+            wait.is_worth_continuing(run)
         });
         if !self.simulation.is_waiting(process) {
             return None;
@@ -494,7 +513,7 @@ impl ConsoleState {
         let Some(halt) = halt else {
             return Some(InterruptCause::CtrlC);
         };
-        let is_following = follow_until.is_some();
+        let is_following = wait.follow_until.is_some();
         let note = self.interruption_note(halt, began, is_following);
         Some(InterruptCause::DoesNotEnd { note })
     }

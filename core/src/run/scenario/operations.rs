@@ -56,7 +56,7 @@ impl OperationKind {
         Self::ALL.into_iter().find(|kind| kind.as_str() == word)
     }
 
-    /// Its word in files and reports.
+    /// The word for this kind in files and reports.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Maintain => "maintain",
@@ -146,13 +146,13 @@ impl Operation {
         Self::new(OperationKind::Drain, node)
     }
 
-    /// Whether it changes for good what the operator asks of the cluster.
+    /// Whether this operation changes for good what the operator asks of the cluster.
     pub(crate) const fn is_lasting(&self) -> bool {
         matches!(self.kind, OperationKind::Grow | OperationKind::Drain)
     }
 
-    /// Whether it can follow the operations `done`, among `all` that a lab has. A machine joins
-    /// once, and nothing happens to it before.
+    /// Whether this operation can follow those in `done`, among `all` that a lab has. A machine
+    /// joins once, and nothing happens to it before.
     pub fn can_follow<'o>(
         &self,
         done: impl IntoIterator<Item = &'o Self>,
@@ -167,7 +167,7 @@ impl Operation {
         }
     }
 
-    /// Whether it takes a node or a zone away.
+    /// Whether this operation takes a node or a zone away.
     pub(crate) const fn is_on_nodes(&self) -> bool {
         matches!(
             self.kind,
@@ -175,7 +175,7 @@ impl Operation {
         )
     }
 
-    /// Whether it selects another one. Without a subject, it selects all of its kind.
+    /// Whether this operation selects another one. Without a subject, it selects all of its kind.
     fn selects(&self, other: &Self) -> bool {
         self == other || (self.kind == other.kind && self.subject.is_empty())
     }
@@ -314,7 +314,7 @@ impl OperationFilter {
         })
     }
 
-    /// Whether it lists the operations to try.
+    /// Whether the filter lists the operations to try.
     pub(crate) const fn has_only(&self) -> bool {
         self.only.is_some()
     }

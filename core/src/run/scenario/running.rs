@@ -50,10 +50,10 @@ pub(super) enum TaskFile {
 pub(super) struct FullTaskFile {
     /// The name of its node.
     node: String,
-    /// Its slot; by default the one after that of the task above it.
+    /// The task's slot; by default the one after that of the task above it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     slot: Option<u64>,
-    /// Whether it has run to completion, as the tasks of jobs do.
+    /// Whether the task has run to completion, as those of jobs do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     complete: Option<bool>,
 }

@@ -78,10 +78,10 @@ pub struct ImportedState {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ImportedNode {
-    /// Its ID.
+    /// The node's ID.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) id: String,
-    /// Its hostname, if that is not its name here: several nodes can have the same.
+    /// The node's hostname, if that is not its name here: several nodes can have the same.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) hostname: Option<String>,
     /// `down` or `unknown`, if the managers know that it is away. A step at `0s` powers it off.
@@ -109,7 +109,7 @@ pub(crate) struct ImportedService {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "Option<String>"))]
     pub(crate) update: Option<UpdateState>,
-    /// Its published ports, if the swarm has chosen any of them.
+    /// The service's published ports, if the swarm has chosen any of them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(
         feature = "schema",
@@ -124,7 +124,7 @@ pub(crate) struct ImportedService {
     /// one replaces tasks.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) as_sent: bool,
-    /// Its tasks that `cluster.tasks` does not have, the oldest first.
+    /// The service's tasks that `cluster.tasks` does not have, the oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) tasks: Vec<ImportedTask>,
     /// How its tasks keep ending. New ones end alike until their spec changes.
@@ -137,23 +137,23 @@ pub(crate) struct ImportedService {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ImportedTask {
-    /// Its slot, unless the service has one task on each node.
+    /// The task's slot, unless the service has one task on each node.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) slot: u64,
     /// The name of its node, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) node: Option<String>,
-    /// Its state, such as `failed`.
+    /// The task's state, such as `failed`.
     #[cfg_attr(feature = "schema", schemars(with = "String"))]
     pub(crate) state: TaskState,
-    /// Its desired state; by default `shutdown` if it has ended, else `running`.
+    /// The task's desired state; by default `shutdown` if it has ended, else `running`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "Option<String>"))]
     pub(crate) desired: Option<TaskState>,
     /// Which of `specs` it has; by default the present one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) spec: Option<usize>,
-    /// Its error.
+    /// The task's error.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) error: String,
     /// The exit code of its container.

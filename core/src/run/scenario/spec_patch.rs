@@ -17,7 +17,7 @@ impl SpecPatch {
         Self(differences(&fields(present), &fields(earlier)))
     }
 
-    /// Whether it names environment variables.
+    /// Whether the patch names environment variables.
     pub(crate) fn has_variables(&self) -> bool {
         let task = self.0.get("TaskTemplate");
         task.and_then(|it| it.pointer("/ContainerSpec/Env"))

@@ -96,7 +96,7 @@ impl AnswerKind {
         Self::Slow,
     ];
 
-    /// Its name under `exempt`.
+    /// The name to write under `exempt`.
     pub(crate) const fn key(self) -> &'static str {
         match self {
             Self::Waiting => "waiting",

@@ -29,7 +29,7 @@ const PATH_COUNT_MAX: usize = 64;
 pub(super) struct VariantFile {
     /// The heading of its column.
     name: String,
-    /// Its changes, as `--set` takes them: `managers=5`, `web.update-order=start-first`, variables
+    /// The changes, as `--set` takes them: `managers=5`, `web.update-order=start-first`, variables
     /// and the paths of keys. `docs/reference/changes.md` lists them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     set: Vec<String>,

@@ -22,7 +22,7 @@ pub enum ClientCall {
         command: ContainerExec,
         /// The process number that [`Input::Stdin`] names.
         process: u32,
-        /// Its whole standard input, if that does not arrive later.
+        /// The program's whole standard input, if that does not arrive later.
         input: Option<String>,
     },
     /// Writes files below a directory of a container.

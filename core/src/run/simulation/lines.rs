@@ -26,13 +26,13 @@ pub struct FailedLine {
     pub on: String,
     /// The command; empty for that of a container.
     pub command: String,
-    /// Its exit code; absent if it is still running.
+    /// The command's exit code; absent if it is still running.
     pub exit_code: Option<u8>,
     /// Why it failed. Absent if it should have failed but did not.
     pub failure: Option<Failure>,
     /// The error in one line.
     pub error: String,
-    /// Its standard error output.
+    /// The command's standard error output.
     pub message: String,
     /// A suggested correction, if one is known.
     pub hint: Option<String>,

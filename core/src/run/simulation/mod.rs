@@ -91,13 +91,13 @@ pub const OVERTIME_NS: u64 = HOUR;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum End {
-    /// It reached the end set by the scenario or the caller.
+    /// The run reached the end set by the scenario or the caller.
     Until,
     /// There were no events left.
     Quiet,
-    /// It exceeded [`OVERTIME_NS`] after the last step.
+    /// The run exceeded [`OVERTIME_NS`] after the last step.
     Overtime,
-    /// It exceeded its budget of work or memory.
+    /// The run exceeded its budget of work or memory.
     TooManyEvents,
 }
 
@@ -617,7 +617,7 @@ pub enum Input {
     },
     /// Standard input for a [`ClientCall::Exec`].
     Stdin {
-        /// Its process number.
+        /// The process number of that call.
         process: u32,
         /// What the client has sent.
         input: TerminalInput,

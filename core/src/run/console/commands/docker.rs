@@ -18,7 +18,7 @@ impl Console {
         let call = call.raw;
         Ok(match AttendedCommand::from_call(call) {
             Some(AttendedCommand::Compose(Ok(command))) => self.compose(call, &command)?,
-            Some(AttendedCommand::Compose(Err(why))) => return Err(self.unsupported(why)),
+            Some(AttendedCommand::Compose(Err(why))) => return Err(self.note_unsupported(why)),
             Some(AttendedCommand::Login(words)) => {
                 let mut outcome = self.type_here(call, &words, Some("secret"));
                 outcome.output.stderr += "(any user and password work here)\n";

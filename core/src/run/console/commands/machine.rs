@@ -43,7 +43,7 @@ impl Console {
     ) -> Result<CallOutcome, String> {
         let call = SshCall::parse(arguments)?;
         if let Some(why) = call.unsupported {
-            return Err(self.unsupported(why));
+            return Err(self.note_unsupported(why));
         }
         let input = if call.passes_input { input } else { None };
         let node = self.reach(&call.host)?;
@@ -220,28 +220,10 @@ impl Console {
     /// `docker-machine ssh`, `env`, `ip` and `create`
     pub(super) fn docker_machine(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
         let arguments = call.options.operands.get(1..).unwrap_or_default();
-        let parse = |table: OptionTable| {
-            table
-                .read(arguments)
-                .map_err(|error| format!("{}: {}", call.name, error.text()))
-        };
-
         let text = match call.operands {
             ["ssh", ..] => return Ok(self.ssh(arguments, call.raw)),
-            ["env", ..] => {
-                let options = parse(OptionTable("-u|--unset"))?;
-                match &options.operands[..] {
-                    [] if options.has("-u") => "unset DOCKER_HOST\n".to_owned(),
-                    [node] if arguments.len() == 1 => {
-                        format!("export DOCKER_HOST=tcp://{}:2376\n", self.address_of(node)?)
-                    }
-                    _ => return Err(self.refuse_docker_machine()),
-                }
-            }
-            ["ip", ..] => match &parse(NO_OPTIONS)?.operands[..] {
-                [node] => self.address_of(node)? + "\n",
-                _ => return Err(self.refuse_docker_machine()),
-            },
+            ["env", ..] => self.docker_machine_env(call, arguments)?,
+            ["ip", ..] => self.docker_machine_ip(call, arguments)?,
             ["create", name] | ["create", "-d" | "--driver", _, name]
                 if self.known_node(name).is_err() =>
             {
@@ -252,10 +234,41 @@ impl Console {
         Ok(CallOutcome::printed(text))
     }
 
+    /// Prints the command that points the docker client at a machine, or back at the local engine.
+    fn docker_machine_env(
+        &mut self,
+        call: &ConsoleCall<'_>,
+        arguments: &[String],
+    ) -> ConsoleResult {
+        let options = OptionTable("-u|--unset")
+            .read(arguments)
+            .map_err(|error| format!("{}: {}", call.name, error.text()))?;
+        let has_only_operands = options.operands.len() == arguments.len();
+
+        match &options.operands[..] {
+            [] if options.has("-u") => Ok("unset DOCKER_HOST\n".to_owned()),
+            [node] if has_only_operands => {
+                let address = self.address_of(node)?;
+                Ok(format!("export DOCKER_HOST=tcp://{address}:2376\n"))
+            }
+            _ => Err(self.refuse_docker_machine()),
+        }
+    }
+
+    fn docker_machine_ip(&mut self, call: &ConsoleCall<'_>, arguments: &[String]) -> ConsoleResult {
+        let options = NO_OPTIONS
+            .read(arguments)
+            .map_err(|error| format!("{}: {}", call.name, error.text()))?;
+        match &options.operands[..] {
+            [node] => Ok(self.address_of(node)? + "\n"),
+            _ => Err(self.refuse_docker_machine()),
+        }
+    }
+
     /// Notes that a call of `docker-machine` is not simulated, and returns the error for it.
     fn refuse_docker_machine(&mut self) -> String {
         let machines = listed(&self.node_names());
-        self.unsupported(format!(
+        self.note_unsupported(format!(
             "only `docker-machine ssh|env|ip NODE` and `create NEW-NAME` are simulated; \
              these machines exist already: {machines}"
         ))
@@ -265,7 +278,7 @@ impl Console {
     pub(super) fn systemctl(&mut self, call: &ConsoleCall<'_>) -> ConsoleResult {
         let control = EngineControl::parse(&call.raw.words)
             .unwrap_or_else(|| Err(unknown("service")))
-            .map_err(|why| self.unsupported(why))?;
+            .map_err(|why| self.note_unsupported(why))?;
         self.control_engine(&self.state.node.clone(), control)
     }
 
@@ -332,7 +345,7 @@ impl Console {
             operands,
             ["a" | "addr" | "address"] | ["a" | "addr" | "address", "show"]
         ) {
-            return Err(self.unsupported(
+            return Err(self.note_unsupported(
                 "only `ip addr` is simulated; `hostname -i` prints the address alone",
             ));
         }

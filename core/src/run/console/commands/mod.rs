@@ -31,7 +31,7 @@ impl Console {
             // `network ls` and `stop web` rather lack their `docker` than name a wrong node.
             let name = &call.words[0];
             let why = if table::is_alias(name) && is_docker_command(name) {
-                self.unsupported(unknown(name))
+                self.note_unsupported(unknown(name))
             } else {
                 why
             };

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use super::{Budget, Console, Interrupter, LiveTerminal, ParsedScenario, console};
 use crate::base::time::SECOND;
 
-/// Its user presses Ctrl-C after watching for 30 seconds.
+/// A terminal whose user presses Ctrl-C after watching for 30 seconds.
 #[derive(Debug)]
 struct ScriptedTerminal {
     interrupter: Interrupter,

@@ -176,10 +176,7 @@ impl Verdict {
     /// cases by the findings. Also counts the findings in the headline, and resets the document's
     /// rating to at most a warning. [`Self::append_to`] then raises it if the verdict fails.
     pub(super) fn show_gate(&self, document: &mut Document) {
-        // The worst come first. An expectation that only repeats a built-in requirement comes after
-        // that requirement, so that it is the one that is dropped below.
-        let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
-        findings.order_by_key(|it| (Reverse(it.rating()), it.repeats.is_some()));
+        let findings = self.findings_worst_first();
 
         // List findings of the same kind about the same thing, such as a service, only once, even
         // if their IDs differ.
@@ -187,29 +184,44 @@ impl Verdict {
         let mut distinct = findings.clone();
         distinct.retain(|it| seen.insert(it.kind_and_subject()));
 
-        let items = self.gate_items(&distinct);
-        if !items.is_empty() {
-            document.parts.splice(
-                ..0,
-                [
-                    DocumentPart::Heading("Findings".to_owned()),
-                    DocumentPart::List(items),
-                    DocumentPart::Heading("Details".to_owned()),
-                ],
-            );
-        }
+        document.parts.splice(..0, self.gate_section(&distinct));
         self.replace_cases(&mut document.cases, &findings);
-
-        let counts = self.gate_counts(&distinct);
-        if !counts.is_empty() {
-            let headline = document.headline.trim_end_matches('.');
-            document.headline = format!("{headline}. Findings: {}.", counts.join(", "));
-        }
+        document.headline = self.headline_with_counts(&document.headline, &distinct);
         document.verdict = if self.has_notable_findings() || !self.stale.is_empty() {
             Rating::Warning
         } else {
             Rating::Good
         };
+    }
+
+    /// Among findings of one rating, an expectation that only repeats a built-in requirement comes
+    /// after that requirement.
+    fn findings_worst_first(&self) -> Vec<&RatedFinding> {
+        let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
+        findings.order_by_key(|it| (Reverse(it.rating()), it.repeats.is_some()));
+        findings
+    }
+
+    /// Returns the list of findings and a heading for what follows it, unless the list is empty.
+    fn gate_section(&self, findings: &[&RatedFinding]) -> Vec<DocumentPart> {
+        let items = self.gate_items(findings);
+        if items.is_empty() {
+            return Vec::new();
+        }
+        vec![
+            DocumentPart::Heading("Findings".to_owned()),
+            DocumentPart::List(items),
+            DocumentPart::Heading("Details".to_owned()),
+        ]
+    }
+
+    fn headline_with_counts(&self, headline: &str, findings: &[&RatedFinding]) -> String {
+        let counts = self.gate_counts(findings);
+        if counts.is_empty() {
+            return headline.to_owned();
+        }
+        let sentence = headline.trim_end_matches('.');
+        format!("{sentence}. Findings: {}.", counts.join(", "))
     }
 
     /// Lists `findings` and the stale entries by their IDs.

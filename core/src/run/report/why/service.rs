@@ -138,42 +138,32 @@ impl ServiceExplanation {
 
     /// Returns the counts after each event: by node, by group or in all, whichever fits a screen.
     fn table(&self) -> Table {
-        let (grouping, columns) = self.finest_columns();
-        let shows_range = grouping != CountGrouping::Node;
-        let has_pending = self.events.iter().any(|it| it.pending > 0);
+        let (grouping, groups) = self.finest_columns();
+        let mut columns: Vec<_> = groups.into_iter().map(TaskCountColumn::Group).collect();
+        if grouping != CountGrouping::Node {
+            columns.push(TaskCountColumn::RangePerNode);
+        }
+        if self.events.iter().any(|event| event.pending > 0) {
+            columns.push(TaskCountColumn::Pending);
+        }
 
-        // The time and the event have no titles. A leading `#` marks a column of numbers.
-        let mut titles = vec!["#".to_owned(), String::new()];
-        for &column in &columns {
-            // The nodes that lack the spread label form the group with the empty name.
-            let title = if column.is_empty() {
-                "no label"
-            } else {
-                column
-            };
-            titles.push(format!("#{title}"));
+        // The time and the event have no titles. `#` marks a column of numbers.
+        let mut table = Table::new(&["#", ""]);
+        let holds_numbers = true;
+        for column in &columns {
+            table
+                .columns
+                .push((column.title().to_owned(), holds_numbers));
         }
-        if shows_range {
-            titles.push("#per node".to_owned());
-        }
-        if has_pending {
-            titles.push("#pending".to_owned());
-        }
-        let titles: Vec<&str> = titles.iter().map(String::as_str).collect();
-        let mut table = Table::new(&titles);
 
         for event in &self.events {
-            let mut row = vec![format_briefly(event.at_ns.0), event.what.clone()];
-            for &column in &columns {
-                row.push(event.cell(grouping, column));
-            }
-            if shows_range {
-                row.push(event.range_per_node());
-            }
-            if has_pending {
-                row.push(event.pending.to_string());
-            }
-            table.row(row);
+            let counts = columns.iter().map(|column| match *column {
+                TaskCountColumn::Group(name) => event.cell(grouping, name),
+                TaskCountColumn::RangePerNode => event.range_per_node(),
+                TaskCountColumn::Pending => event.pending.to_string(),
+            });
+            let labels = [format_briefly(event.at_ns.0), event.what.clone()];
+            table.row(labels.into_iter().chain(counts));
         }
         table
     }
@@ -220,6 +210,26 @@ impl ServiceExplanation {
             }
         }
         Ok(())
+    }
+}
+
+/// A column of numbers in the table of events.
+enum TaskCountColumn<'n> {
+    /// The tasks in the group of a [`CountGrouping`] that has this name.
+    Group(&'n str),
+    RangePerNode,
+    Pending,
+}
+
+impl TaskCountColumn<'_> {
+    fn title(&self) -> &str {
+        match *self {
+            // The nodes that lack the spread label form the group with the empty name.
+            Self::Group("") => "no label",
+            Self::Group(name) => name,
+            Self::RangePerNode => "per node",
+            Self::Pending => "pending",
+        }
     }
 }
 

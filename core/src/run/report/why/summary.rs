@@ -250,14 +250,23 @@ fn why_uneven(
         return Some(why.to_owned());
     };
 
+    why_not_placed_in(&imbalance.emptiest, assigned, episode, replay)
+}
+
+/// Replays the scheduler's decision about a task, and says why no node of `group` got it. Returns
+/// `None` if the group has no eligible node, or if the replay has chosen no node.
+fn why_not_placed_in(
+    group: &LoadGroup<'_>,
+    assigned: &AssignedTask,
+    episode: &Episode,
+    replay: &mut DecisionReplay,
+) -> Option<String> {
     let Some(decision) = replay.placement(assigned.task.id, assigned.at) else {
         return Some(UNKNOWN_REASON.to_owned());
     };
 
-    // Compare with a node of the emptiest group, preferably one for which the decision has recorded
-    // why it lost.
-    let mut hostnames = imbalance
-        .emptiest
+    // Prefer a node for which the decision has recorded why it lost.
+    let mut hostnames = group
         .loads
         .iter()
         .filter(|load| load.is_eligible)

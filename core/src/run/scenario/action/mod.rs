@@ -472,7 +472,7 @@ impl Action {
         }
     }
 
-    /// Its row of the table; none for a command.
+    /// The action's row of the table; none for a command.
     pub(crate) fn verb(&self) -> Option<&'static Verb> {
         self.written().map(|(verb, _)| verb)
     }
@@ -509,7 +509,7 @@ impl Verb {
             .filter_map(|verb| Some((verb, verb.inverse?)))
     }
 
-    /// Its name as the shell writes it.
+    /// The verb's name as the shell writes it.
     pub(crate) fn word(&self) -> String {
         self.key.replace('_', "-")
     }

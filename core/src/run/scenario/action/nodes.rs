@@ -106,7 +106,7 @@ impl<'t> NodeTerm<'t> {
         selected
     }
 
-    /// Whether it comes to mean other nodes once an event has struck it.
+    /// Whether the term comes to mean other nodes once an event has struck it.
     pub(crate) const fn is_moving(&self) -> bool {
         matches!(self.kind, NodeTermKind::Leader | NodeTermKind::NodeOf(_))
     }

@@ -113,11 +113,11 @@ pub(super) struct NodeFile {
     /// The number of equal machines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) count: Option<u32>,
-    /// Its role in the swarm.
+    /// The machine's role in the swarm.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(schema_with = "super::schema::role"))]
     pub(super) role: Option<NodeRole>,
-    /// Its IP address; assigned automatically by default.
+    /// The machine's IP address; assigned automatically by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) address: Option<String>,
     /// Node labels (`node.labels.zone` in constraints).
@@ -142,7 +142,7 @@ pub(super) struct NodeFile {
     /// Operating system and architecture; `linux/x86_64` by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) platform: Option<String>,
-    /// Its initial availability.
+    /// The machine's initial availability.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(
         feature = "schema",
@@ -162,8 +162,8 @@ pub(super) struct NodeFile {
     /// that publishes one in host mode fails.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) ports_taken: Vec<u32>,
-    /// Whether it is part of the swarm from the start (the default). Otherwise a step can make it
-    /// join.
+    /// Whether the machine is part of the swarm from the start (the default). Otherwise a step can
+    /// make it join.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) joined: Option<bool>,
 }
@@ -236,26 +236,15 @@ pub(super) fn from_file(
         is_full: false,
     };
 
-    for (key, role, nodes) in [
-        ("managers", NodeRole::Manager, &file.managers),
-        ("workers", NodeRole::Worker, &file.workers),
-    ] {
-        let tree = tree.and_then(|tree| tree.get(key));
-        let span = tree.map_or(Span::default(), NodeRef::span);
-        match nodes {
-            None => {}
-            Some(NodesFile::Count(count)) => {
-                let group = NodeFile {
-                    count: Some(*count),
-                    ..NodeFile::default()
-                };
-                machines.add(&group, NodeEntrySpans { tree: None, span }, Some(role));
-            }
-            Some(NodesFile::List(list)) => machines.add_all(list, tree, Some(role)),
-        }
+    let section = |key| tree.and_then(|tree| tree.get(key));
+    if let Some(managers) = &file.managers {
+        machines.add_with_role(managers, section("managers"), NodeRole::Manager);
+    }
+    if let Some(workers) = &file.workers {
+        machines.add_with_role(workers, section("workers"), NodeRole::Worker);
     }
     // The list `nodes` implies no role.
-    machines.add_all(&file.nodes, tree.and_then(|tree| tree.get("nodes")), None);
+    machines.add_all(&file.nodes, section("nodes"), None);
 
     let mut nodes = machines.nodes;
     assign_addresses(&mut nodes, machines.checker);
@@ -288,6 +277,22 @@ struct MachineList<'c, 'd> {
 }
 
 impl MachineList<'_, '_> {
+    /// Adds the machines under `managers` or `workers`, which is a number or a list.
+    fn add_with_role(&mut self, nodes: &NodesFile, tree: Option<NodeRef<'_>>, role: NodeRole) {
+        match nodes {
+            NodesFile::Count(count) => {
+                let group = NodeFile {
+                    count: Some(*count),
+                    ..NodeFile::default()
+                };
+                // A number has no keys, so every error points at the number itself.
+                let span = tree.map_or(Span::default(), NodeRef::span);
+                self.add(&group, NodeEntrySpans { tree: None, span }, Some(role));
+            }
+            NodesFile::List(list) => self.add_all(list, tree, Some(role)),
+        }
+    }
+
     fn add_all(&mut self, list: &[NodeFile], tree: Option<NodeRef<'_>>, role: Option<NodeRole>) {
         let mut trees = tree.into_iter().flat_map(NodeRef::elements);
         for file in list {

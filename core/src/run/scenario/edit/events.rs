@@ -37,7 +37,7 @@ pub(super) fn split_address(line: &str) -> Option<(&str, &str)> {
 }
 
 impl Step {
-    /// Whether it may run `docker stack deploy`.
+    /// Whether the step may run `docker stack deploy`.
     pub(crate) fn deploys_stack(&self) -> bool {
         may_call(self, &[["stack", "deploy"], ["stack", "up"]])
     }

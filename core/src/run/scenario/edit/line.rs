@@ -1,7 +1,7 @@
 //! Reads a line of the shell as a change: `crash worker1; tick 90s; recover worker1`.
 //!
-//! Its parts become steps with fixed times, so that the runs of all seeds can be compared. Where
-//! the shell would wait for a command to return, the line therefore makes a pause.
+//! The line's parts become steps with fixed times, so that the runs of all seeds can be compared.
+//! Where the shell would wait for a command to return, the line therefore makes a pause.
 
 use super::events::PAUSE_NS;
 use super::{EditError, EditKind, parse_duration_ns};

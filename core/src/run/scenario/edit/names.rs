@@ -217,44 +217,54 @@ impl ParsedScenario {
 
     /// Returns the objects that a change needs in the run, apart from those after `node-of:`.
     fn names_in_operands<'e>(&self, edit: &'e ScenarioEdit) -> Vec<(AwaitedKind, &'e str)> {
-        let mut names: Vec<(AwaitedKind, &str)> = Vec::new();
         match &edit.kind {
-            EditKind::Update(service) => names.push((AwaitedKind::Service, service)),
+            EditKind::Update(service) => vec![(AwaitedKind::Service, service.as_str())],
             // With a moment, the change becomes a `docker service update` of an existing service.
             EditKind::Spec(spec) if edit.moment.is_some() => {
-                names.push((AwaitedKind::Service, &spec.from_start.service));
+                let mut names = vec![(AwaitedKind::Service, spec.from_start.service.as_str())];
                 if let Some((kind, name)) = &spec.object {
                     names.push((*kind, name));
                 }
+                names
             }
-            EditKind::Fault(Action::Kill { task } | Action::Unhealthy { task }) => {
-                names.push((AwaitedKind::Service, TaskName::parse(task).service));
-                names.push((AwaitedKind::Task, task));
-            }
-            EditKind::Fault(Action::Push { image }) if !self.is_in_a_command(image) => {
-                names.push((AwaitedKind::Image, image));
-            }
-            EditKind::Fault(Action::Calls { service, upstreams }) => {
-                names.push((AwaitedKind::Service, service));
-                // A name with a dot may be outside of the swarm.
-                let hosts = upstreams
-                    .iter()
-                    .filter_map(|upstream| upstream.split([':', '/']).next())
-                    .filter(|host| !host.contains('.') && !self.is_in_a_command(host));
-                names.extend(hosts.map(|host| (AwaitedKind::Upstream, host)));
-            }
+            EditKind::Fault(action) => self.names_in_fault(action),
             EditKind::Run(line) => {
-                names = names_in_line(line);
+                let mut names = names_in_line(line);
                 // Whether a machine of the scenario is in the swarm at that moment is a result of
                 // the run.
                 names.retain(|&(kind, name)| {
                     kind != AwaitedKind::NodeOrId || self.nodes.iter().all(|it| it.name != name)
                 });
+                names
             }
             // The other changes name only nodes, or add no step that needs an object.
-            _ => {}
+            _ => Vec::new(),
         }
-        names
+    }
+
+    /// Returns the objects other than nodes that a fault names. An image or an upstream that a
+    /// command of the scenario mentions needs no check.
+    fn names_in_fault<'a>(&self, action: &'a Action) -> Vec<(AwaitedKind, &'a str)> {
+        match action {
+            Action::Kill { task } | Action::Unhealthy { task } => vec![
+                (AwaitedKind::Service, TaskName::parse(task).service),
+                (AwaitedKind::Task, task.as_str()),
+            ],
+            Action::Push { image } if !self.is_in_a_command(image) => {
+                vec![(AwaitedKind::Image, image.as_str())]
+            }
+            Action::Calls { service, upstreams } => {
+                // A name with a dot may be outside of the swarm.
+                let hosts = upstreams
+                    .iter()
+                    .filter_map(|upstream| upstream.split([':', '/']).next())
+                    .filter(|host| !host.contains('.') && !self.is_in_a_command(host));
+                let mut names = vec![(AwaitedKind::Service, service.as_str())];
+                names.extend(hosts.map(|host| (AwaitedKind::Upstream, host)));
+                names
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// Whether a command of the scenario has this word. A command may use an image or a name for a

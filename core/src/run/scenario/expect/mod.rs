@@ -37,9 +37,9 @@ pub struct Expectation {
     pub why: Option<String>,
     /// The explanation in all its languages.
     pub translations: Translated,
-    /// Its name in the list of goals of a lesson.
+    /// The expectation's name in the list of goals of a lesson.
     pub goal: Translated,
-    /// Its position in the file.
+    /// The expectation's position in the file.
     pub span: Span,
     /// The position of its subject (the name or the command), for errors found during the run.
     pub place: ScalarPlace,
@@ -228,12 +228,12 @@ impl ServiceClaim {
         self.totals().named()
     }
 
-    /// Whether it claims a number of tasks.
+    /// Whether the claim is about a number of tasks.
     pub(crate) fn counts_tasks(&self) -> bool {
         self.counts().iter().any(|(_, count)| count.is_some())
     }
 
-    /// Whether it claims anything other than numbers of tasks.
+    /// Whether the claim is about anything other than numbers of tasks.
     pub(crate) fn has_properties(&self) -> bool {
         self.exists.is_some()
             || self.image.is_some()
@@ -280,11 +280,11 @@ pub struct NodeClaim {
     pub node: String,
     /// Running tasks on it, of all services.
     pub tasks: Option<Count>,
-    /// Its state.
+    /// The node's state.
     pub state: Option<NodeState>,
-    /// Its availability.
+    /// The node's availability.
     pub availability: Option<Availability>,
-    /// Its role, or that it is not a member.
+    /// The node's role, or that it is not a member.
     pub role: Option<Roles>,
 }
 
@@ -303,11 +303,11 @@ impl NodeClaim {
 pub struct TaskClaim {
     /// The task's name: `web.3`, or `web.worker1` for global services.
     pub task: String,
-    /// Its state.
+    /// The task's state.
     pub state: Option<TaskState>,
-    /// Its node.
+    /// The task's node.
     pub node: Option<String>,
-    /// Its error.
+    /// The task's error.
     pub error: Option<TextMatch>,
 }
 

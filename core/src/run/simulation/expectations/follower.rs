@@ -112,12 +112,8 @@ impl PlacementFollower {
         let store = &swarm.kernel.store;
 
         // A change of the network can affect any task, whatever was written to the store.
-        let reach = NetworkReach {
-            change_count: swarm.kernel.network.changes(),
-            has_intact_node: swarm.has_intact_node(),
-        };
-        let has_same_reach = self.reach.replace(reach) == Some(reach);
-        let known_changes = if has_same_reach { written } else { None };
+        let has_network_changed = self.take_network_change(swarm);
+        let known_changes = if has_network_changed { None } else { written };
 
         // Even if all is counted again, `unpowered` and `due` must be right for the next call.
         self.may_power_have_changed |= known_changes.is_none();
@@ -139,6 +135,16 @@ impl PlacementFollower {
             self.schedule_recount(swarm, task);
         }
         Some(changed)
+    }
+
+    /// Returns whether it may have changed since the last call which nodes can be reached.
+    fn take_network_change(&mut self, swarm: &Swarm) -> bool {
+        let reach = NetworkReach {
+            change_count: swarm.kernel.network.changes(),
+            has_intact_node: swarm.has_intact_node(),
+        };
+        let previous = self.reach.replace(reach);
+        previous != Some(reach)
     }
 
     /// Adds the tasks on changed nodes and those whose recount is due. Leaves the tasks sorted and

@@ -69,10 +69,18 @@ pub struct Judgement {
 pub enum ExpectationOutcome {
     /// Not decided yet.
     Open,
-    /// It holds.
+    /// The expectation holds.
     Holds,
-    /// It does not hold.
+    /// The expectation does not hold.
     Fails,
+}
+
+/// Where the run is, relative to the period in which an expectation has to be watched.
+enum WatchPhase {
+    Ahead,
+    Beginning,
+    UnderWay,
+    Over,
 }
 
 /// The expectations of a scenario with their results.
@@ -408,35 +416,37 @@ impl Expectations {
     /// Evaluates an expectation if its period is under way, and decides it if possible. Once it
     /// needs no more watching, the follower forgets its running counts.
     fn watch_one(&mut self, stage: &mut Stage, index: usize) {
+        match self.watch_phase(index, stage.swarm.kernel.now) {
+            // `judge` has the expectation watched again when its period begins.
+            WatchPhase::Ahead => {}
+            // The claim is first evaluated after all events of this moment.
+            WatchPhase::Beginning => self.watched.dirty.push(index),
+            WatchPhase::UnderWay => {
+                let claim_holds = self.evaluate_watched(stage, index);
+                self.apply_watched_result(stage, index, claim_holds);
+            }
+            WatchPhase::Over => self.follower.forget(index),
+        }
+    }
+
+    fn watch_phase(&self, index: usize, now: SimTime) -> WatchPhase {
         use ExpectationOutcome::{Fails, Open};
 
-        let now = stage.swarm.kernel.now;
-        let when = self.list[index].when;
-        let outcome = self.judgements[index].outcome;
-        let (from, to) = match (when, outcome) {
+        let (from, to) = match (self.list[index].when, self.judgements[index].outcome) {
             // A failed `always` is still watched, to add up how long its claim is false.
             (When::Always { to, .. }, Fails) => (None, to),
             (When::Eventually(by), Open) => (None, Some(by)),
             (When::Always { from, to } | When::Within { from, to }, Open) => (Some(from), to),
             // The expectation is decided, or is about a single moment.
-            _ => return self.follower.forget(index),
+            _ => return WatchPhase::Over,
         };
 
-        if to.is_some_and(|to| now > to) {
-            return self.follower.forget(index);
+        match (from, to) {
+            (_, Some(to)) if now > to => WatchPhase::Over,
+            (Some(from), _) if now < from => WatchPhase::Ahead,
+            (Some(from), _) if now == from => WatchPhase::Beginning,
+            _ => WatchPhase::UnderWay,
         }
-        if from.is_some_and(|from| now < from) {
-            // `judge` has it watched again when its period begins.
-            return;
-        }
-        if from == Some(now) {
-            // At `from` itself, the claim is evaluated after all events of that moment.
-            self.watched.dirty.push(index);
-            return;
-        }
-
-        let claim_holds = self.evaluate_watched(stage, index);
-        self.apply_watched_result(stage, index, claim_holds);
     }
 
     /// Decides an open expectation if the result of its claim allows that. For one that has already

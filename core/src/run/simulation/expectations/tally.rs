@@ -447,16 +447,15 @@ impl PlacementTally {
         };
         self.summary.total.change(how, &sums);
 
+        // Tasks without a node, and nodes without a group, count only in the total.
         let (Some(id), Some(index)) = (id, node.group) else {
-            // Tasks without a node, and nodes without a group, count only in the total.
             return;
         };
         how.apply(&mut self.summary.grouped_node_count, 1);
-        // Only a claim about each node lists the members of a group, with their results.
-        let is_member =
-            matches!(how, SumChange::Add) && node.is_selected && self.claim.each_node.is_some();
-        let is_within_limits =
-            is_member && load::compare_node(&stage.swarm, self, id, ClaimReport::default()).holds;
+        let meets_limits = match how {
+            SumChange::Add if node.is_selected => self.meets_node_limits(stage, id),
+            SumChange::Add | SumChange::Remove => None,
+        };
 
         // The group leaves the summary while it changes.
         let group = &mut self.groups[index];
@@ -465,12 +464,19 @@ impl PlacementTally {
         if node.is_eligible {
             how.apply(&mut group.eligible_count, 1);
         }
-        if is_member {
-            group.members.insert(id, is_within_limits);
+        if let Some(meets_limits) = meets_limits {
+            group.members.insert(id, meets_limits);
         } else {
             group.members.remove(&id);
         }
         self.summary.change(SumChange::Add, group, &self.claim);
+    }
+
+    /// Whether a node is within the limits of a claim about each node. Returns `None` for any
+    /// other claim, whose groups do not list their members.
+    fn meets_node_limits(&self, stage: &Stage, id: NodeId) -> Option<bool> {
+        let has_limits = self.claim.each_node.is_some();
+        has_limits.then(|| load::compare_node(&stage.swarm, self, id, ClaimReport::default()).holds)
     }
 }
 

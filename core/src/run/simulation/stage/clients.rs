@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use super::{Launch, NO_ENGINE, Stage, keep_answer};
+use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
-use crate::docker::daemon::{NO_NODE, cp, exec, fetch_page};
+use crate::docker::cli::container::ContainerExec;
+use crate::docker::daemon::{ContainerProcess, NO_NODE, cp, exec, fetch_page};
 use crate::docker::http::Response;
 use crate::manager::control::Refusal;
 use crate::run::simulation::ClientCall;
@@ -37,32 +39,51 @@ impl Stage {
                 container,
                 path,
                 tree,
-            } => {
-                // As in `docker cp . CONTAINER:PATH`, the tree's content goes right below the path.
-                let copied =
-                    cp::write_tree(&mut self.swarm, node, container, ".", path, tree.clone());
-                // `undo` learns from this count that the call has changed something.
-                self.swarm.kernel.edit_count += 1;
-                match copied {
-                    Ok(()) => self.end_program(process, &CommandOutput::default()),
-                    Err(refusal) => self.refuse_copy(process, refusal),
+            } => self.serve_copy(process, node, container, path, tree),
+            ClientCall::Exec { command, input, .. } => {
+                match self.exec_process(node, command, input.as_deref()) {
+                    Ok(started) => {
+                        // The program runs inside of an empty script on the machine.
+                        self.begin_script(process, machine, &text, Arc::default());
+                        self.enter_container(process, node, started);
+                    }
+                    Err(refusal) => self.end_program(process, &refusal.into()),
                 }
             }
-            ClientCall::Exec { command, input, .. } => {
-                let mut started = match exec::start(&self.swarm, node, command) {
-                    Ok(started) => started,
-                    Err(refusal) => return self.end_program(process, &refusal.into()),
-                };
-                started.process = match input {
-                    Some(input) => started.process.with_input(Some(input.as_str().into())),
-                    // The client sends the input while the program runs.
-                    None => started.process.with_open_input(command.config.tty),
-                };
+        }
+    }
 
-                // The program runs inside of an empty script on the machine.
-                self.begin_script(process, machine, &text, Arc::default());
-                self.enter_container(process, node, started);
-            }
+    /// Creates the process of an exec. Without `input`, the client sends it while the process runs.
+    fn exec_process(
+        &self,
+        node: NodeId,
+        command: &ContainerExec,
+        input: Option<&str>,
+    ) -> Result<ContainerProcess, Refusal> {
+        let mut started = exec::start(&self.swarm, node, command)?;
+        started.process = match input {
+            Some(input) => started.process.with_input(Some(input.into())),
+            None => started.process.with_open_input(command.config.tty),
+        };
+        Ok(started)
+    }
+
+    /// Writes files right below `path`, as `docker cp . CONTAINER:PATH` does, and ends the call.
+    fn serve_copy(
+        &mut self,
+        process: u32,
+        node: NodeId,
+        container: &str,
+        path: &str,
+        tree: &[(String, Arc<str>)],
+    ) {
+        let copied = cp::write_tree(&mut self.swarm, node, container, ".", path, tree.to_vec());
+        // `undo` learns from this count that the call has changed something.
+        self.swarm.kernel.edit_count += 1;
+
+        match copied {
+            Ok(()) => self.end_program(process, &CommandOutput::default()),
+            Err(refusal) => self.refuse_copy(process, refusal),
         }
     }
 

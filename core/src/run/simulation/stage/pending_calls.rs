@@ -254,13 +254,7 @@ impl Stage {
             return Route::Wait;
         }
 
-        // An engine answers by itself in these states, and if it is asked about membership.
-        let is_locked = raft.awaited_key(pending.node).is_some();
-        let has_expired_certificate = context.expired.contains_key(&pending.node);
-        if is_locked
-            || has_expired_certificate
-            || self.is_handled_by_engine(pending.node, &pending.call)
-        {
+        if self.answers_without_managers(pending) {
             return Route::Run;
         }
 
@@ -286,6 +280,15 @@ impl Stage {
             }
             _ => Route::Wait,
         }
+    }
+
+    /// Whether the engine answers a call by itself: because it is locked, because its certificate
+    /// has expired, or because the call is about its membership.
+    fn answers_without_managers(&self, pending: &PendingCall) -> bool {
+        let context = &self.swarm.kernel;
+        context.raft.awaited_key(pending.node).is_some()
+            || context.expired.contains_key(&pending.node)
+            || self.is_handled_by_engine(pending.node, &pending.call)
     }
 
     /// Whether the member that a manager takes for the leader runs, leads, and can be reached.
@@ -439,7 +442,7 @@ impl Stage {
         let route = self.route(&pending, RoutingAttempt::Retry);
         match pending.uncommitted_at {
             Some(leader) => self.poll_uncommitted(process, &pending, leader, &route),
-            // There is still no leader. The call is polled again after the next event.
+            // The call stays pending while its engine takes no calls, or no leader can answer.
             None if route == Route::Wait => {}
             None => self.forward(process, &pending, &route),
         }

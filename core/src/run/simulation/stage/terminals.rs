@@ -300,6 +300,7 @@ impl Stage {
             let context = &mut self.swarm.kernel;
             let printed = &mut terminal.printed;
             printed.stdout += &wait.take_printed();
+            // Errors go to the trace at once, unless the program's output is not shown there.
             if is_shown {
                 record_errors(context, process, wait.take_errors());
             } else {

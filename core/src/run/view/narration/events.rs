@@ -197,7 +197,7 @@ impl<'s> SwarmCauseIndex<'s> {
     fn event_of_entry(&self, at: SimTime, entry: &'s CauseEntry) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
 
-        // At time zero, all other entries only set up the scenario's initial swarm.
+        // At time zero, entries other than setbacks and spec changes only set up the initial swarm.
         let is_intervention = matches!(entry, CauseEntry::Setback { .. } | CauseEntry::Spec { .. });
         if at == SimTime::ZERO && !is_intervention {
             return None;
@@ -341,18 +341,28 @@ impl<'s> SwarmCauseIndex<'s> {
                     continue;
                 };
 
-                let causes = match event {
-                    TaskEvent::Running => start_causes.clone(),
-                    TaskEvent::Unplaced(_) => self.why_no_node(life, at),
-                    _ => Vec::new(),
-                };
                 events.push(NarratedEvent {
                     node: if names_node(kind) { life.node } else { None },
                     task: Some(life.task.id),
-                    causes,
+                    causes: self.causes_of_task_event(life, at, event, &start_causes),
                     ..NarratedEvent::new(at, kind, &self.task_name(life))
                 });
             }
+        }
+    }
+
+    /// Only two events of a task are told with causes: its start, and that it has found no node.
+    fn causes_of_task_event(
+        &self,
+        life: &TaskLifecycle<'s>,
+        at: SimTime,
+        event: &TaskEvent,
+        start_causes: &[Trigger<'s>],
+    ) -> Vec<Trigger<'s>> {
+        match event {
+            TaskEvent::Running => start_causes.to_vec(),
+            TaskEvent::Unplaced(_) => self.why_no_node(life, at),
+            _ => Vec::new(),
         }
     }
 

@@ -371,40 +371,57 @@ impl Stage {
     fn take_result(&mut self, process: u32) -> Option<CommandOutput> {
         let script = self.scripts.get_mut(&process)?;
         let outcome = script.returned.take()?;
-        let called = script.called.take();
-
-        // A command that fails may have done a part of its work.
-        let had_effect = outcome.exit_code == 0
-            || !outcome.stdout.is_empty()
-            || script.called_revision != self.swarm.revision();
-        let writes = called.as_ref().is_some_and(|it| !it.is_read_only());
-        if had_effect && writes {
-            // `undo` learns from this count that the command has changed something.
-            self.swarm.kernel.edit_count += 1;
-        }
-        script.has_written |= writes;
-
-        if outcome.exit_code != 0
-            && let Some(call) = called
-        {
-            // A missing file counts as a mistake. Remember it, as the script may write it too late.
-            if outcome.failure == Failure::Mistake {
-                let hostname = &self.machines.setup(script.machine).name;
-                let missing = call.missing_files(&self.swarm.kernel.client, hostname);
-                script.late_files.observe_call(&missing);
-                script.missing_files.extend(missing);
-            }
-
-            if script.must_report_failure(&call, &outcome) {
-                self.lines.note_program_failure(process, outcome.clone());
-            }
-        }
 
         // The failure reason of the last program becomes that of the whole command.
         script.printed.failure = outcome.failure;
         script.printed.error.clone_from(&outcome.error);
         script.printed.hint.clone_from(&outcome.hint);
+
+        if let Some(call) = script.called.take() {
+            if !call.is_read_only() {
+                self.note_writing_call(process, &outcome);
+            }
+            if outcome.exit_code != 0 {
+                self.note_failed_call(process, &call, &outcome);
+            }
+        }
         Some(outcome)
+    }
+
+    /// Notes that a script has called a program that may write. If the program had an effect,
+    /// counts it as an edit, from which `undo` learns that the command has changed something.
+    fn note_writing_call(&mut self, process: u32, outcome: &CommandOutput) {
+        let Some(script) = self.scripts.get_mut(&process) else {
+            return;
+        };
+        script.has_written = true;
+
+        // A program that fails may have done a part of its work.
+        let had_effect = outcome.exit_code == 0
+            || !outcome.stdout.is_empty()
+            || script.called_revision != self.swarm.revision();
+        if had_effect {
+            self.swarm.kernel.edit_count += 1;
+        }
+    }
+
+    /// Notes the files that a failed call did not find, and the failure if the report must show it.
+    fn note_failed_call(&mut self, process: u32, call: &ParsedCall, outcome: &CommandOutput) {
+        let Some(script) = self.scripts.get_mut(&process) else {
+            return;
+        };
+
+        // A missing file counts as a mistake. Remember it, as the script may write it too late.
+        if outcome.failure == Failure::Mistake {
+            let hostname = &self.machines.setup(script.machine).name;
+            let missing = call.missing_files(&self.swarm.kernel.client, hostname);
+            script.late_files.observe_call(&missing);
+            script.missing_files.extend(missing);
+        }
+
+        if script.must_report_failure(call, outcome) {
+            self.lines.note_program_failure(process, outcome.clone());
+        }
     }
 
     /// Returns from the innermost shell of a script to its caller, or else ends the script.
@@ -453,20 +470,23 @@ impl Stage {
 
         self.keep_shell_changes(&script.began_with, ended.shell());
 
-        // For a step of the scenario that changes nothing, the cause log keeps what it has printed.
-        let has_only_read = !script.has_written && exit_code == 0;
-        if has_only_read
-            && let Some((step, _)) = self.lines.origin(process)
-            && self.lines.is_step(process)
-        {
-            let now = self.swarm.kernel.now;
-            self.swarm
-                .causes
-                .note_reading(now, step, script.text, &script.printed.stdout);
+        if !script.has_written && exit_code == 0 {
+            self.log_read_only_step(process, script.text, &script.printed.stdout);
         }
 
         let outcome = script.printed.with_exit_code(exit_code);
         self.exit(process, &outcome, missing_files);
+    }
+
+    /// Keeps the output of a command that has changed nothing in the cause log, if the command is a
+    /// step of the scenario.
+    fn log_read_only_step(&mut self, process: u32, command: Arc<str>, output: &str) {
+        if let Some((step, _)) = self.lines.origin(process)
+            && self.lines.is_step(process)
+        {
+            let now = self.swarm.kernel.now;
+            self.swarm.causes.note_reading(now, step, command, output);
+        }
     }
 
     /// Applies to the machine's shell only what a script has changed in its copy, because other

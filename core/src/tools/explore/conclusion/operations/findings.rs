@@ -116,6 +116,15 @@ struct PlayedSequences<'r> {
     is_exhaustive: bool,
 }
 
+impl PlayedSequences<'_> {
+    /// Whether a report only needs the names of the operations and failures that break a
+    /// requirement. Unless a finding of some run explains the violation, even a short report has to
+    /// quote the effect of the full counterexample.
+    fn outline_suffices(&self, requirement: &Requirement, extent: Extent) -> bool {
+        extent != Extent::FULL && self.origins.iter().any(|it| it.explains(requirement))
+    }
+}
+
 impl SequenceFindings {
     /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and
     /// nothing interrupted it.
@@ -391,8 +400,18 @@ impl SequenceBatch {
         )
     }
 
-    /// Returns the evidence for the requirement at `index`, which was tested and never broke.
+    /// Whether any sequence was played to which the requirement at `index` applies. The indices
+    /// after `requirements` are those of `untested`, which end before the first operation.
+    fn has_covered(&self, played: &PlayedSequences<'_>, index: usize) -> bool {
+        index < self.space.requirements.len() && played.coverage.covered > 0
+    }
+
+    /// Returns the evidence for the requirement at `index`, which no run has broken.
     fn evidence_for_unbroken(&self, played: &PlayedSequences<'_>, index: usize) -> SearchEvidence {
+        if played.is_interrupted || !self.has_covered(played, index) {
+            return SearchEvidence::Undecided;
+        }
+
         let is_seeded = self.leaves_choices_to_seeds();
         // A doubt is a reason why an untried run could exceed the requirement's time limit.
         let has_doubt = |doubt| {
@@ -421,39 +440,29 @@ impl SequenceBatch {
         extent: Extent,
     ) -> (Vec<SequenceFinding>, Vec<SearchEvidence>) {
         let space = &self.space;
-        let origins = &played.origins;
         let mut finder = CounterexampleFinder::new(self.runner(played.results));
 
         let mut requirements = Vec::new();
         let mut evidence_list = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(played.results, index);
-            // Skip building the full counterexample, and only name its operations and failures, if
-            // a finding of some run explains the violation. Otherwise the report has to quote the
-            // effect of the full counterexample.
-            let is_outline = extent != Extent::FULL
-                && !runs.is_empty()
-                && origins.iter().any(|it| it.explains(&monitored.requirement));
-            let counterexample = runs.first().map(|first| {
-                if is_outline {
-                    finder.outline(first, index)
-                } else {
-                    finder.counterexample(&runs, index)
-                }
-            });
-
-            let applies_to_operations = index < space.requirements.len();
-            let is_covered = applies_to_operations && played.coverage.covered > 0;
-            let evidence = match counterexample {
-                Some(_) => SearchEvidence::Broken,
-                None if played.is_interrupted || !is_covered => SearchEvidence::Undecided,
-                None => self.evidence_for_unbroken(played, index),
+            let is_broken = !runs.is_empty();
+            let is_outline = is_broken && played.outline_suffices(&monitored.requirement, extent);
+            let counterexample = match runs.first() {
+                None => None,
+                Some(first) if is_outline => Some(finder.outline(first, index)),
+                Some(_) => Some(finder.counterexample(&runs, index)),
+            };
+            let evidence = if is_broken {
+                SearchEvidence::Broken
+            } else {
+                self.evidence_for_unbroken(played, index)
             };
 
             requirements.push(SequenceFinding {
                 requirement: monitored.requirement.clone(),
                 text: monitored.requirement.title().to_string(),
-                is_tested: counterexample.is_some() || is_covered,
+                is_tested: is_broken || self.has_covered(played, index),
                 counterexample,
                 remedy: None,
                 certainty: evidence.certainty(),
