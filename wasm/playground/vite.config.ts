@@ -3,6 +3,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { svelte } from "@sveltejs/vite-plugin-svelte";
 import { defineConfig, type Plugin } from "vite";
+import { singleFile } from "./single-file/pack.ts";
+import { allowInlineScripts } from "./single-file/policy.ts";
 
 const SCENARIOS = "../../scenarios";
 
@@ -91,27 +93,35 @@ function offline(): Plugin {
   };
 }
 
-export default defineConfig({
-  // Any static host, any sub-path.
+/** The page for a web server, in parts that are loaded when they are needed. */
+function served(): Plugin {
+  // What the first picture shares with parts that come later is one file, not one for each module.
+  const groups = [
+    { name: "start", test: /src\/simulation\/start\.ts$/, priority: 1 },
+    { name: "shared", tags: ["$initial" as const], test: (id: string) => !/(main\.ts|\.html)$/.test(id) },
+  ];
+
+  return {
+    name: "served",
+    config: () => ({
+      worker: { format: "es" },
+      build: { modulePreload: { polyfill: false }, rolldownOptions: { output: { codeSplitting: { groups } } } },
+    }),
+    transformIndexHtml: { order: "post", handler: allowInlineScripts },
+  };
+}
+
+export default defineConfig(({ mode }) => ({
+  // Relative addresses work on any static host, below any path.
   base: "./",
-  plugins: [svelte(), scenarioTexts("title"), scenarioTexts("description"), pages(), early(), offline()],
-  worker: { format: "es" },
-  build: {
-    target: "es2022",
-    assetsInlineLimit: 0,
-    modulePreload: { polyfill: false },
-    rolldownOptions: {
-      output: {
-        // What the first picture shares with parts that come later is one file, not one for each module.
-        codeSplitting: {
-          groups: [
-            { name: "start", test: /src\/simulation\/start\.ts$/, priority: 1 },
-            { name: "shared", tags: ["$initial"], test: (id) => !/(main\.ts|\.html)$/.test(id) },
-          ],
-        },
-      },
-    },
-  },
+  plugins: [
+    svelte(),
+    scenarioTexts("title"),
+    scenarioTexts("description"),
+    pages(),
+    mode === "single-file" ? singleFile() : [served(), early(), offline()],
+  ],
+  build: { target: "es2022", assetsInlineLimit: 0 },
   server: { fs: { allow: ["../.."] } },
   test: { include: ["tests/unit/**/*.test.ts"] },
-});
+}));

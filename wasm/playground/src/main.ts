@@ -25,7 +25,7 @@ void Promise.race([begun, new Promise((resolve) => setTimeout(resolve, HEAD_STAR
   if (target) mount(App, { target, props: { player, opened } });
 });
 
-if ("serviceWorker" in navigator && import.meta.env.PROD) {
+if ("serviceWorker" in navigator && import.meta.env.PROD && !globalThis.packedPage) {
   // Without it the page works as well, but not without a network.
   void settled.then(() => navigator.serviceWorker.register("./sw.js")).catch(() => {});
 }

@@ -5,7 +5,6 @@
   import Prose from "../widgets/Prose.svelte";
   import type { Player } from "../simulation/player.svelte";
   import { menu as topics } from "../examples/topics";
-  import { vary } from ".";
   import { classroom } from "./classroom.svelte";
   import Offers from "./Offers.svelte";
   import Modal from "../widgets/Modal.svelte";
@@ -23,10 +22,11 @@
   let typed = $state("");
   let failure = $state("");
 
-  function onsubmit(event: Event) {
+  async function onsubmit(event: Event) {
     event.preventDefault();
     // A command has spaces of its own, so it takes the rest of the line.
     const set = typed.trim().match(/run=.*|\S+/g) ?? [];
+    const { vary } = await import(".");
     vary(player.active, { what: set.join(", "), set }).then(onclose, (why: unknown) => (failure = reason(why)));
   }
 </script>

@@ -5,7 +5,7 @@
   import { t } from "../messages";
   import type { Opened } from "../works/opened.svelte";
   import type { Player } from "../simulation/player.svelte";
-  import { OWN, shownTitle } from "../examples/scenarios";
+  import { shownTitle } from "../examples/scenarios";
   import { texts } from "../works/texts";
 
   let { player, opened }: { player: Player; opened: Opened } = $props();
@@ -14,7 +14,9 @@
   async function openWhole(event: MouseEvent) {
     if (player.changes === 0) return;
     event.preventDefault();
-    open(addressOf((await link(player, OWN, opened.reader)).fragment), "_blank", "noopener");
+
+    const { fragment } = await link(player, opened);
+    open(addressOf(fragment), "_blank", "noopener");
   }
 </script>
 

@@ -39,13 +39,14 @@
   /** Whether the menu takes the buttons of the line, too. */
   let isFolded = $derived(narrow.current || projector.isWhole);
   let isFinding = $state(false);
-  /** Counts the clicks on Share; 0 while nothing is shared. */
-  let shareCount = $state(0);
+  /** Each click makes a new object, so that what is open is shared anew. */
+  let sharing = $state.raw<{ wantsFile: boolean } | null>(null);
+  const onplayground = () => (sharing = { wantsFile: true });
 
   let ways: Entry[] = $derived([
     { label: t.course.name, about: t.course.about, act: () => opened.list() },
     { label: t.whatIf, about: t.whatIfAbout, act: () => (isAsking = true) },
-    ...(isTour ? [] : [{ label: t.share, act: () => (shareCount += 1) }]),
+    ...(isTour ? [] : [{ label: t.share, act: () => (sharing = { wantsFile: false }) }]),
   ]);
 
   let { undoCount = 0, redoCount = 0 } = $derived(player.history ?? { undoCount: 0, redoCount: 0 });
@@ -91,7 +92,7 @@
     {#if !isTour}
       <MenuButton label={t.keep}>
         {t.keep}
-        {#snippet menu(onclose)}<SaveMenu {player} {onclose} />{/snippet}
+        {#snippet menu(onclose)}<SaveMenu {player} {onplayground} {onclose} />{/snippet}
       </MenuButton>
     {/if}
     <button lang={otherLanguage} title={t.languageLabel} onclick={() => speak(otherLanguage)}>{t.language}</button>
@@ -107,7 +108,7 @@
         {@render items([...ways, { label: t.language, act: () => speak(otherLanguage) }], onclose)}
         <div role="group" aria-label={t.keep}>
           <b aria-hidden="true">{t.keep}</b>
-          <SaveMenu {player} {onclose} />
+          <SaveMenu {player} {onplayground} {onclose} />
         </div>
       {/if}
       {@render items(settings, onclose)}
@@ -124,9 +125,9 @@
       <Questions {player} {onchoose} onclose={() => (isAsking = false)} />
     {/await}
   {/if}
-  {#if shareCount > 0}
+  {#if sharing}
     {#await import("./Share.svelte") then { default: Share }}
-      {#key shareCount}<Share {player} {opened} onclose={() => (shareCount = 0)} />{/key}
+      {#key sharing}<Share {player} {opened} {...sharing} onclose={() => (sharing = null)} />{/key}
     {/await}
   {/if}
 </header>

@@ -4,20 +4,32 @@
   import { t } from "../messages";
   import type { Player } from "../simulation/player.svelte";
 
-  let { player, onclose }: { player: Player; onclose: () => void } = $props();
+  interface Props {
+    player: Player;
+    /** Offers the playground as one file. */
+    onplayground: () => void;
+    onclose: () => void;
+  }
+  let { player, onplayground, onclose }: Props = $props();
 
-  type Saves = typeof import("../works/save");
-  const saves: [string, (files: Saves) => unknown][] = [
-    [
-      t.saveScenario,
-      async ({ saveText }) => saveText(player.experiment ? "experiment.yaml" : "scenario.yaml", await player.file()),
-    ],
-    [t.saveTrace, async ({ saveText }) => saveText("trace.jsonl", await player.active.sim.ask("trace"))],
-    [t.saveSvg, ({ savePicture }) => savePicture(player.active, "svg")],
-    [t.savePng, ({ savePicture }) => savePicture(player.active, "png")],
-  ];
+  async function saveScenario() {
+    const { saveText } = await import("../works/save");
+    saveText(player.experiment ? "experiment.yaml" : "scenario.yaml", await player.file());
+  }
+
+  async function saveTrace() {
+    const { saveText } = await import("../works/save");
+    saveText("trace.jsonl", await player.active.sim.ask("trace"));
+  }
+
+  async function saveImage(format: "svg" | "png") {
+    const { savePicture } = await import("../works/save");
+    await savePicture(player.active, format);
+  }
 </script>
 
-{#each saves as [label, save] (label)}
-  <MenuItem {label} onclick={() => import("../works/save").then(save)} {onclose} />
-{/each}
+<MenuItem label={t.saveScenario} onclick={saveScenario} {onclose} />
+<MenuItem label={t.saveTrace} onclick={saveTrace} {onclose} />
+<MenuItem label={t.saveSvg} onclick={() => saveImage("svg")} {onclose} />
+<MenuItem label={t.savePng} onclick={() => saveImage("png")} {onclose} />
+<MenuItem label={t.savePlayground} onclick={onplayground} {onclose} />

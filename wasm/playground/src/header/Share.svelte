@@ -1,48 +1,72 @@
 <script lang="ts">
-  /** Copies a link to what is open, after a warning if it holds values. Offers the same as an `<iframe>`. */
+  /**
+   * Copies a link to what is open, after a warning if it holds values, and offers it as an `<iframe>`. A local file
+   * has no address to pass on, and offers a file instead.
+   */
   import { onMount } from "svelte";
-  import { addressOf, iframe, link, type Link } from "../works/link";
   import { t } from "../messages";
-  import type { Opened } from "../works/opened.svelte";
   import type { Player } from "../simulation/player.svelte";
+  import { addressOf, iframe, link, type Link } from "../works/link";
+  import { isLocalFile } from "../works/local-file";
+  import type { Opened } from "../works/opened.svelte";
   import { texts } from "../works/texts";
+  import ShareFile from "./ShareFile.svelte";
 
-  let { player, opened, onclose }: { player: Player; opened: Opened; onclose: () => void } = $props();
+  interface Props {
+    player: Player;
+    opened: Opened;
+    wantsFile: boolean;
+    onclose: () => void;
+  }
+  let { player, opened, wantsFile, onclose }: Props = $props();
 
   /** Some programs cut longer links off. */
   const LENGTH_MAX = 8_000;
 
-  let made = $state.raw<Link>();
-  let said = $state("");
-  let code = $state("");
+  let offersFile = $derived(wantsFile || isLocalFile);
+  let shared = $state.raw<Link>();
+  let status = $state("");
+  let embedCode = $state("");
   let box: HTMLElement | undefined = $state();
   const opener = document.activeElement as HTMLElement | null;
 
   onMount(async () => {
-    made = await link(player, opened.name, opened.reader, opened.stack?.files);
-    if (made.values.length === 0) await copyLink(made);
+    const wantsLink = !offersFile;
+    shared = await link(player, opened);
+    if (wantsLink && shared.values.length === 0) await copyLink(shared.fragment);
   });
 
-  async function copy(text: string, done: string, failed: string) {
+  async function copy(text: string, successText: string, failureText: string) {
     try {
       await navigator.clipboard.writeText(text);
-      said = done;
+      status = successText;
     } catch {
-      said = failed;
+      status = failureText;
     }
   }
 
-  function copyLink({ fragment }: Link) {
+  function copyLink(fragment: string) {
     const address = addressOf(fragment);
-    if (!player.isLesson) history.replaceState(null, "", address);
-    const done = address.length > LENGTH_MAX ? texts.shareLong(address.length) : texts.shareCopied;
-    // The button that was pressed goes away.
+    returnFocus();
+    if (player.isLesson) return copy(address, t.course.copied, texts.shareFailed);
+
+    history.replaceState(null, "", address);
+    const successText = address.length > LENGTH_MAX ? texts.shareLong(address.length) : texts.shareCopied;
+    return copy(address, successText, texts.shareFailed);
+  }
+
+  function copyEmbedCode(code: string) {
+    embedCode = code;
+    return copy(code, texts.embedCopied, texts.embedFailed);
+  }
+
+  /** Moves the focus out of the box before the button that has it goes away. */
+  function returnFocus() {
     if (box?.contains(document.activeElement)) opener?.focus();
-    return copy(address, player.isLesson ? t.course.copied : done, texts.shareFailed);
   }
 
   function close() {
-    if (box?.contains(document.activeElement)) opener?.focus();
+    returnFocus();
     onclose();
   }
 </script>
@@ -52,29 +76,23 @@
   onpointerdown={(event) => box && !event.composedPath().includes(box) && onclose()}
 />
 
-{#if made && (said || made.values.length > 0)}
-  {@const shared = made}
+{#if shared && (offersFile || status || shared.values.length > 0)}
+  {@const { fragment, values } = shared}
   <div class="share" bind:this={box}>
-    {#if said}
-      <p role="status">{said}</p>
-      {#if code}
-        <textarea class="mono" readonly rows="4" aria-label={texts.embedCode} value={code}></textarea>
+    {#if offersFile}
+      <ShareFile link={shared} />
+    {:else if status}
+      <p role="status">{status}</p>
+      {#if embedCode}
+        <textarea class="mono" readonly rows="4" aria-label={texts.embedCode} value={embedCode}></textarea>
       {/if}
-      <button
-        class="outlined"
-        onclick={() => copy((code = iframe(shared.fragment)), texts.embedCopied, texts.embedFailed)}
-      >
-        {texts.embed}
-      </button>
-      {#if !player.isLesson && !opened.reader}<button
-          class="outlined"
-          onclick={() => copy((code = iframe(shared.fragment, true)), texts.embedCopied, texts.embedFailed)}
-        >
-          {texts.figure}
-        </button>{/if}
+      <button class="outlined" onclick={() => copyEmbedCode(iframe(fragment))}>{texts.embed}</button>
+      {#if !player.isLesson && !opened.reader}
+        <button class="outlined" onclick={() => copyEmbedCode(iframe(fragment, true))}>{texts.figure}</button>
+      {/if}
     {:else}
-      <p role="alert">{texts.holdsValues(shared.values)}</p>
-      <button class="outlined" onclick={() => copyLink(shared)}>{texts.shareAnyway}</button>
+      <p role="alert">{texts.holdsValues(values)}</p>
+      <button class="outlined" onclick={() => copyLink(fragment)}>{texts.shareAnyway}</button>
     {/if}
     <button onclick={close}>{t.dismiss}</button>
   </div>
@@ -92,7 +110,7 @@
     border-radius: 7px;
     width: min(28rem, 90vw);
   }
-  p {
+  .share :global(p) {
     margin: 0 0 0.5rem;
     overflow-wrap: anywhere;
   }

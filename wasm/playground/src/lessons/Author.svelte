@@ -6,7 +6,9 @@
   import { t, words } from "../messages";
   import type { Player } from "../simulation/player.svelte";
   import { guard } from "../works/storage";
-  import { valuesIn } from "../works/link";
+  import { valuesIn } from "../works/values";
+  import { isLocalFile } from "../works/local-file";
+  import { savePlayground } from "../works/save";
   import { texts as common } from "../works/texts";
 
   let { course, player }: { course: Course; player: Player } = $props();
@@ -105,11 +107,19 @@
     {:else}
       <p>{texts.makeNothing}</p>
     {/each}
-    {#if values.length > 0}<p role="note">{common.holdsValues(values)}</p>{/if}
+    {#if values.length > 0}<p role="note">
+        {isLocalFile ? common.fileHoldsValues(values) : common.holdsValues(values)}
+      </p>{/if}
     <p class="tools">
       <button class="primary" disabled={!isWhole} onclick={attempt}>{texts.makeTry}</button>
       <button class="outlined" disabled={!isWhole} onclick={save}>{texts.makeSave}</button>
-      <button class="outlined" disabled={!isWhole} onclick={copy}>{texts.copyProgress}</button>
+      {#if isLocalFile}
+        <button class="outlined" disabled={!isWhole} onclick={() => fragment().then(savePlayground)}>
+          {common.download}
+        </button>
+      {:else}
+        <button class="outlined" disabled={!isWhole} onclick={copy}>{texts.copyProgress}</button>
+      {/if}
       <button onclick={() => (found = null)}>{t.dismiss}</button>
     </p>
     <p role="status">{told}</p>

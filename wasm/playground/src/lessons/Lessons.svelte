@@ -4,6 +4,7 @@
   import type { Course } from "./course.svelte";
   import { read } from "./progress";
   import { t } from "../messages";
+  import { isLocalFile } from "../works/local-file";
 
   let { course, onopen }: { course: Course; onopen: (lesson: string) => void } = $props();
 
@@ -79,7 +80,7 @@
   <footer>
     <span class="muted">{texts.progress}</span>
     <button class="outlined" onclick={() => course.download()}>{texts.saveProgress}</button>
-    <button class="outlined" onclick={copy}>{texts.copyProgress}</button>
+    {#if !isLocalFile}<button class="outlined" onclick={copy}>{texts.copyProgress}</button>{/if}
     <label class="outlined">
       {texts.openProgress}
       <input

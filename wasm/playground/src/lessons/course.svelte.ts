@@ -7,7 +7,8 @@ import { language } from "../messages";
 import { Reader } from "../pages/reader.svelte";
 import type { Player } from "../simulation/player.svelte";
 import { saveText } from "../works/save";
-import { digest, store } from "../works/storage";
+import { digest } from "../works/storage";
+import { storeProgress } from "./store-progress";
 import { texts as common } from "../works/texts";
 import { demonstration } from "./demonstration";
 import { files } from "./files";
@@ -424,7 +425,7 @@ export class Course {
   #keep() {
     this.#refresh();
     const choices = () => [{ label: common.saveToFile, act: () => this.download() }];
-    if (store(KEEP, this.progress, choices)) this.#unkept = {};
+    if (storeProgress(KEEP, this.progress, choices)) this.#unkept = {};
   }
 
   download() {

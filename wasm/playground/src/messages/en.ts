@@ -30,6 +30,7 @@ export const en = {
   share: "Share",
   keep: "Save",
   saveScenario: "Scenario, with everything typed",
+  savePlayground: "Whole playground, as one HTML file",
   saveTrace: "Event trace (JSON Lines)",
   saveSvg: "Picture, SVG",
   savePng: "Picture, PNG",

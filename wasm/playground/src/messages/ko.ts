@@ -102,6 +102,7 @@ export const ko: Messages = {
   share: "공유",
   keep: "저장",
   saveScenario: "시나리오와 입력한 모든 줄",
+  savePlayground: "플레이그라운드 전체 (HTML 파일 하나)",
   saveTrace: "이벤트 기록 (JSON Lines)",
   saveSvg: "SVG 이미지",
   savePng: "PNG 이미지",

@@ -256,6 +256,16 @@ export interface Questions {
 
 export type Method = keyof Questions;
 
+/** The compiled core with which a worker starts. Its second half usually follows as a `CoreRest`. */
+export interface CoreStart {
+  first: WebAssembly.Module;
+  rest: WebAssembly.Module | null;
+}
+
+export interface CoreRest {
+  rest: WebAssembly.Module;
+}
+
 export interface Request {
   id: number;
   method: Method;

@@ -1,12 +1,8 @@
 /** The page's side of the worker: every question is a promise. */
-import restUrl from "../../../pkg/rest.wasm?url";
 import type { Ahead, Method, Questions, Reply } from "./protocol";
-import { compile, takeWorker } from "./start";
+import { compileRest, takeWorker } from "./start";
 
 type Waiting = { resolve: (value: never) => void; reject: (why: Error) => void };
-
-/** The rest of the core comes when there is a picture to look at. */
-let rest: Promise<WebAssembly.Module> | null = null;
 
 let settle: () => void;
 /** Resolved when the whole core is loaded. What is not urgent waits for it. */
@@ -44,9 +40,14 @@ export class Sim {
   async complete() {
     requestAnimationFrame(() => setTimeout(show));
     setTimeout(show, PAINT_MS);
-    rest ??= painted.then(() => compile(restUrl));
-    const forget = () => (rest = null); // The worker asks for it once more when it needs it.
-    await rest.then((module) => this.#worker.postMessage({ rest: module }), forget).then(settle);
+    await painted;
+
+    try {
+      this.#worker.postMessage({ rest: await compileRest() });
+    } catch {
+      // The worker fetches it itself when it needs it.
+    }
+    settle();
   }
 
   close() {

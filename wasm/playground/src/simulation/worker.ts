@@ -27,7 +27,18 @@ import {
   variants,
 } from "../../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, Narration, News, Pulse, Requests } from "../core";
-import type { Ahead, Diagnostic, Frame, Method, Questions, Reply, Request, Series } from "./protocol";
+import type {
+  Ahead,
+  CoreRest,
+  CoreStart,
+  Diagnostic,
+  Frame,
+  Method,
+  Questions,
+  Reply,
+  Request,
+  Series,
+} from "./protocol";
 import { imagesOf, NO_SURVEY, surveyRun } from "./survey";
 import { all, count } from "./tasks";
 import type { Images } from "./versions";
@@ -413,9 +424,6 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   makeLesson: (draft, at) => standing(at).makeLesson(JSON.stringify(draft)),
 };
 
-/** What the page sends besides requests: the compiled core. */
-type Core = { first: WebAssembly.Module } | { rest: WebAssembly.Module };
-
 function becomeWhole() {
   if (!isWhole) void pause().then(lookAhead);
   isWhole = true;
@@ -436,14 +444,23 @@ function fetchRest(): WebAssembly.Module {
   }
 }
 
-/** Requests may arrive before the core. */
-let begin: (first: WebAssembly.Module) => void;
-const ready = new Promise<WebAssembly.Module>((resolve) => (begin = resolve)).then((first) => start(first, fetchRest));
+function startCore({ first, rest }: CoreStart) {
+  const core = start(first, fetchRest);
+  if (rest) {
+    core.add(rest);
+    becomeWhole();
+  }
+  return core;
+}
 
-self.onmessage = async (event: MessageEvent<Request | Core>) => {
+/** Requests may arrive before the core. */
+let begin: (core: CoreStart) => void;
+const ready = new Promise<CoreStart>((resolve) => (begin = resolve)).then(startCore);
+
+self.onmessage = async (event: MessageEvent<Request | CoreStart | CoreRest>) => {
   if ("first" in event.data) {
     post({ ready: true });
-    return begin(event.data.first);
+    return begin(event.data);
   }
   if ("rest" in event.data) {
     (await ready).add(event.data.rest);

@@ -3,6 +3,7 @@
  * browser's tab, and outlast its reload.
  */
 import { guard } from "./storage";
+import { mayStore } from "./values";
 
 const KEEP = "swarmlab.drafts";
 
@@ -26,8 +27,10 @@ guard(() => Object.keys(drafts).length > 0);
 export function keepDraft(key: string, text: string | null) {
   if (text === null) Reflect.deleteProperty(drafts, key);
   else drafts[key] = text;
+
+  const storable = Object.entries(drafts).filter(([, draft]) => mayStore(draft));
   try {
-    sessionStorage.setItem(KEEP, JSON.stringify(drafts));
+    sessionStorage.setItem(KEEP, JSON.stringify(Object.fromEntries(storable)));
   } catch {
     // The page still has them, and the browser asks before it is left.
   }

@@ -1,33 +1,65 @@
 /** Stores works. None ever takes the place of another: not one of another tab, and not an old one in a full store. */
-import { saveText } from "./save";
 import { shownTitle } from "../examples/scenarios";
-import { store } from "./storage";
+import { alert, withdraw, type Choice } from "../frame/alerts.svelte";
+import { savePlayground, saveText } from "./save";
+import { pack } from "./share";
+import { guard, store } from "./storage";
 import { texts } from "./texts";
-import { KEEP, works, type Work } from "./works";
+import { mayStore, valuesInData } from "./values";
+import { storedWorks, tabWorks, works, WORKS_KEY, type Work } from "./works";
+
+const TAB_ALERT = "tab-work";
+
+guard(() => tabWorks.size > 0);
+
+const storedWorksWithout = (id: number) => storedWorks().filter((work) => work.id !== id);
 
 /**
- * Keeps a work in the place of its earlier state, `was`. If another tab has changed that meanwhile, it becomes a
+ * Keeps a work in the place of its earlier state. If another tab has changed that meanwhile, it becomes a
  * work of its own. `onkept` gets the work as it is stored, which may be later, when the user has made room.
  */
-export function keep(work: Work, was: string | null, onkept: (work: Work) => void) {
-  const all = works();
-  const isTaken = all.some(({ id, yaml }) => id === work.id && yaml !== was && yaml !== work.yaml);
-  const own = isTaken ? { ...work, id: Math.max(Date.now(), ...all.map(({ id }) => id + 1)) } : work;
-  const others = all.filter(({ id }) => id !== own.id);
-  const choices = () => {
-    const oldest = others.at(-1);
-    const save = { label: texts.saveToFile, act: () => saveText("scenario.yaml", work.yaml) };
-    if (!oldest) return [save];
-    const act = () => {
-      // Its own write: the room stays made if this work needs more.
-      store(
-        KEEP,
-        works().filter(({ id }) => id !== oldest.id),
-        () => [],
-      );
-      keep(work, was, onkept);
-    };
-    return [save, { label: texts.deleteOldest(shownTitle(oldest.title)), act }];
+export function keep(changed: Work, earlierYaml: string | null, onkept: (work: Work) => void) {
+  const work = { ...changed, id: freeId(changed, earlierYaml) };
+  if (!mayStore(work)) {
+    keepInTab(work);
+    onkept(work);
+    return;
+  }
+
+  const choices = () => waysOutOfFullStore(work, () => keep(changed, earlierYaml, onkept));
+  if (!store(WORKS_KEY, [work, ...storedWorksWithout(work.id)], choices)) return;
+
+  const wasInTab = tabWorks.delete(work.id);
+  if (wasInTab) withdraw(TAB_ALERT);
+  onkept(work);
+}
+
+/** Returns the ID of a work, or a new one if another tab has stored something else under it. */
+function freeId(work: Work, earlierYaml: string | null): number {
+  const existing = works();
+  const isTaken = existing.some(({ id, yaml }) => id === work.id && yaml !== earlierYaml && yaml !== work.yaml);
+  return isTaken ? Math.max(Date.now(), ...existing.map(({ id }) => id + 1)) : work.id;
+}
+
+/** Keeps a work until the page is left, and says so the first time. */
+function keepInTab(work: Work) {
+  const isAnnounced = tabWorks.has(work.id);
+  tabWorks.set(work.id, work);
+  if (isAnnounced) return;
+
+  const saveLatest = async () => savePlayground(await pack(tabWorks.get(work.id) ?? work));
+  alert(TAB_ALERT, texts.onlyInTab(valuesInData(work)), [{ label: texts.saveToFile, act: saveLatest }]);
+}
+
+function waysOutOfFullStore(work: Work, tryAgain: () => void): Choice[] {
+  const save = { label: texts.saveToFile, act: () => saveText("scenario.yaml", work.yaml) };
+  const oldest = storedWorksWithout(work.id).at(-1);
+  if (!oldest) return [save];
+
+  const deleteOldest = () => {
+    // The deletion is a write of its own, so that the room stays free if the work needs still more.
+    store(WORKS_KEY, storedWorksWithout(oldest.id), () => []);
+    tryAgain();
   };
-  if (store(KEEP, [own, ...others], choices)) onkept(own);
+  return [save, { label: texts.deleteOldest(shownTitle(oldest.title)), act: deleteOldest }];
 }

@@ -13,6 +13,7 @@ import { settled } from "../simulation/sim";
 import { areFiles, OwnStack } from "../stack/own.svelte";
 import type { Named } from "./files";
 import { t } from "../messages";
+import type { Destination } from "./start-document";
 import { keepMoment, takeMoment, works, type Work } from "./works";
 
 /** How long after a change it is saved. */
@@ -46,6 +47,9 @@ export class Opened {
 
   /** The stack files that are being reviewed, on a cluster of their own. */
   stack = $state.raw<OwnStack | null>(null);
+
+  /** The fragment that names or holds the last lesson that was opened. */
+  lessonFragment = "";
 
   #player: Player;
   #reader = $state.raw<Reader | null>(null);
@@ -113,11 +117,15 @@ export class Opened {
     this.name = OWN;
   }
 
-  /** Opens a link or a work, with its page if it has one. */
-  async #unfold({ yaml, page, stack }: Shared, at: number): Promise<boolean> {
+  /** Opens a link or a work, with its page if it has one. Without a moment, it begins to play. */
+  async #unfold({ yaml, page, stack }: Shared, at?: number): Promise<boolean> {
     this.stack = areFiles(stack) ? new OwnStack(stack, true) : null;
     this.#reader = null;
-    return (isReading(page) && (await this.#read(page, at))) || this.#player.open(yaml, at);
+    if (isReading(page) && (await this.#read(page, at))) return true;
+
+    const isOpen = await this.#player.open(yaml, at);
+    if (isOpen && at === undefined) this.#player.begin();
+    return isOpen;
   }
 
   /** Closes the page, and keeps its cluster. After the first minute, that is remembered. */
@@ -149,29 +157,62 @@ export class Opened {
   async #begin() {
     // The browser is at another entry already, whose address must stay.
     await this.save(false);
-    const opened = { ...entry() };
-    const left = takeMoment(entryName());
-    if (left !== null) opened.at = left;
-    const own = this.mine.find((one) => one.id === opened.work);
-    const link = location.hash.length > 1 ? await (await import("./share")).unpack(location.hash.slice(1)) : null;
-    if (await this.#teach(link?.yaml ?? "")) {
-      this.isReady = true;
-      return;
-    }
-    const named = wanted(location.hash || `#${opened.name ?? ""}`);
-    const last = isEmbedded ? undefined : this.mine[0];
-    if (own && (await this.#restore(own, opened.at))) this.before = null;
-    else if (link && (await this.#unfold(link, opened.at ?? link.at))) {
-      this.#work = null;
-      this.name = OWN;
-      this.before = last && last.yaml !== link.yaml ? last.id : null;
-    } else if (named && (await this.#choose(named.name, opened.at ?? named.at))) this.before = null;
-    else if (!last || !(await this.#restore(last, opened.at))) await this.#choose(front(), opened.at);
-    // Back leads here, even after later changes.
-    if (location.hash === "") {
-      history.replaceState(this.#work === null ? { name: this.name } : { work: this.#work }, "");
+
+    const visited = { ...entry() };
+    const leftAt = takeMoment(entryName());
+    if (leftAt !== null) visited.at = leftAt;
+
+    const destination = await this.#destination(visited);
+    const { fragment } = destination;
+    const link = fragment ? await (await import("./share")).unpack(fragment) : null;
+
+    const isLesson = await this.#teach(fragment, link?.yaml ?? "");
+    if (!isLesson) {
+      await this.#openEntry(visited, destination, link);
+      // Back leads here, even after later changes.
+      if (location.hash === "") {
+        history.replaceState(this.#work === null ? { name: this.name } : { work: this.#work }, "");
+      }
     }
     this.isReady = true;
+  }
+
+  /** Returns where the address leads. If neither it nor the history names anything, a single file has its own start. */
+  async #destination(visited: Entry): Promise<Destination> {
+    const fragment = location.hash.slice(1);
+    const namesWork = this.mine.some(({ id }) => id === visited.work);
+    const namesExample = visited.name !== undefined && !visited.name.startsWith(OWN);
+    if (!globalThis.packedPage || fragment || namesWork || namesExample) return { fragment };
+
+    const { startDestination } = await import("./start-document");
+    return startDestination();
+  }
+
+  /** Opens the first that exists: the entry's work, the link, the named example, the latest work, the front page. */
+  async #openEntry(visited: Entry, { fragment, isUnplayed }: Destination, link: Shared | null) {
+    const work = this.mine.find(({ id }) => id === visited.work);
+    if (work && (await this.#restore(work, visited.at))) {
+      this.before = null;
+      return;
+    }
+
+    const latest = isEmbedded ? undefined : this.mine[0];
+    const linkedAt = isUnplayed ? undefined : link?.at;
+    if (link && (await this.#unfold(link, visited.at ?? linkedAt))) {
+      this.#work = null;
+      this.name = OWN;
+      this.before = latest && latest.yaml !== link.yaml ? latest.id : null;
+      return;
+    }
+
+    const example = wanted(`#${fragment || (visited.name ?? "")}`);
+    if (example && (await this.#choose(example.name, visited.at ?? example.at))) {
+      this.before = null;
+      return;
+    }
+
+    if (latest && (await this.#restore(latest, visited.at))) return;
+    await this.#choose(front(), visited.at);
   }
 
   /** Opens the list of lessons. */
@@ -202,22 +243,27 @@ export class Opened {
     });
   }
 
-  /** Opens the lesson that the address names or holds: `#lesson=first-service`. `#lessons` is the list. */
-  async #teach(yaml: string): Promise<boolean> {
+  /** Opens the lesson that a fragment names or holds: `lesson=first-service`. `lessons` is the list. */
+  async #teach(fragment: string, linkedYaml: string): Promise<boolean> {
     this.course?.leave();
-    const [, isList, name = ""] = /^#lesson(s?)(?:=(.*))?$/.exec(location.hash) ?? [];
-    const isOwn = /^lesson:/m.test(yaml);
-    if (isList === undefined && !isOwn) return false;
+    const [, keyword, value = ""] = /^(lessons?)(?:=(.*))?$/.exec(fragment) ?? [];
+    const holdsLesson = /^lesson:/m.test(linkedYaml);
+    if (!keyword && !holdsLesson) return false;
+
     const course = await this.#attend();
-    if (isOwn ? await course.openText(yaml) : !isList && (await course.open(name))) {
+    const isList = keyword === "lessons";
+    const isOpen = holdsLesson ? await course.openText(linkedYaml) : !isList && (await course.open(value));
+    if (isOpen) {
       this.#work = this.#reader = this.stack = null;
       this.before = null;
       this.name = OWN;
+      this.lessonFragment = fragment;
       return true;
     }
+
     // A link from another computer names what was solved there.
-    if (isList && name) course.take({ solved: name.split("+"), attempts: {} });
-    course.isListed = !isOwn && !isEmbedded;
+    if (isList && value) course.take({ solved: value.split("+"), attempts: {} });
+    course.isListed = !holdsLesson && !isEmbedded;
     return false;
   }
 

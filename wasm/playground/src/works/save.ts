@@ -1,5 +1,6 @@
-/** Downloads: scenarios, traces and pictures. */
+/** Downloads: scenarios, traces, pictures and the playground itself. */
 import type { Player } from "../simulation/player.svelte";
+import { PACKED_FILE, withStart } from "./packed-format";
 
 function give(name: string, blob: Blob) {
   const link = document.createElement("a");
@@ -11,6 +12,12 @@ function give(name: string, blob: Blob) {
 
 export function saveText(name: string, text: string) {
   give(name, new Blob([text], { type: "text/plain;charset=utf-8" }));
+}
+
+/** Downloads the playground as one file that opens what the fragment of a link holds or names. */
+export async function savePlayground(fragment: string) {
+  const html = globalThis.packedPage?.html ?? (await (await fetch(PACKED_FILE)).text());
+  give(PACKED_FILE, new Blob([withStart(html, { fragment })], { type: "text/html" }));
 }
 
 /** How much larger than the drawing a PNG is: sharp on every screen. */

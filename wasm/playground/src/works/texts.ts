@@ -63,6 +63,18 @@ const en = {
   embedCopied: "This HTML is in your clipboard. Paste it into a blog post or a slide.",
   embedFailed: "Copy this HTML into a blog post or a slide.",
   openWhole: "Open in swarmlab",
+
+  fileAbout:
+    "One file holds the whole playground, and starts with what is open now. It opens by a double click, offline.",
+  fileHoldsValues: (names: string[]) =>
+    `The file would hold the values of ${some(names)}. Everyone who gets it can read them.`,
+  download: "Download the HTML file",
+  downloadAnyway: "Download the HTML file anyway",
+  filePreparing: "Preparing the file…",
+  fileSaved: "The file is ready. Send it from your downloads.",
+  fileFailed: "The file could not be fetched from the server. Check your connection, and try again.",
+  onlyInTab: (names: string[]) =>
+    `This work is lost when you close or reload the tab. It holds the values of ${some(names)}, which other local files could read in the browser's storage.`,
 };
 
 export const ko: typeof en = {
@@ -118,6 +130,18 @@ export const ko: typeof en = {
   embedCopied: "이 HTML을 클립보드에 복사했습니다. 블로그 글이나 슬라이드에 붙여 넣으세요.",
   embedFailed: "이 HTML을 복사해 블로그 글이나 슬라이드에 붙여 넣으세요.",
   openWhole: "swarmlab에서 열기",
+
+  fileAbout:
+    "플레이그라운드 전체가 파일 하나에 담기고, 지금 열려 있는 내용으로 시작합니다. 오프라인에서도 더블 클릭으로 열립니다.",
+  fileHoldsValues: (names) =>
+    `파일에 ${some(names)} 값이 들어갑니다. 파일을 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
+  download: "HTML 파일 내려받기",
+  downloadAnyway: "그래도 HTML 파일 내려받기",
+  filePreparing: "파일을 준비하는 중…",
+  fileSaved: "파일이 준비되었습니다. 다운로드 폴더에서 찾아 보내세요.",
+  fileFailed: "서버에서 파일을 가져오지 못했습니다. 연결을 확인하고 다시 시도하세요.",
+  onlyInTab: (names) =>
+    `탭을 닫거나 새로 고치면 이 작업은 사라집니다. ${some(names)} 값이 들어 있어, 다른 로컬 파일도 읽을 수 있는 브라우저 저장 공간에는 두지 않습니다.`,
 };
 
 export const texts = language === "ko" ? ko : en;

@@ -10,21 +10,30 @@ export interface Work extends Shared {
   title: string;
 }
 
-export const KEEP = "swarmlab.works";
+export const WORKS_KEY = "swarmlab.works";
 
-const isWork = (one: unknown): one is Work => {
-  const { id, title, yaml, at } = (one ?? {}) as Partial<Record<keyof Work, unknown>>;
+/** The works that a local file must not store, by their IDs. They last until the page is left. */
+export const tabWorks = new Map<number, Work>();
+
+function isWork(value: unknown): value is Work {
+  const { id, title, yaml, at } = (value ?? {}) as Partial<Record<keyof Work, unknown>>;
   return typeof id === "number" && typeof title === "string" && typeof yaml === "string" && typeof at === "number";
-};
+}
 
-/** The works, the latest first. */
-export function works(): Work[] {
+/** The works in the browser's storage, the latest first. */
+export function storedWorks(): Work[] {
   try {
-    const kept: unknown = JSON.parse(localStorage.getItem(KEEP) ?? "[]");
-    return Array.isArray(kept) ? kept.filter(isWork) : [];
+    const stored: unknown = JSON.parse(localStorage.getItem(WORKS_KEY) ?? "[]");
+    return Array.isArray(stored) ? stored.filter(isWork) : [];
   } catch {
     return [];
   }
+}
+
+/** The works that can be opened. A work of this tab hides its earlier state in the storage. */
+export function works(): Work[] {
+  const stored = storedWorks().filter(({ id }) => !tabWorks.has(id));
+  return [...tabWorks.values()].reverse().concat(stored);
 }
 
 const MOMENT = "swarmlab.moment";

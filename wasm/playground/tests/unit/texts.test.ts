@@ -5,7 +5,7 @@ import { cells } from "../../src/console/table";
 import { PREMISES } from "../../src/experiment/premises";
 import { menu } from "../../src/examples/topics";
 import { freeName, isInspected, isScenario, isStack } from "../../src/works/files";
-import { valuesIn } from "../../src/works/link";
+import { valuesIn } from "../../src/works/values";
 import { withoutFlags } from "../../src/search/advice";
 import { ko, texts } from "../../src/search/texts";
 
@@ -37,6 +37,7 @@ test.each([
   ["  web: {environment: {a: 1, b: 2}, image: x}\n  db: {image: y}", ["a", "b"]],
   ['run: "printf %s \'s:\\r\\n  environment:\\r\\n    a: \\"1\\"\\r\\n  image: x\' > a"', ["a"]],
   ["run: echo x | docker secret create pw -", ["pw"]],
+  ["secrets:\n  pw:\n    file: pw.txt\n", ["pw"]],
 ])("the values in %j", (yaml, names) => {
   expect(valuesIn(yaml)).toEqual(names);
 });
