@@ -154,7 +154,7 @@ fn dispatch(arguments: Arguments, command_line: &[String]) -> io::Result<ExitCod
         Command::Run(run) => commands::run::run(&run, arguments.color),
         Command::Shell(shell) => commands::shell::run(&shell, arguments.color),
         Command::Serve(serve) => commands::serve::run(&serve, arguments.color),
-        Command::Playground(page) => commands::playground::run(&page),
+        Command::Playground(page) => commands::playground::run(&page, arguments.color),
         Command::Check(check) => commands::check::run(&check, command_line, arguments.color),
         Command::Sweep(sweep) => commands::sweep::run(&sweep, arguments.color),
         Command::Merge(merge) => commands::merge::run(&merge),

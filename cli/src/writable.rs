@@ -66,7 +66,7 @@ fn check_file(path: &Path, mode: WriteMode) -> io::Result<()> {
 }
 
 /// Whether a path ends as in `out/` or `out/.`.
-fn names_folder(path: &Path) -> bool {
+pub(crate) fn names_folder(path: &Path) -> bool {
     let text = path.to_string_lossy();
     let last = text.rsplit(std::path::is_separator).next();
     matches!(last, Some("" | "." | ".."))

@@ -43,6 +43,9 @@ impl Command {
                 outputs.add(import.output.as_ref(), scenario_mode(import.force));
             }
             Self::Man(man) => outputs.add(man.out_dir.as_ref(), WriteMode::Folder),
+            Self::Playground(page) if page.single_file().is_some() => {
+                outputs.add(page.export.as_ref(), WriteMode::File);
+            }
             Self::Playground(page) => outputs.add(page.export.as_ref(), WriteMode::Folder),
             _ => {}
         }

@@ -5,7 +5,7 @@
 //! A page ends with a `page_report`.
 
 pub(super) mod experiment;
-mod page;
+pub(super) mod page;
 mod page_report;
 pub(super) mod result;
 mod scenario;

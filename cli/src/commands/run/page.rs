@@ -19,7 +19,7 @@ use crate::output::{SafeStdout, complain};
 use crate::{files, input, mask};
 
 /// Whether a file is a page, by its name.
-pub(super) fn is_page(path: &Path) -> bool {
+pub(crate) fn is_page(path: &Path) -> bool {
     path.extension()
         .is_some_and(|it| it.eq_ignore_ascii_case("md") || it.eq_ignore_ascii_case("markdown"))
 }
@@ -229,7 +229,7 @@ fn page_file_loader(path: &Path) -> impl FnMut(&mut Console, &str) -> Result<(),
 }
 
 /// Gives a console the files that a line reads. Returns all names that were looked for.
-fn bring_line_files(
+pub(crate) fn bring_line_files(
     loader: &Loader,
     console: &mut Console,
     line: &str,
@@ -304,7 +304,11 @@ fn read_page(path: &Path, arguments: &Run) -> io::Result<(String, MarkdownPage)>
         );
         return Err(page_error(path, &why));
     }
+    parse_file(path)
+}
 
+/// Returns the text of a page, and the parsed page. Fails if there is nothing to run.
+pub(crate) fn parse_file(path: &Path) -> io::Result<(String, MarkdownPage)> {
     let text = files::read(path)?;
     let page = MarkdownPage::parse(&text)
         .map_err(|why| page_error(path, &mask::with_file(&text).text(&why.to_string())))?;
@@ -316,7 +320,7 @@ fn read_page(path: &Path, arguments: &Run) -> io::Result<(String, MarkdownPage)>
 }
 
 /// Returns the scenario that a page starts from: the example that it names, or else its own.
-fn cluster_yaml<'p>(page: &'p MarkdownPage, path: &Path) -> io::Result<&'p str> {
+pub(crate) fn cluster_yaml<'p>(page: &'p MarkdownPage, path: &Path) -> io::Result<&'p str> {
     let Some(name) = &page.example else {
         return Ok(&page.scenario);
     };

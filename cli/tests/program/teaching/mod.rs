@@ -4,4 +4,5 @@ mod files;
 mod lessons;
 mod playground;
 mod serve;
+mod single_file;
 mod tutorials;

@@ -1,4 +1,6 @@
-//! `swarmlab playground`: serves the static page, or writes it to a directory.
+//! `swarmlab playground`: serves the static page, or writes it to a directory or to one file.
+
+mod single_file;
 
 use std::borrow::Cow;
 use std::io::{self, Write as _};
@@ -20,11 +22,11 @@ const INDEX: &str = "index.html";
 
 const NOT_BUILT_IN: &str = "\
 this program was compiled without the page. Do one of these:
-  - in a checkout, run `cargo xtask playground`, then `cargo install --path cli`
+  - in a checkout, run `cargo xtask install`, which installs the program with the page
   - install a release (archive, .deb, wheel), which has it built in
   - unpack the page archive of a release and pass it as `--from DIR`";
 
-pub(crate) fn run(arguments: &Playground) -> io::Result<ExitCode> {
+pub(crate) fn run(arguments: &Playground, color: Color) -> io::Result<ExitCode> {
     let from = arguments.from.clone();
     if read(from.as_deref(), INDEX).is_none() {
         return Err(io::Error::other(match from {
@@ -36,7 +38,21 @@ pub(crate) fn run(arguments: &Playground) -> io::Result<ExitCode> {
         }));
     }
 
+    if let Some(target) = arguments.single_file() {
+        return single_file::export(from.as_deref(), target, arguments.start.as_deref(), color);
+    }
+
     match &arguments.export {
+        Some(_) if arguments.start.is_some() => {
+            return Err(io::Error::other(
+                "a directory cannot start with a file; use `--export NAME.html`",
+            ));
+        }
+        Some(_) if from.is_some() => {
+            return Err(io::Error::other(
+                "--from is a directory already; copy it, or use `--export NAME.html`",
+            ));
+        }
         Some(directory) => {
             export(directory).map_err(|error| files::explained(directory, &error))?;
         }

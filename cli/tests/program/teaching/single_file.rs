@@ -1,0 +1,176 @@
+//! `swarmlab playground --export FILE.html`. These tests bring a small page of their own, because
+//! the program may have been compiled without one.
+
+use expect_test::expect;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::{SCENARIO, run_in};
+
+const BEFORE: &str = r#"<script type="application/json" id="start-document">"#;
+const AFTER: &str = "</script><p>the page</p>";
+const STACK: &str = "services: {web: {image: nginx}}\n";
+
+/// A teacher's folder, with a page archive in `page`.
+struct Folder(TempDir);
+
+impl Folder {
+    fn with(files: &[(&str, &str)]) -> Self {
+        let directory = tempfile::tempdir().expect("a folder");
+        std::fs::create_dir(directory.path().join("page")).expect("a folder");
+
+        let packed = format!("{BEFORE}null{AFTER}");
+        let page = [("page/index.html", ""), ("page/swarmlab.html", &packed)];
+        for (name, text) in page.iter().chain(files) {
+            std::fs::write(directory.path().join(name), text).expect("a file");
+        }
+        Self(directory)
+    }
+
+    /// Runs `--export` with these words after it, and returns what the program prints.
+    fn export(&self, words: &str, expected_code: i32) -> String {
+        let mut arguments = vec!["playground", "--from", "page", "--export"];
+        arguments.extend(words.split(' '));
+
+        let (stdout, stderr, code) = run_in(self.0.path(), &arguments, &[]);
+        assert_eq!(code, Some(expected_code), "{words}: {stderr}");
+        stdout + &stderr
+    }
+
+    fn start_document(&self) -> Value {
+        let html = std::fs::read_to_string(self.0.path().join("class.html")).expect("the file");
+        let json = html
+            .strip_prefix(BEFORE)
+            .and_then(|rest| rest.strip_suffix(AFTER))
+            .expect("the page is unchanged around the document");
+
+        assert!(!json.contains('<'), "{json}");
+        serde_json::from_str(json).expect("JSON")
+    }
+}
+
+#[test]
+fn the_file_starts_with_nothing_or_with_an_example() {
+    let folder = Folder::with(&[]);
+    expect![[r#"
+        Wrote class.html. It opens in a browser, without a server or a network.
+    "#]]
+    .assert_eq(&folder.export("class.html", 0));
+    assert_eq!(folder.start_document(), Value::Null);
+
+    folder.export("class.html what-if-two-managers-fail", 0);
+    let yaml = include_str!("../../../../scenarios/what-if-two-managers-fail.yaml");
+    assert_eq!(folder.start_document(), json!({"yaml": yaml}));
+}
+
+#[test]
+fn markup_in_a_scenario_stays_text() {
+    let yaml = format!("# </script><!-- <script> 수업\n{SCENARIO}");
+    let folder = Folder::with(&[("a.yaml", &yaml)]);
+
+    folder.export("class.html a.yaml", 0);
+    assert_eq!(folder.start_document(), json!({"yaml": yaml}));
+}
+
+#[test]
+fn an_experiment_takes_the_files_of_its_variants_along() {
+    let yaml = "\
+cluster: {managers: 1}
+steps: [{run: docker stack deploy -c shop.yml shop}]
+variants:
+- name: alone
+- name: with a blog
+  steps: [{at: 5s, run: docker stack deploy -c blog.yml blog}]
+";
+    let folder = Folder::with(&[("a.yaml", yaml), ("shop.yml", STACK), ("blog.yml", STACK)]);
+    expect![[r#"
+        Wrote class.html. It opens in a browser, without a server or a network.
+        It includes blog.yml, shop.yml.
+    "#]]
+    .assert_eq(&folder.export("class.html a.yaml", 0));
+
+    let document = folder.start_document();
+    let exported: Value = serde_yaml::from_str(document["yaml"].as_str().unwrap()).unwrap();
+    assert_eq!(
+        exported["files"],
+        json!({"shop.yml": STACK, "blog.yml": STACK})
+    );
+    assert_eq!(exported["variants"][1]["name"], "with a blog");
+}
+
+#[test]
+fn a_course_page_takes_only_the_files_that_it_reads() {
+    let markdown = "# Day 1\n\n```sh\ndocker stack deploy -c shop.yml shop\n```\n";
+    let folder = Folder::with(&[("a.md", markdown), ("shop.yml", STACK), ("exam.yml", STACK)]);
+    folder.export("class.html a.md", 0);
+
+    let document = folder.start_document();
+    assert_eq!(document["markdown"], markdown);
+    assert_eq!(document["files"], json!({"shop.yml": STACK}));
+}
+
+#[test]
+fn values_of_variables_get_a_warning() {
+    let yaml = format!("{SCENARIO}environment: {{TOKEN: hunter2}}\n");
+    let markdown = "# Day 1\n\n```sh\ndocker service create -d -e TOKEN=hunter2 nginx\n```\n";
+    let folder = Folder::with(&[("a.yaml", &yaml), ("a.md", markdown)]);
+
+    let printed = folder.export("class.html a.yaml", 0);
+    expect![[r#"
+        Wrote class.html. It opens in a browser, without a server or a network.
+        swarmlab: class.html may hold the values of variables or secrets. Everyone who gets it can read them.
+    "#]].assert_eq(&printed);
+    assert_eq!(folder.export("class.html a.md", 0), printed);
+}
+
+#[test]
+fn nothing_is_written_after_a_mistake() {
+    let long_text = "word\n".repeat(600_001);
+    let folder = Folder::with(&[
+        ("wrong.yaml", "cluster: {managers: many}\n"),
+        ("prose.md", "# No commands\n"),
+        (
+            "long.md",
+            "```sh\ndocker config create words long.txt\n```\n",
+        ),
+        ("long.txt", &long_text),
+        ("scenario.html", SCENARIO),
+    ]);
+
+    let printed = [
+        "class.html wrong.yaml",
+        "class.html missing.yaml",
+        "class.html prose.md",
+        "class.html long.md",
+        "scenario.html scenario.html",
+        "no/class.html",
+        "site first-cluster",
+        "site",
+    ]
+    .map(|words| folder.export(words, 2));
+
+    expect![[r#"
+        wrong.yaml:1:21: error[E0005]: `cluster.managers`: expected a number of nodes or a list of them, found the text `many`
+          |
+        1 | cluster: {managers: many}
+          |                     ^^^^
+        swarmlab: missing.yaml: No such file or directory
+        swarmlab: prose.md: there is nothing to run; put commands into a block that begins with ```sh
+        swarmlab: the file to start with is over the limit of 3 MB, with the files that it reads
+        swarmlab: scenario.html: this command reads the file, so an output cannot replace it; choose another name
+        swarmlab: no/class.html: there is no folder no; create it first
+        swarmlab: a directory cannot start with a file; use `--export NAME.html`
+        swarmlab: --from is a directory already; copy it, or use `--export NAME.html`
+    "#]].assert_eq(&printed.concat());
+    assert!(!folder.0.path().join("class.html").exists());
+    assert!(!folder.0.path().join("site").exists());
+}
+
+#[test]
+fn a_page_without_a_place_for_the_document_is_refused() {
+    let folder = Folder::with(&[("page/swarmlab.html", "<p>another page</p>")]);
+    expect![[r#"
+        swarmlab: the page has no usable swarmlab.html; use the page of this version of swarmlab
+    "#]]
+    .assert_eq(&folder.export("class.html first-cluster", 2));
+}
