@@ -35,7 +35,7 @@ pub struct Arguments {
 
 #[derive(clap::ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 enum Part {
-    /// The page archive and the npm package
+    /// The page as an archive and as one file, and the npm package
     Web,
     /// The archive and the .deb for this platform, with the page that was built before
     Native,
@@ -53,9 +53,9 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     if arguments.only != Some(Part::Native) {
         system::install_node()?;
         wasm::build(Toolchain::set_up()?)?;
-        playground::install()?;
-        playground::npm(&["run", "build"])?;
+        playground::build()?;
         pack_page(&out)?;
+        copy_single_file(&out)?;
         npm::pack(&out)?;
     }
 
@@ -85,6 +85,13 @@ fn pack_page(out: &Path) -> anyhow::Result<PathBuf> {
     pack(out, &format!("swarmlab-playground-{VERSION}"), |root| {
         copy(&built_page()?, root)
     })
+}
+
+/// Copies the playground that opens without a server.
+fn copy_single_file(out: &Path) -> anyhow::Result<PathBuf> {
+    let file = out.join(format!("swarmlab-playground-{VERSION}.html"));
+    copy(&built_page()?.join("swarmlab.html"), &file)?;
+    Ok(file)
 }
 
 /// Writes `NAME.tar.gz` with a directory `NAME` that has the licences and what `fill` puts there.

@@ -1,119 +1,110 @@
-//! Tests each way of installing from source, in a directory outside the checkout.
+//! `cargo xtask install`: builds the playground, and installs the program with it.
+//!
+//! `check` tests the ways of installing with cargo alone.
 
-use std::path::Path;
-use std::process::Command;
+mod check;
 
-use crate::dist::VERSION;
-use crate::process;
-use crate::test_build::{FEATURES, TestBuild};
+use std::io::{self, Write as _};
+use std::path::PathBuf;
+use std::process::{Command, ExitCode};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
-const PACKAGES: [&str; 2] = ["swarmlab-core", "swarmlab"];
+use anyhow::Context as _;
 
-/// Installs the program from the checkout, and packages the crates.
-pub fn check_path(build: &TestBuild) -> anyhow::Result<String> {
-    let outside = tempfile::tempdir()?;
-    let mut test_cargo = build.configure(process::cargo());
-    test_cargo.current_dir(&outside);
-    test_cargo.env("CARGO_TARGET_DIR", process::target_dir());
-    let cli = process::root().join("cli");
-    let source = ["--path", &cli.to_string_lossy(), FEATURES];
-    install(test_cargo, &outside.path().join("path"), &source)?;
+use crate::process::{self, LastLine};
+use crate::wasm::{self, Toolchain};
+use crate::{playground, system};
 
-    // `check_each_way` verifies the packages by installing them.
-    let options = ["package", "--no-verify", "--allow-dirty", "--locked"];
-    let selected = PACKAGES.map(|name| format!("--package={name}"));
-    process::run(cargo(process::root()).args(options).args(selected))?;
-    Ok("--path; --thorough adds --git, .crate files and cargo add".to_owned())
+pub use check::{check_each_way, check_path, run_main_job};
+
+/// How often a long step shows that it is still at work.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(20);
+
+/// Build the playground, and install the program with it
+#[derive(clap::Args, Debug)]
+pub struct Arguments {
+    /// Install into DIR/bin instead of cargo's own directory
+    #[arg(long, value_name = "DIR")]
+    root: Option<PathBuf>,
+    /// Cargo profile of the program; `dist` runs faster and takes longer to build
+    #[arg(long, value_name = "NAME", default_value = "release")]
+    profile: String,
 }
 
-/// Runs [`check_path`], installs the program from git and from the packaged crates, and uses the
-/// core from another project. Each way compiles the core again, with the default features. The git
-/// sources are the last commit.
-pub fn check_each_way(build: &TestBuild) -> anyhow::Result<String> {
-    check_path(build)?;
+/// Builds the page and installs the program.
+pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
+    let mut install = cargo_install(arguments)?;
 
-    let outside = tempfile::tempdir()?;
-    let outside = outside.path();
-    let url = format!("file://{}", process::root().display());
-    install(
-        cargo(outside),
-        &outside.join("git"),
-        &["--git", &url, "swarmlab"],
-    )?;
-    install_crates(outside)?;
-    add_dependency(outside, &url)?;
-    Ok("--path, --git, .crate files, cargo add".to_owned())
-}
-
-/// Checks that an installed program has its scenarios and lessons, and runs a scenario.
-pub fn run_main_job(program: &Path) -> anyhow::Result<()> {
-    let empty = tempfile::tempdir()?;
-    let swarmlab = |arguments: &[&str], expected: &str| {
-        let mut command = Command::new(program);
-        process::expect(command.current_dir(&empty).args(arguments), expected)
-    };
-
-    let scenario = swarmlab(&["example", "first-cluster"], "steps:")?;
-    std::fs::write(empty.path().join("first.yaml"), scenario)?;
-    swarmlab(&["run", "first.yaml"], "fingerprint")?;
-    swarmlab(&["learn"], "first-service")?;
-    Ok(())
-}
-
-/// Cargo in a directory. All its calls share a build directory, and so the compiled dependencies.
-fn cargo(directory: &Path) -> Command {
-    let mut cargo = process::cargo();
-    cargo.current_dir(directory);
-    cargo.env("CARGO_TARGET_DIR", process::target_dir().join("install"));
-    cargo.envs([
-        ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"),
-        ("CARGO_PROFILE_DEV_DEBUG", "false"),
-        ("CARGO_INCREMENTAL", "0"),
-        ("CARGO_NET_GIT_FETCH_WITH_CLI", "true"),
-    ]);
-    cargo
-}
-
-fn install(mut cargo: Command, root: &Path, source: &[&str]) -> anyhow::Result<()> {
-    let options = ["install", "--debug", "--locked", "--root"];
-    process::run(cargo.args(options).arg(root).args(source))?;
-    run_main_job(&root.join("bin/swarmlab"))
-}
-
-fn install_crates(outside: &Path) -> anyhow::Result<()> {
-    for name in PACKAGES {
-        let file = process::target_dir().join(format!("install/package/{name}-{VERSION}.crate"));
-        process::run(
-            Command::new("tar")
-                .current_dir(outside)
-                .arg("-xzf")
-                .arg(file),
+    say("[1/4] Checking node and Rust's WebAssembly target");
+    let toolchain = system::install_node()
+        .and_then(|_| Toolchain::set_up())
+        .context(
+            "the playground cannot be built; \
+             `cargo install --locked --path cli` installs the program without it",
         )?;
-    }
 
-    let core = outside.join(format!("swarmlab-core-{VERSION}"));
-    let patch = format!("patch.crates-io.swarmlab-core.path='{}'", core.display());
-    let program = format!("swarmlab-{VERSION}");
-    install(
-        cargo(outside),
-        &outside.join("crate"),
-        &["--path", &program, "--config", &patch],
-    )
+    say("[2/4] Compiling the simulator for browsers, which takes minutes");
+    with_progress(|| wasm::build(toolchain))?;
+
+    say("[3/4] Building the playground");
+    with_progress(playground::build)?;
+
+    say("[4/4] Compiling and installing the program, which takes minutes");
+    let status = install.status().context("starting `cargo install`")?;
+    if status.success() {
+        say("Installed. Try `swarmlab playground`.");
+    }
+    Ok(process::exit_code(status))
 }
 
-/// Runs an example of the core as another project that depends on it by its git URL.
-fn add_dependency(outside: &Path, url: &str) -> anyhow::Result<()> {
-    process::run(cargo(outside).args(["new", "--vcs=none", "shop"]))?;
-    let project = outside.join("shop");
-    // The lock file keeps new releases of dependencies from changing the result.
-    for (from, to) in [
-        ("Cargo.lock", "Cargo.lock"),
-        ("core/examples/what_if.rs", "src/main.rs"),
-    ] {
-        std::fs::copy(process::root().join(from), project.join(to))?;
+fn cargo_install(arguments: &Arguments) -> io::Result<Command> {
+    let mut cargo = process::cargo();
+    cargo.args(["install", "--locked", "--path", "cli"]);
+    cargo.args(["--profile", &arguments.profile]);
+    if let Some(root) = &arguments.root {
+        // Cargo runs at the top of the checkout, which may not be the caller's directory.
+        cargo.arg("--root").arg(std::path::absolute(root)?);
     }
+    Ok(cargo)
+}
 
-    process::run(cargo(&project).args(["add", "swarmlab-core", "--git", url]))?;
-    process::run(cargo(&project).arg("run"))?;
-    Ok(())
+/// Runs a step whose programs are silent, and shows their latest line from time to time.
+fn with_progress<T>(step: impl FnOnce() -> T) -> T {
+    let last_line = LastLine::of_thread();
+
+    std::thread::scope(|scope| {
+        // The sender is dropped when the step ends, which stops the thread.
+        let (_running, ended) = mpsc::channel::<()>();
+        scope.spawn(move || {
+            let mut waited = Duration::ZERO;
+            while ended.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                waited += PROGRESS_INTERVAL;
+                say(&format!("{:>9}s {:.88}", waited.as_secs(), last_line.get()));
+            }
+        });
+        step()
+    })
+}
+
+/// Prints progress where cargo does. A closed stream must not stop the installation.
+fn say(line: &str) {
+    let _ = writeln!(io::stderr(), "{line}");
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_relative_root_begins_in_the_callers_directory() {
+        let arguments = Arguments {
+            root: Some("tools".into()),
+            profile: "release".to_owned(),
+        };
+        let cargo = cargo_install(&arguments).unwrap();
+
+        let root = std::env::current_dir().unwrap().join("tools");
+        assert_eq!(cargo.get_args().last(), Some(root.as_os_str()));
+    }
 }

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::{api, bench, book, dist, fuzz, playground, process, test, test_build};
+use xtask::{api, bench, book, dist, fuzz, install, playground, process, test, test_build};
 
 #[derive(Parser)]
 #[command(about = "Set-up and checks of the project")]
@@ -27,6 +27,7 @@ enum Command {
     Book,
     Dist(dist::Arguments),
     Fuzz(fuzz::Arguments),
+    Install(install::Arguments),
     Playground(playground::Arguments),
 }
 
@@ -50,6 +51,7 @@ fn main() -> anyhow::Result<ExitCode> {
         Command::Book => book::main(),
         Command::Dist(arguments) => dist::main(&arguments),
         Command::Fuzz(arguments) => fuzz::main(&arguments),
+        Command::Install(arguments) => install::main(&arguments),
         Command::Playground(arguments) => playground::main(&arguments),
     }
 }

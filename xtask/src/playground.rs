@@ -49,6 +49,13 @@ pub fn install() -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Builds the page from the core in `wasm/pkg`, both for a web server and as one file.
+pub fn build() -> anyhow::Result<()> {
+    install()?;
+    npm(&["run", "build"])?;
+    Ok(())
+}
+
 /// Runs npm in the directory of the page.
 pub fn npm(arguments: &[&str]) -> anyhow::Result<String> {
     npm_with(arguments, &[])
@@ -70,8 +77,7 @@ const KOREAN_FILES: [&str; 3] = ["ko-", "words.ko-", "first-minute.ko-"];
 /// Builds the page, and fails if it is too large. Returns the size of what it loads before the
 /// first picture.
 pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
-    install()?;
-    npm(&["run", "build"])?;
+    build()?;
 
     let core_bytes = package.first_gzip_bytes;
     let total_bytes = core_bytes + first_bytes()?;
@@ -135,9 +141,8 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
 
-    install()?;
+    build()?;
     dist::npm::complete()?;
-    npm(&["run", "build"])?;
     writeln!(out, "wasm/playground/dist: the page")?;
 
     if arguments.serve || arguments.open {

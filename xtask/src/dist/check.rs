@@ -6,10 +6,15 @@ use std::process::Command;
 
 use anyhow::Context as _;
 
-use super::{CHECKSUMS, built_page, copy, native, npm, pack_page, write_checksums};
+use super::{
+    CHECKSUMS, built_page, copy, copy_single_file, native, npm, pack_page, write_checksums,
+};
 use crate::install::run_main_job;
 use crate::test_build::{FEATURES, TestBuild};
 use crate::{process, system};
+
+/// The single file has to stay small enough for an email.
+const SINGLE_FILE_BYTES_MAX: usize = 6_000_000;
 
 /// Runs the tests, and returns a note on what was tested. The page has to be built.
 pub fn check(build: &TestBuild) -> anyhow::Result<String> {
@@ -22,7 +27,7 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
     let outside_directory = tempfile::tempdir()?;
     let out = out_directory.path();
     let outside = outside_directory.path();
-    let mut note = "archive, page, npm".to_owned();
+    let mut note = "archive, page, single file, npm".to_owned();
 
     let prefix = unpack(&native::archive(&program, out)?, &outside.join("archive"))?;
     let installed = prefix.join("bin/swarmlab");
@@ -35,6 +40,7 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
 
     let page = unpack(&pack_page(out)?, &outside.join("page"))?;
     check_embedded_page(&installed, &page, &outside.join("exported"))?;
+    check_single_file(&installed, &copy_single_file(out)?, outside)?;
 
     use_npm_package(&npm::pack(out)?, &outside.join("npm"))?;
 
@@ -75,6 +81,33 @@ fn check_embedded_page(program: &Path, page: &Path, exported: &Path) -> anyhow::
     )?;
     let options = ["-r", "--exclude=LICENSE-*"];
     process::run(Command::new("diff").args(options).args([page, exported]))?;
+    Ok(())
+}
+
+/// Checks that the program exports the released single file, and can put a scenario into it.
+fn check_single_file(program: &Path, released: &Path, outside: &Path) -> anyhow::Result<()> {
+    let export = |start: &[&str]| -> anyhow::Result<String> {
+        let file = outside.join("class.html");
+        let mut command = Command::new(program);
+        command.args(["playground", "--export"]).arg(&file);
+        process::run(command.args(start))?;
+        Ok(std::fs::read_to_string(file)?)
+    };
+
+    let released = std::fs::read_to_string(released)?;
+    anyhow::ensure!(
+        released.len() <= SINGLE_FILE_BYTES_MAX,
+        "the single file has grown to {} bytes",
+        released.len()
+    );
+    anyhow::ensure!(
+        export(&[])? == released,
+        "the program exports another single file than the release has"
+    );
+    anyhow::ensure!(
+        export(&["first-cluster"])?.contains(r#"id="start-document">{"yaml":"#),
+        "the exported file lacks its scenario"
+    );
     Ok(())
 }
 
