@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
 import { gzipSync } from "node:zlib";
-import type { Plugin, Rolldown, UserConfig } from "vite";
+import type { Plugin, UserConfig } from "vite";
 import { PACKED_FILE, START_TAG } from "../src/works/packed-format.ts";
+import { findCycle } from "./cycles.ts";
 import { allowInlineScripts } from "./policy.ts";
 
 const MEDIA_TYPES: Record<string, string> = {
@@ -13,17 +14,6 @@ const MEDIA_TYPES: Record<string, string> = {
 };
 
 const PLAIN_NAMES = { entryFileNames: "[name].js", assetFileNames: "[name][extname]" };
-
-/**
- * Most of our modules wait for the texts of their language. Bundled into one script, those that import each other
- * would wait for each other forever. The libraries wait for nothing, so their cycles are harmless.
- */
-const refuseImportCycles: NonNullable<Rolldown.InputOptions["onLog"]> = (level, log, report) => {
-  if (log.code !== "CIRCULAR_DEPENDENCY") return report(level, log);
-
-  const isInLibrary = log.ids?.every((id) => id.includes("node_modules"));
-  if (!isInLibrary) throw new Error(`the single file would hang: ${log.message}`);
-};
 
 const CONFIG: UserConfig = {
   // In a local file, Chromium starts only a classic worker from a blob.
@@ -40,8 +30,6 @@ const CONFIG: UserConfig = {
     rolldownOptions: {
       input: "src/main.ts",
       output: { ...PLAIN_NAMES, codeSplitting: false },
-      checks: { circularDependency: true },
-      onLog: refuseImportCycles,
     },
   },
 };
@@ -71,6 +59,15 @@ export function singleFile(): Plugin {
   return {
     name: "single-file",
     config: () => CONFIG,
+
+    // Most of our modules await the texts of their language. In one script, those that import each other would wait
+    // for each other forever. The libraries await nothing.
+    buildEnd() {
+      const modules = [...this.getModuleIds()].filter((id) => !id.includes("node_modules"));
+      const cycle = findCycle(modules, (id) => this.getModuleInfo(id)?.importedIds ?? []);
+      if (cycle) this.error(`The single file would hang on this cycle. Make one import dynamic:\n${cycle.join("\n")}`);
+    },
+
     generateBundle: {
       // Vite adds the style sheet late.
       order: "post",
