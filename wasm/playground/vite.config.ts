@@ -12,18 +12,21 @@ const SCENARIOS = "../../scenarios";
 function scenarioTexts(key: "title" | "description"): Plugin {
   const id = `virtual:${key}s`;
   const pattern = new RegExp(`^${key}: *(?:[|>]-?)?(.*(?:\\n+ .*)*)`, "m");
-  const text = (file: string) =>
-    pattern
-      .exec(readFileSync(`${SCENARIOS}/${file}`, "utf8"))?.[1]
-      ?.replace(/\s+/g, " ")
-      .trim() ?? "";
+
+  function textOf(file: string): string {
+    const [, value = ""] = pattern.exec(readFileSync(`${SCENARIOS}/${file}`, "utf8")) ?? [];
+    const line = value.replace(/\s+/g, " ").trim();
+    return line.replace(/^(["'])(.*)\1$/, "$2");
+  }
+
   return {
     name: id,
     resolveId: (wanted) => (wanted === id ? id : null),
     load(wanted) {
       if (wanted !== id) return null;
+
       const files = readdirSync(SCENARIOS).filter((file) => file.endsWith(".yaml"));
-      const entries = files.map((file) => [file.replace(/\.yaml$/, ""), text(file).replace(/^(["'])(.*)\1$/, "$2")]);
+      const entries = files.map((file) => [file.replace(/\.yaml$/, ""), textOf(file)]);
       return `export default ${JSON.stringify(Object.fromEntries(entries))}`;
     },
   };
@@ -33,11 +36,13 @@ function scenarioTexts(key: "title" | "description"): Plugin {
 function pages(): Plugin {
   const url = (path: string) => new URL(`../${path}`, import.meta.url);
   const half = (name: string) => new WebAssembly.Module(new Uint8Array(readFileSync(url(`pkg/${name}.wasm`))));
+
   async function startCore() {
     const { start } = (await import(url("load.mjs").href)) as typeof import("../load.mjs");
     start(half("first"), () => half("rest"));
     return (await import(url("pkg/swarmlab_wasm_bg.js").href)) as typeof import("../pkg/swarmlab_wasm_bg.js");
   }
+
   let core: ReturnType<typeof startCore> | undefined;
   return {
     name: "pages",
@@ -45,7 +50,10 @@ function pages(): Plugin {
       const file = /^(.*\.md)\?page$/.exec(id)?.[1];
       if (!file) return null;
       this.addWatchFile(file);
-      return `export default ${(await (core ??= startCore())).readPage(readFileSync(file, "utf8"))}`;
+
+      core ??= startCore();
+      const { readPage } = await core;
+      return `export default ${readPage(readFileSync(file, "utf8"))}`;
     },
   };
 }
@@ -62,7 +70,8 @@ function early(): Plugin {
         const attrs = { rel: "preload", as: "fetch", type: "application/wasm", crossorigin: "", href: `./${core}` };
         const start = Object.values(bundle ?? {}).find((file) => file.type === "chunk" && file.name === "start");
         if (!core || !start) throw new Error("the bundle lacks first.wasm or src/simulation/start.ts");
-        // Before the other scripts, but after the content security policy.
+
+        // The script goes before the other scripts, but after the content security policy.
         const script = `<script type="module" async crossorigin src="./${start.fileName}"></script>`;
         return {
           html: html.replace("<script", `${script}\n    <script`),

@@ -9,7 +9,7 @@ import { settled } from "./simulation/sim";
 import { begun } from "./simulation/start";
 import { restoreTheme } from "./frame/theme";
 
-/** How long the page is not built, for the worker to begin. */
+/** How long the page waits at most for the worker to begin, before it occupies this thread. */
 const HEAD_START_MS = 250;
 
 // The worker computes the first picture while this thread builds the page for it.
@@ -19,13 +19,22 @@ opened.listen();
 
 restoreTheme();
 document.documentElement.lang = language;
-void Promise.race([begun, new Promise((resolve) => setTimeout(resolve, HEAD_START_MS))]).then(async () => {
-  if (isEmbedded) (await import("./frame/embed")).embed(player, opened);
+
+async function mountPage() {
+  const headStart = new Promise((resolve) => setTimeout(resolve, HEAD_START_MS));
+  await Promise.race([begun, headStart]);
+
+  if (isEmbedded) {
+    const { embed } = await import("./frame/embed");
+    embed(player, opened);
+  }
+
   const target = document.getElementById("app");
   if (target) mount(App, { target, props: { player, opened } });
-});
+}
+void mountPage();
 
 if ("serviceWorker" in navigator && import.meta.env.PROD && !globalThis.packedPage) {
-  // Without it the page works as well, but not without a network.
+  // If the service worker is refused, the page still works, but only with a network.
   void settled.then(() => navigator.serviceWorker.register("./sw.js")).catch(() => {});
 }

@@ -8,20 +8,24 @@ import Embed from "./Embed.svelte";
 /** Scrolls the nearest box of this page. The browser's own method scrolls the host, too. */
 function reveal(this: Element) {
   for (let box = this.parentElement; box; box = box.parentElement) {
-    if (box.scrollHeight <= box.clientHeight || !/auto|scroll/.test(getComputedStyle(box).overflowY)) continue;
-    const [outer, inner] = [box.getBoundingClientRect(), this.getBoundingClientRect()];
+    const canScroll = box.scrollHeight > box.clientHeight && /auto|scroll/.test(getComputedStyle(box).overflowY);
+    if (!canScroll) continue;
+
+    const outer = box.getBoundingClientRect();
+    const inner = this.getBoundingClientRect();
     box.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
     return;
   }
 }
 
 export function embed(player: Player, opened: Opened) {
-  // Replaced here once, so that no part and no library has to know where it is shown.
+  // These methods are replaced here once, so that no part and no library has to know where it is shown.
   const { focus } = HTMLElement.prototype;
   HTMLElement.prototype.focus = function (options) {
     if (document.hasFocus()) focus.call(this, { ...options, preventScroll: true });
   };
   Element.prototype.scrollIntoView = reveal;
+
   // The back button belongs to the host.
   history.pushState = history.replaceState;
 

@@ -1,7 +1,8 @@
 /** What the user has chosen about the page itself. The browser remembers it. */
+
 /** Any value under this key means that the first minute was seen. Earlier releases kept their layout there. */
-const LAYOUT = "swarmlab.layout";
-const PACE = "swarmlab.pace";
+const LAYOUT_KEY = "swarmlab.layout";
+const PACE_KEY = "swarmlab.pace";
 
 const embed = typeof location === "undefined" ? null : new URLSearchParams(location.search).get("embed");
 /** Whether the page is a part of another one, and shows only what its address names. */
@@ -9,7 +10,7 @@ export const isEmbedded = embed !== null;
 /** Whether that part is only the picture and its sentence. */
 export const isFigure = embed === "picture";
 
-function kept(key: string): string | null {
+function readPreference(key: string): string | null {
   try {
     return isEmbedded ? null : localStorage.getItem(key);
   } catch {
@@ -18,7 +19,7 @@ function kept(key: string): string | null {
   }
 }
 
-function keep(key: string, value: string) {
+function writePreference(key: string, value: string) {
   try {
     if (!isEmbedded) localStorage.setItem(key, value);
   } catch {
@@ -31,20 +32,20 @@ const isWholeEmbed = isEmbedded && !isFigure;
 
 class Preferences {
   /** Whether the clock runs past stops. */
-  playsThrough = $state(isWholeEmbed || kept(PACE) === "through");
+  playsThrough = $state(isWholeEmbed || readPreference(PACE_KEY) === "through");
 
   /** Whether the user has yet to leave the first minute. */
   get isFirstVisit() {
-    return !isEmbedded && kept(LAYOUT) === null;
+    return !isEmbedded && readPreference(LAYOUT_KEY) === null;
   }
 
   endFirstVisit() {
-    keep(LAYOUT, "folded");
+    writePreference(LAYOUT_KEY, "folded");
   }
 
   playThrough(playsThrough: boolean) {
     this.playsThrough = playsThrough;
-    keep(PACE, playsThrough ? "through" : "stops");
+    writePreference(PACE_KEY, playsThrough ? "through" : "stops");
   }
 }
 

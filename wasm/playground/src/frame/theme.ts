@@ -1,5 +1,5 @@
 /** Light or dark, as it was chosen last; else as the system has it. */
-const KEEP = "swarmlab.theme";
+const THEME_KEY = "swarmlab.theme";
 
 function show(theme: string | null) {
   if (theme === "light" || theme === "dark") document.documentElement.dataset["theme"] = theme;
@@ -12,7 +12,7 @@ export function switchTheme() {
 
   show(theme);
   try {
-    localStorage.setItem(KEEP, theme);
+    localStorage.setItem(THEME_KEY, theme);
   } catch {
     // A closed store remembers nothing.
   }
@@ -20,8 +20,8 @@ export function switchTheme() {
 
 export function restoreTheme() {
   try {
-    show(localStorage.getItem(KEEP));
+    show(localStorage.getItem(THEME_KEY));
   } catch {
-    // As above.
+    // With a closed store, the system's theme stays.
   }
 }

@@ -11,7 +11,7 @@
   /** So many works stand before the scenarios of the project, and older ones after them. */
   const RECENT_COUNT = 12;
 
-  let { name: chosen, mine } = $derived(opened);
+  let { name: chosen, works: userWorks } = $derived(opened);
 
   /** A closed select shows one entry, but the browser lays out all. So the others come after the first picture. */
   let topics = $state.raw<typeof import("../examples/topics").menu>([]);
@@ -44,7 +44,7 @@
     onchange={({ currentTarget }) => currentTarget.value !== OWN && opened.open(currentTarget.value)}
   >
     {#if chosen === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
-    {@render works(mine.slice(0, RECENT_COUNT))}
+    {@render works(userWorks.slice(0, RECENT_COUNT))}
     {#if topics.length === 0 && !chosen.startsWith(OWN) && !chosen.startsWith(PAGE)}
       <option value={chosen}>{title}</option>
     {/if}
@@ -56,7 +56,7 @@
         {#each entries as entry (entry.name)}<option value={entry.name}>{entry.title}</option>{/each}
       </optgroup>
     {/each}
-    {@render works(mine.slice(RECENT_COUNT))}
+    {@render works(userWorks.slice(RECENT_COUNT))}
   </select>
 </div>
 

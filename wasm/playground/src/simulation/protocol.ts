@@ -54,11 +54,11 @@ export interface Frame {
   fingerprint: string;
   /** What of the nodes and services is new since the last frame; null if nothing is. */
   news: News | null;
-  /** The clients with their requests of this second; null as above. */
+  /** The clients with their requests of this second; null if they are unchanged. */
   requests: Requests[] | null;
-  /** Rows of numbers, see `tasks.ts`; null as above. */
+  /** The tasks as rows of numbers, see `tasks.ts`; null if they are unchanged. */
   tasks: Uint32Array | null;
-  /** The images of those tasks; null as above, and until the whole core is there. */
+  /** The images of those tasks; null if the tasks are unchanged, and until the whole core is there. */
   images: Images | null;
   /** The JSON of `[Mechanism, ControlLoop]`, as text because most frames have the same; null until the whole core is there. */
   mechanism: string | null;
@@ -84,9 +84,9 @@ export interface SeriesPoint {
   desired: number;
 }
 
-/** What lies ahead. */
+/** The part of the run that the worker has computed. */
 export interface Ahead {
-  /** Up to which moment it is known. */
+  /** The moment up to which the run is known. */
   end: number;
   /** Whether nothing happens after it. */
   quiet: boolean;
@@ -108,14 +108,14 @@ export interface Ahead {
 export interface Answer {
   text: string;
   exitCode: number;
-  /** As a reader sees it: a log that is followed and left has not failed. */
+  /** Whether the line has failed in the eyes of a reader. A log that is followed and left has not failed. */
   hasFailed: boolean;
   from: number;
   to: number;
   request: string | null;
   path: string | null;
   content: string | null;
-  /** What a newcomer is told after it. */
+  /** What a newcomer is told after the line. */
   tips: Message[];
 }
 
@@ -160,7 +160,7 @@ export interface Questions {
   paste(text: string): Paste;
   /** The files at the node where lines are typed, with their names; null if they are as they were. */
   files(at: number): [string, string][] | null;
-  /** Writes a file there, at a moment. */
+  /** Writes a file at the node where lines are typed, at a moment. */
   write(name: string, text: string, at: number): Frame & { isWritten: boolean };
   task(id: number): TaskView | null;
   why(id: number, at: number): Why | null;
@@ -171,13 +171,13 @@ export interface Questions {
   scenario(): string;
   /** The whole history as JSON lines. */
   trace(): string;
-  /** More of the future is wanted. */
+  /** Asks for the run to be computed up to a later moment. */
   extend(to: number): null;
   /** Prepares runs of a scenario in which something goes wrong, and says how many. */
   search(yaml: string, onlyWhenSettled: boolean): number;
-  /** The same for sequences of operations. */
+  /** Prepares runs with sequences of operations, and says how many. */
   searchStories(yaml: string, depth: number, runs: number): number;
-  /** Plays some of them, and says how many have been played. */
+  /** Plays some of the prepared runs, and says how many have been played. */
   searchOn(most?: number): number;
   /** Prepares the search for stack files, on a generated cluster. */
   searchStack(name: string, files: [string, string][]): { count: number; yaml: string } | StackMistake;
@@ -187,7 +187,7 @@ export interface Questions {
   found(): [Sheet, CauseView[]];
   /** Tests a more careful client against a broken promise; null unless that helps. */
   clientRemedy(promise: number): ClientRemedy | null;
-  /** Tests changes of the swarm against the worst of them. */
+  /** Tests changes of the swarm against the worst findings. */
   remedies(): CheckRemedy[];
   foundStories(): StoriesView;
   /** The run of a story, as a scenario. */
@@ -198,7 +198,7 @@ export interface Questions {
   importCluster(sources: [string, string][], redact: boolean): ImportView;
   /** What deploying some of the files would do at a moment. */
   plan(files: string[], stack: string, prune: boolean, at: number): DocumentView;
-  /** The running stack that they are a new version of. */
+  /** The running stack that some files are a new version of. */
   likelyStack(files: string[], at: number): string | undefined;
   /** The run in which a way broke a promise, and when something went wrong in it. */
   foundRun(promise: number, way: number): { yaml: string; at: number };
@@ -208,13 +208,13 @@ export interface Questions {
   edit(yaml: string, edits: ExperimentEdit[]): string;
   /** Prepares the runs of an experiment for `searchOn`, and says how many. */
   experiment(yaml: string): number;
-  /** What they have shown so far. Each variant must have been played once. */
+  /** What the runs of the experiment have shown so far. Each variant must have been played once. */
   outcomes(): ExperimentBoard;
   /** The run of a variant with a seed, as a scenario. */
   replay(variant: string, seed: number): string | undefined;
   /** The numbers that the variants of a scenario set. */
   numbers(yaml: string): VariantNumber[];
-  /** The file with another value for one of them. */
+  /** The file with another value for one of the numbers of a variant. */
   setNumber(yaml: string, variant: number, change: number, value: number): string;
   /** The mistakes and warnings in stack files. */
   lint(name: string, files: [string, string][], testsFixes: boolean): LintView;

@@ -8,9 +8,6 @@ import { start } from "../../../load.mjs";
 import restUrl from "../../../pkg/rest.wasm?url";
 import {
   Console,
-  Experiment,
-  Search,
-  Stories,
   check,
   editExperiment,
   importCluster,
@@ -27,26 +24,14 @@ import {
   variants,
 } from "../../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, Narration, News, Pulse, Requests } from "../core";
-import type {
-  Ahead,
-  CoreRest,
-  CoreStart,
-  Diagnostic,
-  Frame,
-  Method,
-  Questions,
-  Reply,
-  Request,
-  Series,
-} from "./protocol";
+import type { Ahead, CoreRest, CoreStart, Diagnostic, Frame, Questions, Reply, Request, Series } from "./protocol";
+import { searchQuestions } from "./searches";
 import { imagesOf, NO_SURVEY, surveyRun } from "./survey";
 import { all, count } from "./tasks";
 import type { Images } from "./versions";
 
 /** How long a step of the computation may take, in milliseconds, before requests are answered. */
 const PIECE_MS = 25;
-/** How often the progress of a search is reported, in milliseconds. */
-const SEARCH_MS = 120;
 /** How many events the first step processes. */
 const PIECE_EVENTS = 500;
 /** Runs with more events are not computed ahead any further. */
@@ -54,16 +39,13 @@ const EVENT_COUNT_MAX = 1_000_000;
 /** How far beyond the last step of a scenario the run is computed. */
 const MARGIN_NS = 30_000_000_000;
 /** How often the computed part is sent to the page, in milliseconds; less often where sending takes long. */
-const TELL_INTERVAL_MS = 150;
-const TELL_SHARE = 6;
+const SEND_INTERVAL_MS = 150;
+/** The worker computes at least this many times as long as it sends. */
+const WORK_PER_SEND = 6;
 /** A frame with more tasks, ended ones included, is sent without their images. */
 const IMAGE_COUNT_MAX = 3_000;
 
 let swarm: Console | null = null;
-/** A worker that searches does nothing else, and makes one search. */
-let runs: Search;
-let stories: Stories;
-let experiment: Experiment | undefined;
 /** The scenario as it was opened; null once a line was typed. */
 let source: string | null = null;
 let lastRequests = "";
@@ -71,11 +53,11 @@ let lastFiles = "";
 let lastImages: Images = new Map();
 let survey = NO_SURVEY;
 /** The last facts about the mechanism, and for which events and moments they hold. */
-let known: { text: string; events: bigint; from: bigint; until: number } | null = null;
+let lastMechanism: { text: string; events: bigint; from: bigint; until: number } | null = null;
 /** How far the run has been computed, and how far it should be. */
-let farthest = 0n;
+let computedUntil = 0n;
 let limit = 0n;
-let isLooking = false;
+let isLookingAhead = false;
 /** Whether the second half of the core is there. */
 let isWhole = false;
 /** Incremented whenever the rest of the run changes. */
@@ -83,100 +65,105 @@ let epoch = 0;
 
 const post = (reply: Reply, transfer: Transferable[] = []) => self.postMessage(reply, { transfer });
 
-const need = (): Console => {
+const openConsole = (): Console => {
   if (!swarm) throw new Error("no scenario is open");
   return swarm;
 };
 
 /** Diagnostics with offsets in UTF-16 units instead of bytes. */
 function diagnostics(yaml: string): Diagnostic[] {
-  const found = JSON.parse(check(yaml)) as Diagnostic[];
   const bytes = new TextEncoder().encode(yaml);
+  const isAscii = bytes.length === yaml.length;
   const decoder = new TextDecoder();
-  const place = (at: number) => (bytes.length === yaml.length ? at : decoder.decode(bytes.subarray(0, at)).length);
-  return found.map((one) => ({
-    ...one,
-    span: { ...one.span, start: place(one.span.start), end: place(one.span.end) },
+  const toUnits = (offset: number) => (isAscii ? offset : decoder.decode(bytes.subarray(0, offset)).length);
+
+  return (JSON.parse(check(yaml)) as Diagnostic[]).map(({ span, ...diagnostic }) => ({
+    ...diagnostic,
+    span: { ...span, start: toUnits(span.start), end: toUnits(span.end) },
   }));
 }
 
 /** Makes the next frame a complete one. */
 function forgetFrame() {
   lastRequests = "";
-  known = null;
+  lastMechanism = null;
   // After an undo, another task can get the same number.
   lastImages = new Map();
-  need().lookAnew();
+  openConsole().lookAnew();
 }
 
-function mechanism(it: Console): string | null {
+function mechanism(session: Console): string | null {
   if (!isWhole) return null;
-  const { eventCount: events, nowNs: now } = it;
-  if (known?.events !== events || now < known.from || now >= known.until) {
-    const facts = it.mechanism();
-    const text = `[${facts},${it.controlLoop()}]`;
-    known = { text, events, from: now, until: (JSON.parse(facts) as Mechanism).changes_at_ns ?? Infinity };
+
+  const { eventCount: events, nowNs: now } = session;
+  if (lastMechanism?.events !== events || now < lastMechanism.from || now >= lastMechanism.until) {
+    const facts = session.mechanism();
+    const text = `[${facts},${session.controlLoop()}]`;
+    lastMechanism = { text, events, from: now, until: (JSON.parse(facts) as Mechanism).changes_at_ns ?? Infinity };
   }
-  return known.text;
+  return lastMechanism.text;
 }
 
 function images(rows: Uint32Array | null): Images | null {
   if (!rows || !isWhole) return null;
-  lastImages = count(rows) > IMAGE_COUNT_MAX ? new Map() : imagesOf(need(), all(rows), lastImages);
+  lastImages = count(rows) > IMAGE_COUNT_MAX ? new Map() : imagesOf(openConsole(), all(rows), lastImages);
   return lastImages;
 }
 
 function frame(): Frame {
-  const it = need();
-  const news = it.news();
+  const session = openConsole();
+  const news = session.news();
   // The counts in the narrator's sentence must never lag behind the cards.
-  if (news !== undefined) known = null;
-  const sent = it.requests();
-  const requests = sent === lastRequests ? null : (JSON.parse(sent) as Requests[]);
-  lastRequests = sent;
-  const screens = it.screens();
-  const next = it.nextNs;
-  const tasks = it.tasks() ?? null;
+  if (news !== undefined) lastMechanism = null;
+
+  const requestsJson = session.requests();
+  const requests = requestsJson === lastRequests ? null : (JSON.parse(requestsJson) as Requests[]);
+  lastRequests = requestsJson;
+
+  const screens = session.screens();
+  const next = session.nextNs;
+  const tasks = session.tasks() ?? null;
 
   return {
-    now: Number(it.nowNs),
+    now: Number(session.nowNs),
     next: next === undefined ? null : Number(next),
-    events: Number(it.eventCount),
-    fingerprint: it.fingerprint(),
+    events: Number(session.eventCount),
+    fingerprint: session.fingerprint(),
     news: news === undefined ? null : (JSON.parse(news) as News),
     requests,
     tasks,
     images: images(tasks),
-    mechanism: mechanism(it),
-    screens: Array.from(it.waiting(), (terminal, index) => ({ terminal, text: screens[index] ?? "" })),
-    prompt: it.prompt(),
-    undoCount: it.undoCount,
-    redoCount: it.redoCount,
+    mechanism: mechanism(session),
+    screens: Array.from(session.waiting(), (terminal, index) => ({ terminal, text: screens[index] ?? "" })),
+    prompt: session.prompt(),
+    undoCount: session.undoCount,
+    redoCount: session.redoCount,
   };
 }
 
 /** Sends the computed part of the run. The console has to be at its end. */
-function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
-  const it = need();
-  const services = JSON.parse(it.availability()) as { id: number; uptime: Omit<Series, "id"> | null }[];
-  const { stops, messages } = JSON.parse(it.narration()) as Narration;
-  if (complete) survey = surveyRun(it, { stops, messages });
+function sendAhead({ quiet, complete, tooLarge }: Pick<Ahead, "quiet" | "complete" | "tooLarge">) {
+  const session = openConsole();
+  const services = JSON.parse(session.availability()) as { id: number; uptime: Omit<Series, "id"> | null }[];
+  const { stops, messages } = JSON.parse(session.narration()) as Narration;
+  if (complete) survey = surveyRun(session, { stops, messages });
 
   const ahead: Ahead = {
-    end: Number(it.nowNs),
+    end: Number(session.nowNs),
     quiet,
     complete,
     tooLarge,
-    lines: JSON.parse(it.lines()) as Line[],
+    lines: JSON.parse(session.lines()) as Line[],
     series: services.flatMap(({ id, uptime }) => (uptime ? [{ id, ...uptime }] : [])),
     stops,
     messages,
-    pulse: JSON.parse(it.pulse()) as Pulse[],
+    pulse: JSON.parse(session.pulse()) as Pulse[],
     survey,
   };
   post({ ahead });
 }
 
+/** Lets waiting requests be answered. A timer would be slower, since browsers delay nested ones. */
 const pause = () =>
   new Promise<void>((resolve) => {
     const channel = new MessageChannel();
@@ -189,59 +176,68 @@ const pause = () =>
 
 /** Computes the rest of the run, or more of it. The timeline is in the second half of the core. */
 async function lookAhead() {
-  if (isLooking || !isWhole || !swarm) return;
-  isLooking = true;
+  if (isLookingAhead || !isWhole || !swarm) return;
+  isLookingAhead = true;
+
   try {
-    let tellAt = performance.now() + TELL_INTERVAL_MS;
+    let sendAt = performance.now() + SEND_INTERVAL_MS;
     let events = PIECE_EVENTS;
+
     for (;;) {
-      const mine = epoch;
-      const it = need();
-      it.standAtNs(farthest);
-      const tooLarge = Number(it.eventCount) > EVENT_COUNT_MAX;
+      const epochAtStart = epoch;
+      const session = openConsole();
+      session.standAtNs(computedUntil);
+      const tooLarge = Number(session.eventCount) > EVENT_COUNT_MAX;
+
+      // The size of a step adapts, so that it takes about `PIECE_MS`.
       const began = performance.now();
-      const came = tooLarge ? "limit" : it.lookAheadNs(limit, events);
+      const outcome = tooLarge ? "limit" : session.lookAheadNs(limit, events);
       const took = performance.now() - began;
-      events = took > PIECE_MS ? Math.max(50, events >> 1) : Math.min(100_000, events * 2);
-      farthest = it.nowNs;
-      const complete = came !== "more";
-      if (complete || performance.now() > tellAt) {
+      events = took > PIECE_MS ? Math.max(50, Math.floor(events / 2)) : Math.min(100_000, events * 2);
+      computedUntil = session.nowNs;
+
+      const quiet = outcome === "quiet";
+      const complete = outcome !== "more";
+      if (complete || performance.now() > sendAt) {
         const before = performance.now();
-        tell(came === "quiet", complete, tooLarge);
+        sendAhead({ quiet, complete, tooLarge });
         const after = performance.now();
-        tellAt = after + Math.max(TELL_INTERVAL_MS, TELL_SHARE * (after - before));
+        sendAt = after + Math.max(SEND_INTERVAL_MS, WORK_PER_SEND * (after - before));
       }
+
       if (complete) {
         await pause();
-        if (mine === epoch && farthest >= limit) return;
-        if (mine === epoch && (came === "quiet" || tooLarge)) return;
+        // A request during the pause may have changed the run, or asked for more of it.
+        if (epochAtStart === epoch && (computedUntil >= limit || quiet || tooLarge)) return;
       }
       await pause();
     }
   } finally {
-    isLooking = false;
+    isLookingAhead = false;
   }
 }
 
-/** The run changes from here on. */
-function newFuture(from: bigint) {
+const later = (a: bigint, b: bigint) => (a > b ? a : b);
+
+/** Computes the run again from a moment at which it has changed. */
+function recomputeFrom(from: bigint) {
   epoch += 1;
-  farthest = from;
-  const margin = (from > need().lastNs ? from : need().lastNs) + BigInt(MARGIN_NS);
-  limit = margin > limit ? margin : limit;
+  computedUntil = from;
+  limit = later(limit, later(from, openConsole().lastNs) + BigInt(MARGIN_NS));
+
   // The request that changed it is answered first.
   void pause().then(lookAhead);
 }
 
 const moment = (at: number) => BigInt(Math.max(0, Math.round(at)));
 
-/** The console at a moment. */
-function standing(at: number): Console {
-  need().standAtNs(moment(at));
-  return need();
+/** Moves the console to a moment, and returns it. */
+function consoleAt(at: number): Console {
+  openConsole().standAtNs(moment(at));
+  return openConsole();
 }
 
-const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnType<Questions[M]> } = {
+const questions: Questions = {
   open(yaml, at) {
     const before = swarm;
     try {
@@ -249,179 +245,162 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     } catch {
       return { diagnostics: diagnostics(yaml), frame: null };
     }
+
     source = yaml;
     before?.free();
     forgetFrame();
     lastFiles = "";
     survey = NO_SURVEY;
     limit = 0n;
+
     swarm.standAtNs(moment(at));
     const first = frame();
-    newFuture(swarm.nowNs);
+    recomputeFrom(swarm.nowNs);
     return { diagnostics: [], frame: first };
   },
+
   check: diagnostics,
   frame(at) {
-    need().standAtNs(moment(at));
+    openConsole().standAtNs(moment(at));
     return frame();
   },
+
   type(line, at) {
-    const it = need();
-    it.standAtNs(moment(at));
-    const before = it.fingerprint();
-    const prompt = it.prompt();
-    const said = it.typeLine(line);
+    const session = consoleAt(at);
+    const before = session.fingerprint();
+    const prompt = session.prompt();
+
+    const output = session.typeLine(line);
     const answer = {
-      text: said.text,
-      exitCode: said.exitCode,
-      hasFailed: isWhole ? it.hasFailed() : said.exitCode !== 0,
-      from: Number(said.fromNs),
-      to: Number(said.toNs),
-      request: said.request ?? null,
-      path: said.path ?? null,
-      content: said.content ?? null,
+      text: output.text,
+      exitCode: output.exitCode,
+      hasFailed: isWhole ? session.hasFailed() : output.exitCode !== 0,
+      from: Number(output.fromNs),
+      to: Number(output.toNs),
+      request: output.request ?? null,
+      path: output.path ?? null,
+      content: output.content ?? null,
       // No line waits for the second half of the core because of its tips.
-      tips: isWhole ? (JSON.parse(it.takeTips()) as Message[]) : [],
+      tips: isWhole ? (JSON.parse(session.takeTips()) as Message[]) : [],
     };
-    said.free();
-    const isTraced = it.fingerprint() !== before;
-    if (isTraced || answer.from !== answer.to) newFuture(it.nowNs);
+    output.free();
+
+    const isTraced = session.fingerprint() !== before;
+    if (isTraced || answer.from !== answer.to) recomputeFrom(session.nowNs);
     if (isTraced) source = null;
+
     // The page may show another moment first, and then needs a complete frame.
     forgetFrame();
     const after = frame();
     forgetFrame();
     return { answer, isTraced, prompt, frame: after };
   },
+
   peek(line, at) {
-    const copy = standing(at).fork();
-    const said = copy.typeLine(line);
-    const { text } = said;
-    said.free();
+    const copy = consoleAt(at).fork();
+    const output = copy.typeLine(line);
+    const { text } = output;
+    output.free();
     copy.free();
     return text;
   },
+
   paste(text) {
-    const found = need().paste(text);
-    const plain = { commands: found.commands, rest: found.rest };
-    found.free();
+    const pasted = openConsole().paste(text);
+    const plain = { commands: pasted.commands, rest: pasted.rest };
+    pasted.free();
     return plain;
   },
+
   files(at) {
-    const it = need();
-    it.standAtNs(moment(at));
-    const files = it.files();
+    const session = consoleAt(at);
+    const files = session.files();
     if (files === lastFiles) return null;
     lastFiles = files;
     return JSON.parse(files) as [string, string][];
   },
+
   write(name, text, at) {
-    const it = need();
-    it.standAtNs(moment(at));
-    const isWritten = it.writeFile(name, text);
-    newFuture(it.nowNs);
+    const session = consoleAt(at);
+    const isWritten = session.writeFile(name, text);
+    recomputeFrom(session.nowNs);
     source = null;
     return { ...frame(), isWritten };
   },
+
   complete(line, cursor) {
-    const found = need().complete(line, cursor);
-    const plain = { start: found.start, end: found.end, words: found.words };
-    found.free();
+    const completions = openConsole().complete(line, cursor);
+    const plain = { start: completions.start, end: completions.end, words: completions.words };
+    completions.free();
     return plain;
   },
+
   task(id) {
-    const text = need().task(id);
+    const text = openConsole().task(id);
     return text === undefined ? null : JSON.parse(text);
   },
+
   why(id, at) {
-    need().standAtNs(moment(at));
-    const text = need().why(id);
+    const text = consoleAt(at).why(id);
     return text === undefined ? null : JSON.parse(text);
   },
 
   picture(at) {
-    need().standAtNs(moment(at));
-    return need().picture();
+    return consoleAt(at).picture();
   },
+
   scenario() {
     // Keeps the comments and the layout of the file.
     if (source !== null) return source;
-    const it = need();
-    it.standAtNs(farthest);
-    return it.scenario();
+    const session = openConsole();
+    session.standAtNs(computedUntil);
+    return session.scenario();
   },
+
   trace() {
-    const it = need();
-    it.standAtNs(farthest);
-    return it.trace(0, 0xffff_ffff);
+    const session = openConsole();
+    session.standAtNs(computedUntil);
+    return session.trace(0, 0xffff_ffff);
   },
+
   extend(to) {
-    if (moment(to) > limit) limit = moment(to);
+    limit = later(limit, moment(to));
     void lookAhead();
     return null;
   },
-  search: (yaml, onlyWhenSettled) => (runs = new Search(yaml, onlyWhenSettled)).runCount,
-  searchStories: (yaml, depth, count) => (stories = new Stories(yaml, depth, count)).runCount,
-  searchOn(most = Infinity) {
-    const [search, until] = [experiment ?? runs ?? stories, performance.now() + SEARCH_MS];
-    let played = 0;
-    while (played < Math.min(most, search.runCount) && performance.now() < until) played = search.play();
-    return played;
-  },
-  searchStack(name, files) {
-    try {
-      runs = Search.ofStack(name, JSON.stringify(files));
-    } catch (why) {
-      if (typeof why === "string") return JSON.parse(why);
-      throw why;
-    }
-    return { count: runs.runCount, yaml: runs.baseline() };
-  },
-  report: (triesRemedies) => ({ ...JSON.parse(runs.report(triesRemedies) ?? ""), rows: JSON.parse(runs.rows()) }),
-  found: () => [JSON.parse(runs.sheet()), JSON.parse(runs.causes())],
-  foundRun: (promise, way) => ({
-    yaml: runs.scenario(promise, way) ?? "",
-    at: Number(runs.beginsNs(promise, way) ?? 0),
-  }),
-  clientRemedy: (promise) => JSON.parse(runs.clientRemedy(promise)),
-  remedies: () => JSON.parse(runs.remedies()),
-  foundStories: () => JSON.parse(stories.finish()),
-  storyRun: (index) => stories.scenario(index) ?? "",
-  remedy: (index) => JSON.parse(stories.remedy(index)),
+
+  ...searchQuestions,
+
   importCluster: (sources, redact) => JSON.parse(importCluster(JSON.stringify(sources), redact)),
-  plan: (files, stack, prune, at) => JSON.parse(standing(at).plan(JSON.stringify(files), stack, prune)),
-  likelyStack: (files, at) => standing(at).likelyStack(JSON.stringify(files)),
+  plan: (files, stack, prune, at) => JSON.parse(consoleAt(at).plan(JSON.stringify(files), stack, prune)),
+  likelyStack: (files, at) => consoleAt(at).likelyStack(JSON.stringify(files)),
+
   variants: (yaml) => JSON.parse(variants(yaml)),
   edit: (yaml, edits) => edits.reduce((file, edit) => editExperiment(file, JSON.stringify(edit)), yaml),
-  experiment(yaml) {
-    const next = new Experiment(yaml);
-    experiment?.free();
-    return (experiment = next).runCount;
-  },
-  outcomes: () => JSON.parse(experiment?.board() ?? ""),
-  replay: (variant, seed) => experiment?.replay(variant, BigInt(seed)),
   numbers: (yaml) => JSON.parse(variantNumbers(yaml)),
   setNumber: setVariantNumber,
   lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),
+
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),
   fittedPage: (markdown, yaml, scenario) =>
     JSON.parse(scenario === null ? fitPage(markdown, yaml) : fitStoredPage(markdown, yaml, scenario)),
-  step: (block, index, at) => JSON.parse(standing(at).pageStep(JSON.stringify(block), index)),
+  step: (block, index, at) => JSON.parse(consoleAt(at).pageStep(JSON.stringify(block), index)),
   pageWarnings: (block, index, output, at) =>
-    JSON.parse(standing(at).pageWarnings(JSON.stringify(block), index, output)),
-  repairs: (machine, line, at) => JSON.parse(standing(at).pageRepairs(machine, line)),
-  joins: (at) => JSON.parse(standing(at).pageJoins()),
+    JSON.parse(consoleAt(at).pageWarnings(JSON.stringify(block), index, output)),
+  repairs: (machine, line, at) => JSON.parse(consoleAt(at).pageRepairs(machine, line)),
+  joins: (at) => JSON.parse(consoleAt(at).pageJoins()),
+
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),
   questionAt: (yaml) => Number(questionAtNs(yaml)),
   prediction: (yaml) => JSON.parse(prediction(yaml)),
-  goals: (language, at) => JSON.parse(standing(at).goals(language)),
-  isRepairable: (at) => standing(at).isRepairable(),
-  account: (language, at) => JSON.parse(standing(at).account(language)),
-  noteHelp: (hintCount, sawSolution) => need().noteHelp(hintCount, sawSolution),
-  session: (at) => standing(at).scenario(),
-  differences: (begins, at) => JSON.parse(standing(at).differences(moment(begins))),
-  makeLesson: (draft, at) => standing(at).makeLesson(JSON.stringify(draft)),
+  goals: (language, at) => JSON.parse(consoleAt(at).goals(language)),
+  isRepairable: (at) => consoleAt(at).isRepairable(),
+  account: (language, at) => JSON.parse(consoleAt(at).account(language)),
+  noteHelp: (hintCount, sawSolution) => openConsole().noteHelp(hintCount, sawSolution),
+  session: (at) => consoleAt(at).scenario(),
+  differences: (begins, at) => JSON.parse(consoleAt(at).differences(moment(begins))),
+  makeLesson: (draft, at) => consoleAt(at).makeLesson(JSON.stringify(draft)),
 };
 
 function becomeWhole() {
@@ -462,6 +441,7 @@ self.onmessage = async (event: MessageEvent<Request | CoreStart | CoreRest>) => 
     post({ ready: true });
     return begin(event.data);
   }
+
   if ("rest" in event.data) {
     (await ready).add(event.data.rest);
     // The frames so far have lacked what only the whole core knows.
@@ -469,6 +449,7 @@ self.onmessage = async (event: MessageEvent<Request | CoreStart | CoreRest>) => 
     becomeWhole();
     return;
   }
+
   const { id, method, args } = event.data;
   try {
     await ready;

@@ -9,25 +9,25 @@
 
   function take(event: Event, data: DataTransfer | null, text = "") {
     isDropping = false;
+
     // The browser gives these only during the event.
-    const files = [...(data?.items ?? [])].flatMap((one) => {
-      const entry = one.webkitGetAsEntry();
-      return (entry?.isDirectory ? entry : one.getAsFile()) ?? [];
+    const files = [...(data?.items ?? [])].flatMap((item) => {
+      const entry = item.webkitGetAsEntry();
+      return (entry?.isDirectory ? entry : item.getAsFile()) ?? [];
     });
     if (files.length === 0 && !text) return;
+
     event.preventDefault();
     ontake(files.length > 0 ? files : text);
   }
 
   function onpaste(event: ClipboardEvent) {
-    const isInField = (event.composedPath()[0] as Element).closest?.(
-      "input:not([type=range]), textarea, dialog, [contenteditable]",
-    );
-    take(
-      event,
-      event.clipboardData,
-      isInField || event.defaultPrevented ? "" : event.clipboardData?.getData("text/plain"),
-    );
+    const target = event.composedPath()[0] as Element;
+    const isInField = target.closest?.("input:not([type=range]), textarea, dialog, [contenteditable]");
+
+    // A field takes a pasted text itself, but no files.
+    const text = isInField || event.defaultPrevented ? "" : event.clipboardData?.getData("text/plain");
+    take(event, event.clipboardData, text);
   }
 </script>
 

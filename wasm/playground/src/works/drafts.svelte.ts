@@ -5,32 +5,32 @@
 import { guard } from "./storage";
 import { mayStore } from "./values";
 
-const KEEP = "swarmlab.drafts";
+const DRAFTS_KEY = "swarmlab.drafts";
 
 export type Drafts = Partial<Record<string, string>>;
 
-function kept(): Drafts {
+function storedDrafts(): Drafts {
   try {
-    const found = Object.entries(JSON.parse(sessionStorage.getItem(KEEP) ?? "{}") as object);
-    return Object.fromEntries(found.filter(([, text]) => typeof text === "string"));
+    const entries = Object.entries(JSON.parse(sessionStorage.getItem(DRAFTS_KEY) ?? "{}") as object);
+    return Object.fromEntries(entries.filter(([, text]) => typeof text === "string"));
   } catch {
     return {};
   }
 }
 
-export const drafts = $state(kept());
+export const drafts = $state(storedDrafts());
 
 // Closing the tab would end them, and so would a reload if the store is full.
 guard(() => Object.keys(drafts).length > 0);
 
-/** Null forgets it. */
+/** Keeps a draft, or forgets it if the text is null. */
 export function keepDraft(key: string, text: string | null) {
   if (text === null) Reflect.deleteProperty(drafts, key);
   else drafts[key] = text;
 
   const storable = Object.entries(drafts).filter(([, draft]) => mayStore(draft));
   try {
-    sessionStorage.setItem(KEEP, JSON.stringify(Object.fromEntries(storable)));
+    sessionStorage.setItem(DRAFTS_KEY, JSON.stringify(Object.fromEntries(storable)));
   } catch {
     // The page still has them, and the browser asks before it is left.
   }

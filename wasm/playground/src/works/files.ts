@@ -6,7 +6,10 @@ export interface Named {
 }
 
 /** Whether a text begins as YAML does, unlike a command that writes such a file. */
-const isYaml = (text: string) => /^["']?[\w.-]+["']?:(\s|$)/.test(/^(?![ \t]*(#|---|%|$)).*/m.exec(text)?.[0] ?? "");
+function isYaml(text: string): boolean {
+  const firstContentLine = /^(?![ \t]*(#|---|%|$)).*/m.exec(text)?.[0] ?? "";
+  return /^["']?[\w.-]+["']?:(\s|$)/.test(firstContentLine);
+}
 
 /** Whether a text is a scenario, and not a stack file, whose `version` is another one. */
 export const isScenario = (text: string) =>
@@ -17,29 +20,31 @@ export const isStack = (text: string) => isYaml(text) && /^services:/m.test(text
 /** Whether a text is what `docker inspect` or `docker info` prints as JSON, and not a command that holds such a text. */
 export function isInspected(text: string): boolean {
   const start = text.search(/^\s*[[{]\s*[{"]/m);
-  return (
-    start >= 0 &&
-    !/<<|['"\\]\s*$/.test(text.slice(0, start)) &&
-    /"I[Dd]"\s*:/.test(text) &&
-    /"(Spec|Swarm|IPAM)"\s*:/.test(text)
-  );
+  if (start < 0) return false;
+
+  const isInCommand = /<<|['"\\]\s*$/.test(text.slice(0, start));
+  return !isInCommand && /"I[Dd]"\s*:/.test(text) && /"(Spec|Swarm|IPAM)"\s*:/.test(text);
 }
 
 /** Whether a text is prose with fenced code, and not a command or a file that holds such a text. */
 export function isMarkdown(text: string): boolean {
-  const before = text.slice(0, Math.max(0, text.search(/^[ \t]*(```|~~~)/m)));
-  const hasFrontMatter = /^---\r?\n[^]*?\n---\r?\n/.test(before);
-  return (
-    before.trim() !== "" &&
-    !/<<|^(echo|printf) /.test(before) &&
-    (hasFrontMatter || !/^(services|cluster|version):/m.test(before.split("<!--")[0] ?? ""))
-  );
+  const fenceAt = text.search(/^[ \t]*(```|~~~)/m);
+  if (fenceAt < 0) return false;
+
+  const prose = text.slice(0, fenceAt);
+  const isInCommand = /<<|^(echo|printf) /.test(prose);
+  if (prose.trim() === "" || isInCommand) return false;
+
+  // A page may have YAML in its front matter or in a comment.
+  const hasFrontMatter = /^---\r?\n[^]*?\n---\r?\n/.test(prose);
+  const [beforeComments = ""] = prose.split("<!--");
+  return hasFrontMatter || !/^(services|cluster|version):/m.test(beforeComments);
 }
 
 /** Whether a pasted text is a file of its own, and not lines for the console. */
 export const isFile = (text: string) => isMarkdown(text) || isStack(text) || isScenario(text) || isInspected(text);
 
-/** A name that none of some files has. */
+/** Returns the wanted name, with a number if one of the files has it already. */
 export function freeName(wanted: string, files: Named[]): string {
   const [, stem = wanted, ending = ""] = /^(.*?)(\.\w+)?$/.exec(wanted) ?? [];
   let name = wanted;
@@ -52,9 +57,11 @@ export function freeName(wanted: string, files: Named[]): string {
  * `running` stack, if they are a new version of one.
  */
 export function deployLine(files: Named[], running?: string): { text: string; select: string } | null {
-  const stacks = files.filter((one) => isStack(one.text));
+  const stacks = files.filter((file) => isStack(file.text));
   if (stacks.length === 0) return null;
-  const own = stacks.map((one) => /^name:\s*["']?([\w-]+)/m.exec(one.text)?.[1]).find(Boolean);
-  const select = running ?? own ?? "app";
-  return { text: `docker stack deploy ${stacks.map((one) => `-c ${one.name}`).join(" ")} ${select}`, select };
+
+  const declaredName = stacks.map((file) => /^name:\s*["']?([\w-]+)/m.exec(file.text)?.[1]).find(Boolean);
+  const select = running ?? declaredName ?? "app";
+  const flags = stacks.map((file) => `-c ${file.name}`).join(" ");
+  return { text: `docker stack deploy ${flags} ${select}`, select };
 }

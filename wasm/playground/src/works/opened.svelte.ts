@@ -20,7 +20,7 @@ import { keepMoment, takeMoment, works, type Work } from "./works";
 const SAVE_MS = 400;
 
 /** What is opened if nothing else is asked for. */
-const front = () => (preferences.isFirstVisit ? PAGE + TOUR : first.name);
+const frontPage = () => (preferences.isFirstVisit ? PAGE + TOUR : first.name);
 
 /** What an entry of the browser's history stores. */
 interface Entry {
@@ -36,9 +36,9 @@ const entry = () => history.state as Entry | null;
 const entryName = () => `${entry()?.work ?? ""}${location.hash}`;
 
 export class Opened {
-  /** Its name in the menu. */
+  /** The name in the menu of what is open. */
   name = $state<string>(first.name);
-  mine = $state.raw<Work[]>(works());
+  works = $state.raw<Work[]>(works());
   /** The work that a link was opened over. */
   before = $state<number | null>(null);
   isReady = $state(false);
@@ -54,9 +54,9 @@ export class Opened {
   #player: Player;
   #reader = $state.raw<Reader | null>(null);
   /** The work that is being changed; null before the first change. */
-  #work: number | null = null;
-  /** What the store held of it when this tab last read or wrote it. */
-  #stored: string | null = null;
+  #workId: number | null = null;
+  /** The scenario of that work when this tab last read or wrote it. */
+  #storedYaml: string | null = null;
   #isUnsaved = false;
   /** The saves that are on their way, one after the other. */
   #saving: Promise<void> | null = null;
@@ -70,12 +70,12 @@ export class Opened {
   async #beforeQuestion() {
     await this.save();
     const at = Math.round(this.#player.now);
-    const origin: Entry = this.#work === null ? { name: this.name, at } : { work: this.#work, at };
+    const origin: Entry = this.#workId === null ? { name: this.name, at } : { work: this.#workId, at };
 
     return () => {
       history.replaceState(origin, "");
       history.pushState({}, "", address(OWN));
-      this.#work = null;
+      this.#workId = null;
       this.name = OWN;
     };
   }
@@ -94,20 +94,23 @@ export class Opened {
   read(markdown: string): Promise<boolean> {
     return this.#player.change(async () => {
       await this.save();
-      if (!(await this.#read(unread({ markdown })))) return false;
+      if (!(await this.#openReading(unread({ markdown })))) return false;
+
       this.course?.leave();
-      this.#work = null;
+      this.#workId = null;
       this.name = OWN;
       this.#player.changes += 1;
       return true;
     });
   }
 
-  async #read(reading: Reading, at?: number): Promise<boolean> {
+  async #openReading(reading: Reading, at?: number): Promise<boolean> {
     const reader = await openPage(this.#player, reading, at);
-    this.#reader = reader ?? this.#reader;
-    if (reader) this.stack = null;
-    return reader !== null;
+    if (!reader) return false;
+
+    this.#reader = reader;
+    this.stack = null;
+    return true;
   }
 
   /** Opens stack files as a new work. */
@@ -118,35 +121,44 @@ export class Opened {
   }
 
   /** Opens a link or a work, with its page if it has one. Without a moment, it begins to play. */
-  async #unfold({ yaml, page, stack }: Shared, at?: number): Promise<boolean> {
+  async #openShared({ yaml, page, stack }: Shared, at?: number): Promise<boolean> {
     this.stack = areFiles(stack) ? new OwnStack(stack, true) : null;
     this.#reader = null;
-    if (isReading(page) && (await this.#read(page, at))) return true;
+    if (isReading(page) && (await this.#openReading(page, at))) return true;
 
     const isOpen = await this.#player.open(yaml, at);
     if (isOpen && at === undefined) this.#player.begin();
     return isOpen;
   }
 
+  /** Closes the page or the stack files that stand beside the cluster. */
+  #closeDocuments() {
+    this.#reader = null;
+    this.stack = null;
+  }
+
   /** Closes the page, and keeps its cluster. After the first minute, that is remembered. */
   closePage() {
     const reader = this.reader;
     this.#reader = null;
-    if (this.#work !== null) this.#player.changes += 1;
+
+    if (this.#workId !== null) this.#player.changes += 1;
     else {
       this.name = reader?.page.example ?? OWN;
       history.replaceState({}, "", address(OWN));
     }
+
     if (reader?.isTour) preferences.endFirstVisit();
   }
 
   /** Opens what the address or the history names, now and whenever the user goes back or forward. */
   listen() {
-    const begin = () => void this.#player.change(() => this.#begin());
-    begin();
-    addEventListener("popstate", begin);
+    const follow = () => void this.#player.change(() => this.#followAddress());
+    follow();
+    addEventListener("popstate", follow);
+
     addEventListener("pagehide", () => keepMoment(entryName(), this.#player.now));
-    addEventListener("storage", () => (this.mine = works()));
+    addEventListener("storage", () => (this.works = works()));
     addEventListener("beforeunload", (event) => {
       // A lesson is saved as the page is left.
       const isAtRisk = this.#saving || (this.#isUnsaved && !this.course?.current);
@@ -154,7 +166,7 @@ export class Opened {
     });
   }
 
-  async #begin() {
+  async #followAddress() {
     // The browser is at another entry already, whose address must stay.
     await this.save(false);
 
@@ -166,12 +178,12 @@ export class Opened {
     const { fragment } = destination;
     const link = fragment ? await (await import("./share")).unpack(fragment) : null;
 
-    const isLesson = await this.#teach(fragment, link?.yaml ?? "");
+    const isLesson = await this.#openLesson(fragment, link?.yaml ?? "");
     if (!isLesson) {
       await this.#openEntry(visited, destination, link);
       // Back leads here, even after later changes.
       if (location.hash === "") {
-        history.replaceState(this.#work === null ? { name: this.name } : { work: this.#work }, "");
+        history.replaceState(this.#workId === null ? { name: this.name } : { work: this.#workId }, "");
       }
     }
     this.isReady = true;
@@ -180,7 +192,7 @@ export class Opened {
   /** Returns where the address leads. If neither it nor the history names anything, a single file has its own start. */
   async #destination(visited: Entry): Promise<Destination> {
     const fragment = location.hash.slice(1);
-    const namesWork = this.mine.some(({ id }) => id === visited.work);
+    const namesWork = this.works.some(({ id }) => id === visited.work);
     const namesExample = visited.name !== undefined && !visited.name.startsWith(OWN);
     if (!globalThis.packedPage || fragment || namesWork || namesExample) return { fragment };
 
@@ -190,38 +202,38 @@ export class Opened {
 
   /** Opens the first that exists: the entry's work, the link, the named example, the latest work, the front page. */
   async #openEntry(visited: Entry, { fragment, isUnplayed }: Destination, link: Shared | null) {
-    const work = this.mine.find(({ id }) => id === visited.work);
+    const work = this.works.find(({ id }) => id === visited.work);
     if (work && (await this.#restore(work, visited.at))) {
       this.before = null;
       return;
     }
 
-    const latest = isEmbedded ? undefined : this.mine[0];
+    const latest = isEmbedded ? undefined : this.works[0];
     const linkedAt = isUnplayed ? undefined : link?.at;
-    if (link && (await this.#unfold(link, visited.at ?? linkedAt))) {
-      this.#work = null;
+    if (link && (await this.#openShared(link, visited.at ?? linkedAt))) {
+      this.#workId = null;
       this.name = OWN;
       this.before = latest && latest.yaml !== link.yaml ? latest.id : null;
       return;
     }
 
     const example = wanted(`#${fragment || (visited.name ?? "")}`);
-    if (example && (await this.#choose(example.name, visited.at ?? example.at))) {
+    if (example && (await this.#openByName(example.name, visited.at ?? example.at))) {
       this.before = null;
       return;
     }
 
     if (latest && (await this.#restore(latest, visited.at))) return;
-    await this.#choose(front(), visited.at);
+    await this.#openByName(frontPage(), visited.at);
   }
 
   /** Opens the list of lessons. */
   async list() {
-    const course = await this.#attend();
+    const course = await this.#loadCourse();
     course.isListed = true;
   }
 
-  async #attend(): Promise<Course> {
+  async #loadCourse(): Promise<Course> {
     if (!this.course) {
       const { Course } = await import("../lessons/course.svelte");
       this.course = new Course(
@@ -239,22 +251,23 @@ export class Opened {
       await this.save();
       history.replaceState({ ...entry(), at: Math.round(this.#player.now) }, "");
       history.pushState({}, "", address(`lesson=${name}`));
-      await this.#begin();
+      await this.#followAddress();
     });
   }
 
   /** Opens the lesson that a fragment names or holds: `lesson=first-service`. `lessons` is the list. */
-  async #teach(fragment: string, linkedYaml: string): Promise<boolean> {
+  async #openLesson(fragment: string, linkedYaml: string): Promise<boolean> {
     this.course?.leave();
     const [, keyword, value = ""] = /^(lessons?)(?:=(.*))?$/.exec(fragment) ?? [];
     const holdsLesson = /^lesson:/m.test(linkedYaml);
     if (!keyword && !holdsLesson) return false;
 
-    const course = await this.#attend();
+    const course = await this.#loadCourse();
     const isList = keyword === "lessons";
     const isOpen = holdsLesson ? await course.openText(linkedYaml) : !isList && (await course.open(value));
     if (isOpen) {
-      this.#work = this.#reader = this.stack = null;
+      this.#workId = null;
+      this.#closeDocuments();
       this.before = null;
       this.name = OWN;
       this.lessonFragment = fragment;
@@ -271,46 +284,54 @@ export class Opened {
   open(name: string) {
     void this.#player.change(async () => {
       const at = Math.round(this.#player.now);
-      if (!(await this.#choose(name))) return;
+      if (!(await this.#openByName(name))) return;
       history.replaceState({ ...entry(), at }, "");
-      history.pushState(this.#work === null ? {} : { work: this.#work }, "", address(name));
+      history.pushState(this.#workId === null ? {} : { work: this.#workId }, "", address(name));
     });
   }
 
-  /** Back to the work that a link was opened over. */
+  /** Returns to the work that a link was opened over. */
   openBefore() {
     this.open(OWN + this.before);
     this.before = null;
   }
 
-  async #choose(name: string, at?: number): Promise<boolean> {
+  async #openByName(name: string, at?: number): Promise<boolean> {
     await this.save();
     this.course?.leave();
-    const own = this.mine.find((one) => OWN + one.id === name);
-    if (own) return this.#restore(own, at);
+
+    const work = this.works.find((candidate) => OWN + candidate.id === name);
+    if (work) return this.#restore(work, at);
+
     if (name.startsWith(PAGE)) {
-      if (!(await this.#read(unread({ name: name.slice(PAGE.length) }), at))) return false;
-      this.#work = null;
+      if (!(await this.#openReading(unread({ name: name.slice(PAGE.length) }), at))) return false;
+      this.#workId = null;
       this.name = name;
       return true;
     }
+
     const yaml = await load(name);
     if (yaml === null) return false;
+
     const player = this.#player;
     player.isPlaying = false;
-    if (!(await player.open(yaml, at ?? (name === first.name ? first.at : 0)))) return false;
-    this.#work = this.#reader = this.stack = null;
+    const beginsAt = name === first.name ? first.at : 0;
+    if (!(await player.open(yaml, at ?? beginsAt))) return false;
+
+    this.#workId = null;
+    this.#closeDocuments();
     this.name = name;
     if (at === undefined) player.begin();
     return true;
   }
 
-  async #restore(own: Work, at = own.at): Promise<boolean> {
+  async #restore(work: Work, at = work.at): Promise<boolean> {
     this.#player.isPlaying = false;
-    if (!(await this.#unfold(own, at))) return false;
-    this.#work = own.id;
-    this.#stored = own.yaml;
-    this.name = OWN + own.id;
+    if (!(await this.#openShared(work, at))) return false;
+
+    this.#workId = work.id;
+    this.#storedYaml = work.yaml;
+    this.name = OWN + work.id;
     return true;
   }
 
@@ -323,30 +344,44 @@ export class Opened {
 
   /** Saves what was changed. It gets the present entry of the browser's history, unless the browser has left it. */
   async save(isPresent = true) {
-    const startedAt = entryName();
+    const entryAtStart = entryName();
     while (this.#saving) await this.#saving;
     if (!this.#isUnsaved) return;
     this.#isUnsaved = false;
+
     // A lesson is no work: it is kept with the progress.
     if (this.course?.current) return this.course.save();
     if (isEmbedded) return;
-    await (this.#saving = this.#keep(isPresent ? startedAt : null).finally(() => (this.#saving = null)));
+
+    this.#saving = this.#keep(isPresent ? entryAtStart : null).finally(() => (this.#saving = null));
+    await this.#saving;
   }
 
-  async #keep(startedAt: string | null) {
-    const id = (this.#work ??= Date.now());
+  async #keep(entryAtStart: string | null) {
+    this.#workId ??= Date.now();
+    const id = this.#workId;
+
     // Writing a scenario needs the second half of the core.
     const [{ keep }] = await Promise.all([import("./keep"), settled]);
-    const [title, at, page] = [this.title || t.untitled, this.#player.now, this.reader?.reading];
-    const stack = this.stack?.files;
-    keep({ id, title, at, page, stack, yaml: await this.#player.file() }, this.#stored, (kept) => {
-      this.mine = works();
-      if (this.#work !== id) return;
-      this.#work = kept.id;
-      this.#stored = kept.yaml;
+    const work: Work = {
+      id,
+      title: this.title || t.untitled,
+      at: this.#player.now,
+      page: this.reader?.reading,
+      stack: this.stack?.files,
+      yaml: await this.#player.file(),
+    };
+
+    keep(work, this.#storedYaml, (kept) => {
+      this.works = works();
+      if (this.#workId !== id) return;
+
+      this.#workId = kept.id;
+      this.#storedYaml = kept.yaml;
       this.name = OWN + kept.id;
+
       // A link that was opened meanwhile must keep its address.
-      if (entryName() === startedAt && entry()?.work !== kept.id) {
+      if (entryName() === entryAtStart && entry()?.work !== kept.id) {
         history.replaceState({ work: kept.id }, "", address(this.name));
       }
     });
@@ -356,7 +391,7 @@ export class Opened {
   async part(isNew: boolean) {
     await this.save();
     this.course?.leave();
-    this.#reader = this.stack = null;
-    if (isNew) this.#work = null;
+    this.#closeDocuments();
+    if (isNew) this.#workId = null;
   }
 }

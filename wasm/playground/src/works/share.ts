@@ -4,7 +4,7 @@
  */
 export interface Shared {
   yaml: string;
-  /** Nanoseconds. */
+  /** The moment, in nanoseconds. */
   at: number;
   /** The page that is read beside it: a `Reading`. Older releases open the scenario without it. */
   page?: unknown;
@@ -12,56 +12,55 @@ export interface Shared {
   stack?: unknown;
 }
 
-/** Raised when older pages could not read it. */
+/** The first character of a link. It is raised when older pages could not read the rest. */
 const VERSION = "1";
 /** Texts larger than this are not unpacked. */
 const TEXT_LENGTH_MAX = 4_000_000;
 
-async function through(bytes: Uint8Array<ArrayBuffer>, stream: GenericTransformStream): Promise<Uint8Array> {
-  const reader = new Blob([bytes])
-    .stream()
-    .pipeThrough<Uint8Array>(stream as never)
-    .getReader();
-  const parts: Uint8Array[] = [];
+/** Compresses or decompresses bytes. It stops at the limit, since a short link can unpack to gigabytes. */
+async function transform(input: BlobPart, stream: CompressionStream | DecompressionStream): Promise<Blob> {
+  const reader = new Blob([input]).stream().pipeThrough(stream).getReader();
+  const chunks: BlobPart[] = [];
   let length = 0;
+
   for (;;) {
     const { done, value } = await reader.read();
-    if (done) break;
+    if (done) return new Blob(chunks);
+
     length += value.length;
     if (length > TEXT_LENGTH_MAX) throw new Error("too large");
-    parts.push(value);
+    chunks.push(value);
   }
-  const whole = new Uint8Array(length);
-  let at = 0;
-  for (const part of parts) {
-    whole.set(part, at);
-    at += part.length;
-  }
-  return whole;
 }
 
-export async function pack(shared: Shared): Promise<string> {
-  const bytes = new TextEncoder().encode(
-    JSON.stringify([
-      shared.yaml,
-      shared.at,
-      ...(shared.stack ? [null, shared.stack] : shared.page ? [shared.page] : []),
-    ]),
-  );
-  const packed = await through(bytes, new CompressionStream("deflate-raw"));
-  let text = "";
-  for (const byte of packed) text += String.fromCharCode(byte);
-  return VERSION + btoa(text).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
+function toBase64Url(bytes: Uint8Array): string {
+  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
+  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
 }
 
-/** Null if the fragment is no link of ours. */
+function fromBase64Url(text: string): Uint8Array<ArrayBuffer> {
+  const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
+  return Uint8Array.from(binary, (character) => character.charCodeAt(0));
+}
+
+/** Returns the fragment of a link. The positions of its fields are a stored format. */
+export async function pack({ yaml, at, page, stack }: Shared): Promise<string> {
+  const fields: unknown[] = [yaml, at];
+  if (stack) fields.push(null, stack);
+  else if (page) fields.push(page);
+
+  const compressed = await transform(JSON.stringify(fields), new CompressionStream("deflate-raw"));
+  return VERSION + toBase64Url(new Uint8Array(await compressed.arrayBuffer()));
+}
+
+/** Returns what a fragment holds, or null if it is no link of ours. */
 export async function unpack(fragment: string): Promise<Shared | null> {
   if (!fragment.startsWith(VERSION)) return null;
+
   try {
-    const text = atob(fragment.slice(1).replaceAll("-", "+").replaceAll("_", "/"));
-    const packed = Uint8Array.from(text, (one) => one.charCodeAt(0));
-    const bytes = await through(packed, new DecompressionStream("deflate-raw"));
-    const [yaml, at, page, stack] = JSON.parse(new TextDecoder().decode(bytes)) as unknown[];
+    const compressed = fromBase64Url(fragment.slice(VERSION.length));
+    const json = await transform(compressed, new DecompressionStream("deflate-raw"));
+    const [yaml, at, page, stack] = JSON.parse(await json.text()) as unknown[];
     return typeof yaml === "string" && typeof at === "number" ? { yaml, at, page, stack } : null;
   } catch {
     return null;

@@ -8,24 +8,26 @@ export function guard(isAtRisk: () => boolean): () => void {
     // The page that embeds this one is not held up by it.
     if (self === top && isAtRisk()) event.preventDefault();
   };
+
   globalThis.addEventListener?.("beforeunload", ask);
   return () => removeEventListener("beforeunload", ask);
 }
 
 /** The keys whose last value was refused. */
-const refused = new Set<string>();
-guard(() => refused.size > 0);
+const refusedKeys = new Set<string>();
+guard(() => refusedKeys.size > 0);
 
-/** False if the store is full or closed. A warning with the ways out then stays until the key is written. */
+/** Stores a value. If the store is full or closed, returns false and shows the choices until the key is written. */
 export function store(key: string, value: unknown, choices: () => Choice[]): boolean {
   try {
     localStorage.setItem(key, JSON.stringify(value));
   } catch {
-    refused.add(key);
+    refusedKeys.add(key);
     alert(key, texts.notKept, choices());
     return false;
   }
-  refused.delete(key);
+
+  refusedKeys.delete(key);
   withdraw(key);
   return true;
 }
@@ -33,6 +35,6 @@ export function store(key: string, value: unknown, choices: () => Choice[]): boo
 /** A short name for a text (FNV-1a). */
 export function digest(text: string): string {
   let hash = 0x811c9dc5;
-  for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   return `${(hash >>> 0).toString(36)}-${text.length.toString(36)}`;
 }

@@ -3,7 +3,7 @@ import { language } from "../messages";
 
 /** So many names of variables are listed. */
 const NAMED_MAX = 6;
-const some = (names: string[]) => [...names].slice(0, NAMED_MAX).join(", ") + (names.length > NAMED_MAX ? ", …" : "");
+const shortList = (names: string[]) => names.slice(0, NAMED_MAX).join(", ") + (names.length > NAMED_MAX ? ", …" : "");
 
 const en = {
   placeholder: (word: string) => `Replace \`${word}\` and press Enter.`,
@@ -55,7 +55,7 @@ const en = {
     `The link has ${length} characters, which some programs cut off. Saving the scenario is safer.`,
   shareFailed: "The clipboard is closed to this page. The link is in the address bar.",
   holdsValues: (names: string[]) =>
-    `The link would hold the values of ${some(names)}. Everyone who gets it can read them.`,
+    `The link would hold the values of ${shortList(names)}. Everyone who gets it can read them.`,
   shareAnyway: "Copy the link anyway",
   embed: "Embed in a page",
   figure: "Only picture and sentence",
@@ -67,14 +67,14 @@ const en = {
   fileAbout:
     "One file holds the whole playground, and starts with what is open now. It opens by a double click, offline.",
   fileHoldsValues: (names: string[]) =>
-    `The file would hold the values of ${some(names)}. Everyone who gets it can read them.`,
+    `The file would hold the values of ${shortList(names)}. Everyone who gets it can read them.`,
   download: "Download the HTML file",
   downloadAnyway: "Download the HTML file anyway",
   filePreparing: "Preparing the file…",
   fileSaved: "The file is ready. Send it from your downloads.",
   fileFailed: "The file could not be fetched from the server. Check your connection, and try again.",
   onlyInTab: (names: string[]) =>
-    `This work is lost when you close or reload the tab. It holds the values of ${some(names)}, which other local files could read in the browser's storage.`,
+    `This work is lost when you close or reload the tab. It holds the values of ${shortList(names)}, which other local files could read in the browser's storage.`,
 };
 
 export const ko: typeof en = {
@@ -122,7 +122,8 @@ export const ko: typeof en = {
   shareCopied: "링크를 클립보드에 복사했습니다. 시나리오와 입력한 모든 줄, 지금 시점이 들어 있습니다.",
   shareLong: (length) => `링크가 ${length}자라서 어떤 프로그램은 잘라 버립니다. 시나리오를 저장하는 편이 안전합니다.`,
   shareFailed: "이 페이지는 클립보드를 쓸 수 없습니다. 링크는 주소창에 있습니다.",
-  holdsValues: (names) => `링크에 ${some(names)} 값이 들어갑니다. 링크를 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
+  holdsValues: (names) =>
+    `링크에 ${shortList(names)} 값이 들어갑니다. 링크를 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
   shareAnyway: "그래도 링크 복사",
   embed: "페이지에 삽입",
   figure: "그림과 해설만",
@@ -134,14 +135,14 @@ export const ko: typeof en = {
   fileAbout:
     "플레이그라운드 전체가 파일 하나에 담기고, 지금 열려 있는 내용으로 시작합니다. 오프라인에서도 더블 클릭으로 열립니다.",
   fileHoldsValues: (names) =>
-    `파일에 ${some(names)} 값이 들어갑니다. 파일을 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
+    `파일에 ${shortList(names)} 값이 들어갑니다. 파일을 받은 사람은 누구나 이 값을 읽을 수 있습니다.`,
   download: "HTML 파일 내려받기",
   downloadAnyway: "그래도 HTML 파일 내려받기",
   filePreparing: "파일을 준비하는 중…",
   fileSaved: "파일이 준비되었습니다. 다운로드 폴더에서 찾아 보내세요.",
   fileFailed: "서버에서 파일을 가져오지 못했습니다. 연결을 확인하고 다시 시도하세요.",
   onlyInTab: (names) =>
-    `탭을 닫거나 새로 고치면 이 작업은 사라집니다. ${some(names)} 값이 들어 있어, 다른 로컬 파일도 읽을 수 있는 브라우저 저장 공간에는 두지 않습니다.`,
+    `탭을 닫거나 새로 고치면 이 작업은 사라집니다. ${shortList(names)} 값이 들어 있어, 다른 로컬 파일도 읽을 수 있는 브라우저 저장 공간에는 두지 않습니다.`,
 };
 
 export const texts = language === "ko" ? ko : en;

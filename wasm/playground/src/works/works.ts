@@ -36,25 +36,26 @@ export function works(): Work[] {
   return [...tabWorks.values()].reverse().concat(stored);
 }
 
-const MOMENT = "swarmlab.moment";
+const MOMENT_KEY = "swarmlab.moment";
 
 /** Keeps the moment at which something was left, for when the page is loaded again. */
-export function keepMoment(open: string, at: number) {
+export function keepMoment(entryName: string, at: number) {
   try {
-    sessionStorage.setItem(MOMENT, JSON.stringify([open, Math.round(at)]));
+    sessionStorage.setItem(MOMENT_KEY, JSON.stringify([entryName, Math.round(at)]));
   } catch {
     // The page begins where the scenario does.
   }
 }
 
 /** The moment at which the same page was left. It is used once, by a reload. */
-export function takeMoment(open: string): number | null {
+export function takeMoment(entryName: string): number | null {
   const [visit] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
   if (visit?.type === "navigate") return null;
+
   try {
-    const [was, at] = JSON.parse(sessionStorage.getItem(MOMENT) ?? "[]") as unknown[];
-    sessionStorage.removeItem(MOMENT);
-    return was === open && typeof at === "number" ? at : null;
+    const [leftEntryName, at] = JSON.parse(sessionStorage.getItem(MOMENT_KEY) ?? "[]") as unknown[];
+    sessionStorage.removeItem(MOMENT_KEY);
+    return leftEntryName === entryName && typeof at === "number" ? at : null;
   } catch {
     return null;
   }
