@@ -134,6 +134,10 @@ fn nothing_is_written_after_a_mistake() {
             "```sh\ndocker config create words long.txt\n```\n",
         ),
         ("long.txt", &long_text),
+        (
+            "long.yaml",
+            "cluster: {managers: 1}\nsteps: [{run: docker config create words long.txt}]",
+        ),
         ("scenario.html", SCENARIO),
     ]);
 
@@ -142,6 +146,7 @@ fn nothing_is_written_after_a_mistake() {
         "class.html missing.yaml",
         "class.html prose.md",
         "class.html long.md",
+        "class.html long.yaml",
         "scenario.html scenario.html",
         "no/class.html",
         "site first-cluster",
@@ -156,6 +161,7 @@ fn nothing_is_written_after_a_mistake() {
           |                     ^^^^
         swarmlab: missing.yaml: No such file or directory
         swarmlab: prose.md: there is nothing to run; put commands into a block that begins with ```sh
+        swarmlab: long.md: long.txt is not read: it is over the limit of 1 MiB for a file in a session
         swarmlab: the file to start with is over the limit of 3 MB, with the files that it reads
         swarmlab: scenario.html: this command reads the file, so an output cannot replace it; choose another name
         swarmlab: no/class.html: there is no folder no; create it first
