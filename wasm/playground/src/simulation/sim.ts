@@ -1,52 +1,57 @@
 /** The page's side of the worker: every question is a promise. */
-import restUrl from "../../../pkg/rest.wasm?url";
 import type { Ahead, Method, Questions, Reply } from "./protocol";
-import { compile, takeWorker } from "./start";
+import { compileRest, takeWorker } from "./start";
 
 type Waiting = { resolve: (value: never) => void; reject: (why: Error) => void };
 
-/** The rest of the core comes when there is a picture to look at. */
-let rest: Promise<WebAssembly.Module> | null = null;
-
-let settle: () => void;
+let markSettled: () => void;
 /** Resolved when the whole core is loaded. What is not urgent waits for it. */
-export const settled = new Promise<void>((resolve) => (settle = resolve));
+export const settled = new Promise<void>((resolve) => (markSettled = resolve));
 
 /** A hidden page paints nothing: after this long it goes on as if it had. */
 const PAINT_MS = 500;
 
-let show: () => void;
+let markPainted: () => void;
 /** Resolved when the first picture is on the screen. */
-export const painted = new Promise<void>((resolve) => (show = resolve));
+export const painted = new Promise<void>((resolve) => (markPainted = resolve));
 
 export class Sim {
   #worker: Worker;
   #waiting = new Map<number, Waiting>();
-  #next = 0;
+  #nextId = 0;
 
   constructor(onAhead: (ahead: Ahead) => void, onCrash: (why: string) => void) {
     const { worker, crashed } = takeWorker();
     void crashed.then(onCrash);
     this.#worker = worker;
-    this.#worker.onmessage = (event: MessageEvent<Reply>) => {
-      const reply = event.data;
-      if ("ahead" in reply) return onAhead(reply.ahead);
-      if (!("id" in reply)) return;
-      if (reply.id === 0) void this.complete();
-      const waiting = this.#waiting.get(reply.id);
-      this.#waiting.delete(reply.id);
-      if ("error" in reply) waiting?.reject(new Error(reply.error));
-      else waiting?.resolve(reply.result as never);
+    this.#worker.onmessage = ({ data: reply }: MessageEvent<Reply>) => {
+      if ("ahead" in reply) onAhead(reply.ahead);
+      else if ("id" in reply) this.#receive(reply);
     };
+  }
+
+  #receive(reply: Extract<Reply, { id: number }>) {
+    // The second half of the core must not delay the first answer.
+    if (reply.id === 0) void this.complete();
+
+    const waiting = this.#waiting.get(reply.id);
+    this.#waiting.delete(reply.id);
+    if ("error" in reply) waiting?.reject(new Error(reply.error));
+    else waiting?.resolve(reply.result as never);
   }
 
   /** Gives the worker the second half of the core. */
   async complete() {
-    requestAnimationFrame(() => setTimeout(show));
-    setTimeout(show, PAINT_MS);
-    rest ??= painted.then(() => compile(restUrl));
-    const forget = () => (rest = null); // The worker asks for it once more when it needs it.
-    await rest.then((module) => this.#worker.postMessage({ rest: module }), forget).then(settle);
+    requestAnimationFrame(() => setTimeout(markPainted));
+    setTimeout(markPainted, PAINT_MS);
+    await painted;
+
+    try {
+      this.#worker.postMessage({ rest: await compileRest() });
+    } catch {
+      // The worker fetches it itself when it needs it.
+    }
+    markSettled();
   }
 
   close() {
@@ -54,7 +59,7 @@ export class Sim {
   }
 
   ask<M extends Method>(method: M, ...args: Parameters<Questions[M]>): Promise<ReturnType<Questions[M]>> {
-    const id = this.#next++;
+    const id = this.#nextId++;
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });
       this.#worker.postMessage({ id, method, args });

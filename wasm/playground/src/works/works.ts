@@ -10,42 +10,52 @@ export interface Work extends Shared {
   title: string;
 }
 
-export const KEEP = "swarmlab.works";
+export const WORKS_KEY = "swarmlab.works";
 
-const isWork = (one: unknown): one is Work => {
-  const { id, title, yaml, at } = (one ?? {}) as Partial<Record<keyof Work, unknown>>;
+/** The works that a local file must not store, by their IDs. They last until the page is left. */
+export const tabWorks = new Map<number, Work>();
+
+function isWork(value: unknown): value is Work {
+  const { id, title, yaml, at } = (value ?? {}) as Partial<Record<keyof Work, unknown>>;
   return typeof id === "number" && typeof title === "string" && typeof yaml === "string" && typeof at === "number";
-};
+}
 
-/** The works, the latest first. */
-export function works(): Work[] {
+/** The works in the browser's storage, the latest first. */
+export function storedWorks(): Work[] {
   try {
-    const kept: unknown = JSON.parse(localStorage.getItem(KEEP) ?? "[]");
-    return Array.isArray(kept) ? kept.filter(isWork) : [];
+    const stored: unknown = JSON.parse(localStorage.getItem(WORKS_KEY) ?? "[]");
+    return Array.isArray(stored) ? stored.filter(isWork) : [];
   } catch {
     return [];
   }
 }
 
-const MOMENT = "swarmlab.moment";
+/** The works that can be opened. A work of this tab hides its earlier state in the storage. */
+export function works(): Work[] {
+  const stored = storedWorks().filter(({ id }) => !tabWorks.has(id));
+  return [...tabWorks.values()].reverse().concat(stored);
+}
+
+const MOMENT_KEY = "swarmlab.moment";
 
 /** Keeps the moment at which something was left, for when the page is loaded again. */
-export function keepMoment(open: string, at: number) {
+export function keepMoment(entryName: string, at: number) {
   try {
-    sessionStorage.setItem(MOMENT, JSON.stringify([open, Math.round(at)]));
+    sessionStorage.setItem(MOMENT_KEY, JSON.stringify([entryName, Math.round(at)]));
   } catch {
     // The page begins where the scenario does.
   }
 }
 
 /** The moment at which the same page was left. It is used once, by a reload. */
-export function takeMoment(open: string): number | null {
+export function takeMoment(entryName: string): number | null {
   const [visit] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
   if (visit?.type === "navigate") return null;
+
   try {
-    const [was, at] = JSON.parse(sessionStorage.getItem(MOMENT) ?? "[]") as unknown[];
-    sessionStorage.removeItem(MOMENT);
-    return was === open && typeof at === "number" ? at : null;
+    const [leftEntryName, at] = JSON.parse(sessionStorage.getItem(MOMENT_KEY) ?? "[]") as unknown[];
+    sessionStorage.removeItem(MOMENT_KEY);
+    return leftEntryName === entryName && typeof at === "number" ? at : null;
   } catch {
     return null;
   }
