@@ -435,7 +435,7 @@ impl Teacher {
                 self.note_help(console, true);
                 self.skip_question() + &self.open.view.solution.join("\n") + "\n"
             }
-            "lessons" => super::list(&self.lessons, &self.language),
+            "lessons" => super::list(&self.lessons, &super::read_progress(), &self.language),
             "next" => self.begin_next_lesson(console),
             _ => return None,
         })
