@@ -26,7 +26,7 @@ use crate::state::store::Store;
 
 impl Swarm {
     /// Creates the managers of an existing swarm; the first one leads.
-    pub(crate) fn found_managers(&mut self, hosts: &[NodeId]) {
+    pub(crate) fn bootstrap_managers(&mut self, hosts: &[NodeId]) {
         let (raft, mut around) = self.kernel.raft_mut();
         *raft = Group::founded(hosts, &mut around);
         self.acting = self.kernel.raft.leader();

@@ -147,33 +147,34 @@ fn run_action(
     name: &str,
     action: &str,
 ) -> Result<Option<TimedResponse>, Refusal> {
-    let at = request.at;
+    let engine = request.at;
     let target = &request.target;
     let signal = target.value("signal");
     let timeout_s = target.value("t").parse().ok();
 
     let completion = match action {
-        "start" => lifecycle::start(swarm, at, name)?,
-        "stop" => lifecycle::stop(swarm, at, name, signal, timeout_s)?,
-        "restart" => lifecycle::restart(swarm, at, name, signal, timeout_s)?,
-        "kill" => lifecycle::kill(swarm, at, name, signal)?,
-        "pause" => lifecycle::pause(swarm, at, name)?,
-        "unpause" => lifecycle::unpause(swarm, at, name)?,
+        "start" => lifecycle::start(swarm, engine, name)?,
+        "stop" => lifecycle::stop(swarm, engine, name, signal, timeout_s)?,
+        "restart" => lifecycle::restart(swarm, engine, name, signal, timeout_s)?,
+        "kill" => lifecycle::kill(swarm, engine, name, signal)?,
+        "pause" => lifecycle::pause(swarm, engine, name)?,
+        "unpause" => lifecycle::unpause(swarm, engine, name)?,
         "rename" => {
-            create::rename(swarm, at, name, target.value("name"))?;
+            create::rename(swarm, engine, name, target.value("name"))?;
             Completion::At(swarm.kernel.now)
         }
+        // The body carries standard input for the container.
         "attach" if !request.body.is_empty() => {
-            attach::send_input(swarm, at, name, &request.decode()?)?;
+            attach::send_input(swarm, engine, name, &request.decode()?)?;
             Completion::At(swarm.kernel.now)
         }
         // Terminals have no size here, so only the container is checked.
         "resize" => {
-            exec::find_enterable(swarm, at, name)?;
+            exec::find_enterable(swarm, engine, name)?;
             return Ok(Some(Response::plain(200, "").into()));
         }
         "update" => {
-            create::update(swarm, at, name, &HostConfig::from_body(request.body)?)?;
+            create::update(swarm, engine, name, &HostConfig::from_body(request.body)?)?;
             // The response has only warnings, like that for a service.
             return Ok(Some(ok_json(&api::ServiceUpdated::default()).into()));
         }

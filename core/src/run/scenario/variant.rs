@@ -78,13 +78,13 @@ impl ParsedScenario {
                 .edits
                 .push(ScenarioEdit::parse_in_variant(text, self)?);
         }
-        model.name = self.free_variant_name(name)?;
+        model.name = self.numbered_name_if_taken(name)?;
         self.variants.push(model);
         Ok(())
     }
 
-    /// A name, with a number if a variant has it already.
-    pub(crate) fn free_variant_name(&self, name: &str) -> Result<String, EditError> {
+    /// Returns `name`, trimmed, with a number if a variant has it already. Refuses an empty name.
+    pub(crate) fn numbered_name_if_taken(&self, name: &str) -> Result<String, EditError> {
         let name = name.replace(char::is_control, " ").trim().to_owned();
         let numbered = (2..=VARIANT_COUNT_MAX).map(|number| format!("{name} ({number})"));
         let free_name = std::iter::once(name.clone())

@@ -216,7 +216,7 @@ impl Stage {
                 self.prepare_new_swarm(machine, founding);
                 let node = self.become_node(machine, NodeRole::Manager, command.availability, port);
                 // The node becomes the only member of a new Raft cluster, and its leader.
-                self.swarm.found_managers(&[node]);
+                self.swarm.bootstrap_managers(&[node]);
                 Ok(SwarmInitProgress::Started(node))
             }
             // Only `--force-new-cluster` reaches the other arms.

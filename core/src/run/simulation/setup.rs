@@ -189,7 +189,7 @@ fn start_managers(swarm: &mut Swarm, nodes: &[NodeId]) {
         node.is_some_and(|node| node.role == NodeRole::Manager)
     };
     let managers: Vec<NodeId> = nodes.iter().filter(is_manager).copied().collect();
-    swarm.found_managers(&managers);
+    swarm.bootstrap_managers(&managers);
 }
 
 /// Creates the objects that the scenario starts with, and the tasks that they already have.

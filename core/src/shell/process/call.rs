@@ -109,9 +109,11 @@ impl Process {
         }))
     }
 
-    /// Runs a program that needs only files and the shell. Its changes are undone if it has to wait
-    /// for input, or has written to a read-only path. Returns what the shell still has to do for
-    /// the program, if anything.
+    /// Runs a program that needs only files and the shell. If it has to wait for input, both are
+    /// restored for a retry. If it has written to a read-only path, only the files are restored.
+    ///
+    /// Returns what the shell still has to do for the program. There is nothing to do if the
+    /// program waits, has met a limit, or has ended without such an effect.
     fn call_builtin(
         &mut self,
         program: &Program,

@@ -98,14 +98,16 @@ pub(super) fn roll<'k>(
     }
 }
 
-/// Rolls up to two constraints from pairs of a value and its weight. The second constraint is less
-/// likely than the first.
+/// Rolls up to two constraints. The second is less likely than the first.
 fn roll_constraints<'k>(
     dice: &mut FeatureDice<'_, '_>,
     keys: &'k [String],
 ) -> [Option<(AnchorRelation, NodeAttribute<'k>)>; 2] {
     use AnchorRelation::{NotOther, Same, Unmatched};
     use ServiceFeature::Constraints;
+
+    let first_absent_weight = 8;
+    let second_absent_weight = 40;
 
     let attributes: Vec<_> = keys
         .iter()
@@ -121,9 +123,10 @@ fn roll_constraints<'k>(
         ]
     };
 
-    let first_relation = dice.presence(Constraints, &relations(8));
+    // Roll an attribute even without a relation, so that each roll keeps its place in the row.
+    let first_relation = dice.presence(Constraints, &relations(first_absent_weight));
     let first_attribute = dice.one_of(Constraints, &attributes);
-    let second_relation = dice.one_of(Constraints, &relations(40));
+    let second_relation = dice.one_of(Constraints, &relations(second_absent_weight));
     let second_attribute = dice.one_of(Constraints, &attributes);
     [
         first_relation.map(|relation| (relation, first_attribute)),

@@ -595,8 +595,9 @@ impl SeenObjects {
         })
     }
 
-    /// Returns the subject of a task's change, or `None` if the event is not compared. If it is a
-    /// decision of the scheduler, `event` gets the task, and loses the reason why that waits.
+    /// Returns the subject of a task's change, or `None` if the event is not compared. Registers a
+    /// new task. For a decision of the scheduler, sets `event.decided_task`; if no node was found,
+    /// also replaces `event.text` with "waits".
     fn track_task(
         &mut self,
         delta: &Delta<Task>,

@@ -132,7 +132,7 @@ impl ExperimentEdit {
             Self::Rename(index, name) => {
                 // The variant's old name must not count as taken.
                 scenario.variants[index].name.clear();
-                scenario.variants[index].name = scenario.free_variant_name(&name)?;
+                scenario.variants[index].name = scenario.numbered_name_if_taken(&name)?;
             }
             Self::Question(text) => scenario.title = Some(text).filter(|it| !it.trim().is_empty()),
             Self::Hide(hides) => scenario.hides_outcomes = hides,

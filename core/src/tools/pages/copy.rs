@@ -239,7 +239,7 @@ impl TypedLines<'_> {
         marks.added.is_empty()
             && marks.files.is_empty()
             && marks.approach.wait_ns.is_none()
-            && (marks.approach.node.is_none() || (index == 0 && !self.block.is_placed()))
+            && (marks.approach.node.is_none() || (index == 0 && !self.block.has_chosen_machine()))
             && (!marks.fails || self.block.commands.len() == 1)
             && !self.block.contexts[index].is_repeat
     }

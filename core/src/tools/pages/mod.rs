@@ -284,7 +284,7 @@ impl PageBlock {
     }
 
     /// Returns whether a mark or the reader has chosen the machine of the block.
-    fn is_placed(&self) -> bool {
+    fn has_chosen_machine(&self) -> bool {
         self.node.is_some() && !self.is_node_guessed
     }
 

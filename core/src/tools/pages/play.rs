@@ -273,7 +273,7 @@ impl<'p> PagePlayer<'p> {
 
     /// Writes the file or runs the commands of a block.
     fn run_block(&mut self, original: &PageBlock) -> Result<(), BlockFailure> {
-        if original.is_placed()
+        if original.has_chosen_machine()
             && let Some(node) = &original.node
         {
             self.move_to(node)?;
@@ -604,7 +604,7 @@ impl<'p> PagePlayer<'p> {
         }
         if let Some(node) = &step.node {
             self.move_to(node)?;
-            self.marks.approach.node = (!block.is_placed()).then(|| node.clone());
+            self.marks.approach.node = (!block.has_chosen_machine()).then(|| node.clone());
         }
 
         if self.run.nodes.last().is_none_or(|it| it != step.machine()) {

@@ -85,7 +85,7 @@ impl BlockRun {
         if let [node] = &self.nodes[..]
             && self.has_moved
             && !block.is_exact
-            && !block.is_placed()
+            && !block.has_chosen_machine()
         {
             marks.push(format!("on={node}"));
         }

@@ -227,17 +227,17 @@ impl PageBlock {
         context: &CommandContext,
         console: &Console,
     ) -> Option<String> {
-        let is_placed = self.is_placed();
+        let has_chosen_machine = self.has_chosen_machine();
         let word = match &context.node {
-            Some(node) if self.is_exact || !is_placed => node,
-            _ if is_placed && index == 0 => self.node.as_ref()?,
+            Some(node) if self.is_exact || !has_chosen_machine => node,
+            _ if has_chosen_machine && index == 0 => self.node.as_ref()?,
             _ => return None,
         };
         let machine = machine_named(word.clone(), console);
 
         // Do not switch to the current machine: switching back after the block would undo an `ssh`
         // in it.
-        let stays = !is_placed && !self.is_exact && machine == console.machine();
+        let stays = !has_chosen_machine && !self.is_exact && machine == console.machine();
         (!stays).then_some(machine)
     }
 
@@ -267,21 +267,23 @@ impl PageBlock {
         step.fill_line(self, index, &mut finder, may_move);
         expense.add(finder.expense);
 
-        if !self.is_placed() {
+        if !self.has_chosen_machine() {
             step.warn_of_place(console, &call, &context);
         }
         step.warn_of_joins(console, &context);
 
         self.reach_shell(&mut step, context.shell, console);
-        step.add_missing_files(console, context);
+        step.select_page_files_to_write(console, context);
         step
     }
 
     /// Returns whether a command may move to a machine on which it can work. It may not if a mark,
     /// a login or the command itself has fixed the machine, or if the block is meant to fail.
     fn may_move(&self, call: &WrittenCall, context: &CommandContext) -> bool {
-        let has_fixed_machine =
-            self.is_placed() || self.is_exact || context.is_logged_in || call.remote.is_some();
+        let has_fixed_machine = self.has_chosen_machine()
+            || self.is_exact
+            || context.is_logged_in
+            || call.remote.is_some();
         !has_fixed_machine && !self.fails
     }
 
@@ -291,7 +293,7 @@ impl PageBlock {
         match shell {
             Some(PageShell::Container) if !is_in_container => step.lacks_container = true,
             Some(PageShell::Machine) if is_in_container => {
-                step.leaves_container = !self.fails || self.is_placed();
+                step.leaves_container = !self.fails || self.has_chosen_machine();
             }
             Some(PageShell::Second) if is_in_container => {
                 // `@` runs one line on the machine, and leaves the container's shell open.
@@ -423,8 +425,9 @@ impl PageStep {
         }
     }
 
-    /// Sets `file` and `carried` to those files of the command that its machine needs.
-    fn add_missing_files(&mut self, console: &Console, context: CommandContext) {
+    /// Sets `file` and `carried` to the files shown on the page that the command needs, and that
+    /// are missing or outdated on its machine.
+    fn select_page_files_to_write(&mut self, console: &Console, context: CommandContext) {
         let machine = self.machine().to_owned();
         let read = |file: &PageFile| console.read_file_at(&machine, &file.name);
 

@@ -30,11 +30,11 @@ pub fn compare(recording: &Recording, played: &Played, pictures: &[Option<Pictur
         return findings;
     }
 
-    for (index, pictures) in pictures.iter().enumerate() {
-        if let Some(pictures) = pictures {
+    for (index, step_pictures) in pictures.iter().enumerate() {
+        if let Some(pair) = step_pictures {
             findings
                 .unexplained
-                .extend(compare_pictures(recording, index, pictures));
+                .extend(compare_pictures(recording, index, pair));
         }
     }
 
@@ -53,8 +53,8 @@ pub fn compare(recording: &Recording, played: &Played, pictures: &[Option<Pictur
 
     // A step has pictures only if the recorded swarm had settled before it.
     let steps = recording.steps.iter().zip(&played.answers).zip(pictures);
-    for ((step, answer), pictures) in steps {
-        if pictures.is_some()
+    for ((step, answer), step_pictures) in steps {
+        if step_pictures.is_some()
             && let Some(answer) = answer
         {
             findings.append(compare_answers(recording, step, answer));

@@ -39,7 +39,8 @@ const SLOW_IMAGE: &str = "slow-image";
 /// The name of the change whose value is a line of the shell, as `swarmlab run --if` takes it.
 pub(crate) const LINE_EDIT: &str = "if";
 
-/// The names of the changes that are neither about one service nor a fault of a step.
+/// The names of the changes that are neither about one service nor a fault of a step, as
+/// offered for an unknown name. `activate` and `if` are accepted too, but not offered.
 const NAMES: [&str; 13] = [
     "managers",
     "workers",
@@ -372,7 +373,7 @@ impl EditKind {
     }
 }
 
-/// The names of all changes that are not about one service.
+/// The changes to offer for an unknown name, apart from those about one service.
 pub(super) fn names<'n>() -> impl Iterator<Item = &'n str> + Clone {
     NAMES.into_iter().chain(Verb::ALL.iter().map(|it| it.key))
 }

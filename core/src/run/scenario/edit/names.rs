@@ -182,15 +182,15 @@ impl ParsedScenario {
     }
 
     /// Returns the names in the steps of a change that only a run can check.
-    pub(super) fn awaited_names(&self, edit: &ScenarioEdit) -> Vec<AwaitedName> {
+    pub(super) fn names_to_check_in_run(&self, edit: &ScenarioEdit) -> Vec<AwaitedName> {
         if matches!(edit.kind, EditKind::Line(_)) {
             // Each part of a line is a change of its own.
             return Vec::new();
         }
 
-        let node_words = edit.kind.node_words();
         let mut names = self.names_in_operands(edit);
 
+        let node_words = edit.kind.node_words();
         let terms = node_words
             .iter()
             .flat_map(|word| NodeTerm::parse_among(word, &self.nodes));

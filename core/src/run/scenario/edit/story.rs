@@ -22,7 +22,7 @@ impl ParsedScenario {
     pub(crate) fn change_unchecked(&mut self, edit: &ScenarioEdit) -> Result<(), EditError> {
         // A change may say `web` for the service `shop_web` of a stack.
         let edit = &self.with_full_name(edit.clone())?;
-        let awaited = self.awaited_names(edit);
+        let awaited = self.names_to_check_in_run(edit);
         self.overrides.awaited.extend(awaited);
 
         let moment = edit.moment;

@@ -54,7 +54,7 @@ pub(super) struct RunningScript {
     returned: Option<CommandOutput>,
     /// Files that its docker commands tried to read and that do not exist.
     missing_files: Vec<String>,
-    /// Whether the script is being executed right now.
+    /// Whether `resume_script` is already running the script, and so must not be called again.
     is_busy: bool,
     /// Whether the innermost shell waits for standard input.
     awaits_input: bool,
@@ -63,7 +63,7 @@ pub(super) struct RunningScript {
     /// Whether the script has called a program that may change something.
     has_written: bool,
     /// What the script has printed on the terminal, and why its last program failed.
-    printed: CommandOutput,
+    outcome: CommandOutput,
 }
 
 /// A shell, on the machine or in a container.
@@ -140,6 +140,25 @@ impl RunningScript {
         self.returned = Some(CommandOutput::default());
     }
 
+    /// If the last program failed by a mistake in the script, such as an unknown option, makes
+    /// that the failure of the command, in place of an earlier program's error.
+    fn note_mistake(&mut self) {
+        if let Some(innermost) = self.shells.last()
+            && innermost.process.is_mistaken()
+        {
+            self.outcome.failure = Failure::Mistake;
+            self.outcome.error.clear();
+        }
+    }
+
+    /// Returns the failure that the report has to show for a snag of the innermost shell, if any.
+    fn failure_to_report(&self, snag: &Snag) -> Option<CommandOutput> {
+        let innermost = self.shells.last()?;
+        let is_in_container = innermost.container.is_some();
+        let failure = program_failure_of(snag, &innermost.process, is_in_container)?;
+        Some(failure.with_exit_code(innermost.process.shell().status))
+    }
+
     /// Whether the report has to show a failed call. A script can handle a refusal by the cluster,
     /// as with `|| true`. A command that is invalid or not simulated is reported regardless.
     fn must_report_failure(&self, call: &ParsedCall, outcome: &CommandOutput) -> bool {
@@ -201,7 +220,7 @@ impl Stage {
             awaits_input: false,
             awaited_engine: None,
             has_written: false,
-            printed: CommandOutput::default(),
+            outcome: CommandOutput::default(),
         };
 
         self.scripts.insert(process, running);
@@ -267,6 +286,11 @@ impl Stage {
     /// Runs a script until it has to wait or ends.
     fn resume_script(&mut self, process: u32) {
         while let Some(ShellPause { step, container }) = self.advance_shell(process) {
+            // A program that ends at once calls `end_program`, which must not re-enter this loop.
+            if let Some(script) = self.scripts.get_mut(&process) {
+                script.is_busy = true;
+            }
+
             self.attribute_to_command(process);
             let now = self.swarm.kernel.now;
             match step {
@@ -309,39 +333,40 @@ impl Stage {
     /// Runs the innermost shell of a script until it calls a program, pauses, ends or cannot go on.
     /// Passes on its output, and notes its failures for the report. Returns `None` if the process
     /// has no script any more.
-    fn advance_shell(&mut self, process: u32) -> Option<ShellPause> {
-        let script = self.scripts.get(&process)?;
+    fn advance_shell(&mut self, process_id: u32) -> Option<ShellPause> {
+        let script = self.scripts.get(&process_id)?;
         let container = script.shells.last()?.container;
         let machine = script.machine;
         self.prepare_for_shell(machine, container);
 
-        let returned = self.take_result(process);
-        let script = self.scripts.get_mut(&process)?;
-        let shell = &mut script.shells.last_mut()?.process;
+        let returned = self.take_result(process_id);
+        let script = self.scripts.get_mut(&process_id)?;
+        let innermost = &mut script.shells.last_mut()?.process;
         let step = if let Some(site) = container {
-            advance_in(&mut self.swarm, site, shell, returned.as_ref())
+            advance_in(&mut self.swarm, site, innermost, returned.as_ref())
         } else {
             let context = &mut self.swarm.kernel;
             context.client.stand_at(&self.machines.setup(machine).name);
-            advance_on_machine(context, shell, returned.as_ref(), &mut script.late_files)
+            advance_on_machine(
+                context,
+                innermost,
+                returned.as_ref(),
+                &mut script.late_files,
+            )
         };
-        script.is_busy = true;
+        let printed = innermost.take_printed();
         script.awaits_input = matches!(step, Err(Snag::Input));
 
-        if let Err(snag) = &step
-            && let Some(failure) = program_failure_of(snag, shell, container.is_some())
-        {
-            let failure = failure.with_exit_code(shell.shell().status);
-            self.lines.note_program_failure(process, failure);
-        }
-        // A mistake in the script, such as an unknown option, replaces an earlier program's error.
-        if shell.is_mistaken() && step.is_ok() {
-            script.printed.failure = Failure::Mistake;
-            script.printed.error.clear();
+        match &step {
+            Ok(_) => script.note_mistake(),
+            Err(snag) => {
+                if let Some(failure) = script.failure_to_report(snag) {
+                    self.lines.note_program_failure(process_id, failure);
+                }
+            }
         }
 
-        let printed = shell.take_printed();
-        self.pass_on_output(process, printed);
+        self.pass_on_output(process_id, printed);
         Some(ShellPause { step, container })
     }
 
@@ -373,9 +398,9 @@ impl Stage {
         let outcome = script.returned.take()?;
 
         // The failure reason of the last program becomes that of the whole command.
-        script.printed.failure = outcome.failure;
-        script.printed.error.clone_from(&outcome.error);
-        script.printed.hint.clone_from(&outcome.hint);
+        script.outcome.failure = outcome.failure;
+        script.outcome.error.clone_from(&outcome.error);
+        script.outcome.hint.clone_from(&outcome.hint);
 
         if let Some(call) = script.called.take() {
             if !call.is_read_only() {
@@ -440,7 +465,7 @@ impl Stage {
         script.machine = ended.caller.unwrap_or(script.machine);
         script.returned = Some(CommandOutput {
             exit_code: shell.status,
-            failure: script.printed.failure,
+            failure: script.outcome.failure,
             ..ended.printed
         });
         self.container_shell = ended.container.map(|site| ContainerShell {
@@ -471,10 +496,10 @@ impl Stage {
         self.keep_shell_changes(&script.began_with, ended.shell());
 
         if !script.has_written && exit_code == 0 {
-            self.log_read_only_step(process, script.text, &script.printed.stdout);
+            self.log_read_only_step(process, script.text, &script.outcome.stdout);
         }
 
-        let outcome = script.printed.with_exit_code(exit_code);
+        let outcome = script.outcome.with_exit_code(exit_code);
         self.exit(process, &outcome, missing_files);
     }
 
@@ -754,7 +779,7 @@ impl Stage {
             text: text.to_owned(),
         };
         if let Some(script) = self.scripts.get_mut(&process) {
-            script.printed.push(is_error, text);
+            script.outcome.push(is_error, text);
         }
         let now = self.swarm.kernel.now;
         self.swarm.kernel.trace.record(now, output);
