@@ -346,6 +346,18 @@ fn sly_answers_fail_with_a_reason_and_unusual_ones_count() {
 }
 
 #[test]
+fn early_requests_are_explained_by_the_health_check_of_the_image() {
+    let lesson = include_str!("../../../../lessons/23-no-lost-request.yaml")
+        .replace("shop:2: {", "shop:2: {health: {passes_after: 2s}, ");
+    let directory = plan::directory("image-health", &[("lesson.yaml", &lesson)]);
+    let path = directory.join("lesson.yaml").display().to_string();
+
+    let typed = "docker service update --health-interval 2s --image shop:2 shop\n";
+    let (text, _, _) = run(&["learn", &path], typed);
+    assert!(text.contains("The health check passes after 2s"), "{text}");
+}
+
+#[test]
 fn marks_show_help_and_copies() {
     let directory = plan::directory("help", &[]);
     let files = [

@@ -303,7 +303,8 @@ fn explain_early_requests(swarm: &Swarm, service: &Service, language: &str) -> O
         return None;
     }
 
-    Some(match health_command(&spec.task) {
+    // Ask the container, because its health check can come from the image as well as the spec.
+    Some(match container.health_at(context.now) {
         Some(_) => say!(
             language,
             "The health check passes after {delay}, and `{name}` needs {warm_up} to become ready.",
