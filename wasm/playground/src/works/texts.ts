@@ -3,7 +3,8 @@ import { language } from "../messages";
 
 /** So many names of variables are listed. */
 const NAMED_MAX = 6;
-const shortList = (names: string[]) => names.slice(0, NAMED_MAX).join(", ") + (names.length > NAMED_MAX ? ", …" : "");
+const shortList = (names: string[]) =>
+  [...names].slice(0, NAMED_MAX).join(", ") + (names.length > NAMED_MAX ? ", …" : "");
 
 const en = {
   placeholder: (word: string) => `Replace \`${word}\` and press Enter.`,
