@@ -100,8 +100,10 @@ function isForReview(player: Player, { markdown, inspected, scenario, others }: 
   if (bringsCluster || isEmbedded || player.experiment) return false;
   if (page.stack) return true;
 
+  // The frame lags behind a line that has just been typed.
+  const latest = player.terminal.log.at(-1) ?? player.history;
   // The demo has its own images and ports. A stack goes to it only if the user has prepared it, as with a secret.
-  const isUntouchedDemo = page.isFirstPage || (player.yaml === first.yaml && !player.history?.undoCount);
+  const isUntouchedDemo = page.isFirstPage || (player.yaml === first.yaml && !latest?.undoCount);
   return isUntouchedDemo && others.some(isTopLevelStack);
 }
 
