@@ -197,6 +197,7 @@
   data-playing={active.isPlaying}
   data-at={active.frame?.now ?? ""}
   data-known={!!terminal && !!sheet && (player.future?.complete ?? false)}
+  data-drawn={player.isDrawn && active.mechanism !== null}
   data-busy={active.clock.typing > 0}
   data-fingerprint={active.frame?.fingerprint ?? ""}
 >

@@ -169,8 +169,10 @@ export class Clock {
     // The clock must not pass a stop that is still being computed.
     if (isLast && !complete) return this.now;
     this.#isFresh = false;
-    // No sentence follows the last one, so there is nothing to hold back.
-    if (isLast || wanted < next.at_ns) return wanted;
+
+    // No sentence follows the last one, so the clock runs on. But verdicts and votes would fade before they are read.
+    if (!next || wanted < next.at_ns || (isLast && !next.scene)) return wanted;
+
     this.isPlaying = false;
     return next.at_ns;
   }

@@ -7,6 +7,7 @@ import type { Ahead, Diagnostic, Frame } from "./protocol";
 import type { Named } from "../works/files";
 import { t } from "../messages";
 import { haltsAmong } from "../narrator/halts";
+import { lastStop } from "../narrator/sentences";
 import { Overview } from "../picture/overview/overview.svelte";
 import { Scene } from "../picture/scene.svelte";
 import { Sight } from "../picture/sight.svelte";
@@ -150,6 +151,16 @@ export class Player extends Run {
     return this.experiment?.active ?? this;
   }
 
+  /**
+   * Whether the pictures have caught up with the clock. Frames come from a worker, and so always trail a running clock:
+   * then it is enough that they show its last stop.
+   */
+  get isDrawn(): boolean {
+    if (this.experiment) return this.experiment.columns.every((column) => column.isDrawn);
+    if (this.isPlaying) return this.stop === lastStop(this.stops, this.now);
+    return this.frame?.now === Math.round(this.now);
+  }
+
   /** What lies ahead of all swarms on the page. */
   get future(): Ahead | null {
     return (this.experiment ?? this).ahead;
@@ -203,14 +214,22 @@ export class Player extends Run {
     const { diagnostics, frame } = await this.#sim.ask("open", yaml, at ?? this.now);
     this.diagnostics = diagnostics;
     if (!frame) return false;
+
     this.yaml = yaml;
-    this.visit = this.ahead = null;
+    this.visit = null;
     this.deselect();
     // A search that was meant for one scenario would hide the services of the next.
     this.overview.search("");
     this.terminal.reset();
-    if (at === null) this.refresh();
-    else this.clock.reset(at);
+
+    if (at === null) {
+      // The script and the timeline stay until the new run is known, or a menu that is open there would close.
+      this.changeAfter(Infinity);
+      this.refresh();
+    } else {
+      this.ahead = null;
+      this.clock.reset(at);
+    }
     this.show(frame, "jump");
     return true;
   }

@@ -1,6 +1,6 @@
 /** Pastes and drops, as the browser makes them. */
 import { expect, type Page } from "@playwright/test";
-import { state } from "./page";
+import { settled, state } from "./page";
 
 /** Pastes a text into the focused element, and waits until the page has taken it. */
 export async function paste(page: Page, text: string) {
@@ -34,6 +34,7 @@ export async function dropFolder(page: Page, path: string) {
 
 /** Goes to the end of what is known, where every line has returned. */
 export async function finish(page: Page) {
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
   await page.locator("body").dispatchEvent("keydown", { key: "End" });
+  await settled(page);
 }

@@ -1,7 +1,7 @@
 /** Building a swarm without typing: forms, menus, the main button, and the search for an example. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop, finish } from "./bring";
-import { open, pause, remarks, showSheet, state, type, violations, watch } from "./page";
+import { open, pause, remarks, SETTLED, showSheet, state, type, violations, watch } from "./page";
 
 watch(test);
 test.use({
@@ -35,14 +35,18 @@ async function submit(page: Page, command: string) {
 async function follow(page: Page, last: string): Promise<string[]> {
   const labels: string[] = [];
   while (labels.at(-1) !== last) {
-    await idle(page);
-    await expect(state(page)).toHaveAttribute("data-known", "true");
     // The label is read and pressed at once, because it can change while the clock runs.
-    const label = await main(page).evaluate((button: HTMLElement, wanted) => {
-      const text = button.innerText;
-      if (text !== wanted) button.click();
-      return text;
-    }, last);
+    const pressed = await page.waitForFunction(
+      ({ selector, wanted }) => {
+        const button = document.querySelector<HTMLElement>(`${selector} .narrator .primary`);
+        const text = button?.innerText ?? "";
+        if (text !== wanted) button?.click();
+        return text;
+      },
+      { selector: SETTLED, wanted: last },
+    );
+
+    const label = await pressed.jsonValue();
     if (!label.startsWith("Go on")) labels.push(label);
     expect(labels.length, labels.join()).toBeLessThan(12);
   }

@@ -2,7 +2,20 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { drop } from "./bring";
-import { choose, misplaced, open, pause, seek, sheet, showSheet, state, type, violations, watch } from "./page";
+import {
+  choose,
+  misplaced,
+  open,
+  pause,
+  seek,
+  settled,
+  sheet,
+  showSheet,
+  state,
+  type,
+  violations,
+  watch,
+} from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 }, permissions: ["clipboard-read", "clipboard-write"] });
@@ -23,14 +36,13 @@ async function answered(page: Page, count: number) {
   await expect(page.locator(".board")).toHaveAttribute("aria-busy", "false");
   // The first few runs give no odds.
   await expect(page.locator(".provisional", { hasText: /in (\d+|none) of \d+ (runs|others)/ })).toHaveCount(0);
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
 }
 
 /** Waits for all runs to be counted, and for the columns to play the outcomes that their answers name. */
 async function counted(page: Page) {
   await expect(answers(page).first()).toBeVisible({ timeout: 120_000 });
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
 }
 
 /** Makes a variant from a menu. Those of nodes and services have their questions one click further. */
@@ -104,6 +116,7 @@ test("work in every column is kept, shared, embedded and downloaded", async ({ p
 
   await expect.poll(() => kept(page)).toContain("web-alb=7");
   await page.reload();
+  await counted(page);
   await isSame();
   const file = await download(page);
   expect(file).toMatch(/web-alb=5.*^variants:.*crash=swarm-worker2@10s.*web-alb=7/ms);

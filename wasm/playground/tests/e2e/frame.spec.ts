@@ -10,6 +10,7 @@ import {
   open,
   seek,
   selectService,
+  settled,
   showSheet,
   smallTexts,
   state,
@@ -24,7 +25,6 @@ test.use({ viewport: { width: 1366, height: 657 }, storageState: { cookies: [], 
 const main = (page: Page) => page.locator(".narrator .primary");
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const field = (page: Page, label: string) => page.getByRole("dialog").getByLabel(label, { exact: true });
-const known = (page: Page) => page.locator(".page[data-known=true][data-busy=false]").waitFor();
 
 const cardBoxes = (page: Page) =>
   page.getByRole("article").evaluateAll((cards) => cards.map((card) => JSON.stringify(card.getBoundingClientRect())));
@@ -40,7 +40,6 @@ const liveries = (page: Page) =>
 
 async function submit(page: Page) {
   await button(page, "Run it").click();
-  await known(page);
   await finish(page);
 }
 
@@ -55,7 +54,7 @@ for (const [width, height] of [
 
     async function check(mode: string) {
       await expect(state(page)).toHaveAttribute("data-mode", mode);
-      await known(page);
+      await settled(page);
       expect(await main(page).boundingBox(), mode).toEqual(place);
       expect(await smallTexts(page), mode).toEqual([]);
       expect(await page.locator("html").evaluate((root) => [root.scrollWidth, root.scrollHeight]), mode).toEqual([
@@ -106,7 +105,6 @@ test("thirty nodes stand still through an update of 200 tasks", async ({ page })
 - {at: 1s, run: docker service create -d --name web --replicas 200 nginx:1.26}
 - {at: 10s, run: docker service update -d --update-parallelism 50 --image nginx:1.27 web}\n`,
   });
-  await known(page);
   await seek(page, 0);
   await expect(page.locator(".card strong:not(.hidden)")).toHaveCount(30);
 
@@ -126,7 +124,7 @@ test("a task keeps its look through a failed update and its rollback, and a slot
   await type(page, "docker service update -d --image nginx:9.99 web-alb");
   await seek(page, 20);
   await type(page, "docker service rollback -d web-alb");
-  await known(page);
+  await settled(page);
 
   for (const seconds of [10.5, 12, 15, 19, 20.5, 40]) {
     await seek(page, seconds);
@@ -217,7 +215,7 @@ test("the first minute takes at most twelve presses", async ({ page }) => {
     pressCount += 1;
     expect(pressCount).toBeLessThanOrEqual(12);
 
-    await known(page);
+    await settled(page);
     await page
       .locator(".page[data-playing=false]")
       .or(main(page).filter({ hasNotText: "Go on" }))
@@ -236,11 +234,19 @@ test("a scenario about a failure reaches it with one press", async ({ page }) =>
 test("a question has no hidden check and no early verdict, and Back returns from it", async ({ page }) => {
   await open(page, "#playground@10");
   await type(page, "crash swarm-worker1");
-  const provisional = page.locator(".plate:not(.good, .warning, .bad) .provisional").first().innerText();
+
+  // A fast machine has counted the odds between two polls, so the page itself notes the first answer.
+  const firstAnswer = await page.evaluateHandle(() => {
+    const noted = { text: "" };
+    new MutationObserver(() => {
+      noted.text ||= document.querySelector(".plate:not(.good, .warning, .bad) .provisional")?.textContent ?? "";
+    }).observe(document.body, { childList: true, subtree: true });
+    return noted;
+  });
   await choose(page, "What if…", "there is one worker more");
-  expect(await provisional).toMatch(/^So far, in one run:/);
 
   await expect(page.locator(".plate.warning")).toHaveCount(2, { timeout: 120_000 });
+  expect((await firstAnswer.jsonValue()).text).toMatch(/^So far, in one run:/);
   await showSheet(page, "Details");
   await expect(page.getByRole("table", { name: "Outcomes" })).not.toContainText("expectation");
 
@@ -289,7 +295,7 @@ test("the text of a page follows a run that is watched again", async ({ page }) 
   await drop(page, { "a.md": `<!-- swarmlab example=playground begins=10s -->\n\n${[5, 6, 7].map(step).join("")}` });
   for (let count = 0; count < 3; count += 1) {
     await button(page, "Run").first().click();
-    await known(page);
+    await settled(page);
   }
 
   await seek(page, 0);

@@ -2,7 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { colour } from "../../src/picture/palette";
 import { drop } from "./bring";
-import { goOnTo, happened, line, misplaced, open, pause, seek, state, type, violations, watch } from "./page";
+import { goOnTo, happened, line, misplaced, open, pause, seek, settled, state, type, violations, watch } from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1366, height: 657 }, storageState: { cookies: [], origins: [] } });
@@ -14,6 +14,7 @@ const labels = (page: Page) => page.locator(".messages > span");
 /** Goes on by exactly one stop. */
 async function next(page: Page, text: RegExp) {
   await expect(state(page)).toHaveAttribute("data-playing", "false");
+  await settled(page);
   await page.keyboard.press("ArrowRight");
   await expect(happened(page)).toContainText(text);
 }
@@ -139,6 +140,7 @@ test("a swarm that outgrows a low window keeps its tasks and their names in view
     await type(page, text);
   await line(page).blur();
   await goOnTo(page, /paused the update/);
+  await pause(page);
   await expect(page.locator(".update .paused")).toBeVisible();
   expect(await misplaced(page)).toEqual([]);
   await page.getByRole("button", { name: "Fold" }).click();
@@ -156,7 +158,7 @@ test("with 200 tasks on 31 nodes, old and new fill the cells, and no node moves"
   });
   const canvas = page.locator(".cells canvas");
   await expect(canvas).toBeVisible();
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
   await pause(page);
   await seek(page, 9);
   const before = await canvas.boundingBox();

@@ -34,7 +34,6 @@ async function act(page: Page, at: number, text: string, later: number) {
   await seek(page, at);
   await type(page, text);
   await pause(page);
-  await expect(state(page)).toHaveAttribute("data-known", "true");
   await seek(page, later);
 }
 

@@ -11,6 +11,7 @@ import {
   pause,
   remarks,
   seek,
+  settled,
   sheet,
   showSheet,
   smallTexts,
@@ -26,6 +27,15 @@ test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const narrator = (page: Page) => page.locator(".narrator");
 const moment = async (page: Page) => Number(await state(page).getAttribute("data-at"));
+
+/** Makes every answer of a worker come several frames late, so that the picture trails the clock on any machine. */
+const delayWorkers = (page: Page) =>
+  page.addInitScript(() => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message: unknown) {
+      setTimeout(() => postMessage.call(this, message), 50);
+    };
+  });
 
 test("each stop of a crash has its cause, its marks and its countdown", async ({ page }) => {
   await open(page, "#playground@10");
@@ -68,12 +78,16 @@ test("one key leads through a lost quorum and a failed update", async ({ page })
 });
 
 test("the first minute says what the run does when the visitor leaves its script", async ({ page }) => {
+  await delayWorkers(page);
   await open(page);
   await button(page, "What to do with swarm-worker1").click();
   await page.getByRole("menuitem", { name: /Cut its power/ }).click();
   await expect(happened(page)).toContainText("lost power");
   await goOnTo(page, /was drained/);
   await goOnTo(page, /no suitable node/);
+
+  // This is the last stop, and its verdicts stay until the visitor goes on.
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
   await expect(page.locator(".stamp.struck")).toHaveCount(3);
   await expect(page.locator(".count")).toContainText("0 of 4 running");
 });
@@ -109,7 +123,6 @@ test("expectations that the user has broken are hidden, or explained", async ({ 
     "own.yaml":
       "cluster: {managers: 1}\nsteps: [{run: docker service create -d --name web nginx}]\nexpect: [{at: 30s, service: web, running: 1}]\n",
   });
-  await expect(state(page)).toHaveAttribute("data-known", "true");
   await seek(page, 10);
   await type(page, "docker service scale -d web=2");
   await expect(page.locator(".mark.fails")).toBeAttached();
@@ -131,6 +144,7 @@ for (const [address, width, height, colorScheme] of [
     await open(page, address);
     if (address.includes("what-if")) {
       await expect(page.locator("strong.answer").first()).toBeVisible();
+      await settled(page);
     }
     await expect(happened(page)).not.toBeEmpty();
     expect(

@@ -32,7 +32,6 @@ const shown = (page: Page) =>
 
 async function compare(page: Page) {
   await pause(page);
-  await expect(state(page)).toHaveAttribute("data-known", "true");
   const yaml = await saved(page);
   const at = Number(await state(page).getAttribute("data-at"));
   const core = viewAt(yaml, at);

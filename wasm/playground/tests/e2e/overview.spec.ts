@@ -1,7 +1,7 @@
 /** Finding services, grouping nodes and reading free capacity in a cluster of an operator's size. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop } from "./bring";
-import { choose, open, pause, seek, sheet, showSheet, state, violations, watch } from "./page";
+import { choose, open, pause, seek, settled, sheet, showSheet, violations, watch } from "./page";
 
 watch(test);
 
@@ -42,7 +42,7 @@ async function bring(page: Page, yaml: string) {
   await open(page);
   await drop(page, { "cluster.yaml": yaml });
   await expect(page).toHaveTitle(new RegExp(`^${/^title: (.*)$/m.exec(yaml)?.[1]}`));
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
   await pause(page);
   await seek(page, 10);
 }

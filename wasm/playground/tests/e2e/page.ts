@@ -26,10 +26,15 @@ export function watch(test: TestType<{ page: Page }, object>) {
 /** The element with the state of the page, so that tests need no fixed delays. */
 export const state = (page: Page) => page.locator(".page");
 
+/** Matches the page while no line is on its way, the run is computed, and the picture has caught up with the clock. */
+export const SETTLED = ".page[data-ready=true][data-busy=false][data-known=true][data-drawn=true]";
+
+/** Waits until the page may be read once, without polling. */
+export const settled = (page: Page) => page.locator(SETTLED).waitFor();
+
 export async function open(page: Page, address = "") {
   await page.goto(`./${address}`);
-  await expect(state(page)).toHaveAttribute("data-ready", "true");
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
 }
 
 export async function pause(page: Page) {
@@ -39,6 +44,7 @@ export async function pause(page: Page) {
     }
     await expect(state(page)).toHaveAttribute("data-playing", "false", { timeout: 1000 });
   }).toPass();
+  await settled(page);
 }
 
 export const line = (page: Page) => page.getByLabel("A line for the console");
@@ -88,8 +94,11 @@ export const fileTab = (page: Page, name: string | RegExp) => page.getByRole("ta
 
 /** The parts of the pictures that leave their box, and the cards that cover each other. */
 export const misplaced = (page: Page) =>
-  page.locator(".stage").evaluateAll((stages) =>
-    stages.flatMap((stage) => {
+  page.locator(".stage").evaluateAll(async (stages) => {
+    // A picture learns the new size of its box at the end of the next animation frame.
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+
+    return stages.flatMap((stage) => {
       const room = stage.getBoundingClientRect();
       const isOutside = (box: DOMRect) =>
         Math.max(room.left - box.left, room.top - box.top, box.right - room.right, box.bottom - room.bottom) > 1;
@@ -106,8 +115,8 @@ export const misplaced = (page: Page) =>
           cards.some((b) => a !== b && covers(a.getBoundingClientRect(), b.getBoundingClientRect())),
         ),
       ].map((part) => part.textContent);
-    }),
-  );
+    });
+  });
 
 /** The texts that are below 12 px on the screen. */
 export const smallTexts = (page: Page) =>
@@ -127,10 +136,13 @@ export const smallTexts = (page: Page) =>
   });
 
 export async function seek(page: Page, seconds: number) {
+  // The slider reaches only as far as the run is computed.
+  await settled(page);
   await page
     .locator(".time")
     .getByRole("slider")
     .fill(String(seconds * 1e9));
+  await settled(page);
   await expect(state(page)).toHaveAttribute("data-at", String(seconds * 1e9));
 }
 
@@ -151,18 +163,17 @@ export const happened = (page: Page) => page.locator(".happened");
 export async function goOnTo(page: Page, text: RegExp) {
   // The sentence is read and the key pressed in one turn of the page, so that no stop is passed unseen.
   await page.waitForFunction(
-    ({ source, flags }) => {
-      if (new RegExp(source, flags).test(document.querySelector<HTMLElement>(".happened")?.innerText ?? ""))
-        return true;
+    ({ source, flags, selector }) => {
+      // The key acts on the clock. While the sentence trails that, a press would pass the stop that is about to be shown.
+      if (!document.querySelector(selector)) return false;
 
-      const { busy, known, playing, at } = document.querySelector<HTMLElement>(".page")?.dataset ?? {};
-      const wanted = Number(document.querySelector<HTMLInputElement>(".time input")?.value);
-      const hasFrame = playing === "true" || Math.abs(wanted - Number(at)) <= 1e6;
-      if (busy === "false" && known === "true" && hasFrame)
-        document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
+      const sentence = document.querySelector<HTMLElement>(".happened")?.innerText ?? "";
+      if (new RegExp(source, flags).test(sentence)) return true;
+
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
       return false;
     },
-    { source: text.source, flags: text.flags },
+    { source: text.source, flags: text.flags, selector: SETTLED },
     { timeout: 60_000 },
   );
 }

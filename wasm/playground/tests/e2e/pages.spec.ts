@@ -3,7 +3,7 @@ import { expect, test, type Page } from "@playwright/test";
 import { origin } from "../../playwright.config";
 import { pack } from "../../src/works/share";
 import { drop, paste } from "./bring";
-import { line, open, pause, showSheet, state, violations, watch } from "./page";
+import { line, open, pause, settled, showSheet, state, violations, watch } from "./page";
 
 watch(test);
 test.use({
@@ -144,6 +144,7 @@ test("a page without marks is followed by clicks, rewound, kept, shared and embe
   await press(page, "Back to here", 7);
   await expect(services).toHaveText(["web"]);
   await expect(block(page, 9)).not.toContainText("Creating");
+  await settled(page);
   const fingerprint = (await state(page).getAttribute("data-fingerprint")) ?? "";
   await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works"))).not.toContain("cache");
   await press(page, "Share");

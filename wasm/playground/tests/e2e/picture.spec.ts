@@ -1,7 +1,7 @@
 /** The picture says what is so, and stands still. `unit/truth.test.ts` has the law. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop, finish, paste } from "./bring";
-import { misplaced, open, pause, seek, sheet, showSheet, state, type, violations, watch } from "./page";
+import { misplaced, open, pause, seek, settled, sheet, showSheet, type, violations, watch } from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 } });
@@ -61,7 +61,7 @@ test("no card moves when tasks, badges and votes come and go", async ({ page }) 
     await open(page, address);
     await expect(page.getByRole("button", { name: "Full screen" })).toBeVisible();
     for (const [index, line] of lines.entries()) await typeAndGo(page, line, 20 * (index + 1));
-    await expect(state(page)).toHaveAttribute("data-known", "true");
+    await settled(page);
 
     const before = await places(page);
     for (const seconds of [0, 2, 11, 21, 30]) {

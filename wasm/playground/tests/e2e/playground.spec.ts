@@ -11,6 +11,7 @@ import {
   remarks,
   seek,
   selectService,
+  settled,
   sheet,
   showSheet,
   state,
@@ -343,7 +344,7 @@ test("a task that waits is placed by the change that is proposed", async ({ page
   await open(page);
   await type(page, "docker service create --name db --constraint node.labels.disk==ssd redis");
   // The line waits for what will not happen; time does not run away with it.
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
   await expect(page.locator(".lanes .end")).toHaveText(/^(\d+ |1m\d+)s$/);
   await page.getByRole("button", { name: "db.1", exact: true }).click();
   await page.getByRole("button", { name: "label swarm-worker1 disk=ssd" }).click();

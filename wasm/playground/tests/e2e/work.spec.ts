@@ -1,7 +1,7 @@
 /** Bringing work to the page and finding it again: files, pasted text, links, the browser's history. */
 import { expect, test, type Page } from "@playwright/test";
 import { finish, paste } from "./bring";
-import { choose, fileTab, line, misplaced, open, pause, seek, showSheet, state, type, watch } from "./page";
+import { choose, fileTab, line, misplaced, open, pause, seek, settled, showSheet, state, type, watch } from "./page";
 
 watch(test);
 
@@ -154,7 +154,7 @@ for (const [width, height] of [
     for (const scenario of ["playground", "spread-over-zones", "zone-lost-five-managers", "course"]) {
       await open(page, `#${scenario}@15`);
       await expect(page.getByRole("combobox", { name: "Scenario" })).toHaveValue(scenario);
-      await expect(state(page)).toHaveAttribute("data-known", "true");
+      await settled(page);
 
       const stage = await page.locator(".stage").boundingBox();
       expect(stage && stage.width * stage.height).toBeGreaterThan((width * height) / 2);
@@ -188,7 +188,7 @@ test("a new file has a tab, and is not called saved", async ({ page }) => {
 test("a task stays on its card at the moment it stops", async ({ page }) => {
   await open(page, "#playground@6");
   await type(page, "docker node update --availability drain swarm-worker2");
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
   const tasks = page.getByRole("article", { name: /^swarm-worker2/ }).getByRole("listitem");
   for (let tenths = 88; tenths <= 100; tenths += 1) {
     await seek(page, tenths / 10);
