@@ -24,9 +24,12 @@
     forced-color-adjust: none;
     print-color-adjust: exact;
   }
+  /* A square looks larger than a circle. A transform on each of hundreds of marks would slow every frame down. */
   [data-figure="square"] {
+    width: 0.92em;
+    height: 0.92em;
+    margin: 0.04em;
     border-radius: 16%;
-    scale: 0.92;
   }
   [data-figure="diamond"] {
     border-radius: 10%;

@@ -14,9 +14,6 @@ import { Sight } from "../picture/sight.svelte";
 import { Run, type Motion } from "./run.svelte";
 import { Terminal } from "./terminal.svelte";
 
-/** The picture marks what a stop names for this long. */
-const MARKED_NS = 2.5e9;
-
 export const hasVariants = (yaml: string) => /\bvariants["']?\s*:/.test(yaml);
 
 export class Player extends Run {
@@ -36,10 +33,7 @@ export class Player extends Run {
     return this.experiment.columns.flatMap((column) => column.halts).sort((a, b) => a.at_ns - b.at_ns);
   });
   /** The stop while the picture marks its nodes and tasks. A lesson points nothing out. */
-  marked = $derived.by(() => {
-    const point = this.stop;
-    return point && !this.isLesson && (this.frame?.now ?? 0) < point.at_ns + MARKED_NS ? point : undefined;
-  });
+  marked = $derived.by(() => (this.isStopRecent && !this.isLesson ? this.stop : undefined));
   /** Whether a learner is at work: nothing that is judged or proposed is shown. */
   isLesson = $state(false);
   /** The tasks that the exercise asks for. */

@@ -1,6 +1,6 @@
 /** The run of one swarm: the frame that is shown, and what lies ahead of it. */
 import { leading, takesChanges } from "../build/actions";
-import type { ControlLoop, Line, Mechanism, Pulse, Requests, View } from "../core";
+import type { ControlLoop, Line, Mechanism, NarratorStop, Pulse, Requests, View } from "../core";
 import { lastStop } from "../narrator/sentences";
 import { renew } from "./news";
 import type { Ahead, Frame, Series } from "./protocol";
@@ -11,6 +11,9 @@ import { liveryOf, type Livery } from "../picture/looks";
 
 /** How the last frame was reached: animations are shown only while the run plays. */
 export type Motion = "flow" | "jump";
+
+/** The picture marks what a stop names for this long. */
+const RECENT_NS = 2.5e9;
 
 export class Run {
   view = $state.raw<View | null>(null);
@@ -43,7 +46,7 @@ export class Run {
   );
   /** Whether the managers take commands. */
   canChange = $derived(takesChanges(this.view, this.mechanism?.quorum));
-  ahead = $state.raw<Ahead | null>(null);
+  #ahead = $state.raw<Ahead | null>(null);
   /** By their numbers, with services that were removed: their tasks take a while to stop. */
   serviceNames = $derived(
     new Map([
@@ -51,10 +54,26 @@ export class Run {
       ...(this.view?.services ?? []).map((one) => [one.id, one.name] as const),
     ]),
   );
-  /** The last stop up to the frame that is shown. */
-  stop = $derived(lastStop(this.ahead?.stops ?? [], this.frame?.now ?? 0));
+  /** The last stop up to the frame that is shown. Were it derived, Svelte would check every card in every frame. */
+  stop = $state.raw<NarratorStop>();
+  isStopRecent = $state(false);
   #versions = $derived(withVersionsOf(this.ahead?.survey.versions ?? [], this.tasks, this.#images));
   motion: Motion = "jump";
+
+  get ahead(): Ahead | null {
+    return this.#ahead;
+  }
+
+  set ahead(ahead: Ahead | null) {
+    this.#ahead = ahead;
+    this.#findStop();
+  }
+
+  #findStop() {
+    const now = this.frame?.now ?? 0;
+    this.stop = lastStop(this.#ahead?.stops ?? [], now);
+    this.isStopRecent = this.stop !== undefined && now < this.stop.at_ns + RECENT_NS;
+  }
 
   task(id: number | null): Task | undefined {
     return this.#tasksById.get(id ?? -1);
@@ -106,6 +125,8 @@ export class Run {
     if (frame.images) this.#images = frame.images;
     this.#mechanismText = frame.mechanism;
     this.frame = frame;
+
+    this.#findStop();
     this.fadeMs = this.#fades.reduce((last, at) => (at <= frame.now / 1e6 ? Math.max(last, at) : last), 0);
   }
 

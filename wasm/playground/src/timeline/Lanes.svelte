@@ -17,6 +17,7 @@
   /** Runs longer than this can be looked at more closely. */
   const LONG_NS = 120e9;
   const ZOOM_MAX = 512;
+  const TICK_NS = 1e8;
   /** The room for a time, at the hand and at the end. */
   const TIME_WIDTH = 58;
   /** The share of the window's width that the names of the variants may take. */
@@ -62,7 +63,9 @@
     ),
   );
 
-  let handX = $derived(Math.round(xOf(player.now)));
+  /** Each new value of the slider costs a layout, so a running clock is shown only as exactly as its label. */
+  let shownNow = $derived(player.isPlaying ? Math.floor(player.now / TICK_NS) * TICK_NS : player.now);
+  let handX = $derived(Math.round(xOf(shownNow)));
   /** The time stands after the hand, unless only the other side is free. */
   let timeSpan = $derived.by(() => {
     const after = { left: handX, right: handX + TIME_WIDTH };
@@ -125,9 +128,9 @@
     min={from}
     max={from + span}
     step="1000000"
-    value={player.now}
+    value={shownNow}
     aria-label={t.moment}
-    aria-valuetext={clock(player.now)}
+    aria-valuetext={clock(shownNow)}
     {onwheel}
     oninput={(event) => seek(event.currentTarget.valueAsNumber)}
     onpointermove={(event) => tell(momentAt(event))}
@@ -155,7 +158,7 @@
     </span>
   {/if}
   <div class="hand" style:translate="{handX}px">
-    <span class="clock" class:before={timeSpan.left < handX}>{clock(player.now)}</span>
+    <span class="clock" class:before={timeSpan.left < handX}>{clock(shownNow)}</span>
   </div>
   {#if hovered || future?.tooLarge}<span class="said clipped">{hovered || t.tooLarge}</span>{/if}
 </div>

@@ -15,6 +15,9 @@
   const CRACK = "M1-6-2-1 2 1-1 7";
   /** The nodes do not beat in step. Multiples of this share lie far apart. */
   const PHASE = 0.382;
+  /** A heart travels between these parts of its wire, which keeps it clear of both cards. */
+  const START = 0.78;
+  const END = 0.22;
 
   let { player } = $derived(drawing);
   let links = $derived(linksOf(drawing));
@@ -24,9 +27,14 @@
   const hasArrow = ({ nodes }: Link) =>
     player.scene.messages.some(({ kind, to }) => kind !== "assignment" || nodes.includes(to));
 
-  function heartAt({ at, state }: Link, index: number) {
+  /** A heart moves a few pixels in a second. In steps of half a pixel, most frames have nothing to paint. */
+  const snapped = (length: number) => Math.round(2 * length) / 2;
+
+  function transformOf({ at, state }: Link, index: number): string {
     const travels = state === "beating" && !isStill();
-    return at(travels ? 0.78 - 0.56 * ((beats + index * PHASE) % 1) : 0.5);
+    const progress = (beats + index * PHASE) % 1;
+    const { x, y } = at(travels ? START - (START - END) * progress : 0.5);
+    return `translate(${snapped(x)} ${snapped(y)})`;
   }
 </script>
 
@@ -37,8 +45,7 @@
     {#if link.cut}
       <CutSign cut={link.cut} at={link.at(0.5)} />
     {:else if player.loop?.leader !== null && !hasArrow(link) && !(link.isBetweenManagers && link.state === "silent")}
-      {@const { x, y } = heartAt(link, index)}
-      <g class="heartbeat {link.state}" transform="translate({x.toFixed(1)} {y.toFixed(1)})">
+      <g class="heartbeat {link.state}" transform={transformOf(link, index)}>
         <path d={HEART} />
         {#if link.state === "silent"}
           <path class="crack" d={CRACK} />

@@ -108,6 +108,8 @@
   }
   .messages :global(i) {
     position: absolute;
+    top: -9px;
+    left: -9px;
     z-index: 5;
     width: 18px;
     height: 18px;
@@ -115,6 +117,5 @@
     color: var(--paper);
     font: 700 13px/18px var(--sans);
     text-align: center;
-    offset-rotate: 0deg;
   }
 </style>

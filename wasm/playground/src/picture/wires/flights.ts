@@ -1,7 +1,8 @@
 /** Moves messages along their wires. */
 import type { WireMessage } from "../../core";
-import { pathOf, type Point } from "../layout/geometry";
+import type { Point } from "../layout/geometry";
 import type { Livery } from "../looks";
+import { way } from "../requests/stream";
 
 export interface Flight {
   message: WireMessage;
@@ -13,8 +14,20 @@ const SIGNS = { assignment: "", vote_request: "?", vote: "✓", refusal: "✗" }
 /** The time between two tasks that leave the leader together. */
 const STAGGER_MS = 90;
 
+/** A flight follows its wire in so many straight legs. */
+const LEG_COUNT = 24;
+
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 export const isStill = () => reducedMotion.matches;
+
+/** The compositor plays transforms by itself, whereas an `offset-path` needs the main thread in every frame. */
+function keyframesAlong(points: Point[]): Keyframe[] {
+  const pointAt = way(points);
+  return Array.from({ length: LEG_COUNT + 1 }, (_, leg) => {
+    const { x, y } = pointAt(leg / LEG_COUNT);
+    return { transform: `translate(${x}px, ${y}px)` };
+  });
+}
 
 /** Starts the flights in an overlay of the picture, and returns their animations. */
 export function fly(overlay: HTMLElement, flights: Flight[], delayMs: number, duration: number): Animation[] {
@@ -25,13 +38,9 @@ export function fly(overlay: HTMLElement, flights: Flight[], delayMs: number, du
     dot.textContent = SIGNS[kind];
     dot.style.background = livery.colour;
     dot.style.borderRadius = livery.figure === "circle" ? "50%" : "16%";
-    dot.style.offsetPath = `path("${pathOf(points)}")`;
 
     const delay = delayMs + (task === null ? 0 : index * STAGGER_MS);
-    const flight = dot.animate(
-      { offsetDistance: ["0%", "100%"] },
-      { duration, delay, easing: "ease-in-out", fill: "both" },
-    );
+    const flight = dot.animate(keyframesAlong(points), { duration, delay, easing: "ease-in-out", fill: "both" });
     flight.onfinish = flight.oncancel = () => dot.remove();
 
     // A named task appears on its card when it arrives. A crowded picture cannot afford a layer for each mark.
