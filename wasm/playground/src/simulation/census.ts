@@ -1,6 +1,6 @@
 /** Counts what a picture needs room for: at one moment, over a whole run, or over all variants of an experiment. */
 import type { Mechanism, NodeView, View } from "../core";
-import { isShown, isStuck, isWanted, type Task } from "./tasks";
+import { countByNode, isShown, isStuck, isWanted, type Task } from "./tasks";
 
 /** Larger clusters are drawn as cells on a canvas, and get no census. */
 export const PICTURED_NODES_MAX = 30;
@@ -52,13 +52,14 @@ export function seatKeys(nodes: NodeView[]): Map<number, string> {
 export function takeCensus(view: View, tasks: Task[], mechanism: Mechanism | null, nowMs: number): Census {
   const keys = seatKeys(view.nodes);
   const shown = tasks.filter((task) => isShown(task, nowMs));
+  const taskCounts = countByNode(shown);
   const things = [...(mechanism?.volumes ?? []), ...(mechanism?.standalones ?? [])];
 
   const members = view.nodes.map(({ id, name, role, labels, ...resources }) => ({
     key: keys.get(id) ?? name,
     name,
     member: { role, labels },
-    taskCount: shown.filter((task) => task.node === id).length,
+    taskCount: taskCounts.get(id) ?? 0,
     thingCount: things.filter((thing) => thing.node === id).length,
     meterCount: [
       resources.cpu_free_nano < resources.cpu_nano,

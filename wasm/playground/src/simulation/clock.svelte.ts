@@ -13,6 +13,13 @@ const GO_ON_SECONDS = 4;
 /** Each stop that is passed on the way adds a second, up to so many. */
 const PASSING_SECONDS_MAX = 8;
 
+/** At the usual speed, nothing that follows the clock moves a pixel in less time. Faster speeds shorten it. */
+const TICK_MS = 45;
+/** After a longer pause between two animation frames, the clock does not jump ahead. */
+const TICK_MS_MAX = 100;
+/** A run that has no end is computed further by this much at a time. */
+const EXTENSION_NS = 60 * SECOND;
+
 const speedFor = (ns: number, seconds: number) =>
   SPEEDS.find((speed) => speed >= 1 && ns / SECOND / speed <= seconds) ?? Math.max(...SPEEDS);
 
@@ -44,8 +51,8 @@ export class Clock {
   stopAt = Infinity;
 
   #played: Played;
-  /** The time of the last animation frame; null while the clock stands. */
-  #last: number | null = null;
+  /** The time of the last tick; null while the clock stands. */
+  #lastTick: number | null = null;
   /** Whether the clock has yet to halt for a stop at this very moment, as after a line that has caused it. */
   #isFresh = false;
   /** Until when it plays faster than the user has chosen, and what that was. */
@@ -177,34 +184,45 @@ export class Clock {
     return next.at_ns;
   }
 
-  /** Moves the clock, once in every animation frame. */
+  /** Is called in every animation frame, and moves the clock if a tick is due. */
   turn(time: number) {
-    const passed = Math.min(100, time - (this.#last ?? time));
-    this.#last = this.isPlaying ? time : null;
+    if (!this.isPlaying) {
+      this.#lastTick = null;
+      return;
+    }
 
-    if (this.isPlaying) {
-      const ahead = this.#played.future;
-      let now = this.now + (passed / 1000) * this.speed * SECOND;
-      if (ahead && !preferences.playsThrough && !this.#played.isLesson) now = this.#stopped(now, ahead);
-      if (ahead?.complete && now >= ahead.end) {
-        if (ahead.quiet || ahead.tooLarge) {
-          now = Math.max(this.now, ahead.end);
-          this.isPlaying = false;
-          this.stopAt = Infinity;
-        } else {
-          this.#played.extend(ahead.end + 60 * SECOND);
-        }
+    this.#lastTick ??= time;
+    const passedMs = Math.min(TICK_MS_MAX, time - this.#lastTick);
+    if (passedMs < TICK_MS / Math.max(1, this.speed) && !this.#isFresh) return;
+
+    this.#advance((passedMs / 1000) * this.speed * SECOND);
+    this.#lastTick = this.isPlaying ? time : null;
+  }
+
+  #advance(byNs: number) {
+    const ahead = this.#played.future;
+    let now = this.now + byNs;
+    if (ahead && !preferences.playsThrough && !this.#played.isLesson) now = this.#stopped(now, ahead);
+    else this.#isFresh = false;
+
+    if (ahead?.complete && now >= ahead.end) {
+      if (ahead.quiet || ahead.tooLarge) {
+        now = Math.max(this.now, ahead.end);
+        this.pause();
+      } else {
+        this.#played.extend(ahead.end + EXTENSION_NS);
       }
-      if (now >= this.stopAt) {
-        now = Math.max(this.now, this.stopAt);
-        this.stopAt = Infinity;
-        this.isPlaying = false;
-      }
-      if (!this.isPlaying || now >= (this.#haste?.until ?? 0)) this.#slowDown();
-      if (now !== this.now) {
-        this.now = now;
-        this.#played.refresh();
-      }
+    }
+
+    if (now >= this.stopAt) {
+      now = Math.max(this.now, this.stopAt);
+      this.pause();
+    }
+
+    if (!this.isPlaying || now >= (this.#haste?.until ?? 0)) this.#slowDown();
+    if (now !== this.now) {
+      this.now = now;
+      this.#played.refresh();
     }
   }
 }

@@ -100,6 +100,13 @@ export function look(task: Task): Look {
   }
 }
 
+/** Counts tasks by the numbers of their nodes. */
+export function countByNode(tasks: Task[]): Map<number | null, number> {
+  const counts = new Map<number | null, number>();
+  for (const { node } of tasks) counts.set(node, (counts.get(node) ?? 0) + 1);
+  return counts;
+}
+
 /** How long an ended task is still drawn, in milliseconds of the simulation. */
 export const AFTERGLOW_MS = 4_000;
 

@@ -13,6 +13,9 @@
 
   /** After a longer pause between two frames, the dots do not jump ahead. */
   const FRAME_MS_MAX = 100;
+  /** Each drawing makes the browser go through the whole picture, so a crowded one gets thirty in a second. */
+  const CROWDED_FRAME_MS = 30;
+  const CROWDED_NODE_COUNT = 16;
 
   let { player, plan } = $derived(drawing);
   let roads = $derived(new Roads(plan, drawing.seats));
@@ -63,6 +66,9 @@
     let last = performance.now();
     let isBlank = false;
     let request = requestAnimationFrame(function move(now) {
+      request = requestAnimationFrame(move);
+      if (plan.seats.size >= CROWDED_NODE_COUNT && now - last < CROWDED_FRAME_MS) return;
+
       // The first frame can have begun before this effect.
       const passedMs = Math.min(FRAME_MS_MAX, Math.max(0, now - last));
       dots.pass((passedMs / 1000) * Math.min(1, player.clock.speed));
@@ -70,7 +76,6 @@
 
       if (!isBlank || dots.count > 0) draw();
       isBlank = dots.count === 0;
-      request = requestAnimationFrame(move);
     });
     return () => cancelAnimationFrame(request);
   });
