@@ -14,6 +14,8 @@
 
   let { outcomes, columns } = $derived(experiment);
   let result = $derived(outcomes.isFinal && !experiment.isHidden ? outcomes.result : null);
+  let caveats = $derived(result?.verdict.assumed.filter(({ kind }) => CAVEATS.includes(kind)) ?? []);
+  let numbers = $derived(experiment.numbers.filter(({ variant }) => variant < columns.length));
   let failedCount = $derived(result?.variants.flatMap((variant) => variant.failed).length ?? 0);
 
   /** Each cause once, with the names of the variants that have it. */
@@ -28,25 +30,30 @@
   });
 </script>
 
-{#each experiment.numbers.filter(({ variant }) => variant < columns.length) as number, index (`${index} ${number.key}`)}
+{#each numbers as number, index (`${index} ${number.key}`)}
   <Slider {experiment} {number} />
 {/each}
 
-{#if causes.length > 0}<details>
-    <summary class="link">{t.frame.why}</summary>{#each causes as [text, names] (text)}
+{#if causes.length > 0}
+  <details>
+    <summary class="link">{t.frame.why}</summary>
+    {#each causes as [text, names] (text)}
       <p class="cause muted"><b>{names.join(", ")}:</b> <Prose {text} /></p>
     {/each}
-  </details>{/if}
+  </details>
+{/if}
 
 {#if outcomes.failure}<p class="wrong" role="alert">{outcomes.failure}</p>{/if}
-{#each result?.verdict.assumed.filter( ({ kind }) => CAVEATS.includes(kind) ) ?? [] as { what, subjects, remedy }, index (index)}
+{#each caveats as { what, subjects, remedy }, index (index)}
   <p class="muted">{t.assumed}: <span lang="en"><Prose text="{what}: {subjects.join(', ')} → {remedy}" /></span></p>
 {/each}
 
 <p class="link-row">
-  {#if failedCount > 0}<button class="link" onclick={() => frame.show("details")}>
+  {#if failedCount > 0}
+    <button class="link" onclick={() => frame.show("details")}>
       {texts.failed(failedCount)}
-    </button>{/if}
+    </button>
+  {/if}
   {#if result?.variants.some((variant) => variant.cut_short.length > 0)}
     <button class="link" onclick={() => frame.show("details")}>{texts.cutShort}</button>
   {/if}

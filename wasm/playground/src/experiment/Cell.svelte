@@ -7,7 +7,7 @@
 
   let { cell }: { cell: OutcomeCell } = $props();
 
-  let runs = $derived(cell.outcomes.reduce((sum, one) => sum + one.runs, 0));
+  let runs = $derived(cell.outcomes.reduce((sum, outcome) => sum + outcome.runs, 0));
   const say = (message: Message) => words(message.text, message);
 </script>
 

@@ -15,11 +15,15 @@
   onMount(() => tryOffers(player, offers(player, subject), ({ what }) => idle.push(what)));
 
   async function make(offer: Offer, time: Time) {
-    const [swarm, wished] = [player, wish(player, offer, time)];
+    // Closing the menu ends this component, and its properties with it.
+    const swarm = player;
+    const wished = wish(player, offer, time);
+
     swarm.clock.typing += 1;
     onclose();
     try {
-      await (await import(".")).vary(swarm, wished);
+      const { vary } = await import(".");
+      await vary(swarm, wished);
     } catch (why) {
       alert("experiment", texts.refused(reason(why)));
     } finally {
@@ -33,24 +37,23 @@
   {#each offers(player, subject) as offer (offer.what)}
     <div class="offer">
       <span aria-hidden="true">{offer.what}</span>
-      {#each idle.includes(offer.what) ? [] : offer.times as time (time)}
-        <button
-          role="menuitem"
-          class="outlined"
-          aria-label="{offer.what}: {texts.times[time]}"
-          title={offer.change}
-          onclick={() => make(offer, time)}
-        >
-          {texts.times[time]}
-        </button>{:else}<i
-          class="muted"
-          role="menuitem"
-          tabindex="-1"
-          aria-disabled="true"
-          aria-label="{offer.what}: {texts.noEffect}"
-        >
+      {#if !idle.includes(offer.what)}
+        {#each offer.times as time (time)}
+          <button
+            role="menuitem"
+            class="outlined"
+            aria-label="{offer.what}: {texts.times[time]}"
+            title={offer.change}
+            onclick={() => make(offer, time)}
+          >
+            {texts.times[time]}
+          </button>
+        {/each}
+      {:else}
+        <i class="muted" role="menuitem" tabindex="-1" aria-disabled="true" aria-label="{offer.what}: {texts.noEffect}">
           {texts.noEffect}
-        </i>{/each}
+        </i>
+      {/if}
     </div>
   {/each}
 </div>

@@ -13,7 +13,12 @@
     const around = field?.parentElement;
     field?.focus();
     field?.select();
-    return () => setTimeout(() => document.activeElement === document.body && around?.querySelector("button")?.focus());
+
+    // The focus would be lost with the field, so the button that takes its place gets it.
+    return () =>
+      setTimeout(() => {
+        if (document.activeElement === document.body) around?.querySelector("button")?.focus();
+      });
   });
 
   function onblur() {

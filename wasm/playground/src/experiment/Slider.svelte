@@ -13,7 +13,11 @@
   let amount = $derived(amountOf({ ...number, value }));
   /** The scale never shrinks under the thumb. */
   let widest = 0;
-  let most = $derived((widest = Math.max(widest, number.most)));
+  let most = $derived.by(() => {
+    widest = Math.max(widest, number.most);
+    return widest;
+  });
+
   /** Whether the present drag has changed the file. */
   let hasChanged = false;
   const begin = () => (hasChanged = false);
@@ -29,7 +33,9 @@
     const isLoading = wanted !== null;
     wanted = next;
     if (isLoading) return;
-    for (let tried = number.value; tried !== wanted;) {
+
+    let tried = number.value;
+    while (tried !== wanted) {
       tried = wanted;
       await experiment.setNumber(number, tried, hasChanged);
       hasChanged ||= number.value === tried;

@@ -6,7 +6,6 @@ import type { Named } from "../works/files";
 import { Player } from "../simulation/player.svelte";
 import type { Entered } from "../simulation/terminal.svelte";
 import type { Ahead } from "../simulation/protocol";
-import { NO_SURVEY } from "../simulation/survey";
 import { settled } from "../simulation/sim";
 import { exampleWith, hasAddedExpectations, withoutExpectations } from "../examples/expectations";
 import { load, shownTitle } from "../examples/scenarios";
@@ -14,6 +13,7 @@ import { frame } from "../frame/state.svelte";
 import { premise } from "./premises";
 import { classroom } from "./classroom.svelte";
 import { Column } from "./column.svelte";
+import { combinedEntry, combinedFuture, emptyAnswer, isWorthReading } from "./combined";
 import { nameWith, nounOf, shownName } from "./names";
 import { Outcomes } from "./outcomes.svelte";
 import { script } from "./steps";
@@ -22,9 +22,6 @@ import { reason, texts } from "./texts";
 export const COLUMN_COUNT_MAX = 4;
 /** How long before something happens the page begins to play it. */
 export const LEAD_NS = 2e9;
-const INSTANT_NS = 50e6;
-/** A line begins at most this long after it is typed. */
-const DELAY_NS = 1e6;
 
 /** What draws an experiment. The page finds it here, so that the first picture need not load it. */
 export interface Parts {
@@ -50,39 +47,23 @@ export class Experiment {
   isCued = $state(false);
   readonly outcomes = new Outcomes();
 
-  steps = $derived(script(this.columns.map((one) => one.lines)));
-  isHidden = $derived(this.columns.some((one) => one.isHidden));
+  steps = $derived(script(this.columns.map((column) => column.lines)));
+  isHidden = $derived(this.columns.some((column) => column.isHidden));
   /** What lies ahead of all columns together. */
   ahead: Ahead | null = $derived.by(() => {
-    const all = this.columns.flatMap((one) => one.ahead ?? []);
-    if (all.length < this.columns.length) return null;
-    return {
-      end: Math.max(0, ...all.map((one) => one.end)),
-      quiet: all.every((one) => one.quiet),
-      complete: all.every((one) => one.complete),
-      tooLarge: all.some((one) => one.tooLarge),
-      lines: all.flatMap((one) => one.lines).sort((a, b) => a.at_ns - b.at_ns),
-      series: [],
-
-      stops: all
-        .flatMap((one) => one.stops)
-
-        .sort((a, b) => a.at_ns - b.at_ns),
-      messages: [],
-      pulse: [],
-      survey: NO_SURVEY,
-    };
+    const futures = this.columns.flatMap((column) => column.ahead ?? []);
+    return futures.length < this.columns.length ? null : combinedFuture(futures);
   });
 
   /** The files that undo and redo lead to. */
   #files = $state({ undo: [] as string[], redo: [] as string[] });
   /** The file from which the columns were opened. */
-  #opened = "";
+  #openedYaml = "";
   /** The sessions of the variants that have no column. */
-  #unseen: string[] = [];
+  #unseenSessions: string[] = [];
   /** The text that the lead's own swarm was opened with. */
   #leadYaml: string;
-  /** Whether a column was opened anew by a click on an outcome, and so no longer stems from `#opened`. */
+  /** Whether a column was opened anew by a click on an outcome, and so no longer stems from `#openedYaml`. */
   #hasReplayed = false;
 
   /** `origin` is the file of the lead's own swarm, if the experiment is made from that. It waits there unchanged. */
@@ -118,7 +99,7 @@ export class Experiment {
   /** Shortly before the first step that meets running tasks: the scene is set, and nothing is given away. */
   get opening(): number {
     const starts = this.columns.flatMap(
-      ({ series }) => series[0]?.series.find((one) => one.available > 0)?.at_ns ?? [],
+      ({ series }) => series[0]?.series.find((point) => point.available > 0)?.at_ns ?? [],
     );
     const step = this.steps.find(({ line }) => line.at_ns > Math.max(0, ...starts));
     return Math.max(0, (step?.line.at_ns ?? 0) - LEAD_NS);
@@ -155,32 +136,53 @@ export class Experiment {
   async show(yaml: string, at = this.lead.now) {
     const { lead } = this;
     if (this.origin && yaml === this.origin) return this.back();
+
     const view = await lead.sim.ask("variants", yaml);
     if (view.variants.length === 0) {
       if (!(await lead.load(yaml, at))) throw new Error(lead.diagnostics[0]?.message);
       return lead.experiment?.end();
     }
+
     await settled;
     const numbers = await lead.sim.ask("numbers", yaml);
     const columns = await this.#load(view, at);
-    const isNew = columns.length > this.columns.length;
-    const isAsked = view.hides_outcomes !== this.view.hides_outcomes || columns.length !== this.columns.length;
-    for (const column of columns) {
-      column.name = shownName(view.variants[column.index]?.name ?? "");
-      if (isAsked) column.isHidden = view.hides_outcomes || (isNew && classroom.guessesFirst);
-    }
-    for (const gone of this.columns.slice(columns.length)) gone.close();
-    if (columns.length !== this.columns.length) [this.chosen, this.active] = [null, columns[0] ?? null];
-    [this.view, this.columns, this.numbers] = [view, columns, numbers];
-    this.#unseen = view.variants.slice(COLUMN_COUNT_MAX).map((one) => one.yaml);
+
+    this.#setColumns(columns, view);
+    this.view = view;
+    this.numbers = numbers;
+    this.#noteOpened(yaml, view);
+
     if (lead.experiment !== this) lead.experiment?.end();
     lead.experiment = this;
     lead.clock.stopAt = Infinity;
-    this.#opened = yaml;
-    void this.#take(yaml).then(() => this.#playHeadlines(yaml));
+    void this.#adopt(yaml).then(() => this.#playHeadlines(yaml));
   }
 
-  /** A column for each variant. Those that are there keep their workers. */
+  /** Replaces the columns with those of a new view. What was revealed stays so, unless the class has to guess anew. */
+  #setColumns(columns: Column[], view: ExperimentView) {
+    const hasGrown = columns.length > this.columns.length;
+    const hasOtherCount = columns.length !== this.columns.length;
+    const asksAnew = hasOtherCount || view.hides_outcomes !== this.view.hides_outcomes;
+
+    for (const column of columns) {
+      column.name = shownName(view.variants[column.index]?.name ?? "");
+      if (asksAnew) column.isHidden = view.hides_outcomes || (hasGrown && classroom.guessesFirst);
+    }
+
+    for (const removed of this.columns.slice(columns.length)) removed.close();
+    if (hasOtherCount) {
+      this.chosen = null;
+      this.active = columns[0] ?? null;
+    }
+    this.columns = columns;
+  }
+
+  #noteOpened(yaml: string, { variants }: ExperimentView) {
+    this.#openedYaml = yaml;
+    this.#unseenSessions = variants.slice(COLUMN_COUNT_MAX).map((variant) => variant.yaml);
+  }
+
+  /** Returns a loaded column for each variant. Those that are there keep their workers. */
   async #load({ variants }: ExperimentView, at: number): Promise<Column[]> {
     const loads = variants.slice(0, COLUMN_COUNT_MAX).map(async ({ yaml }, index) => {
       const column = this.columns[index] ?? new Column(this.lead, index);
@@ -188,14 +190,17 @@ export class Experiment {
       column.seed = null;
       return { column, isLoaded: await column.load(yaml, at) };
     });
-    const all = await Promise.all(loads);
-    const wrong = all.find(({ isLoaded }) => !isLoaded);
-    if (!wrong) return all.map(({ column }) => column);
-    for (const { column } of all.slice(this.columns.length)) column.close();
-    throw new Error(wrong.column.diagnostics[0]?.message);
+
+    const results = await Promise.all(loads);
+    const failed = results.find(({ isLoaded }) => !isLoaded);
+    if (!failed) return results.map(({ column }) => column);
+
+    for (const { column } of results.slice(this.columns.length)) column.close();
+    throw new Error(failed.column.diagnostics[0]?.message);
   }
 
-  #take(yaml: string) {
+  /** Makes a file the present one, and computes its outcomes. */
+  #adopt(yaml: string) {
     this.lead.yaml = yaml;
     return this.outcomes.find(yaml, this.view.variants.length);
   }
@@ -261,7 +266,7 @@ export class Experiment {
   async apply(edits: ExperimentEdit[]) {
     const before = this.lead.experiment ? this.lead.yaml : this.origin;
     await this.show(await this.#edited(before, edits));
-    this.#changed(before);
+    this.#recordChange(before);
   }
 
   /** Gives a number another value, and names its variant after that. A drag that `goesOn` is one step of undo. */
@@ -269,18 +274,22 @@ export class Experiment {
     return this.attempt(async () => {
       const { sim, yaml } = this.lead;
       const { name = "", changes = [] } = this.view.variants[number.variant] ?? {};
+
       const edits: ExperimentEdit[] = [
         { rename: [number.variant, nameWith({ ...number, value }, this.numbers, changes)] },
       ];
       // A question that only repeats the name of the variant would keep the old number.
       if (this.title === texts.question(name)) edits.push({ question: texts.otherNumber(nounOf(number)) });
+
       const changed = await sim.ask("setNumber", yaml, number.variant, number.changes[0] ?? 0, value);
       await this.show(await sim.ask("edit", changed, edits));
-      this.#changed((goesOn && this.#files.undo.pop()) || yaml);
+
+      const beforeDrag = goesOn ? this.#files.undo.pop() : undefined;
+      this.#recordChange(beforeDrag ?? yaml);
     });
   }
 
-  #changed(before: string) {
+  #recordChange(before: string) {
     this.#files = { undo: [...this.#files.undo, before], redo: [] };
     this.watched = null;
     this.lead.changes += 1;
@@ -296,7 +305,7 @@ export class Experiment {
     if (!column) return;
     for (const other of this.columns) if (other !== column) other.deselect();
     this.active = column;
-    this.chosen &&= column;
+    if (this.chosen) this.chosen = column;
   }
 
   /** Plays a run with some outcome in its column. Without a seed, that is the run of the file. */
@@ -322,76 +331,57 @@ export class Experiment {
     const { yaml, sim, now } = this.lead;
     const view = await sim.ask("variants", yaml);
     await this.#load(view, now);
-    this.#unseen = view.variants.slice(COLUMN_COUNT_MAX).map((one) => one.yaml);
-    this.#opened = yaml;
+    this.#noteOpened(yaml, view);
   }
 
   /** Gives a line to the chosen column, or to all at the same moment. It has returned when it has in all. */
   async enter(line: string, at: number): Promise<Entered> {
     for (const column of this.columns) column.terminal.remember(line);
-    const answer = {
-      text: "",
-      exitCode: 0,
-      hasFailed: false,
-      from: at,
-      to: at,
-      request: null,
-      path: null,
-      content: null,
-      tips: [],
-    };
+
     if (line === "undo" || line === "redo") {
-      await this.#turn(line);
-      return { answer, isStep: false, now: this.lead.now };
+      await this.#undoOrRedo(line);
+      return { answer: emptyAnswer(at), isStep: false, now: this.lead.now };
     }
-    const all = await this.#each(
+
+    const entries = await this.#inEachSwarm(
       (swarm) => swarm.terminal.enter(line, at),
       ({ isStep }) => isStep || /^seed\s/.test(line),
     );
-    // An answer of one line to a step only confirms it.
-    if (
-      all.some(
-        ({ answer: { text, exitCode }, isStep }) => exitCode !== 0 || (isStep ? text.trim().includes("\n") : text),
-      )
-    )
-      frame.openConsole();
-    const to = Math.max(...all.map((one) => one.answer.to));
-    const first = all[0]?.answer ?? answer;
-    // A clock that stands still shows the outcome of a line that takes next to no time.
-    const from = to - at < INSTANT_NS ? to : Math.max(first.from, at + DELAY_NS);
-    return {
-      // `save` writes the whole experiment.
-      answer: { ...first, from, to, content: this.lead.yaml },
-      isStep: all.some((one) => one.isStep),
-      now: Math.max(...all.map((one) => one.now)),
-    };
+    if (entries.some(isWorthReading)) frame.openConsole();
+
+    return combinedEntry(entries, at, this.lead.yaml);
   }
 
   /** Writes a file where lines go. */
   async put(file: Named, at: number): Promise<boolean> {
-    return (await this.#each((swarm) => swarm.terminal.put(file, at), Boolean)).every(Boolean);
+    const written = await this.#inEachSwarm((swarm) => swarm.terminal.put(file, at), Boolean);
+    return written.every(Boolean);
   }
 
-  async #turn(word: "undo" | "redo") {
+  async #undoOrRedo(word: "undo" | "redo") {
     const file = this.#files[word].pop();
     if (file === undefined) return this.active?.terminal.say(word, texts.nothingTo[word], true);
+
     this.#files[word === "undo" ? "redo" : "undo"].push(this.lead.yaml);
     await this.show(file);
     this.lead.changes += 1;
   }
 
   /** Does the same in each swarm that lines go to, and puts what that has changed into the file. */
-  async #each<T>(act: (swarm: Player) => Promise<T>, isChange: (result: T) => boolean): Promise<T[]> {
+  async #inEachSwarm<T>(act: (swarm: Player) => Promise<T>, isChange: (result: T) => boolean): Promise<T[]> {
     const { lead, chosen } = this;
     await this.#endReplays();
+
     const results = await Promise.all((chosen ? [chosen] : this.columns).map(act));
     if (!results.some(isChange)) return results;
-    const sessions = await Promise.all(this.columns.map((one) => one.file()));
-    if (!chosen) await this.#eachUnseen(act);
+
+    const sessions = await Promise.all(this.columns.map((column) => column.file()));
+    if (!chosen) await this.#inEachUnseen(act);
+
     try {
       const before = lead.yaml;
-      void this.#take(await this.#edited(this.#opened, [{ sessions: [...sessions, ...this.#unseen] }]));
-      this.#changed(before);
+      void this.#adopt(await this.#edited(this.#openedYaml, [{ sessions: [...sessions, ...this.#unseenSessions] }]));
+      this.#recordChange(before);
     } catch (why) {
       // The columns never show what the file does not hold.
       alert("experiment", texts.refused(reason(why)));
@@ -400,16 +390,19 @@ export class Experiment {
     return results;
   }
 
-  async #eachUnseen(act: (swarm: Player) => Promise<unknown>) {
-    if (this.#unseen.length === 0) return;
+  async #inEachUnseen(act: (swarm: Player) => Promise<unknown>) {
+    if (this.#unseenSessions.length === 0) return;
+
     const spare = new Player();
-    const node = /(\S+)\$\s*$/.exec(this.active?.frame?.prompt ?? "")?.[1];
-    for (const [index, yaml] of this.#unseen.entries()) {
+    const node = this.active?.machine;
+
+    for (const [index, yaml] of this.#unseenSessions.entries()) {
       if (!(await spare.load(yaml, this.lead.now))) continue;
       if (node) await spare.terminal.enter(`on ${node}`, this.lead.now);
       await act(spare);
-      this.#unseen[index] = await spare.file();
+      this.#unseenSessions[index] = await spare.file();
     }
+
     spare.close();
   }
 }

@@ -36,20 +36,22 @@ export async function open(lead: Player, yaml: string, at: number): Promise<bool
 export function vary(player: Player, wish: Wish): Promise<void> {
   const lead = player instanceof Column ? player.lead : player;
   withdraw("experiment");
+
   return lead.inTurn(async () => {
     const experiment = lead.experiment ?? new Experiment(lead, parts, await lead.file());
     const { columns } = experiment;
     if (columns.length >= COLUMN_COUNT_MAX) throw new Error(texts.full);
+
     const like = player instanceof Column ? player.index : null;
     // A variant names the one that it was made from, unless that is the unchanged swarm.
     const origin = like === null ? undefined : columns[like]?.name;
     const name = origin && origin !== texts.asItIs ? `${origin} + ${wish.what}` : wish.what;
 
+    const edits = editsOf(wish, like, name);
+    if (like === null) edits.push({ question: texts.question(wish.what) });
+
     const onasked = lead.experiment ? undefined : await lead.onquestion?.();
-    await experiment.apply([
-      ...editsOf(wish, like, name),
-      ...(like === null ? [{ question: texts.question(wish.what) }] : []),
-    ]);
+    await experiment.apply(edits);
     onasked?.();
 
     // A copy is made to be typed into.
@@ -61,14 +63,17 @@ export function vary(player: Player, wish: Wish): Promise<void> {
 export async function watch(lead: Player, base: string, run: string, at: number, cause: string | StoryView) {
   const experiment = lead.experiment ?? new Experiment(lead, parts, base);
   await experiment.attempt(async () => {
-    const [what, story] = typeof cause === "string" ? [cause] : [texts.oneAfterAnother, cause];
+    const what = typeof cause === "string" ? cause : texts.oneAfterAnother;
+    const story = typeof cause === "string" ? undefined : cause;
     const edits: ExperimentEdit[] = [
       { add: { name: what, set: [], like: null, first_name: texts.undisturbed } },
       { sessions: [base, run] },
       { question: story ? texts.question(what) : texts.failureQuestion(what) },
     ];
+
     await experiment.show(await lead.sim.ask("edit", base, edits), Math.max(0, at - LEAD_NS));
     experiment.watched = { story };
+
     if (story) lead.clock.speed = Math.max(lead.clock.speed, STORY_SPEED);
     lead.isPlaying = true;
   });

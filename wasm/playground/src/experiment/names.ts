@@ -11,11 +11,11 @@ export const nounOf = ({ key, service }: VariantNumber) => texts.nouns[key]?.(se
 
 export const amountOf = ({ sign, value, unit }: VariantNumber) => `${sign}${value}${unit}`;
 
-/** Returns a name for a variant with these `changes`, in which one of `all` numbers has `changed`. */
-export function nameWith(changed: VariantNumber, all: VariantNumber[], changes: string[]): string {
-  const own = [changed, ...all.filter(({ variant }) => variant === changed.variant)];
+/** Returns a name for a variant with these `changes`, in which one of the `numbers` has `changed`. */
+export function nameWith(changed: VariantNumber, numbers: VariantNumber[], changes: string[]): string {
+  const variantNumbers = [changed, ...numbers.filter(({ variant }) => variant === changed.variant)];
   const parts = changes.map((change, index) => {
-    const number = own.find((one) => one.changes.includes(index));
+    const number = variantNumbers.find((candidate) => candidate.changes.includes(index));
     return number ? `${nounOf(number)} = ${amountOf(number)}` : change;
   });
   return [...new Set(parts)].join(", ");

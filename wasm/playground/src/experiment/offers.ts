@@ -54,29 +54,36 @@ function forNode(player: Player, { name, role, is_up, availability, labels: { zo
   ];
 }
 
-const managerCount = ({ view }: Player) => view?.nodes.filter(({ role }) => role === "manager").length ?? 0;
+const namesWithRole = ({ view }: Player, role: string) =>
+  (view?.nodes ?? []).filter((node) => node.role === role).map((node) => node.name);
 
-const named = ({ view }: Player, wanted: string) =>
-  view?.nodes.flatMap(({ role, name }) => (role === wanted ? name : [])) ?? [];
+const managerCount = (player: Player) => namesWithRole(player, "manager").length;
 
 /** Each count comes with the loss of half of the smaller group of managers. */
-const forManagers = (player: Player) =>
-  [3, 5].map(
-    (count) =>
-      count !== managerCount(player) && {
-        ...offer(ifs.managers(count), `managers=${count}`, "start"),
-        failing: named(player, "manager").slice(0, Math.ceil(Math.min(count, managerCount(player)) / 2)),
-      },
-  );
+function forManagers(player: Player): Offer[] {
+  const managers = namesWithRole(player, "manager");
+  const otherCounts = [3, 5].filter((count) => count !== managers.length);
+
+  return otherCounts.map((count) => {
+    const lostCount = Math.ceil(Math.min(count, managers.length) / 2);
+    return { ...offer(ifs.managers(count), `managers=${count}`, "start"), failing: managers.slice(0, lostCount) };
+  });
+}
 
 /** Where tasks run, and how fast they start, matters once a worker is lost. */
-const withLoss = (player: Player, one: Offer): Offer => ({ ...one, failing: named(player, "worker").slice(0, 1) });
+const withLoss = (player: Player, plain: Offer): Offer => ({
+  ...plain,
+  failing: namesWithRole(player, "worker").slice(0, 1),
+});
 
 function forService({ view }: Player, { name, replicas, constraints }: ServiceView) {
   const set = (what: string, change: string) => offer(what, `${name}.${change}`, ...BOTH);
   const inUpdate = (what: string, change: string) => ({ ...set(what, change), updated: name });
-  const counts = replicas === null ? [] : [replicas * 2 || 1, ...(replicas > 1 ? [1] : [])];
+
+  const counts = replicas === null ? [] : [Math.max(1, 2 * replicas)];
+  if (replicas !== null && replicas > 1) counts.push(1);
   const hasZones = view?.nodes.some(({ labels }) => "zone" in labels);
+
   return [
     ...counts.map((count) => set(ifs.replicas(name, count), `replicas=${count}`)),
     inUpdate(ifs.order(name, "start-first"), "update-order=start-first"),
@@ -84,7 +91,8 @@ function forService({ view }: Player, { name, replicas, constraints }: ServiceVi
     inUpdate(ifs.twoAtOnce(name), "update-parallelism=2"),
     set(ifs.rollsBack(name), "update-failure-action=rollback"),
     inUpdate(ifs.healthCheck(name), "health-check=on"),
-    !constraints.some((one) => one.includes("node.role")) && set(ifs.onWorkers(name), "constraint=node.role==worker"),
+    !constraints.some((constraint) => constraint.includes("node.role")) &&
+      set(ifs.onWorkers(name), "constraint=node.role==worker"),
     replicas !== null && set(ifs.onePerNode(name), "max-per-node=1"),
     replicas !== null && hasZones && set(ifs.spread(name), "spread=node.labels.zone"),
   ];
@@ -111,29 +119,38 @@ const forSwarm = (player: Player) => [
 ];
 
 export function offers(player: Player, subject: Subject): Offer[] {
-  const possible = (all: (Offer | false | undefined)[]) => all.flatMap((one) => one || []);
+  const possible = (candidates: (Offer | false | undefined)[]) => candidates.filter((candidate) => !!candidate);
+
   if (subject === "swarm") return possible(forSwarm(player));
   if ("zone" in subject) return [offer(ifs.zoneFails(subject.zone), `crash=${subject.selector}`, "now")];
   if ("node" in subject) return possible(forNode(player, subject.node));
   return possible("service" in subject ? forService(player, subject.service) : forStep(player, subject.step));
 }
 
-/** The variant that an offer makes at the present moment. */
-export function wish(player: Player, { what, change, updated, failing = [] }: Offer, time: Time): Wish {
+/** Returns the steps that all columns need before an offer makes a difference. */
+function sharedSteps(player: Player, { updated, failing = [] }: Offer, from: number, now: number) {
+  // A way to update shows nothing without an update.
+  if (updated) {
+    const hasUpdate = updates(player).some((line) => line.at_ns >= from && line.text.split(/\s/).includes(updated));
+    if (!hasUpdate) return [`update=${updated}@${duration(now + 1e9)}`];
+  }
+
+  // A run that has a failure of its own needs no further one.
+  if (failing.length === 0 || player.lines.some(({ kind }) => kind === "fault")) return undefined;
+  return failing.map((node) => `crash=${node}@${duration(now + LOSS_AFTER_NS)}`);
+}
+
+/** Returns the variant that an offer makes at the present moment. */
+export function wish(player: Player, taken: Offer, time: Time): Wish {
   // A tenth of a second reads better in the file.
   const now = Math.ceil(player.now / 1e8) * 1e8;
   const from = time === "now" ? now : 0;
-  // A way to update shows nothing without an update, so all columns get one.
-  const lacksUpdate =
-    updated && !updates(player).some((one) => one.at_ns >= from && one.text.split(/\s/).includes(updated));
-  // A run that has a failure of its own needs no further one.
-  const losses = player.lines.some(({ kind }) => kind === "fault")
-    ? []
-    : failing.map((node) => `crash=${node}@${duration(now + LOSS_AFTER_NS)}`);
+  const suffix = time === "now" ? `@${duration(now)}` : "";
+
   return {
-    what,
-    set: change === null ? [] : [time === "now" ? `${change}@${duration(now)}` : change],
-    share: lacksUpdate ? [`update=${updated}@${duration(now + 1e9)}`] : losses.length > 0 ? losses : undefined,
+    what: taken.what,
+    set: taken.change === null ? [] : [taken.change + suffix],
+    share: sharedSteps(player, taken, from, now),
   };
 }
 

@@ -19,26 +19,43 @@ export class Outcomes {
   #turn = 0;
 
   async find(yaml: string, variantCount: number) {
-    const turn = (this.#turn += 1);
-    const sim = (this.#sim ??= new Sim(
+    this.#turn += 1;
+    const turn = this.#turn;
+    const isCurrent = () => turn === this.#turn;
+
+    if (this.result?.variants.length !== variantCount) this.board = null;
+    this.isStale = true;
+    this.failure = "";
+
+    try {
+      await this.#play(yaml, variantCount, isCurrent);
+    } catch (why) {
+      if (!isCurrent()) return;
+      this.board = null;
+      this.failure = reason(why);
+      this.isCounting = false;
+    }
+  }
+
+  async #play(yaml: string, variantCount: number, isCurrent: () => boolean) {
+    this.#sim ??= new Sim(
       () => undefined,
       (why) => (this.failure = why || t.crashed),
-    ));
-    if (this.result?.variants.length !== variantCount) this.board = null;
-    [this.isStale, this.failure] = [true, ""];
-    try {
-      const count = await sim.ask("experiment", yaml);
-      let played = 0;
-      // Twice only: numbers that keep changing cannot be read, and a few runs give no odds.
-      for (const goal of [variantCount, count]) {
-        while (played < goal && turn === this.#turn) played = await sim.ask("searchOn", goal);
-        if (turn !== this.#turn) return;
-        const board = await sim.ask("outcomes");
-        if (turn !== this.#turn) return;
-        [this.board, this.isStale, this.isCounting] = [board, false, played < count];
-      }
-    } catch (why) {
-      if (turn === this.#turn) [this.board, this.failure, this.isCounting] = [null, reason(why), false];
+    );
+    const runCount = await this.#sim.ask("experiment", yaml);
+    let playedCount = 0;
+
+    // The board is shown only twice: numbers that keep changing cannot be read, and a few runs give no odds.
+    for (const goal of [variantCount, runCount]) {
+      while (playedCount < goal && isCurrent()) playedCount = await this.#sim.ask("searchOn", goal);
+      if (!isCurrent()) return;
+
+      const board = await this.#sim.ask("outcomes");
+      if (!isCurrent()) return;
+
+      this.board = board;
+      this.isStale = false;
+      this.isCounting = playedCount < runCount;
     }
   }
 
@@ -76,7 +93,7 @@ export class Outcomes {
 
   /** Returns the run that a variant plays with a seed. Without one, that is the run of the file. */
   run({ index, seed }: { index: number; seed: number | null }) {
-    return this.board?.runs[index]?.find((one) => one.seed === seed);
+    return this.board?.runs[index]?.find((run) => run.seed === seed);
   }
 
   /** Returns the run of a variant with a seed, as a scenario. */

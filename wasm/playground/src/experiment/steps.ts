@@ -13,14 +13,16 @@ export const isStep = ({ kind }: Line) => kind === "command" || kind === "fault"
 export const command = ({ text }: Line) => text.replace(/^\S*\$ /, "");
 
 export function script(runs: Line[][]): Step[] {
-  const found = new Map<string, Step>();
+  const steps = new Map<string, Step>();
+
   runs.forEach((lines, column) => {
     for (const line of lines.filter(isStep)) {
       const key = `${line.at_ns} ${command(line)}`;
-      const step = found.get(key) ?? { line, columns: [] };
+      const step = steps.get(key) ?? { line, columns: [] };
       if (!step.columns.includes(column)) step.columns.push(column);
-      found.set(key, step);
+      steps.set(key, step);
     }
   });
-  return [...found.values()].sort((a, b) => a.line.at_ns - b.line.at_ns);
+
+  return [...steps.values()].sort((a, b) => a.line.at_ns - b.line.at_ns);
 }

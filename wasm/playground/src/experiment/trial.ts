@@ -14,9 +14,12 @@ export function tryOffers(player: Player, offers: Offer[], onidle: (offer: Offer
   async function differs(yaml: string): Promise<boolean> {
     const count = await sim.ask("experiment", yaml);
     let played = 0;
+
+    // Most offers already differ in the first run of the two variants.
     for (const goal of [2, Math.min(count, 2 * ROUND_COUNT)]) {
       while (played < goal) played = await sim.ask("searchOn", goal);
-      if ((await sim.ask("outcomes")).result.rows.some((row) => row.differs || row.gap === "small")) return true;
+      const { result } = await sim.ask("outcomes");
+      if (result.rows.some((row) => row.differs || row.gap === "small")) return true;
     }
     return false;
   }
@@ -25,7 +28,8 @@ export function tryOffers(player: Player, offers: Offer[], onidle: (offer: Offer
     for (const offer of offers.filter(({ change }) => change !== null)) {
       const edited = sim.ask("edit", yaml, editsOf(wish(player, offer, offer.times.at(-1) ?? "now")));
       // An offer that the core refuses stays, so that a click on it says why.
-      if (!(await edited.then(differs).catch(() => true))) onidle(offer);
+      const matters = await edited.then(differs).catch(() => true);
+      if (!matters) onidle(offer);
     }
   });
   return () => sim.close();
