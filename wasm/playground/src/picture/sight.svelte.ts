@@ -39,13 +39,18 @@ export class Sight {
   constructor(readonly player: Player) {
     this.facts = $derived(player.mechanism ?? NOTHING);
     this.request = $derived.by(() => {
-      const it = this.facts.request;
-      if (!it || it.began_ns === this.closedAt) return null;
-      return (player.frame?.now ?? 0) < (it.ended_ns ?? Infinity) + REQUEST_NS ? it : null;
+      const { request } = this.facts;
+      if (!request || request.began_ns === this.closedAt) return null;
+
+      const shownUntil = (request.ended_ns ?? Infinity) + REQUEST_NS;
+      return (player.frame?.now ?? 0) < shownUntil ? request : null;
     });
-    const network = $derived(this.facts.networks.find((one) => one.name === this.network));
+
+    const network = $derived(this.facts.networks.find(({ name }) => name === this.network));
     this.marks = $derived(marks(this.facts, this.request, network));
-    const reserves = (it: NodeView) => it.cpu_free_nano < it.cpu_nano || it.memory_free_bytes < it.memory_bytes;
+
+    const reserves = (node: NodeView) =>
+      node.cpu_free_nano < node.cpu_nano || node.memory_free_bytes < node.memory_bytes;
     this.hasReservations = $derived(player.view?.nodes.some(reserves) ?? false);
   }
 
@@ -60,20 +65,21 @@ export class Sight {
 
   /** The name of a node. */
   name(node: number | null) {
-    return this.player.view?.nodes.find((one) => one.id === node)?.name ?? "?";
+    return this.player.view?.nodes.find(({ id }) => id === node)?.name ?? "?";
   }
 
   /** A manager whose process runs, where there are several. */
   voter(node: number) {
     const voters = this.facts.quorum?.voters ?? [];
-    return voters.length > 1 ? voters.find((one) => one.node === node && one.role !== "absent") : undefined;
+    return voters.length > 1 ? voters.find((voter) => voter.node === node && voter.role !== "absent") : undefined;
   }
 
   /** What a manager takes itself for, and in which term. */
   rank(node: number) {
-    const it = this.voter(node);
+    const voter = this.voter(node);
     // The winner of an election leads the swarm only once a majority has its first entry.
-    const isElect = it?.role === "leader" && this.player.stop?.scene === "votes" && this.player.loop?.leader === null;
-    return it && `${texts.roles[isElect ? "candidate" : it.role]} · ${texts.term(it.term)}`;
+    const isElect =
+      voter?.role === "leader" && this.player.stop?.scene === "votes" && this.player.loop?.leader === null;
+    return voter && `${texts.roles[isElect ? "candidate" : voter.role]} · ${texts.term(voter.term)}`;
   }
 }

@@ -79,9 +79,9 @@ function things({ sight }: Player, node: NodeView): Note[] {
 }
 
 function meters(node: NodeView, showsEmpty: boolean): Note[] {
-  const meter = (name: string, all: number, free: number, format: (amount: number) => string) => ({
-    text: `${name} ${format(all - free)} / ${format(all)}`,
-    part: all > 0 ? (all - free) / all : 0,
+  const meter = (name: string, total: number, free: number, format: (amount: number) => string) => ({
+    text: `${name} ${format(total - free)} / ${format(total)}`,
+    part: total > 0 ? (total - free) / total : 0,
   });
 
   return [

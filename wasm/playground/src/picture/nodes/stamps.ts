@@ -50,8 +50,9 @@ function comparison(node: WhyRank, { reason }: Why, service: string, isReceiver:
 
 /** Returns the verdicts by hostname. `receivers` are the nodes that got a task of the service at this stop. */
 export function verdicts(why: Why, service: string, receivers: string[]): Map<string, Stamp> {
-  const filters = [...new Set(why.matrix.flatMap((one) => one.counted_under ?? []))].sort((a, b) => a - b);
+  const filters = [...new Set(why.matrix.flatMap((node) => node.counted_under ?? []))].sort((a, b) => a - b);
   const stamps = new Map<string, Stamp>();
+
   for (const { name, counted_under: filter, findings } of why.matrix) {
     const failed = findings[filter ?? -1]?.[0];
     if (filter === null || !failed) continue;
@@ -89,13 +90,15 @@ export function zoneVerdict({ branches }: Why, zone: string): Stamp | undefined 
 
 /** Returns the votes of a node, if it is a candidate at this stop. */
 export function tally({ tallies, scene }: NarratorStop, node: number): Stamp | undefined {
-  const own = tallies.find((one) => one.candidate === node);
-  if (!own) return undefined;
-  const count = own.voters.length;
-  const dots = "●".repeat(count).padEnd(own.manager_count, "○");
-  const votes = `${dots} ${texts.tally(count, own.manager_count)}`;
+  const ballot = tallies.find((counted) => counted.candidate === node);
+  if (!ballot) return undefined;
+
+  const count = ballot.voters.length;
+  const dots = "●".repeat(count).padEnd(ballot.manager_count, "○");
+  const votes = `${dots} ${texts.tally(count, ballot.manager_count)}`;
   if (scene === "victory") return { kind: "winner", text: `${texts.elected} ${votes}`, brief: texts.elected, turn: 0 };
-  const text = `${votes}, ${count < own.needed ? texts.needs(own.needed) : texts.majority}`;
+
+  const text = `${votes}, ${count < ballot.needed ? texts.needs(ballot.needed) : texts.majority}`;
   // The count rises once the votes have arrived.
   return { kind: "candidate", text, brief: dots, turn: scene === "votes" ? 2 : 0 };
 }

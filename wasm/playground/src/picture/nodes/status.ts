@@ -8,7 +8,7 @@ import { nodeLook } from "../../simulation/standing";
 import type { Stamp } from "./stamps";
 
 /** Returns the faults of the machine, which the managers may not have noticed yet. */
-function faultsOf({ view }: Player, node: NodeView): string[] {
+export function faultsOf({ view }: Player, node: NodeView): string[] {
   const cut = cutOff(view?.cuts ?? [], node.id);
   const faults: string[] = [];
 

@@ -1,13 +1,16 @@
 <script lang="ts">
+  /** A large cluster as cells on a canvas, with a caption for what the pointer is on. */
   import type { Player } from "../../simulation/player.svelte";
-  import { draw, find, layout } from "./cells";
+  import type { Point } from "../layout/geometry";
+  import { layout, spotAt } from "./cells";
+  import { paint } from "./paint";
   import { nodeState, t } from "../../messages";
   import Messages from "../wires/Messages.svelte";
   import Heading from "./Heading.svelte";
 
   import { texts } from "../../messages/overview";
   import { freeOn } from "./words";
-  import { isShown, stateName, type Task } from "../../simulation/tasks";
+  import { countByNode, isShown, stateName, type Task } from "../../simulation/tasks";
   import type { Wiring } from "../wires/arrows";
 
   interface Props {
@@ -24,14 +27,16 @@
   let canvas: HTMLCanvasElement | undefined = $state();
   let width = $state(0);
   let height = $state(0);
-  let pointer = $state.raw<[x: number, y: number] | null>(null);
+  let pointer = $state.raw<Point | null>(null);
 
   let { overview } = $derived(player);
   let groups = $derived(overview.groups);
   let nodes = $derived(groups?.flatMap((group) => group.nodes) ?? player.view?.nodes ?? []);
   let tasks = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
 
-  let struck = $derived(new Set(nodes.filter((one) => player.scene.stamp(one)?.kind === "struck").map(({ id }) => id)));
+  let struck = $derived(
+    new Set(nodes.filter((node) => player.scene.stamp(node)?.kind === "struck").map(({ id }) => id)),
+  );
   let scene = $derived({
     nodes,
     tasks,
@@ -40,13 +45,16 @@
     struck,
     leader: player.loop?.leader ?? null,
   });
+
   let sizes = $derived(groups?.map((group) => group.nodes.length));
   /** What the cells were last laid out for. They keep that while it fits. */
-  let kept = $derived.by(() => (void player.yaml, { markCount: 0 }));
+  let kept = $derived.by(() => {
+    // Another scenario starts anew.
+    void player.yaml;
+    return { markCount: 0 };
+  });
   let markCount = $derived.by(() => {
-    const counts: number[] = [];
-    for (const { node } of tasks) if (node !== null) counts[node] = (counts[node] ?? 0) + 1;
-    const most = counts.reduce((a, b) => Math.max(a, b), 0);
+    const most = Math.max(0, ...countByNode(tasks.filter((task) => task.node !== null)).values());
     if (most > kept.markCount) kept.markCount = most + MARK_STEP;
     return kept.markCount;
   });
@@ -54,18 +62,21 @@
   let plan = $derived(layout(Math.max(room, nodes.length), width, height, { groups: sizes, markCount }));
   const wire: Wiring = (from, to) =>
     (from === to ? [] : [from, to]).flatMap((id) => {
-      const corner = plan.corners[nodes.findIndex((one) => one.id === id)];
-      return corner ? [{ x: corner[0] + plan.cellWidth * 0.8, y: corner[1] + plan.cellHeight * 0.8 }] : [];
+      const corner = plan.corners[nodes.findIndex((node) => node.id === id)];
+      return corner ? [{ x: corner.x + plan.cellWidth * 0.8, y: corner.y + plan.cellHeight * 0.8 }] : [];
     });
-  let spot = $derived(pointer && find(plan, scene, ...pointer));
+
+  let spot = $derived(pointer && spotAt(plan, scene, pointer));
   let legend = $derived([texts.marks, struck.size > 0 && texts.struckMarks].filter(Boolean).join("   "));
   let caption = $derived.by(() => {
     if (!spot) return plan.pitch === 0 ? texts.heat : legend;
+
     const { node, task, count } = spot;
     if (task) {
       const service = player.serviceNames.get(task.service ?? -1) ?? "?";
       return `${node.name}: ${service}.${task.slot || node.name} ${stateName(task)}`;
     }
+
     const free = overview.sight.knowsFree ? `, ${freeOn(node)}` : "";
     return `${node.name}: ${nodeState(node)}, ${node.availability}, ${t.tasks(count)}${free}`;
   });
@@ -73,26 +84,24 @@
   $effect(() => {
     const context = canvas?.getContext("2d");
     if (!canvas || !context || !player.view || width === 0) return;
+
     const ratio = devicePixelRatio || 1;
     if (canvas.width !== Math.round(width * ratio) || canvas.height !== Math.round(plan.height * ratio)) {
       canvas.width = Math.round(width * ratio);
       canvas.height = Math.round(plan.height * ratio);
     }
-    context.setTransform(ratio, 0, 0, ratio, 0, 0);
-    const style = getComputedStyle(canvas);
-    const paint = (name: string) => style.getPropertyValue(name);
-    draw(context, plan, scene, {
-      paper: paint("--paper"),
-      ink: paint("--ink"),
-      muted: paint("--muted"),
-      line: paint("--line-strong"),
-      wash: paint("--wash"),
-      accent: paint("--accent"),
-      good: paint("--good"),
 
-      trouble: paint("--trouble"),
-    });
+    context.setTransform(ratio, 0, 0, ratio, 0, 0);
+    paint(context, plan, scene);
   });
+
+  const pointOf = (event: MouseEvent): Point => ({ x: event.offsetX, y: event.offsetY });
+
+  function onclick(event: MouseEvent) {
+    const clicked = spotAt(plan, scene, pointOf(event));
+    if (clicked?.task) player.selectTask(clicked.task.id);
+    else if (clicked) player.selectNode(clicked.node.id);
+  }
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -111,13 +120,9 @@
     style:height="{plan.height}px"
     role="img"
     aria-label={t.nodes(player.view?.nodes.length ?? 0)}
-    onmousemove={(event) => (pointer = [event.offsetX, event.offsetY])}
+    onmousemove={(event) => (pointer = pointOf(event))}
     onmouseleave={() => (pointer = null)}
-    onclick={(event) => {
-      const found = find(plan, scene, event.offsetX, event.offsetY);
-      if (found?.task) player.selectTask(found.task.id);
-      else if (found) player.selectNode(found.node.id);
-    }}
+    {onclick}
   ></canvas>
   <Messages {player} {wire} />
   {#each groups ?? [] as group, index (group.title)}

@@ -1,6 +1,7 @@
 <script lang="ts">
+  /** The swarm as tables of nodes, clients and tasks, for those who do not use the picture. */
   import type { Player } from "../../simulation/player.svelte";
-  import { cutOff } from "../../build/actions";
+  import { faultsOf } from "../nodes/status";
   import { TASK_STATES, type Counts, type NodeView } from "../../core";
   import { bytes, cpus } from "../../messages/format";
   import { failures, nodeState, t } from "../../messages";
@@ -9,6 +10,7 @@
   import type { Overview } from "./overview.svelte";
   import { texts } from "../../messages/overview";
   import { isShown, stateName, type Task } from "../../simulation/tasks";
+
   let { player, overview }: { player: Player; overview: Overview } = $props();
 
   const ROW_COUNT_MAX = 500;
@@ -22,22 +24,20 @@
   let sorted = $derived(
     marked ? tasks.toSorted((a, b) => Number(marked.has(b.service)) - Number(marked.has(a.service))) : tasks,
   );
+
   let hasFree = $derived(overview.hasCapacity && overview.sight.knowsFree);
   let groups = $derived(overview.groups ?? [{ title: "", nodes: player.view?.nodes ?? [] }]);
   /** The groups share the rows. */
-  let share = $derived(nodeCount > ROW_COUNT_MAX ? Math.ceil(ROW_COUNT_MAX / groups.length) : ROW_COUNT_MAX);
+  let rowsPerGroup = $derived(nodeCount > ROW_COUNT_MAX ? Math.ceil(ROW_COUNT_MAX / groups.length) : ROW_COUNT_MAX);
   let columnCount = $derived(5 + (marked ? 1 : 0) + (hasFree ? 2 : 0));
+
   let services = $derived(player.serviceNames);
-  let nodes = $derived(new Map((player.view?.nodes ?? []).map((one) => [one.id, one.name])));
-  let counts = $derived.by(() => {
-    const found = new Map<number | null, number>();
-    for (const task of tasks) found.set(task.node, (found.get(task.node) ?? 0) + 1);
-    return found;
-  });
-  let rates = $derived(player.requests.flatMap((one) => one.ways));
-  const rate = (task: Task) => rates.filter((one) => one.task === task.id).reduce((sum, one) => sum + one.count, 0);
+  let nodes = $derived(new Map((player.view?.nodes ?? []).map((node) => [node.id, node.name])));
+
+  let ways = $derived(player.requests.flatMap((client) => client.ways));
+  const rate = (task: Task) => ways.filter((way) => way.task === task.id).reduce((sum, way) => sum + way.count, 0);
   const markedOn = (node: NodeView) => overview.markedCounts.get(node.id) ?? 0;
-  const cut = (node: number) => cutOff(player.view?.cuts ?? [], node);
+
   const nodeName = (task: Task) => (task.node === null ? t.nowhere : (nodes.get(task.node) ?? "?"));
   const name = (task: Task) => {
     const service = task.service === null ? "?" : (services.get(task.service) ?? "?");
@@ -53,11 +53,18 @@
   <table>
     <thead>
       <tr>
-        <th>{texts.columns.node}</th><th>{texts.columns.role}</th><th>{texts.columns.state}</th><th>
+        <th>{texts.columns.node}</th>
+        <th>{texts.columns.role}</th>
+        <th>{texts.columns.state}</th>
+        <th>
           {texts.columns.availability}
-        </th><th>{texts.columns.tasks}</th>
-        {#if marked}<th>{texts.columns.marked}</th>{/if}
-        {#if hasFree}<th>{texts.columns.cpu}</th><th>{texts.columns.memory}</th>{/if}
+        </th>
+        <th>{texts.columns.tasks}</th>
+        {#if marked}<th>{texts.columns.marked}</th>
+        {/if}
+        {#if hasFree}<th>{texts.columns.cpu}</th>
+          <th>{texts.columns.memory}</th>
+        {/if}
       </tr>
     </thead>
     {#each groups as group (group.title)}
@@ -65,25 +72,26 @@
         {#if overview.groups}
           <tr><th class="group" scope="rowgroup" colspan={columnCount}><Heading {overview} {group} /></th></tr>
         {/if}
-        {#each group.nodes.slice(0, share) as node (node.id)}
+        {#each group.nodes.slice(0, rowsPerGroup) as node (node.id)}
           <tr class={marked && (markedOn(node) > 0 ? "marked" : "dimmed")}>
-            <th scope="row">{node.name}</th><td>{node.manager ?? node.role}</td><td>
-              {[
-                nodeState(node),
-                ...(node.is_frozen ? [t.frozen] : []),
-                ...(cut(node.id) ? [cut(node.id) === "whole" ? t.isCut : t.isMute] : []),
-                ...(node.is_data_blocked ? [t.isDataBlocked] : []),
-              ].join(", ")}
-            </td><td>{node.availability}</td><td>{counts.get(node.id) ?? 0}</td>
-            {#if marked}<td>{markedOn(node)}</td>{/if}
+            <th scope="row">{node.name}</th>
+            <td>{node.manager ?? node.role}</td>
+            <td>
+              {[nodeState(node), ...faultsOf(player, node)].join(", ")}
+            </td>
+            <td>{node.availability}</td>
+            <td>{overview.counts.get(node.id) ?? 0}</td>
+            {#if marked}<td>{markedOn(node)}</td>
+            {/if}
             {#if hasFree && takesTasks(node)}
-              <td>{cpus(node.cpu_free_nano)}</td><td>{bytes(node.memory_free_bytes)}</td>
+              <td>{cpus(node.cpu_free_nano)}</td>
+              <td>{bytes(node.memory_free_bytes)}</td>
             {:else if hasFree}
               <td class="muted" colspan="2">{texts.closed}</td>
             {/if}
           </tr>
         {/each}
-        {@render rest(group.nodes.length - share, columnCount)}
+        {@render rest(group.nodes.length - rowsPerGroup, columnCount)}
       </tbody>
     {/each}
   </table>
@@ -91,19 +99,27 @@
     <table>
       <thead>
         <tr>
-          <th>{texts.columns.client}</th><th>{texts.columns.to}</th><th>{texts.columns.ok}</th><th>
+          <th>{texts.columns.client}</th>
+          <th>{texts.columns.to}</th>
+          <th>{texts.columns.ok}</th>
+          <th>
             {texts.columns.failed}
-          </th><th>
+          </th>
+          <th>
             {texts.columns.inAll}
           </th>
         </tr>
       </thead>
       <tbody>
-        {#each player.requests as one, index (index)}
+        {#each player.requests as requests, index (index)}
           <tr>
-            <th scope="row">{one.client}</th><td>{one.to}</td><td>{t.perSecond(one.counts.ok)}</td><td>
-              {words(one.counts) || 0}
-            </td><td>{[texts.answeredInAll(one.total.ok), words(one.total)].filter(Boolean).join(", ")}</td>
+            <th scope="row">{requests.client}</th>
+            <td>{requests.to}</td>
+            <td>{t.perSecond(requests.counts.ok)}</td>
+            <td>
+              {words(requests.counts) || 0}
+            </td>
+            <td>{[texts.answeredInAll(requests.total.ok), words(requests.total)].filter(Boolean).join(", ")}</td>
           </tr>
         {/each}
       </tbody>
@@ -112,19 +128,31 @@
   <table>
     <thead>
       <tr>
-        <th>{texts.columns.task}</th><th>{texts.columns.node}</th><th>{texts.columns.state}</th><th>
+        <th>{texts.columns.task}</th>
+        <th>{texts.columns.node}</th>
+        <th>{texts.columns.state}</th>
+        <th>
           {texts.columns.desired}
-        </th>{#if player.requests.length > 0}<th>{texts.columns.answers}</th>{/if}
+        </th>
+        {#if player.requests.length > 0}
+          <th>{texts.columns.answers}</th>
+        {/if}
       </tr>
     </thead>
     <tbody>
       {#each sorted.slice(0, ROW_COUNT_MAX) as task (task.id)}
         <tr class={overview.emphasis(task.service)}>
-          <th scope="row"><button onclick={() => player.selectTask(task.id)}>{name(task)}</button></th><td>
+          <th scope="row"><button onclick={() => player.selectTask(task.id)}>{name(task)}</button></th>
+          <td>
             {nodeName(task)}
-          </td><td>{stateName(task)}</td><td>{TASK_STATES[task.desired] ?? ""}</td>{#if player.requests.length > 0}<td>
+          </td>
+          <td>{stateName(task)}</td>
+          <td>{TASK_STATES[task.desired] ?? ""}</td>
+          {#if player.requests.length > 0}
+            <td>
               {t.perSecond(rate(task))}
-            </td>{/if}
+            </td>
+          {/if}
         </tr>
       {/each}
       {@render rest(tasks.length - ROW_COUNT_MAX, 4)}

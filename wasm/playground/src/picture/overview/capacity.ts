@@ -19,13 +19,13 @@ export interface Capacity {
 /** The managers may not have noticed yet that a node is lost, but its room is gone. */
 export const takesTasks = (node: NodeView) => node.is_up && node.state === "ready" && node.availability === "active";
 
-function amount(nodes: NodeView[], of: (node: NodeView) => [free: number, all: number]): Amount {
+function amount(nodes: NodeView[], resourceOf: (node: NodeView) => { free: number; total: number }): Amount {
   const sum: Amount = { free: 0, all: 0, most: null };
   for (const node of nodes) {
-    const [free, all] = of(node);
+    const { free, total } = resourceOf(node);
     // An overbooked node takes no room from the others.
     sum.free += Math.max(0, free);
-    sum.all += all;
+    sum.all += total;
     if (free > (sum.most?.free ?? 0)) sum.most = { node: node.name, free };
   }
   return sum;
@@ -34,8 +34,8 @@ function amount(nodes: NodeView[], of: (node: NodeView) => [free: number, all: n
 export function capacity(nodes: NodeView[]): Capacity {
   const open = nodes.filter(takesTasks);
   return {
-    cpu: amount(open, (node) => [node.cpu_free_nano, node.cpu_nano]),
-    memory: amount(open, (node) => [node.memory_free_bytes, node.memory_bytes]),
+    cpu: amount(open, (node) => ({ free: node.cpu_free_nano, total: node.cpu_nano })),
+    memory: amount(open, (node) => ({ free: node.memory_free_bytes, total: node.memory_bytes })),
     openCount: open.length,
     closedCount: nodes.length - open.length,
   };

@@ -27,22 +27,33 @@ export function keysOf(nodes: NodeView[]): string[] {
     values.set(label, (values.get(label) ?? new Set<string>()).add(value));
   }
   if (values.size === 0) return [];
-  const labels = [...values].filter(([, all]) => all.size <= VALUE_COUNT_MAX).map(([label]) => LABELS + label);
+
+  const labels = [...values]
+    .filter(([, distinct]) => distinct.size <= VALUE_COUNT_MAX)
+    .map(([label]) => LABELS + label);
   return [...labels.sort(byName), ROLE];
 }
 
-/** In the order of the values; the nodes without the label come last. */
+function valueOf({ role, labels }: NodeView, key: string): string | undefined {
+  if (key === ROLE) return role;
+  // A label can be called like a method of every object.
+  return Object.hasOwn(labels, labelOf(key)) ? labels[labelOf(key)] : undefined;
+}
+
+/** Returns the groups in the order of their values; the nodes without the label come last. */
 export function grouped(nodes: NodeView[], key: string): Group[] {
   const label = key === ROLE ? "role" : labelOf(key);
-  const found = new Map<string, NodeView[]>();
+  const byValue = new Map<string, NodeView[]>();
   const others: NodeView[] = [];
+
   for (const node of nodes) {
-    const value = key === ROLE ? node.role : Object.hasOwn(node.labels, label) ? node.labels[label] : undefined;
+    const value = valueOf(node, key);
     if (value === undefined) others.push(node);
-    else if (found.has(value)) found.get(value)?.push(node);
-    else found.set(value, [node]);
+    else if (byValue.has(value)) byValue.get(value)?.push(node);
+    else byValue.set(value, [node]);
   }
-  const groups = [...found]
+
+  const groups = [...byValue]
     .sort(([a], [b]) => byName(a, b))
     .map(([value, nodes]) => ({ title: `${label}=${value}`, nodes }));
   return others.length > 0 ? [...groups, { title: texts.without(label), nodes: others }] : groups;

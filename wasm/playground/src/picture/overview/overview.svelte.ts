@@ -3,7 +3,7 @@ import type { NodeView, ServiceView } from "../../core";
 import type { Sight } from "../sight.svelte";
 import { PICTURED_NODES_MAX } from "../../simulation/census";
 import type { Player } from "../../simulation/player.svelte";
-import { isShown, type Task } from "../../simulation/tasks";
+import { countByNode, isShown } from "../../simulation/tasks";
 import { grouped, keysOf, labelOf, ROLE, ZONE, type Group } from "./groups";
 import { texts } from "../../messages/overview";
 
@@ -17,12 +17,6 @@ function matches({ name, image }: ServiceView, query: string): boolean {
     .toLowerCase()
     .split(/\s+/)
     .every((word) => text.includes(word));
-}
-
-function perNode(tasks: Task[]): Map<number | null, number> {
-  const found = new Map<number | null, number>();
-  for (const { node } of tasks) found.set(node, (found.get(node) ?? 0) + 1);
-  return found;
 }
 
 export class Overview {
@@ -62,14 +56,15 @@ export class Overview {
     this.hasList = $derived(services.length > SERVICE_COUNT_MAX);
 
     this.isSearching = $derived(this.hasList && this.query.trim() !== "");
-    this.found = $derived(this.isSearching ? services.filter((one) => matches(one, this.query)) : services);
+    this.found = $derived(this.isSearching ? services.filter((service) => matches(service, this.query)) : services);
     this.selected = $derived(
       this.found.find(({ id, name }) => id === this.#chosen?.id && name === this.#chosen.name) ?? null,
     );
     this.marked = $derived.by(() => {
       if (this.selected) return new Set([this.selected.id]);
-      return this.isSearching ? new Set(this.found.map((one) => one.id)) : null;
+      return this.isSearching ? new Set(this.found.map((service) => service.id)) : null;
     });
+
     // A lesson needs the room, and shows only what it is about.
     this.keys = $derived(player.isLesson ? [] : keysOf(this.nodes));
     const wanted = $derived(this.wanted ?? (this.nodes.length > PICTURED_NODES_MAX ? "" : ZONE));
@@ -80,9 +75,10 @@ export class Overview {
       return labelOf(this.key || ZONE);
     });
     this.groups = $derived(this.key ? grouped(this.nodes, this.key) : null);
+
     const drawn = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
-    this.counts = $derived(perNode(drawn));
-    this.markedCounts = $derived(perNode(drawn.filter((task) => this.marked?.has(task.service))));
+    this.counts = $derived(countByNode(drawn));
+    this.markedCounts = $derived(countByNode(drawn.filter((task) => this.marked?.has(task.service))));
     this.hasCapacity = $derived(
       sight.facts.quorum !== null && (sight.hasDetails || (!player.isLesson && sight.hasReservations)),
     );
@@ -106,7 +102,8 @@ export class Overview {
 
   /** The class of a task of this service. */
   emphasis(service: number | null): "" | "marked" | "dimmed" {
-    return this.marked ? (this.marked.has(service) ? "marked" : "dimmed") : "";
+    if (!this.marked) return "";
+    return this.marked.has(service) ? "marked" : "dimmed";
   }
 
   /** What a click on a service does. */

@@ -6,11 +6,11 @@ import { texts } from "../../messages/overview";
 
 export const amounts = (cpu: number, memory: number) => `${cpus(cpu)} CPU, ${bytes(memory)}`;
 
-/** Of one node. An overbooked one has less than nothing. */
+/** Says what is free on a node. An overbooked one has less than nothing. */
 export const freeOn = (node: NodeView) =>
   takesTasks(node) ? texts.free(amounts(node.cpu_free_nano, node.memory_free_bytes)) : texts.closed;
 
-/** Of a group. */
+/** Says what is free in a group of nodes. */
 export function freeIn(nodes: NodeView[]): string {
   const { cpu, memory, openCount } = capacity(nodes);
   return openCount > 0 ? texts.free(amounts(cpu.free, memory.free)) : texts.closed;

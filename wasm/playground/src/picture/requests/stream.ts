@@ -28,6 +28,10 @@ interface Dot {
 /** A dot needs so many seconds for its way. */
 const TRAVEL_S = 1.5;
 const DOT_COUNT_MAX = 40;
+/** The numbers of requests that a dot can stand for. */
+const WORTHS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
+/** Streams do not send in step. Multiples of this share lie far apart. */
+const PHASE = 0.618;
 const DOT_RADIUS = 4;
 /** Both colours are seen on light and on dark paper. */
 const FAILED = "#d2392c";
@@ -35,6 +39,7 @@ const WAITING = "#888888";
 
 export class Dots {
   #streams: Stream[] = [];
+  /** How much of its next dot each stream has gathered, by its key. */
   #due = new Map<string, number>();
   #dots: Dot[] = [];
   /** How many requests a dot stands for. */
@@ -42,24 +47,27 @@ export class Dots {
 
   /** The requests from now on. Those on their way arrive, except after a jump. */
   follow(streams: Stream[], isJump: boolean) {
-    const all = streams.reduce((sum, stream) => sum + stream.rate, 0) * TRAVEL_S;
-    const steps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
-    this.worth = steps.find((step) => all / step <= DOT_COUNT_MAX) ?? 100_000;
+    const travellingCount = streams.reduce((sum, stream) => sum + stream.rate, 0) * TRAVEL_S;
+
+    this.worth = WORTHS.find((step) => travellingCount / step <= DOT_COUNT_MAX) ?? 100_000;
+
     this.#streams = streams;
     const kept = new Map(streams.map((stream) => [stream.key, stream]));
-    this.#due = new Map(streams.map((stream, index) => [stream.key, this.#due.get(stream.key) ?? (index * 0.618) % 1]));
+    this.#due = new Map(streams.map((stream, index) => [stream.key, this.#due.get(stream.key) ?? (index * PHASE) % 1]));
+
     if (!isJump) {
       for (const dot of this.#dots) dot.stream = kept.get(dot.stream.key) ?? dot.stream;
       return;
     }
+
     this.#dots = streams.flatMap((stream) => {
       // Sums of fractions are not exact: the last one would sometimes be one too many.
       const count = Math.round(1e6 * this.#pace(stream) * TRAVEL_S) / 1e6;
-      const own: Dot[] = [];
+      const dots: Dot[] = [];
       for (let place = this.#due.get(stream.key) ?? 0; place < count; place += 1) {
-        own.push({ stream, part: place / count });
+        dots.push({ stream, part: place / count });
       }
-      return own;
+      return dots;
     });
   }
 
@@ -78,6 +86,7 @@ export class Dots {
   pass(seconds: number) {
     for (const dot of this.#dots) dot.part += seconds / TRAVEL_S;
     this.#dots = this.#dots.filter((dot) => dot.part < 1);
+
     for (const stream of this.#streams) {
       let due = (this.#due.get(stream.key) ?? 0) + seconds * this.#pace(stream);
       for (; due >= 1; due -= 1) this.#dots.push({ stream, part: 0 });
@@ -142,9 +151,10 @@ export function way(points: Point[]): (part: number) => Point {
     const from = points[index] ?? to;
     return { from, to, length: Math.hypot(to.x - from.x, to.y - from.y) };
   });
-  const whole = legs.reduce((sum, leg) => sum + leg.length, 0);
+  const totalLength = legs.reduce((sum, leg) => sum + leg.length, 0);
+
   return (part) => {
-    let rest = part * whole;
+    let rest = part * totalLength;
     for (const { from, to, length } of legs) {
       if (rest <= length && length > 0) {
         const share = rest / length;

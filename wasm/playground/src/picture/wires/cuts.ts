@@ -2,10 +2,13 @@
 import { reaches } from "../../build/actions";
 import type { CutView } from "../../core";
 
-/** What arrives over a link: all, nothing, or what goes one of the ways. */
+/** The directions in which a link is cut. `down` leads away from the leader. */
 export type Cut = "" | "both" | "down" | "up";
 
 export function cut(cuts: CutView[], hub: number, node: number): Cut {
-  const [down, up] = [reaches(cuts, hub, node), reaches(cuts, node, hub)];
-  return down && up ? "" : !down && !up ? "both" : down ? "up" : "down";
+  const goesDown = reaches(cuts, hub, node);
+  const goesUp = reaches(cuts, node, hub);
+
+  if (goesDown) return goesUp ? "" : "up";
+  return goesUp ? "down" : "both";
 }
