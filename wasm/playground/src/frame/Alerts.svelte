@@ -3,12 +3,12 @@
   import { t } from "../messages";
   import Prose from "../widgets/Prose.svelte";
 
-  let { shown, onclose }: { shown: { all: Alert[] }; onclose: (about: string) => void } = $props();
+  let { shown, onclose }: { shown: { alerts: Alert[] }; onclose: (about: string) => void } = $props();
 </script>
 
 <div class="alerts">
-  {#each shown.all as { about, text, choices, isNews, details } (about)}
-    <div class="one" class:news={isNews} role={isNews ? "status" : "alert"}>
+  {#each shown.alerts as { about, text, choices, isNews, details } (about)}
+    <div class="alert" class:news={isNews} role={isNews ? "status" : "alert"}>
       <p><Prose {text} /></p>
       {#if details.length > 0}
         <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -33,7 +33,7 @@
     gap: 0.5rem;
     width: min(24rem, 100vw - 2rem);
   }
-  .one {
+  .alert {
     display: flex;
     flex-wrap: wrap;
     gap: 0.4rem;

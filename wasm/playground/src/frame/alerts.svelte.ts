@@ -18,19 +18,19 @@ export interface Alert {
   details: string[];
 }
 
-const shown = $state<{ all: Alert[] }>({ all: [] });
+const shown = $state<{ alerts: Alert[] }>({ alerts: [] });
 let isMounted = false;
 
 export function withdraw(about: string) {
-  shown.all = shown.all.filter((one) => one.about !== about);
+  shown.alerts = shown.alerts.filter((other) => other.about !== about);
 }
 
 export function alert(about: string, text: string, choices: Choice[] = []) {
   show({ about, text, choices, isNews: false, details: [] });
 }
 
-export function show(one: Alert) {
-  shown.all = [...shown.all.filter(({ about }) => about !== one.about), one];
+export function show(added: Alert) {
+  shown.alerts = [...shown.alerts.filter(({ about }) => about !== added.about), added];
   if (!isMounted) mount(Alerts, { target: document.body, props: { shown, onclose: withdraw } });
   isMounted = true;
 }

@@ -23,6 +23,7 @@ export function onKey(event: KeyboardEvent, player: Player, acts: Acts) {
   if (isTyping(event.composedPath()[0] as HTMLElement) || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.defaultPrevented || (event.key !== "?" && (event.target as HTMLElement).closest("dialog, [role=menu]")))
     return;
+
   const isButton = (event.target as HTMLElement).closest("button, a, summary, [type=checkbox]") !== null;
   const move = (direction: 1 | -1) =>
     event.shiftKey ? player.clock.seek(player.now + direction * JUMP_NS) : acts.move(direction);
@@ -38,10 +39,20 @@ export function onKey(event: KeyboardEvent, player: Player, acts: Acts) {
 
     "?": acts.help,
   };
+
   // These two keys also press a button.
-  if (!isButton) Object.assign(keys, { " ": () => player.clock.toggle(), Enter: () => player.isLesson || move(1) });
+  if (!isButton) {
+    keys[" "] = () => player.clock.toggle();
+    keys["Enter"] = () => {
+      if (!player.isLesson) move(1);
+    };
+  }
   // A presenter's remote control sends these.
-  if (projector.isWhole) Object.assign(keys, { PageDown: () => move(1), PageUp: () => move(-1) });
+  if (projector.isWhole) {
+    keys["PageDown"] = () => move(1);
+    keys["PageUp"] = () => move(-1);
+  }
+
   const act = keys[event.key];
   // A letter begins a command, and lands in the console.
   if (/^[a-z@]$/.test(event.key)) return acts.console();

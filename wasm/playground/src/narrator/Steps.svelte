@@ -30,7 +30,7 @@
 
   /** The first picture does not need the offers. */
   let proposal = $state.raw<typeof import("../build/proposal").proposal>();
-  void painted.then(() => import("../build/proposal")).then((it) => (proposal = it.proposal));
+  void painted.then(() => import("../build/proposal")).then((module) => (proposal = module.proposal));
   /** A count changes less often than the clock. */
   let pastCount = $derived(player.lines.findLastIndex(({ at_ns }) => at_ns <= (player.frame?.now ?? 0)) + 1);
 

@@ -25,7 +25,7 @@ export const sentence = (message: Message) => `${capitalized(words(message.text,
 export const sentences = (messages: Message[]) => messages.map(sentence).join(" ");
 
 /** Returns the last stop up to a moment. */
-export const lastStop = (stops: NarratorStop[], now: number) => stops.findLast((one) => one.at_ns <= now);
+export const lastStop = (stops: NarratorStop[], now: number) => stops.findLast((stop) => stop.at_ns <= now);
 
 /** A note stays for this long after its step. A later stop is not taken for the effect of that step. */
 const NOTE_NS = 2e9;
@@ -34,6 +34,7 @@ const NOTE_NS = 2e9;
 export function noteAt(lines: Line[], stops: NarratorStop[], now: number): Line | undefined {
   const note = lines.findLast(({ kind, at_ns }) => kind === "note" && at_ns <= now);
   if (!note) return undefined;
+
   // The scheduler's choice follows the step that calls for it at once.
   const [stop, later] = stops.filter(
     ({ at_ns, scene }) => scene !== "placement" && note.at_ns <= at_ns && at_ns <= now,
@@ -42,5 +43,6 @@ export function noteAt(lines: Line[], stops: NarratorStop[], now: number): Line 
   const hasNextStep = lines.some(
     ({ kind, at_ns }) => (kind === "command" || kind === "fault") && note.at_ns < at_ns && at_ns <= until,
   );
+
   return later || hasNextStep || until - note.at_ns >= NOTE_NS ? undefined : note;
 }

@@ -47,7 +47,7 @@ export class Clock {
   queuedUntil = 0;
   /** In a lesson, when the last line returns: as in a terminal, the next one begins then. */
   returnsAt = 0;
-  /** When it stops playing by itself. */
+  /** When the clock stops playing by itself. */
   stopAt = Infinity;
 
   #played: Played;
@@ -81,14 +81,16 @@ export class Clock {
     this.#isFresh = false;
     this.#slowDown();
     this.stopAt = Infinity;
-    this.returnsAt = this.queuedUntil = 0;
+    this.returnsAt = 0;
+    this.queuedUntil = 0;
     this.now = at;
   }
 
   /** Goes to a moment. */
   seek(at: number) {
     this.#isFresh = false;
-    this.returnsAt = this.queuedUntil = 0;
+    this.returnsAt = 0;
+    this.queuedUntil = 0;
     this.now = Math.max(0, at);
     this.#played.refresh("jump");
   }
@@ -124,14 +126,14 @@ export class Clock {
     this.seek(this.previousStop?.at_ns ?? 0);
   }
 
-  /** To the next or previous moment at which something happens. */
+  /** Goes to the next or previous moment at which something happens. */
   step(direction: 1 | -1) {
     this.isPlaying = false;
     const moments = (this.#played.future?.lines ?? []).map((line) => line.at_ns);
-    const found =
-      direction > 0 ? moments.find((at) => at > this.now + 0.5) : moments.findLast((at) => at < this.now - 0.5);
-    if (found !== undefined) this.seek(found);
-    else this.seek(direction > 0 ? this.end : 0);
+
+    // The clock can stand between two nanoseconds.
+    if (direction > 0) this.seek(moments.find((at) => at > this.now + 0.5) ?? this.end);
+    else this.seek(moments.findLast((at) => at < this.now - 0.5) ?? 0);
   }
 
   faster(direction: 1 | -1) {
@@ -173,6 +175,7 @@ export class Clock {
     const { halts } = this.#played;
     const next = halts.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
     const isLast = !next || next === halts.at(-1);
+
     // The clock must not pass a stop that is still being computed.
     if (isLast && !complete) return this.now;
     this.#isFresh = false;

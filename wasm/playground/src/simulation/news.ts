@@ -5,11 +5,14 @@ import type { News, View } from "../core";
 export function renew(before: View | null, { is_whole, view }: News): View {
   if (is_whole || !before) return view;
   if (view.nodes.length === 0) return { ...view, nodes: before.nodes };
-  const news = new Map(view.nodes.map((node) => [node.id, node]));
+
+  const changed = new Map(view.nodes.map((node) => [node.id, node]));
   const nodes = before.nodes.map((node) => {
-    const now = news.get(node.id) ?? node;
-    news.delete(node.id);
-    return now;
+    const latest = changed.get(node.id) ?? node;
+    changed.delete(node.id);
+    return latest;
   });
-  return { ...view, nodes: [...nodes, ...news.values()] };
+
+  // The changed nodes that are left have just joined.
+  return { ...view, nodes: [...nodes, ...changed.values()] };
 }

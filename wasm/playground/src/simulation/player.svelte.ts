@@ -117,7 +117,8 @@ export class Player extends Run {
   }
 
   deselect() {
-    this.selected = this.selectedNode = null;
+    this.selected = null;
+    this.selectedNode = null;
   }
 
   get sim() {
@@ -193,8 +194,10 @@ export class Player extends Run {
 
   /** Opens a scenario or an experiment. False if it has errors. */
   async open(yaml: string, at = 0): Promise<boolean> {
-    const isPlain = !this.experiment && !hasVariants(yaml);
-    return isPlain ? this.load(yaml, at) : (await import("../experiment")).open(this, yaml, at);
+    if (!this.experiment && !hasVariants(yaml)) return this.load(yaml, at);
+
+    const experiments = await import("../experiment");
+    return experiments.open(this, yaml, at);
   }
 
   /** Begins to play what was opened. */
@@ -264,10 +267,11 @@ export class Player extends Run {
     this.#sim.close();
   }
 
-  #onAhead(found: Ahead) {
+  #onAhead(computed: Ahead) {
     const isShown = (line: Line) => !this.isLesson || (line.kind !== "holds" && line.kind !== "fails");
-    const ahead = { ...found, lines: found.lines.filter(isShown) };
+    const ahead = { ...computed, lines: computed.lines.filter(isShown) };
     this.ahead = ahead;
+
     // A clock that stands brings no frame with what the second half of the core knows.
     if (this.frame?.mechanism === null) this.refresh();
     if (ahead.complete) this.terminal.noteDropped(ahead.lines);
@@ -283,7 +287,10 @@ export class Player extends Run {
    * brings its own frame: until then this one would belong to another run.
    */
   #look() {
-    if (this.#isStale && !this.#isAsking && this.clock.typing === 0 && this.frame && !this.experiment) void this.#ask();
+    if (!this.#isStale || this.#isAsking || this.clock.typing > 0) return;
+
+    const hasPicture = this.frame !== null && !this.experiment;
+    if (hasPicture) void this.#ask();
   }
 
   async #ask() {
@@ -291,6 +298,7 @@ export class Player extends Run {
     this.#isAsking = true;
     const motion = this.#wantsJump ? "jump" : "flow";
     this.#wantsJump = false;
+
     try {
       this.show(await this.#sim.ask("frame", this.now), motion);
     } finally {

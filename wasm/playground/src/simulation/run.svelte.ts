@@ -24,9 +24,9 @@ export class Run {
   running = $derived(runningTasks(this.view, this.tasks));
   /** The requests of the whole second in which the frame lies. */
   #requests = $state.raw<Requests[]>([]);
-  requests = $derived(this.#requests.map((one) => presentRequests(one, this.tasks, this.running)));
+  requests = $derived(this.#requests.map((client) => presentRequests(client, this.tasks, this.running)));
   /** When ended tasks start and stop being shown. */
-  #fades = $derived(this.tasks.filter(isOver).flatMap((one) => [one.sinceMs, one.sinceMs + AFTERGLOW_MS]));
+  #fades = $derived(this.tasks.filter(isOver).flatMap((task) => [task.sinceMs, task.sinceMs + AFTERGLOW_MS]));
   /** The last of these moments so far. It gives the same picture as the clock, but does not change in every frame. */
   fadeMs = $state(0);
   frame = $state.raw<Frame | null>(null);
@@ -50,8 +50,8 @@ export class Run {
   /** By their numbers, with services that were removed: their tasks take a while to stop. */
   serviceNames = $derived(
     new Map([
-      ...this.series.map((one) => [one.id, one.service] as const),
-      ...(this.view?.services ?? []).map((one) => [one.id, one.name] as const),
+      ...this.series.map((series) => [series.id, series.service] as const),
+      ...(this.view?.services ?? []).map((service) => [service.id, service.name] as const),
     ]),
   );
   /** The last stop up to the frame that is shown. Were it derived, Svelte would check every card in every frame. */
@@ -133,8 +133,8 @@ export class Run {
   /** Notes that the run changes after a moment, and that the rest is not computed yet. */
   changeAfter(at: number) {
     if (!this.ahead) return;
-    const stops = this.ahead.stops.filter((one) => one.at_ns <= at);
-    const messages = this.ahead.messages.filter((one) => one.at_ns <= at);
+    const stops = this.ahead.stops.filter((stop) => stop.at_ns <= at);
+    const messages = this.ahead.messages.filter((message) => message.at_ns <= at);
     this.ahead = { ...this.ahead, complete: false, stops, messages };
   }
 }

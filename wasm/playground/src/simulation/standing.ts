@@ -36,20 +36,25 @@ export const NO_TASKS: Readonly<Tally> = { listed: 0, stopping: 0, alive: 0, com
 
 export const isJob = (service: ServiceView) => service.mode.endsWith("job");
 
-/** By the numbers of the services. */
+/** Counts the tasks of each service, by its number. */
 export function tally(view: View | null, tasks: Task[]): Map<number | null, Tally> {
   const dead = new Set(view?.nodes.flatMap((node) => node.dead_tasks));
-  const found = new Map<number | null, Tally>();
+  const tallies = new Map<number | null, Tally>();
+
   for (const task of tasks) {
-    const own = found.get(task.service) ?? { ...NO_TASKS };
+    const counts = tallies.get(task.service) ?? { ...NO_TASKS };
     if (task.state === RUNNING) {
-      own.listed += 1;
-      if (!dead.has(task.id)) own[isWanted(task) ? "alive" : "stopping"] += 1;
-    } else if (task.state === COMPLETE) own.complete += 1;
-    else if (look(task) === "failed") own.failed += 1;
-    found.set(task.service, own);
+      counts.listed += 1;
+      if (!dead.has(task.id)) {
+        if (isWanted(task)) counts.alive += 1;
+        else counts.stopping += 1;
+      }
+    } else if (task.state === COMPLETE) counts.complete += 1;
+    else if (look(task) === "failed") counts.failed += 1;
+    tallies.set(task.service, counts);
   }
-  return found;
+
+  return tallies;
 }
 
 /** Returns the tasks whose containers really run, by their numbers. */
@@ -65,6 +70,7 @@ export function runningTasks(view: View | null, tasks: Task[]): Map<number, Task
 export function presentRequests(requests: Requests, tasks: Task[], running: Map<number, Task>): Requests {
   const ways = requests.ways.filter(({ task }) => task === null || running.has(task));
   if (ways.length === requests.ways.length) return requests;
+
   const called = new Set(requests.ways.map(({ task }) => task));
   const services = new Set(tasks.filter(({ id }) => called.has(id)).map(({ service }) => service));
   const isServed = [...running.values()].some(({ service }) => services.has(service));

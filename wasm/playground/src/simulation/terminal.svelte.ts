@@ -122,23 +122,23 @@ export class Terminal {
   async #type(line: string, wanted: number | undefined, isPasted: boolean): Promise<Answer> {
     const wasPlaying = this.#clock.isPlaying;
     this.#clock.isPlaying = false;
+
     // Ctrl-C does not wait for what it is to end.
     if (firstWord(line) === "interrupt") this.#clock.queuedUntil = 0;
-    const at = Math.max(
-      wanted ?? Math.max(this.#clock.now, wasPlaying ? this.#clock.returnsAt : 0),
-      this.#clock.queuedUntil,
-    );
+    const present = wasPlaying ? Math.max(this.#clock.now, this.#clock.returnsAt) : this.#clock.now;
+    const at = Math.max(wanted ?? present, this.#clock.queuedUntil);
+
     // Nothing is awaited between noting the line and moving the clock: a lesson must see both at once.
     const { answer, isStep, now } = this.#player.experiment
       ? await this.#player.experiment.enter(line, at)
       : this.#note(line, at, await this.#player.sim.ask("type", line, at));
     if (isStep && !this.#player.isLesson && !this.#player.experiment) await this.onstep?.(at);
+
     // A lesson has its own patience with a line that does not return.
-    this.#clock.queuedUntil = isMove(line)
-      ? 0
-      : this.#player.isLesson || (!isPasted && ONLY_WAITS.test(line))
-        ? at
-        : answer.to;
+    const letsNextBegin = this.#player.isLesson || (!isPasted && ONLY_WAITS.test(line));
+    if (isMove(line)) this.#clock.queuedUntil = 0;
+    else this.#clock.queuedUntil = letsNextBegin ? at : answer.to;
+
     // A step has run to its end; the page plays it from its beginning.
     if (isStep) this.#clock.playFrom(answer.from);
     else this.#clock.now = now;
@@ -157,9 +157,11 @@ export class Terminal {
     const isStep = isTraced && !isMove(line);
     // Outside of a lesson the clock runs on after a line.
     this.tips = answer.tips.filter((tip) => this.#player.isLesson || !isAboutClock(tip));
+
+    // A step leaves the console when it is taken back, or replaced by an earlier one.
+    const stays = ({ step, from }: Said) => step === null || (step <= frame.undoCount && !(isStep && from > at));
     this.said = [
-      // Without the steps that were taken back or replaced.
-      ...this.said.filter(({ step, from }) => step === null || (step <= frame.undoCount && !(isStep && from > at))),
+      ...this.said.filter(stays),
       {
         id: this.#id++,
         from: isStep ? answer.from : answer.to,
@@ -171,10 +173,12 @@ export class Terminal {
         step: isStep ? frame.undoCount : null,
       },
     ];
+
     if (isTraced || answer.from !== answer.to) this.#player.changeAfter(at);
     this.log = [...this.log, { at, to: answer.to, line, undoCount: frame.undoCount }];
     this.#player.changes += 1;
-    this.#later = isStep ? this.#player.lines.filter((one) => one.kind === "command" && one.at_ns > at) : [];
+    this.#later = isStep ? this.#player.lines.filter((event) => event.kind === "command" && event.at_ns > at) : [];
+
     if (!isStep) this.#player.show(frame, "jump");
     this.refreshFiles(3 * FILES_MS);
     return { answer, isStep, now: frame.now };
@@ -193,6 +197,7 @@ export class Terminal {
     this.#player.changeAfter(Infinity);
     this.log = [...this.log, { at, to: frame.now, line: name, text, undoCount: frame.undoCount }];
     this.#player.changes += 1;
+
     this.#clock.now = frame.now;
     this.#player.show(frame, "jump");
     await this.#askFiles();
@@ -203,11 +208,17 @@ export class Terminal {
   async repeat(log: Typed[]): Promise<Answer[]> {
     const answers: Answer[] = [];
     for (const [place, { at, line, text }] of log.entries()) {
-      if (text === undefined) answers[place] = (await this.#player.sim.ask("type", line, at)).answer;
-      else this.#player.show(await this.#player.sim.ask("write", line, text, at), "jump");
+      if (text === undefined) {
+        const { answer } = await this.#player.sim.ask("type", line, at);
+        answers[place] = answer;
+      } else {
+        const frame = await this.#player.sim.ask("write", line, text, at);
+        this.#player.show(frame, "jump");
+      }
     }
+
     this.log = log;
-    this.typed = log.filter((one) => one.text === undefined).map((one) => one.line);
+    this.typed = log.filter((entry) => entry.text === undefined).map((entry) => entry.line);
     return answers;
   }
 
@@ -216,6 +227,7 @@ export class Terminal {
     // Files need the second half of the core, and nothing waits for them.
     await settled;
     if (this.#isClosed) return;
+
     const files = await this.#player.sim.ask("files", Math.max(this.#clock.now, this.#clock.queuedUntil));
     if (files) this.files = files.map(([name, text]) => ({ name, text }));
   }
@@ -229,6 +241,7 @@ export class Terminal {
   /** Finds the later lines that the complete run no longer has. */
   noteDropped(lines: Line[]) {
     if (this.#later.length === 0) return;
+
     const known = new Set(lines.map((line) => `${line.at_ns} ${line.text}`));
     this.dropped = this.#later.filter((line) => !known.has(`${line.at_ns} ${line.text}`)).map((line) => line.text);
     this.#later = [];

@@ -50,7 +50,7 @@ export function marksOf(lines: Line[], xOf: (at: number) => number, width: numbe
   const steps = lines
     .map((line) => ({ line, x: xOf(line.at_ns), ...describe(line) }))
     .filter(({ word }) => word)
-    .filter((step, index, all) => step.word !== all[index - 1]?.word || step.x - (all[index - 1]?.x ?? 0) > 2)
+    .filter((step, index, worded) => step.word !== worded[index - 1]?.word || step.x - (worded[index - 1]?.x ?? 0) > 2)
     .slice(0, COUNT_MAX);
 
   const taken: Span[] = steps.map(({ x }) => ({ left: x, right: x }));
