@@ -7,6 +7,7 @@
   import type { Player } from "../simulation/player.svelte";
   import Prose from "../widgets/Prose.svelte";
   import Headline from "./Headline.svelte";
+  import { ruleBehind } from "./rules";
   import { lastStop, noteAt } from "./sentences";
 
   let { player, reader, hasMore }: { player: Player; reader: Reader | null; hasMore: boolean } = $props();
@@ -54,10 +55,13 @@
     });
   });
 
+  /** Variants that differ need the room for their captions. */
+  let rule = $derived(captions.length === 1 && captions[0] ? ruleBehind(captions[0].message) : undefined);
+
   let lastAnswer = $derived(tour?.answers[tour.runs.at(-1)?.start ?? -1]);
 </script>
 
-<div class="happened" class:small={lead.length > 0 || note !== undefined} aria-live="polite">
+<div class="happened" class:small={lead.length > 0 || note !== undefined || rule !== undefined} aria-live="polite">
   {#each captions as { swarm, message, names }, index (index)}
     <p>
       {#if names}<span class="small names">{names}</span>{/if}
@@ -74,6 +78,8 @@
   <p>{opening}</p>
 {:else if note}
   <p><Prose text={eventText(note)} /></p>
+{:else if rule}
+  <p>{rule}</p>
 {/if}
 
 <style>

@@ -44,6 +44,7 @@ test("each stop of a crash has its cause, its marks and its countdown", async ({
   await expect(page.getByRole("menuitem", { name: /gossip/ })).toHaveCount(0);
   await page.getByRole("menuitem", { name: /Cut its power/ }).click();
   await expect(happened(page)).toContainText("lost power");
+  await expect(narrator(page)).toContainText("only by its missing heartbeats");
   await expect(narrator(page)).not.toContainText("still reports");
   await askWhy(page);
   await expect(remarks(page)).toContainText("web-alb has 2 of 4 tasks running, but Docker still reports 4");
@@ -71,6 +72,7 @@ test("one key leads through a lost quorum and a failed update", async ({ page })
   await open(page, "#quorum-lost@0");
   await goOnTo(page, /lost their quorum/);
   await goOnTo(page, /became the leader/);
+  await expect(narrator(page)).toContainText("A leader needs the votes of more than half");
   await open(page, "?lang=en#bad-image@0");
   await goOnTo(page, /An update of \S+ began/);
   await goOnTo(page, /paused the update/);
