@@ -24,6 +24,8 @@ const TIGHT_BOXES = {
 };
 
 const CLUSTER_COUNT = Number(process.env["CLUSTERS"] ?? 100);
+/** The variable is that of the laws of the core. Its numbers have 64 bits, and the dice take fewer. */
+const FIRST_SEED = Number(BigInt(process.env["PROPTEST_RNG_SEED"] ?? 1) % 2n ** 31n);
 const TOLERANCE = 0.01;
 
 function generate(seed: number): Outline {
@@ -175,7 +177,7 @@ function* breaches(outline: Outline, box: Size, plan: Plan): Generator<string, v
 test.each(Object.entries({ ...BOXES, ...TIGHT_BOXES }))("the law holds for %s", { timeout: 300_000 }, (name, box) => {
   const broken: string[] = [];
 
-  for (let seed = 1; seed <= CLUSTER_COUNT; seed += 1) {
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + CLUSTER_COUNT; seed += 1) {
     const outline = generate(seed);
     const plan = layOut(outline, box);
     if (plan) broken.push(...[...breaches(outline, box, plan)].map((breach) => `seed ${seed}: ${breach}`));
