@@ -8,9 +8,13 @@
   import { isJob } from "../simulation/standing";
   import Answer from "./Answer.svelte";
   import type { Experiment } from "./experiment.svelte";
+  import { texts } from "./texts";
 
   /** `leave` is called before another scenario is opened. */
   let { experiment, leave }: { experiment: Experiment; leave: () => Promise<void> } = $props();
+
+  /** With more variants, a phone shows all answers and one picture, since smaller ones could not be read. */
+  const PHONE_PICTURE_COUNT = 2;
 
   let { columns, outcomes } = $derived(experiment);
   let nodeCount = $derived(largest(columns, (column) => column.view?.nodes.length ?? 0));
@@ -31,11 +35,15 @@
   {#each columns as column (column)}
     <section
       class="column"
+      class:folded={columns.length > PHONE_PICTURE_COUNT && column !== experiment.active}
       aria-label={column.name}
       data-at={column.frame?.now}
       data-fingerprint={column.frame?.fingerprint}
     >
       <Answer {experiment} {column} {leave} />
+      <button class="unfold" aria-label={texts.showPicture(column.name)} onclick={() => experiment.look(column)}>
+        ▾
+      </button>
       <Stage player={column} {planner} {nodeCount} isGuessing={column.isHidden} />
 
       {#if column.crash}<p role="alert">{t.crashed}</p>{/if}
@@ -67,14 +75,34 @@
     background: var(--paper);
     color: var(--trouble);
   }
-  /* A phone has room for two pictures. Further ones are scrolled to, since smaller ones could not be read. */
+  .unfold {
+    display: none;
+    position: absolute;
+    inset: 0 0 0 auto;
+    width: 44px;
+    color: var(--accent);
+    font-size: 1.3rem;
+  }
   @media (max-width: 699.9px) {
     .board {
-      grid: auto-flow minmax(305px, 1fr) / minmax(0, 1fr);
+      display: flex;
+      flex-direction: column;
       overflow: hidden auto;
     }
-    .board:has(> :nth-child(3)) {
-      grid-auto-rows: 400px;
+    .column {
+      flex: 1 0 305px;
+    }
+    .folded {
+      flex: none;
+    }
+    .folded :global(.stage) {
+      display: none;
+    }
+    .folded :global(.plate) {
+      padding-right: 44px;
+    }
+    .folded .unfold {
+      display: block;
     }
   }
 </style>

@@ -12,7 +12,7 @@
   import { COLUMN_COUNT_MAX, type Experiment } from "./experiment.svelte";
   import Questions from "./Questions.svelte";
   import Rename from "./Rename.svelte";
-  import { command } from "./steps";
+  import { command, inWords } from "./steps";
   import { texts } from "./texts";
   import WhatIf from "./WhatIf.svelte";
 
@@ -69,22 +69,22 @@
   <ol aria-label={texts.script}>
     {#each steps as { line, columns: having }, index (index)}
       {@const text = line.kind === "command" ? brief(command(line)) : eventText(line)}
+      <!-- Where variants differ in a step, its flags are the point. -->
+      {@const words = having.length === columns.length ? inWords(command(line)) : undefined}
       {@const isFirstOfMoment = index === 0 || momentOf(index) !== momentOf(index - 1)}
       <li class:muted={index > current}>
         {#if isFirstOfMoment}<time class="muted">{momentOf(index)}</time>{/if}
         <button
           class="step"
-          class:mono={line.kind === "command"}
+          class:mono={line.kind === "command" && !words}
           title={text}
           onclick={() => lead.clock.seek(line.at_ns)}
         >
-          <span>{text.replace(/^docker (service )?| (--detach|-d|--name)(?= )/g, "")}</span>
+          <span>{words ?? text.replace(/^docker (service )?| (--detach|-d|--name)(?= )/g, "")}</span>
         </button>
-        {#if isFirstOfMoment}<WhatIf
-            player={columns[having[0] ?? 0] ?? lead}
-            subject={{ step: line }}
-            name={momentOf(index)}
-          />{/if}
+        {#if isFirstOfMoment}
+          <WhatIf player={columns[having[0] ?? 0] ?? lead} subject={{ step: line }} name={momentOf(index)} />
+        {/if}
         {#if having.length < columns.length}
           <i class="muted">{texts.only(having.map((column) => columns[column]?.name).join(", "))}</i>
         {/if}

@@ -89,6 +89,9 @@ const en = {
   revealOne: (name: string) => `Your guess? Reveal “${name}”`,
 
   script: "Script",
+  creates: (service: string) => `Create the service ${service}`,
+  updates: (service: string, image: string) => `Update ${service} to ${image}`,
+  showPicture: (name: string) => `Show the picture of “${name}”`,
   inEvery: "In every variant",
   menu: "Change the experiment",
   newEvent: "+ Event",
@@ -205,6 +208,9 @@ export const ko: typeof en = {
   revealOne: (name) => `어떻게 될까요? ‘${name}’ 공개`,
 
   script: "진행 순서",
+  creates: (service) => `${service} 서비스 생성`,
+  updates: (service, image) => `${service} 업데이트(${image})`,
+  showPicture: (name) => `‘${name}’ 그림 보기`,
   inEvery: "모든 경우에 공통",
   menu: "실험 바꾸기",
   newEvent: "+ 이벤트",

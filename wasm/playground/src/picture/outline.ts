@@ -45,6 +45,16 @@ function groupsOf(workers: CountedNode[], label: string, outline: (node: Counted
     .filter((group) => group.nodes.length > 0);
 }
 
+/** Returns the room for the longest thing that a client says in a run. */
+function clientWidthOf({ requests, pulse }: Player): number {
+  const highestRate = largest(pulse, ({ ok, failed, length_ns }) => Math.ceil((ok + failed) / (length_ns / 1e9)));
+  // Only the number of digits counts, so that the plan stays while the run is being computed.
+  const count = 10 ** Math.max(2, String(highestRate).length) - 1;
+
+  const wordings = [texts.allFail, ...requests.map(({ client }) => texts.someFail(client, count, count))];
+  return CLIENT_PADDING + largest(wordings, (words) => textWidth(words, 15, "bold"));
+}
+
 /** Returns null for swarms that are too large for the picture. */
 export function outlineOf(players: Player[]): Outline | null {
   const [first] = players;
@@ -71,8 +81,6 @@ export function outlineOf(players: Player[]): Outline | null {
 
   const taskNameWidth = largest(census.services, ({ key, slotCount }) => textWidth(`${key}.${slotCount}`, 14, "mono"));
   const clientCount = largest(players, (player) => player.requests.length);
-  const longestNames = clientCount > 1 ? first.requests.map(({ client }) => texts.someFail(client, 10, 10)) : [];
-  const clientWords = [texts.allFail, texts.someFail("people", 10, 10), ...longestNames];
 
   return {
     managers: census.nodes.filter(isManager).map(outline),
@@ -82,6 +90,6 @@ export function outlineOf(players: Player[]): Outline | null {
     stuckCount: census.stuckCount,
     taskNameWidth: Math.min(NAME_WIDTH_MAX, taskNameWidth + 2),
     wordWidth: largest([t.readyTask, "preparing", "10.0.10.10"], (word) => textWidth(word, LETTER_SIZE, "bold")),
-    clientWidth: CLIENT_PADDING + largest(clientWords, (words) => textWidth(words, 15, "bold")),
+    clientWidth: largest(players, clientWidthOf),
   };
 }

@@ -290,6 +290,16 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
   await expect(page.locator(".board")).not.toContainText(/managers|quorum|lost/);
   await expect.poll(() => misplaced(page)).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
+
+  // All three answers are in view, with one picture at a time.
+  await expect(columns(page).last().locator(".stage")).toBeHidden();
+  await columns(page)
+    .last()
+    .getByRole("button", { name: /그림 보기/ })
+    .click();
+  await expect(page.getByRole("article", { name: /^manager/ })).toHaveCount(5);
+  for (const column of await columns(page).all()) await expect(column).toBeInViewport({ ratio: 0.99 });
+  expect(await misplaced(page)).toEqual([]);
 });
 
 test("an answer judges whole runs, the rows tell the played one, and the lanes show the update and the outage", async ({

@@ -193,6 +193,28 @@ test("requests hop through the mesh, and an outage turns the people red", async 
   await expect(page.locator(".cross")).toHaveCount(8);
 });
 
+test("the people have room for large numbers", async ({ page }) => {
+  await open(page, "#playground@10");
+  await drop(page, {
+    "a.yaml": `cluster: {managers: 1, workers: 1}
+until: 20s
+traffic: [{name: customers, to: 80, rate: 200, from: 8s, until: 20s, timeout: 1s}]
+steps:
+- {at: 0s, run: docker service create -d --name web --replicas 2 -p 80:80 nginx}
+- {at: 10s, crash: worker1}\n`,
+  });
+  await seek(page, 12);
+
+  const words = page.locator(".client .clipped");
+  await expect(words).toHaveText(/^customers: \d+ of \d{3} fail$/);
+  expect(await words.evaluate((label) => label.scrollWidth - label.clientWidth)).toBe(0);
+});
+
+test("a lesson shows its exercise and its goals without scrolling", async ({ page }) => {
+  await open(page, "#lesson=one-port");
+  await expect(page.getByRole("list", { name: "Goals" })).toBeInViewport({ ratio: 0.99 });
+});
+
 test("the words of an arrow stand over the card that gets the task", async ({ page }) => {
   await open(page, "#playground@1.06");
   await expect(page.locator(".messages > span")).toHaveCount(2);
@@ -259,6 +281,11 @@ test("a question has no hidden check and no early verdict, and Back returns from
 
 test("an event is added to every variant, and ends the expectations of the example", async ({ page }) => {
   await open(page, "#what-if-a-worker-dies-during-the-update@30");
+  await expect(page.locator(".script .step")).toHaveText([
+    "Create the service shop",
+    "Update shop to shop:2",
+    "worker2 loses power",
+  ]);
   await button(page, "+ Event").click();
   await page.getByRole("combobox", { name: "Node" }).selectOption("worker1");
   await submit(page);
