@@ -27,6 +27,9 @@ function caveat({ requests }: Player, line: string): string | undefined {
 
 /** Answers a line that is not for the swarm. False for any other. */
 async function answerHere(player: Player, line: string, page: Page): Promise<boolean> {
+  // A scenario that is still being opened would wipe the answer.
+  await player.inTurn(async () => undefined);
+
   const path = /^(?:sudo\s+)?(?:vi|vim|nano|edit)\s+([^\s;&|]+)$/.exec(line)?.[1];
   const name = path && (await fileName(player, path));
   const reply = player.terminal.guide?.(line) ?? (["hint", "solution"].includes(line) ? texts.onlyInLessons : null);

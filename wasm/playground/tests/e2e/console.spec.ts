@@ -2,7 +2,20 @@
 import { expect, test, type Page } from "@playwright/test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { drop, dropFolder, finish, paste } from "./bring";
-import { askWhy, fileTab, line, open, pause, remarks, seek, selectService, state, type, watch } from "./page";
+import {
+  askWhy,
+  delayWorkers,
+  fileTab,
+  line,
+  open,
+  pause,
+  remarks,
+  seek,
+  selectService,
+  state,
+  type,
+  watch,
+} from "./page";
 
 watch(test);
 
@@ -123,6 +136,14 @@ test("hint, solution and reset work in a lesson", async ({ page }) => {
   await expect(terminal(page)).toContainText("docker service create --name web --replicas 2 nginx");
   await type(page, "reset");
   await expect(terminal(page)).toHaveText("");
+  await page.getByRole("combobox", { name: "Scenario" }).selectOption("machines");
+  await type(page, "hint");
+  await expect(terminal(page)).toContainText("No lesson is open");
+});
+
+test("an answer of the page waits for the scenario that is being opened", async ({ page }) => {
+  await delayWorkers(page, 400);
+  await open(page, "#playground@10");
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("machines");
   await type(page, "hint");
   await expect(terminal(page)).toContainText("No lesson is open");

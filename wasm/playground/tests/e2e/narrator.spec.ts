@@ -4,6 +4,7 @@ import { drop, finish } from "./bring";
 import {
   askWhy,
   choose,
+  delayWorkers,
   goOnTo,
   happened,
   line,
@@ -27,15 +28,6 @@ test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const narrator = (page: Page) => page.locator(".narrator");
 const moment = async (page: Page) => Number(await state(page).getAttribute("data-at"));
-
-/** Makes every answer of a worker come several frames late, so that the picture trails the clock on any machine. */
-const delayWorkers = (page: Page) =>
-  page.addInitScript(() => {
-    const { postMessage } = Worker.prototype;
-    Worker.prototype.postMessage = function (message: unknown) {
-      setTimeout(() => postMessage.call(this, message), 50);
-    };
-  });
 
 test("each stop of a crash has its cause, its marks and its countdown", async ({ page }) => {
   await open(page, "#playground@10");

@@ -177,3 +177,12 @@ export async function goOnTo(page: Page, text: RegExp) {
     { timeout: 60_000 },
   );
 }
+
+/** Makes every answer of a worker come late, so that the page has to wait for it on any machine. */
+export const delayWorkers = (page: Page, delayMs = 50) =>
+  page.addInitScript((ms) => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message: unknown) {
+      setTimeout(() => postMessage.call(this, message), ms);
+    };
+  }, delayMs);
