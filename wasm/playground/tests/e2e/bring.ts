@@ -1,6 +1,6 @@
 /** Pastes and drops, as the browser makes them. */
-import { expect, type Page } from "@playwright/test";
-import { settled, state } from "./page";
+import type { Page } from "@playwright/test";
+import { idle, settled } from "./page";
 
 /** Pastes a text into the focused element, and waits until the page has taken it. */
 export async function paste(page: Page, text: string) {
@@ -10,7 +10,7 @@ export async function paste(page: Page, text: string) {
     const event = new ClipboardEvent("paste", { clipboardData: data, bubbles: true, cancelable: true, composed: true });
     (document.activeElement ?? document.body).dispatchEvent(event);
   }, text);
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 /** Drops files, given as their texts by name. */
@@ -20,7 +20,7 @@ export async function drop(page: Page, files: Record<string, string>) {
     for (const [name, text] of Object.entries(texts)) data.items.add(new File([text], name));
     document.body.dispatchEvent(new DragEvent("drop", { dataTransfer: data, bubbles: true, cancelable: true }));
   }, files);
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 /** Drops a folder of the disk. A script cannot make one: the browser has to drag it. */

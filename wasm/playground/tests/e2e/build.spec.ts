@@ -1,7 +1,7 @@
 /** Building a swarm without typing: forms, menus, the main button, and the search for an example. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop, finish } from "./bring";
-import { open, pause, remarks, SETTLED, showSheet, state, type, violations, watch } from "./page";
+import { idle, open, pause, remarks, SETTLED, showSheet, type, violations, watch } from "./page";
 
 watch(test);
 test.use({
@@ -15,7 +15,6 @@ const log = (page: Page) => page.getByRole("log");
 const card = (page: Page, name: string) => page.getByRole("article", { name });
 const field = (page: Page, label: string) => page.getByRole("dialog").getByLabel(label, { exact: true });
 const block = (page: Page, number: number) => page.getByRole("group", { name: `Block ${number}`, exact: true });
-const idle = (page: Page) => expect(state(page)).toHaveAttribute("data-busy", "false");
 
 async function press(page: Page, name: string, item?: string) {
   await page.getByRole("button", { name, exact: true }).click();

@@ -6,13 +6,13 @@ import {
   askWhy,
   delayWorkers,
   fileTab,
+  idle,
   line,
   open,
   pause,
   remarks,
   seek,
   selectService,
-  state,
   type,
   watch,
 } from "./page";
@@ -211,6 +211,6 @@ test("a folder is dropped, entered and edited", async ({ page }, info) => {
   await page.getByRole("button", { name: "Deploy…" }).click();
   await expect(line(page)).toHaveValue("docker stack deploy -c stack.yml app");
   await line(page).press("Enter");
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
   await expect(terminal(page)).toContainText("Creating service app_db");
 });

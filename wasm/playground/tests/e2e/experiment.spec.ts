@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 import { drop } from "./bring";
 import {
   choose,
+  expectAccessible,
+  idle,
   misplaced,
   open,
   pause,
@@ -30,7 +32,7 @@ const answers = (page: Page) => page.locator("strong.answer");
 const kept = (page: Page) => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "");
 
 async function answered(page: Page, count: number) {
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
   await expect(columns(page)).toHaveCount(count);
   await expect(page.locator(".answer.muted")).toHaveCount(0);
   await expect(page.locator(".board")).toHaveAttribute("aria-busy", "false");
@@ -269,19 +271,16 @@ test("a classic question opens hidden in front of a class, just before its failu
   await expect(state(page)).toHaveAttribute("data-playing", "false");
 });
 
-for (const colorScheme of ["light", "dark"] as const) {
-  test(`axe-core finds nothing in an experiment (${colorScheme})`, async ({ page }) => {
-    await page.emulateMedia({ colorScheme });
-    await open(page, `#${UPDATE}@25`);
-    await counted(page);
-    await expect.poll(() => unseen(page)).toEqual([]);
-    await expect.poll(() => violations(page)).toEqual([]);
-    await columns(page).last().locator(".task").first().click();
-    await expect(sheet(page)).toContainText("Placed on");
-    await button(page, "Details").click();
-    await expect.poll(() => violations(page)).toEqual([]);
-  });
-}
+test("axe-core finds nothing in an experiment", async ({ page }) => {
+  await open(page, `#${UPDATE}@25`);
+  await counted(page);
+  await expect.poll(() => unseen(page)).toEqual([]);
+  await expectAccessible(page);
+  await columns(page).last().locator(".task").first().click();
+  await expect(sheet(page)).toContainText("Placed on");
+  await button(page, "Details").click();
+  await expectAccessible(page);
+});
 
 test("an experiment on a phone, in Korean", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });

@@ -2,6 +2,7 @@
 import { expect, test, type Locator, type Page } from "@playwright/test";
 import {
   askWhy,
+  expectAccessible,
   line,
   misplaced,
   open,
@@ -11,7 +12,6 @@ import {
   sheet,
   state,
   type,
-  violations,
   watch,
 } from "./page";
 
@@ -250,33 +250,37 @@ test("on a phone a lesson shows goals, picture and input together", async ({ pag
   }
 });
 
-for (const [colorScheme, width, height] of [
-  ["light", 1280, 720],
-  ["dark", 1280, 720],
-  ["light", 390, 844],
-  ["dark", 390, 844],
-] as const) {
-  test(`axe-core accepts the mechanism (${colorScheme}, ${width})`, async ({ page }) => {
-    await page.emulateMedia({ colorScheme });
-    await page.setViewportSize({ width, height });
-    for (const [scenario, at, text] of [
-      ["rolling-update", 28, "Waits for"],
-      ["leader-lost", 15, "No leader"],
-      ["quorum-lost", 75, "Quorum lost"],
-      ["database-moves", 55, "Networks"],
-    ] as const) {
-      await page.goto("about:blank");
+test.describe("axe-core accepts the mechanism", () => {
+  const PHONE = { width: 390, height: 844 };
+  const LAPTOP = { width: 1280, height: 720 };
+  test.use({ viewport: PHONE });
+
+  async function checkBothSizes(page: Page, expectContent: () => Promise<void>) {
+    for (const size of [PHONE, LAPTOP]) {
+      await page.setViewportSize(size);
+      await expectContent();
+      await expectAccessible(page);
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(size.width);
+    }
+  }
+
+  for (const [scenario, at, text] of [
+    ["rolling-update", 28, "Waits for"],
+    ["leader-lost", 15, "No leader"],
+    ["quorum-lost", 75, "Quorum lost"],
+    ["database-moves", 55, "Networks"],
+  ] as const) {
+    test(`in ${scenario}`, async ({ page }) => {
       await stand(page, scenario, at);
       await askWhy(page);
-      await expect(sheet(page)).toContainText(text);
-      await expect.poll(() => violations(page), { message: scenario }).toEqual([]);
-    }
-    await page.goto("about:blank");
+      await checkBothSizes(page, () => expect(sheet(page)).toContainText(text));
+    });
+  }
+
+  test("with a request and verdicts", async ({ page }) => {
     await stand(page, "playground", 10);
     await act(page, 10, "curl swarm-manager:8081", 11);
     await task(page, "web-alb.2 running").click();
-    await expect(page.locator(".stamp")).toHaveCount(3);
-    await expect.poll(() => violations(page)).toEqual([]);
-    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
+    await checkBothSizes(page, () => expect(page.locator(".stamp")).toHaveCount(3));
   });
-}
+});

@@ -7,6 +7,7 @@ import {
   delayWorkers,
   goOnTo,
   happened,
+  idle,
   line,
   open,
   pause,
@@ -305,7 +306,7 @@ test("a learner who is stuck can be shown, keeps their work, and goes on with on
   await type(page, "docker service create -d --name web nginx");
   await page.getByRole("button", { name: "Show me" }).click();
   await button(page, "Back to the lesson").click();
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
   await type(page, "docker service scale -d web=2");
   await expect(page.locator(".verdict.solved")).toBeVisible();
   await line(page).press("Enter");

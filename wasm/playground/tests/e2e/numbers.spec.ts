@@ -5,7 +5,7 @@ import { all, isShown, isWanted } from "../../src/simulation/tasks";
 import { dice } from "../dice";
 import { viewAt } from "./core";
 import { finish } from "./bring";
-import { askWhy, open, pause, seek, state, type, watch } from "./page";
+import { askWhy, idle, open, pause, seek, state, type, watch } from "./page";
 
 watch(test);
 
@@ -97,7 +97,7 @@ for (const seed of SEEDS) {
         const buttons = page.locator(".narrator .primary, .acts button:not([disabled])");
         const button = buttons.nth(roll(Math.max(1, await buttons.count())));
         if ((await buttons.count()) > 0) await button.click();
-        await expect(state(page)).toHaveAttribute("data-busy", "false");
+        await idle(page);
       } else await type(page, line());
       await pause(page);
       const at = Number(await state(page).getAttribute("data-at")) / 1e9;

@@ -29,8 +29,16 @@ export const state = (page: Page) => page.locator(".page");
 /** Matches the page while no line is on its way, the run is computed, and the picture has caught up with the clock. */
 export const SETTLED = ".page[data-ready=true][data-busy=false][data-known=true][data-drawn=true]";
 
+/** Looks for an element in every animation frame. Playwright's own waits back off to half a second and more. */
+async function appearance(page: Page, selector: string) {
+  await page.waitForFunction((wanted) => document.querySelector(wanted) !== null, selector, { timeout: 30_000 });
+}
+
 /** Waits until the page may be read once, without polling. */
-export const settled = (page: Page) => page.locator(SETTLED).waitFor();
+export const settled = (page: Page) => appearance(page, SETTLED);
+
+/** Waits until the page has taken all that was typed, clicked or dropped. */
+export const idle = (page: Page) => appearance(page, ".page[data-busy=false]");
 
 export async function open(page: Page, address = "") {
   await page.goto(`./${address}`);
@@ -54,7 +62,7 @@ export async function type(page: Page, text: string) {
   await line(page).fill(text);
   await line(page).press("Enter");
   await expect(line(page)).toHaveValue("");
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 export const sheet = (page: Page) => page.locator(".sheet");
@@ -83,7 +91,7 @@ export async function choose(page: Page, opener: string, ...items: (string | Reg
   await page.getByRole("button", { name: opener, exact: true }).first().click();
   for (const name of items)
     await page.getByRole("menuitem", { name }).or(page.getByRole("menuitemcheckbox", { name })).click();
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 export const selectService = (page: Page, name: string) =>
@@ -155,6 +163,14 @@ export async function violations(page: Page): Promise<string[]> {
     });
     return found.violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
   });
+}
+
+/** Expects axe-core to find nothing in either theme. Loading the page takes longer than both checks. */
+export async function expectAccessible(page: Page) {
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    await expect.poll(() => violations(page), colorScheme).toEqual([]);
+  }
 }
 
 export const happened = (page: Page) => page.locator(".happened");

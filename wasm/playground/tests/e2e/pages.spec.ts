@@ -3,7 +3,7 @@ import { expect, test, type Page } from "@playwright/test";
 import { origin } from "../../playwright.config";
 import { pack } from "../../src/works/share";
 import { drop, paste } from "./bring";
-import { line, open, pause, settled, showSheet, state, violations, watch } from "./page";
+import { idle, line, open, pause, settled, showSheet, state, violations, watch } from "./page";
 
 watch(test);
 test.use({
@@ -16,7 +16,6 @@ test.use({
 });
 
 const block = (page: Page, number: number) => page.getByRole("group", { name: `Block ${number}`, exact: true });
-const idle = (page: Page) => expect(state(page)).toHaveAttribute("data-busy", "false");
 
 async function press(page: Page, name: string | RegExp, number?: number) {
   await (number ? block(page, number) : page).getByRole("button", { name, exact: true }).click();

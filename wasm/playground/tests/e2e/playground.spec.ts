@@ -5,6 +5,8 @@ import { finish } from "./bring";
 import {
   askWhy,
   choose,
+  expectAccessible,
+  idle,
   line,
   open,
   pause,
@@ -16,7 +18,6 @@ import {
   showSheet,
   state,
   type,
-  violations,
   watch,
 } from "./page";
 
@@ -28,7 +29,7 @@ async function write(page: Page, text: string) {
   await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
   const buffer = Buffer.from(text);
   await page.locator("input[type=file]").setInputFiles({ name: "a.yaml", mimeType: "text/yaml", buffer });
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 /** What the browser keeps of what was made here. */
@@ -516,18 +517,15 @@ test("everything by keyboard", async ({ page }) => {
   await expect(page.getByRole("dialog")).toBeVisible();
 });
 
-for (const scheme of ["light", "dark"] as const) {
-  test(`axe-core finds nothing (${scheme})`, async ({ page }) => {
-    await page.emulateMedia({ colorScheme: scheme });
-    await open(page);
-    await pause(page);
-    await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
-    await expect.poll(() => violations(page)).toEqual([]);
-    await page.getByRole("button", { name: "What to do with swarm-worker1" }).click();
-    await expect(page.getByRole("menu")).toBeVisible();
-    await expect.poll(() => violations(page)).toEqual([]);
-  });
-}
+test("axe-core finds nothing", async ({ page }) => {
+  await open(page);
+  await pause(page);
+  await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
+  await expectAccessible(page);
+  await page.getByRole("button", { name: "What to do with swarm-worker1" }).click();
+  await expect(page.getByRole("menu")).toBeVisible();
+  await expectAccessible(page);
+});
 
 test("a phone in portrait", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
