@@ -13,6 +13,13 @@ const GO_ON_SECONDS = 4;
 /** Each stop that is passed on the way adds a second, up to so many. */
 const PASSING_SECONDS_MAX = 8;
 
+/** At the usual speed, nothing that follows the clock moves a pixel in less time. Faster speeds shorten it. */
+const TICK_MS = 45;
+/** After a longer pause between two animation frames, the clock does not jump ahead. */
+const TICK_MS_MAX = 100;
+/** A run that has no end is computed further by this much at a time. */
+const EXTENSION_NS = 60 * SECOND;
+
 const speedFor = (ns: number, seconds: number) =>
   SPEEDS.find((speed) => speed >= 1 && ns / SECOND / speed <= seconds) ?? Math.max(...SPEEDS);
 
@@ -40,12 +47,12 @@ export class Clock {
   queuedUntil = 0;
   /** In a lesson, when the last line returns: as in a terminal, the next one begins then. */
   returnsAt = 0;
-  /** When it stops playing by itself. */
+  /** When the clock stops playing by itself. */
   stopAt = Infinity;
 
   #played: Played;
-  /** The time of the last animation frame; null while the clock stands. */
-  #last: number | null = null;
+  /** The time of the last tick; null while the clock stands. */
+  #lastTick: number | null = null;
   /** Whether the clock has yet to halt for a stop at this very moment, as after a line that has caused it. */
   #isFresh = false;
   /** Until when it plays faster than the user has chosen, and what that was. */
@@ -74,14 +81,16 @@ export class Clock {
     this.#isFresh = false;
     this.#slowDown();
     this.stopAt = Infinity;
-    this.returnsAt = this.queuedUntil = 0;
+    this.returnsAt = 0;
+    this.queuedUntil = 0;
     this.now = at;
   }
 
   /** Goes to a moment. */
   seek(at: number) {
     this.#isFresh = false;
-    this.returnsAt = this.queuedUntil = 0;
+    this.returnsAt = 0;
+    this.queuedUntil = 0;
     this.now = Math.max(0, at);
     this.#played.refresh("jump");
   }
@@ -117,14 +126,14 @@ export class Clock {
     this.seek(this.previousStop?.at_ns ?? 0);
   }
 
-  /** To the next or previous moment at which something happens. */
+  /** Goes to the next or previous moment at which something happens. */
   step(direction: 1 | -1) {
     this.isPlaying = false;
     const moments = (this.#played.future?.lines ?? []).map((line) => line.at_ns);
-    const found =
-      direction > 0 ? moments.find((at) => at > this.now + 0.5) : moments.findLast((at) => at < this.now - 0.5);
-    if (found !== undefined) this.seek(found);
-    else this.seek(direction > 0 ? this.end : 0);
+
+    // The clock can stand between two nanoseconds.
+    if (direction > 0) this.seek(moments.find((at) => at > this.now + 0.5) ?? this.end);
+    else this.seek(moments.findLast((at) => at < this.now - 0.5) ?? 0);
   }
 
   faster(direction: 1 | -1) {
@@ -166,43 +175,57 @@ export class Clock {
     const { halts } = this.#played;
     const next = halts.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
     const isLast = !next || next === halts.at(-1);
+
     // The clock must not pass a stop that is still being computed.
     if (isLast && !complete) return this.now;
     this.#isFresh = false;
-    // No sentence follows the last one, so there is nothing to hold back.
-    if (isLast || wanted < next.at_ns) return wanted;
+
+    // No sentence follows the last one, so the clock runs on. But verdicts and votes would fade before they are read.
+    if (!next || wanted < next.at_ns || (isLast && !next.scene)) return wanted;
+
     this.isPlaying = false;
     return next.at_ns;
   }
 
-  /** Moves the clock, once in every animation frame. */
+  /** Is called in every animation frame, and moves the clock if a tick is due. */
   turn(time: number) {
-    const passed = Math.min(100, time - (this.#last ?? time));
-    this.#last = this.isPlaying ? time : null;
+    if (!this.isPlaying) {
+      this.#lastTick = null;
+      return;
+    }
 
-    if (this.isPlaying) {
-      const ahead = this.#played.future;
-      let now = this.now + (passed / 1000) * this.speed * SECOND;
-      if (ahead && !preferences.playsThrough && !this.#played.isLesson) now = this.#stopped(now, ahead);
-      if (ahead?.complete && now >= ahead.end) {
-        if (ahead.quiet || ahead.tooLarge) {
-          now = Math.max(this.now, ahead.end);
-          this.isPlaying = false;
-          this.stopAt = Infinity;
-        } else {
-          this.#played.extend(ahead.end + 60 * SECOND);
-        }
+    this.#lastTick ??= time;
+    const passedMs = Math.min(TICK_MS_MAX, time - this.#lastTick);
+    if (passedMs < TICK_MS / Math.max(1, this.speed) && !this.#isFresh) return;
+
+    this.#advance((passedMs / 1000) * this.speed * SECOND);
+    this.#lastTick = this.isPlaying ? time : null;
+  }
+
+  #advance(byNs: number) {
+    const ahead = this.#played.future;
+    let now = this.now + byNs;
+    if (ahead && !preferences.playsThrough && !this.#played.isLesson) now = this.#stopped(now, ahead);
+    else this.#isFresh = false;
+
+    if (ahead?.complete && now >= ahead.end) {
+      if (ahead.quiet || ahead.tooLarge) {
+        now = Math.max(this.now, ahead.end);
+        this.pause();
+      } else {
+        this.#played.extend(ahead.end + EXTENSION_NS);
       }
-      if (now >= this.stopAt) {
-        now = Math.max(this.now, this.stopAt);
-        this.stopAt = Infinity;
-        this.isPlaying = false;
-      }
-      if (!this.isPlaying || now >= (this.#haste?.until ?? 0)) this.#slowDown();
-      if (now !== this.now) {
-        this.now = now;
-        this.#played.refresh();
-      }
+    }
+
+    if (now >= this.stopAt) {
+      now = Math.max(this.now, this.stopAt);
+      this.pause();
+    }
+
+    if (!this.isPlaying || now >= (this.#haste?.until ?? 0)) this.#slowDown();
+    if (now !== this.now) {
+      this.now = now;
+      this.#played.refresh();
     }
   }
 }

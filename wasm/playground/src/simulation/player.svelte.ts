@@ -7,14 +7,12 @@ import type { Ahead, Diagnostic, Frame } from "./protocol";
 import type { Named } from "../works/files";
 import { t } from "../messages";
 import { haltsAmong } from "../narrator/halts";
+import { lastStop } from "../narrator/sentences";
 import { Overview } from "../picture/overview/overview.svelte";
 import { Scene } from "../picture/scene.svelte";
 import { Sight } from "../picture/sight.svelte";
 import { Run, type Motion } from "./run.svelte";
 import { Terminal } from "./terminal.svelte";
-
-/** The picture marks what a stop names for this long. */
-const MARKED_NS = 2.5e9;
 
 export const hasVariants = (yaml: string) => /\bvariants["']?\s*:/.test(yaml);
 
@@ -35,10 +33,7 @@ export class Player extends Run {
     return this.experiment.columns.flatMap((column) => column.halts).sort((a, b) => a.at_ns - b.at_ns);
   });
   /** The stop while the picture marks its nodes and tasks. A lesson points nothing out. */
-  marked = $derived.by(() => {
-    const point = this.stop;
-    return point && !this.isLesson && (this.frame?.now ?? 0) < point.at_ns + MARKED_NS ? point : undefined;
-  });
+  marked = $derived.by(() => (this.isStopRecent && !this.isLesson ? this.stop : undefined));
   /** Whether a learner is at work: nothing that is judged or proposed is shown. */
   isLesson = $state(false);
   /** The tasks that the exercise asks for. */
@@ -122,7 +117,8 @@ export class Player extends Run {
   }
 
   deselect() {
-    this.selected = this.selectedNode = null;
+    this.selected = null;
+    this.selectedNode = null;
   }
 
   get sim() {
@@ -148,6 +144,16 @@ export class Player extends Run {
   /** The swarm whose console and events are shown. */
   get active(): Player {
     return this.experiment?.active ?? this;
+  }
+
+  /**
+   * Whether the pictures have caught up with the clock. Frames come from a worker, and so always trail a running clock:
+   * then it is enough that they show its last stop.
+   */
+  get isDrawn(): boolean {
+    if (this.experiment) return this.experiment.columns.every((column) => column.isDrawn);
+    if (this.isPlaying) return this.stop === lastStop(this.stops, this.now);
+    return this.frame?.now === Math.round(this.now);
   }
 
   /** What lies ahead of all swarms on the page. */
@@ -188,8 +194,10 @@ export class Player extends Run {
 
   /** Opens a scenario or an experiment. False if it has errors. */
   async open(yaml: string, at = 0): Promise<boolean> {
-    const isPlain = !this.experiment && !hasVariants(yaml);
-    return isPlain ? this.load(yaml, at) : (await import("../experiment")).open(this, yaml, at);
+    if (!this.experiment && !hasVariants(yaml)) return this.load(yaml, at);
+
+    const experiments = await import("../experiment");
+    return experiments.open(this, yaml, at);
   }
 
   /** Begins to play what was opened. */
@@ -203,14 +211,22 @@ export class Player extends Run {
     const { diagnostics, frame } = await this.#sim.ask("open", yaml, at ?? this.now);
     this.diagnostics = diagnostics;
     if (!frame) return false;
+
     this.yaml = yaml;
-    this.visit = this.ahead = null;
+    this.visit = null;
     this.deselect();
     // A search that was meant for one scenario would hide the services of the next.
     this.overview.search("");
     this.terminal.reset();
-    if (at === null) this.refresh();
-    else this.clock.reset(at);
+
+    if (at === null) {
+      // The script and the timeline stay until the new run is known, or a menu that is open there would close.
+      this.changeAfter(Infinity);
+      this.refresh();
+    } else {
+      this.ahead = null;
+      this.clock.reset(at);
+    }
     this.show(frame, "jump");
     return true;
   }
@@ -251,10 +267,11 @@ export class Player extends Run {
     this.#sim.close();
   }
 
-  #onAhead(found: Ahead) {
+  #onAhead(computed: Ahead) {
     const isShown = (line: Line) => !this.isLesson || (line.kind !== "holds" && line.kind !== "fails");
-    const ahead = { ...found, lines: found.lines.filter(isShown) };
+    const ahead = { ...computed, lines: computed.lines.filter(isShown) };
     this.ahead = ahead;
+
     // A clock that stands brings no frame with what the second half of the core knows.
     if (this.frame?.mechanism === null) this.refresh();
     if (ahead.complete) this.terminal.noteDropped(ahead.lines);
@@ -270,7 +287,10 @@ export class Player extends Run {
    * brings its own frame: until then this one would belong to another run.
    */
   #look() {
-    if (this.#isStale && !this.#isAsking && this.clock.typing === 0 && this.frame && !this.experiment) void this.#ask();
+    if (!this.#isStale || this.#isAsking || this.clock.typing > 0) return;
+
+    const hasPicture = this.frame !== null && !this.experiment;
+    if (hasPicture) void this.#ask();
   }
 
   async #ask() {
@@ -278,6 +298,7 @@ export class Player extends Run {
     this.#isAsking = true;
     const motion = this.#wantsJump ? "jump" : "flow";
     this.#wantsJump = false;
+
     try {
       this.show(await this.#sim.ask("frame", this.now), motion);
     } finally {

@@ -1,6 +1,6 @@
 /** The run of one swarm: the frame that is shown, and what lies ahead of it. */
 import { leading, takesChanges } from "../build/actions";
-import type { ControlLoop, Line, Mechanism, Pulse, Requests, View } from "../core";
+import type { ControlLoop, Line, Mechanism, NarratorStop, Pulse, Requests, View } from "../core";
 import { lastStop } from "../narrator/sentences";
 import { renew } from "./news";
 import type { Ahead, Frame, Series } from "./protocol";
@@ -12,6 +12,9 @@ import { liveryOf, type Livery } from "../picture/looks";
 /** How the last frame was reached: animations are shown only while the run plays. */
 export type Motion = "flow" | "jump";
 
+/** The picture marks what a stop names for this long. */
+const RECENT_NS = 2.5e9;
+
 export class Run {
   view = $state.raw<View | null>(null);
   rows = $state.raw<Uint32Array>(new Uint32Array());
@@ -21,9 +24,9 @@ export class Run {
   running = $derived(runningTasks(this.view, this.tasks));
   /** The requests of the whole second in which the frame lies. */
   #requests = $state.raw<Requests[]>([]);
-  requests = $derived(this.#requests.map((one) => presentRequests(one, this.tasks, this.running)));
+  requests = $derived(this.#requests.map((client) => presentRequests(client, this.tasks, this.running)));
   /** When ended tasks start and stop being shown. */
-  #fades = $derived(this.tasks.filter(isOver).flatMap((one) => [one.sinceMs, one.sinceMs + AFTERGLOW_MS]));
+  #fades = $derived(this.tasks.filter(isOver).flatMap((task) => [task.sinceMs, task.sinceMs + AFTERGLOW_MS]));
   /** The last of these moments so far. It gives the same picture as the clock, but does not change in every frame. */
   fadeMs = $state(0);
   frame = $state.raw<Frame | null>(null);
@@ -43,18 +46,34 @@ export class Run {
   );
   /** Whether the managers take commands. */
   canChange = $derived(takesChanges(this.view, this.mechanism?.quorum));
-  ahead = $state.raw<Ahead | null>(null);
+  #ahead = $state.raw<Ahead | null>(null);
   /** By their numbers, with services that were removed: their tasks take a while to stop. */
   serviceNames = $derived(
     new Map([
-      ...this.series.map((one) => [one.id, one.service] as const),
-      ...(this.view?.services ?? []).map((one) => [one.id, one.name] as const),
+      ...this.series.map((series) => [series.id, series.service] as const),
+      ...(this.view?.services ?? []).map((service) => [service.id, service.name] as const),
     ]),
   );
-  /** The last stop up to the frame that is shown. */
-  stop = $derived(lastStop(this.ahead?.stops ?? [], this.frame?.now ?? 0));
+  /** The last stop up to the frame that is shown. Were it derived, Svelte would check every card in every frame. */
+  stop = $state.raw<NarratorStop>();
+  isStopRecent = $state(false);
   #versions = $derived(withVersionsOf(this.ahead?.survey.versions ?? [], this.tasks, this.#images));
   motion: Motion = "jump";
+
+  get ahead(): Ahead | null {
+    return this.#ahead;
+  }
+
+  set ahead(ahead: Ahead | null) {
+    this.#ahead = ahead;
+    this.#findStop();
+  }
+
+  #findStop() {
+    const now = this.frame?.now ?? 0;
+    this.stop = lastStop(this.#ahead?.stops ?? [], now);
+    this.isStopRecent = this.stop !== undefined && now < this.stop.at_ns + RECENT_NS;
+  }
 
   task(id: number | null): Task | undefined {
     return this.#tasksById.get(id ?? -1);
@@ -106,14 +125,16 @@ export class Run {
     if (frame.images) this.#images = frame.images;
     this.#mechanismText = frame.mechanism;
     this.frame = frame;
+
+    this.#findStop();
     this.fadeMs = this.#fades.reduce((last, at) => (at <= frame.now / 1e6 ? Math.max(last, at) : last), 0);
   }
 
   /** Notes that the run changes after a moment, and that the rest is not computed yet. */
   changeAfter(at: number) {
     if (!this.ahead) return;
-    const stops = this.ahead.stops.filter((one) => one.at_ns <= at);
-    const messages = this.ahead.messages.filter((one) => one.at_ns <= at);
+    const stops = this.ahead.stops.filter((stop) => stop.at_ns <= at);
+    const messages = this.ahead.messages.filter((message) => message.at_ns <= at);
     this.ahead = { ...this.ahead, complete: false, stops, messages };
   }
 }

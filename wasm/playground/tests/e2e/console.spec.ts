@@ -2,7 +2,20 @@
 import { expect, test, type Page } from "@playwright/test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { drop, dropFolder, finish, paste } from "./bring";
-import { askWhy, fileTab, line, open, pause, remarks, seek, selectService, state, type, watch } from "./page";
+import {
+  askWhy,
+  delayWorkers,
+  fileTab,
+  idle,
+  line,
+  open,
+  pause,
+  remarks,
+  seek,
+  selectService,
+  type,
+  watch,
+} from "./page";
 
 watch(test);
 
@@ -128,6 +141,14 @@ test("hint, solution and reset work in a lesson", async ({ page }) => {
   await expect(terminal(page)).toContainText("No lesson is open");
 });
 
+test("an answer of the page waits for the scenario that is being opened", async ({ page }) => {
+  await delayWorkers(page, 400);
+  await open(page, "#playground@10");
+  await page.getByRole("combobox", { name: "Scenario" }).selectOption("machines");
+  await type(page, "hint");
+  await expect(terminal(page)).toContainText("No lesson is open");
+});
+
 test("the focus returns to a node's button after its menu", async ({ page }) => {
   await open(page);
   const button = page.getByRole("button", { name: "What to do with swarm-worker2" });
@@ -190,6 +211,6 @@ test("a folder is dropped, entered and edited", async ({ page }, info) => {
   await page.getByRole("button", { name: "Deploy…" }).click();
   await expect(line(page)).toHaveValue("docker stack deploy -c stack.yml app");
   await line(page).press("Enter");
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
   await expect(terminal(page)).toContainText("Creating service app_db");
 });

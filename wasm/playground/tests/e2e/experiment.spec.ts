@@ -2,7 +2,22 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { drop } from "./bring";
-import { choose, misplaced, open, pause, seek, sheet, showSheet, state, type, violations, watch } from "./page";
+import {
+  choose,
+  expectAccessible,
+  idle,
+  misplaced,
+  open,
+  pause,
+  seek,
+  settled,
+  sheet,
+  showSheet,
+  state,
+  type,
+  violations,
+  watch,
+} from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 }, permissions: ["clipboard-read", "clipboard-write"] });
@@ -17,20 +32,19 @@ const answers = (page: Page) => page.locator("strong.answer");
 const kept = (page: Page) => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "");
 
 async function answered(page: Page, count: number) {
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
   await expect(columns(page)).toHaveCount(count);
   await expect(page.locator(".answer.muted")).toHaveCount(0);
   await expect(page.locator(".board")).toHaveAttribute("aria-busy", "false");
   // The first few runs give no odds.
   await expect(page.locator(".provisional", { hasText: /in (\d+|none) of \d+ (runs|others)/ })).toHaveCount(0);
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
 }
 
 /** Waits for all runs to be counted, and for the columns to play the outcomes that their answers name. */
 async function counted(page: Page) {
   await expect(answers(page).first()).toBeVisible({ timeout: 120_000 });
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
 }
 
 /** Makes a variant from a menu. Those of nodes and services have their questions one click further. */
@@ -104,6 +118,7 @@ test("work in every column is kept, shared, embedded and downloaded", async ({ p
 
   await expect.poll(() => kept(page)).toContain("web-alb=7");
   await page.reload();
+  await counted(page);
   await isSame();
   const file = await download(page);
   expect(file).toMatch(/web-alb=5.*^variants:.*crash=swarm-worker2@10s.*web-alb=7/ms);
@@ -256,19 +271,16 @@ test("a classic question opens hidden in front of a class, just before its failu
   await expect(state(page)).toHaveAttribute("data-playing", "false");
 });
 
-for (const colorScheme of ["light", "dark"] as const) {
-  test(`axe-core finds nothing in an experiment (${colorScheme})`, async ({ page }) => {
-    await page.emulateMedia({ colorScheme });
-    await open(page, `#${UPDATE}@25`);
-    await counted(page);
-    await expect.poll(() => unseen(page)).toEqual([]);
-    await expect.poll(() => violations(page)).toEqual([]);
-    await columns(page).last().locator(".task").first().click();
-    await expect(sheet(page)).toContainText("Placed on");
-    await button(page, "Details").click();
-    await expect.poll(() => violations(page)).toEqual([]);
-  });
-}
+test("axe-core finds nothing in an experiment", async ({ page }) => {
+  await open(page, `#${UPDATE}@25`);
+  await counted(page);
+  await expect.poll(() => unseen(page)).toEqual([]);
+  await expectAccessible(page);
+  await columns(page).last().locator(".task").first().click();
+  await expect(sheet(page)).toContainText("Placed on");
+  await button(page, "Details").click();
+  await expectAccessible(page);
+});
 
 test("an experiment on a phone, in Korean", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
@@ -277,6 +289,16 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
   await expect(page.locator(".board")).not.toContainText(/managers|quorum|lost/);
   await expect.poll(() => misplaced(page)).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
+
+  // All three answers are in view, with one picture at a time.
+  await expect(columns(page).last().locator(".stage")).toBeHidden();
+  await columns(page)
+    .last()
+    .getByRole("button", { name: /그림 보기/ })
+    .click();
+  await expect(page.getByRole("article", { name: /^manager/ })).toHaveCount(5);
+  for (const column of await columns(page).all()) await expect(column).toBeInViewport({ ratio: 0.99 });
+  expect(await misplaced(page)).toEqual([]);
 });
 
 test("an answer judges whole runs, the rows tell the played one, and the lanes show the update and the outage", async ({

@@ -10,6 +10,7 @@ import {
   open,
   seek,
   selectService,
+  settled,
   showSheet,
   smallTexts,
   state,
@@ -24,7 +25,6 @@ test.use({ viewport: { width: 1366, height: 657 }, storageState: { cookies: [], 
 const main = (page: Page) => page.locator(".narrator .primary");
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const field = (page: Page, label: string) => page.getByRole("dialog").getByLabel(label, { exact: true });
-const known = (page: Page) => page.locator(".page[data-known=true][data-busy=false]").waitFor();
 
 const cardBoxes = (page: Page) =>
   page.getByRole("article").evaluateAll((cards) => cards.map((card) => JSON.stringify(card.getBoundingClientRect())));
@@ -40,7 +40,6 @@ const liveries = (page: Page) =>
 
 async function submit(page: Page) {
   await button(page, "Run it").click();
-  await known(page);
   await finish(page);
 }
 
@@ -55,7 +54,7 @@ for (const [width, height] of [
 
     async function check(mode: string) {
       await expect(state(page)).toHaveAttribute("data-mode", mode);
-      await known(page);
+      await settled(page);
       expect(await main(page).boundingBox(), mode).toEqual(place);
       expect(await smallTexts(page), mode).toEqual([]);
       expect(await page.locator("html").evaluate((root) => [root.scrollWidth, root.scrollHeight]), mode).toEqual([
@@ -106,7 +105,6 @@ test("thirty nodes stand still through an update of 200 tasks", async ({ page })
 - {at: 1s, run: docker service create -d --name web --replicas 200 nginx:1.26}
 - {at: 10s, run: docker service update -d --update-parallelism 50 --image nginx:1.27 web}\n`,
   });
-  await known(page);
   await seek(page, 0);
   await expect(page.locator(".card strong:not(.hidden)")).toHaveCount(30);
 
@@ -126,7 +124,7 @@ test("a task keeps its look through a failed update and its rollback, and a slot
   await type(page, "docker service update -d --image nginx:9.99 web-alb");
   await seek(page, 20);
   await type(page, "docker service rollback -d web-alb");
-  await known(page);
+  await settled(page);
 
   for (const seconds of [10.5, 12, 15, 19, 20.5, 40]) {
     await seek(page, seconds);
@@ -195,6 +193,28 @@ test("requests hop through the mesh, and an outage turns the people red", async 
   await expect(page.locator(".cross")).toHaveCount(8);
 });
 
+test("the people have room for large numbers", async ({ page }) => {
+  await open(page, "#playground@10");
+  await drop(page, {
+    "a.yaml": `cluster: {managers: 1, workers: 1}
+until: 20s
+traffic: [{name: customers, to: 80, rate: 200, from: 8s, until: 20s, timeout: 1s}]
+steps:
+- {at: 0s, run: docker service create -d --name web --replicas 2 -p 80:80 nginx}
+- {at: 10s, crash: worker1}\n`,
+  });
+  await seek(page, 12);
+
+  const words = page.locator(".client .clipped");
+  await expect(words).toHaveText(/^customers: \d+ of \d{3} fail$/);
+  expect(await words.evaluate((label) => label.scrollWidth - label.clientWidth)).toBe(0);
+});
+
+test("a lesson shows its exercise and its goals without scrolling", async ({ page }) => {
+  await open(page, "#lesson=one-port");
+  await expect(page.getByRole("list", { name: "Goals" })).toBeInViewport({ ratio: 0.99 });
+});
+
 test("the words of an arrow stand over the card that gets the task", async ({ page }) => {
   await open(page, "#playground@1.06");
   await expect(page.locator(".messages > span")).toHaveCount(2);
@@ -217,7 +237,7 @@ test("the first minute takes at most twelve presses", async ({ page }) => {
     pressCount += 1;
     expect(pressCount).toBeLessThanOrEqual(12);
 
-    await known(page);
+    await settled(page);
     await page
       .locator(".page[data-playing=false]")
       .or(main(page).filter({ hasNotText: "Go on" }))
@@ -236,11 +256,19 @@ test("a scenario about a failure reaches it with one press", async ({ page }) =>
 test("a question has no hidden check and no early verdict, and Back returns from it", async ({ page }) => {
   await open(page, "#playground@10");
   await type(page, "crash swarm-worker1");
-  const provisional = page.locator(".plate:not(.good, .warning, .bad) .provisional").first().innerText();
+
+  // A fast machine has counted the odds between two polls, so the page itself notes the first answer.
+  const firstAnswer = await page.evaluateHandle(() => {
+    const noted = { text: "" };
+    new MutationObserver(() => {
+      noted.text ||= document.querySelector(".plate:not(.good, .warning, .bad) .provisional")?.textContent ?? "";
+    }).observe(document.body, { childList: true, subtree: true });
+    return noted;
+  });
   await choose(page, "What if…", "there is one worker more");
-  expect(await provisional).toMatch(/^So far, in one run:/);
 
   await expect(page.locator(".plate.warning")).toHaveCount(2, { timeout: 120_000 });
+  expect((await firstAnswer.jsonValue()).text).toMatch(/^So far, in one run:/);
   await showSheet(page, "Details");
   await expect(page.getByRole("table", { name: "Outcomes" })).not.toContainText("expectation");
 
@@ -253,6 +281,11 @@ test("a question has no hidden check and no early verdict, and Back returns from
 
 test("an event is added to every variant, and ends the expectations of the example", async ({ page }) => {
   await open(page, "#what-if-a-worker-dies-during-the-update@30");
+  await expect(page.locator(".script .step")).toHaveText([
+    "Create the service shop",
+    "Update shop to shop:2",
+    "worker2 loses power",
+  ]);
   await button(page, "+ Event").click();
   await page.getByRole("combobox", { name: "Node" }).selectOption("worker1");
   await submit(page);
@@ -289,7 +322,7 @@ test("the text of a page follows a run that is watched again", async ({ page }) 
   await drop(page, { "a.md": `<!-- swarmlab example=playground begins=10s -->\n\n${[5, 6, 7].map(step).join("")}` });
   for (let count = 0; count < 3; count += 1) {
     await button(page, "Run").first().click();
-    await known(page);
+    await settled(page);
   }
 
   await seek(page, 0);

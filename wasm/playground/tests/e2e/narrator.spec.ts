@@ -4,13 +4,16 @@ import { drop, finish } from "./bring";
 import {
   askWhy,
   choose,
+  delayWorkers,
   goOnTo,
   happened,
+  idle,
   line,
   open,
   pause,
   remarks,
   seek,
+  settled,
   sheet,
   showSheet,
   smallTexts,
@@ -34,6 +37,7 @@ test("each stop of a crash has its cause, its marks and its countdown", async ({
   await expect(page.getByRole("menuitem", { name: /gossip/ })).toHaveCount(0);
   await page.getByRole("menuitem", { name: /Cut its power/ }).click();
   await expect(happened(page)).toContainText("lost power");
+  await expect(narrator(page)).toContainText("only by its missing heartbeats");
   await expect(narrator(page)).not.toContainText("still reports");
   await askWhy(page);
   await expect(remarks(page)).toContainText("web-alb has 2 of 4 tasks running, but Docker still reports 4");
@@ -61,6 +65,7 @@ test("one key leads through a lost quorum and a failed update", async ({ page })
   await open(page, "#quorum-lost@0");
   await goOnTo(page, /lost their quorum/);
   await goOnTo(page, /became the leader/);
+  await expect(narrator(page)).toContainText("A leader needs the votes of more than half");
   await open(page, "?lang=en#bad-image@0");
   await goOnTo(page, /An update of \S+ began/);
   await goOnTo(page, /paused the update/);
@@ -68,12 +73,16 @@ test("one key leads through a lost quorum and a failed update", async ({ page })
 });
 
 test("the first minute says what the run does when the visitor leaves its script", async ({ page }) => {
+  await delayWorkers(page);
   await open(page);
   await button(page, "What to do with swarm-worker1").click();
   await page.getByRole("menuitem", { name: /Cut its power/ }).click();
   await expect(happened(page)).toContainText("lost power");
   await goOnTo(page, /was drained/);
   await goOnTo(page, /no suitable node/);
+
+  // This is the last stop, and its verdicts stay until the visitor goes on.
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
   await expect(page.locator(".stamp.struck")).toHaveCount(3);
   await expect(page.locator(".count")).toContainText("0 of 4 running");
 });
@@ -109,7 +118,6 @@ test("expectations that the user has broken are hidden, or explained", async ({ 
     "own.yaml":
       "cluster: {managers: 1}\nsteps: [{run: docker service create -d --name web nginx}]\nexpect: [{at: 30s, service: web, running: 1}]\n",
   });
-  await expect(state(page)).toHaveAttribute("data-known", "true");
   await seek(page, 10);
   await type(page, "docker service scale -d web=2");
   await expect(page.locator(".mark.fails")).toBeAttached();
@@ -131,6 +139,7 @@ for (const [address, width, height, colorScheme] of [
     await open(page, address);
     if (address.includes("what-if")) {
       await expect(page.locator("strong.answer").first()).toBeVisible();
+      await settled(page);
     }
     await expect(happened(page)).not.toBeEmpty();
     expect(
@@ -297,7 +306,7 @@ test("a learner who is stuck can be shown, keeps their work, and goes on with on
   await type(page, "docker service create -d --name web nginx");
   await page.getByRole("button", { name: "Show me" }).click();
   await button(page, "Back to the lesson").click();
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
   await type(page, "docker service scale -d web=2");
   await expect(page.locator(".verdict.solved")).toBeVisible();
   await line(page).press("Enter");

@@ -26,10 +26,23 @@ export function watch(test: TestType<{ page: Page }, object>) {
 /** The element with the state of the page, so that tests need no fixed delays. */
 export const state = (page: Page) => page.locator(".page");
 
+/** Matches the page while no line is on its way, the run is computed, and the picture has caught up with the clock. */
+export const SETTLED = ".page[data-ready=true][data-busy=false][data-known=true][data-drawn=true]";
+
+/** Looks for an element in every animation frame. Playwright's own waits back off to half a second and more. */
+async function appearance(page: Page, selector: string) {
+  await page.waitForFunction((wanted) => document.querySelector(wanted) !== null, selector, { timeout: 30_000 });
+}
+
+/** Waits until the page may be read once, without polling. */
+export const settled = (page: Page) => appearance(page, SETTLED);
+
+/** Waits until the page has taken all that was typed, clicked or dropped. */
+export const idle = (page: Page) => appearance(page, ".page[data-busy=false]");
+
 export async function open(page: Page, address = "") {
   await page.goto(`./${address}`);
-  await expect(state(page)).toHaveAttribute("data-ready", "true");
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
 }
 
 export async function pause(page: Page) {
@@ -39,6 +52,7 @@ export async function pause(page: Page) {
     }
     await expect(state(page)).toHaveAttribute("data-playing", "false", { timeout: 1000 });
   }).toPass();
+  await settled(page);
 }
 
 export const line = (page: Page) => page.getByLabel("A line for the console");
@@ -48,7 +62,7 @@ export async function type(page: Page, text: string) {
   await line(page).fill(text);
   await line(page).press("Enter");
   await expect(line(page)).toHaveValue("");
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 export const sheet = (page: Page) => page.locator(".sheet");
@@ -77,7 +91,7 @@ export async function choose(page: Page, opener: string, ...items: (string | Reg
   await page.getByRole("button", { name: opener, exact: true }).first().click();
   for (const name of items)
     await page.getByRole("menuitem", { name }).or(page.getByRole("menuitemcheckbox", { name })).click();
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 export const selectService = (page: Page, name: string) =>
@@ -88,8 +102,11 @@ export const fileTab = (page: Page, name: string | RegExp) => page.getByRole("ta
 
 /** The parts of the pictures that leave their box, and the cards that cover each other. */
 export const misplaced = (page: Page) =>
-  page.locator(".stage").evaluateAll((stages) =>
-    stages.flatMap((stage) => {
+  page.locator(".stage").evaluateAll(async (stages) => {
+    // A picture learns the new size of its box at the end of the next animation frame.
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+
+    return stages.flatMap((stage) => {
       const room = stage.getBoundingClientRect();
       const isOutside = (box: DOMRect) =>
         Math.max(room.left - box.left, room.top - box.top, box.right - room.right, box.bottom - room.bottom) > 1;
@@ -106,8 +123,8 @@ export const misplaced = (page: Page) =>
           cards.some((b) => a !== b && covers(a.getBoundingClientRect(), b.getBoundingClientRect())),
         ),
       ].map((part) => part.textContent);
-    }),
-  );
+    });
+  });
 
 /** The texts that are below 12 px on the screen. */
 export const smallTexts = (page: Page) =>
@@ -127,10 +144,13 @@ export const smallTexts = (page: Page) =>
   });
 
 export async function seek(page: Page, seconds: number) {
+  // The slider reaches only as far as the run is computed.
+  await settled(page);
   await page
     .locator(".time")
     .getByRole("slider")
     .fill(String(seconds * 1e9));
+  await settled(page);
   await expect(state(page)).toHaveAttribute("data-at", String(seconds * 1e9));
 }
 
@@ -145,24 +165,40 @@ export async function violations(page: Page): Promise<string[]> {
   });
 }
 
+/** Expects axe-core to find nothing in either theme. Loading the page takes longer than both checks. */
+export async function expectAccessible(page: Page) {
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    await expect.poll(() => violations(page), colorScheme).toEqual([]);
+  }
+}
+
 export const happened = (page: Page) => page.locator(".happened");
 
 /** Presses the one key until the narrator says something. A second press skips a wait. */
 export async function goOnTo(page: Page, text: RegExp) {
   // The sentence is read and the key pressed in one turn of the page, so that no stop is passed unseen.
   await page.waitForFunction(
-    ({ source, flags }) => {
-      if (new RegExp(source, flags).test(document.querySelector<HTMLElement>(".happened")?.innerText ?? ""))
-        return true;
+    ({ source, flags, selector }) => {
+      // The key acts on the clock. While the sentence trails that, a press would pass the stop that is about to be shown.
+      if (!document.querySelector(selector)) return false;
 
-      const { busy, known, playing, at } = document.querySelector<HTMLElement>(".page")?.dataset ?? {};
-      const wanted = Number(document.querySelector<HTMLInputElement>(".time input")?.value);
-      const hasFrame = playing === "true" || Math.abs(wanted - Number(at)) <= 1e6;
-      if (busy === "false" && known === "true" && hasFrame)
-        document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
+      const sentence = document.querySelector<HTMLElement>(".happened")?.innerText ?? "";
+      if (new RegExp(source, flags).test(sentence)) return true;
+
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
       return false;
     },
-    { source: text.source, flags: text.flags },
+    { source: text.source, flags: text.flags, selector: SETTLED },
     { timeout: 60_000 },
   );
 }
+
+/** Makes every answer of a worker come late, so that the page has to wait for it on any machine. */
+export const delayWorkers = (page: Page, delayMs = 50) =>
+  page.addInitScript((ms) => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message: unknown) {
+      setTimeout(() => postMessage.call(this, message), ms);
+    };
+  }, delayMs);

@@ -5,17 +5,19 @@ import { finish } from "./bring";
 import {
   askWhy,
   choose,
+  expectAccessible,
+  idle,
   line,
   open,
   pause,
   remarks,
   seek,
   selectService,
+  settled,
   sheet,
   showSheet,
   state,
   type,
-  violations,
   watch,
 } from "./page";
 
@@ -27,7 +29,7 @@ async function write(page: Page, text: string) {
   await expect(page.getByRole("textbox", { name: "The scenario as YAML" })).toBeVisible();
   const buffer = Buffer.from(text);
   await page.locator("input[type=file]").setInputFiles({ name: "a.yaml", mimeType: "text/yaml", buffer });
-  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await idle(page);
 }
 
 /** What the browser keeps of what was made here. */
@@ -343,7 +345,7 @@ test("a task that waits is placed by the change that is proposed", async ({ page
   await open(page);
   await type(page, "docker service create --name db --constraint node.labels.disk==ssd redis");
   // The line waits for what will not happen; time does not run away with it.
-  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await settled(page);
   await expect(page.locator(".lanes .end")).toHaveText(/^(\d+ |1m\d+)s$/);
   await page.getByRole("button", { name: "db.1", exact: true }).click();
   await page.getByRole("button", { name: "label swarm-worker1 disk=ssd" }).click();
@@ -515,18 +517,15 @@ test("everything by keyboard", async ({ page }) => {
   await expect(page.getByRole("dialog")).toBeVisible();
 });
 
-for (const scheme of ["light", "dark"] as const) {
-  test(`axe-core finds nothing (${scheme})`, async ({ page }) => {
-    await page.emulateMedia({ colorScheme: scheme });
-    await open(page);
-    await pause(page);
-    await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
-    await expect.poll(() => violations(page)).toEqual([]);
-    await page.getByRole("button", { name: "What to do with swarm-worker1" }).click();
-    await expect(page.getByRole("menu")).toBeVisible();
-    await expect.poll(() => violations(page)).toEqual([]);
-  });
-}
+test("axe-core finds nothing", async ({ page }) => {
+  await open(page);
+  await pause(page);
+  await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
+  await expectAccessible(page);
+  await page.getByRole("button", { name: "What to do with swarm-worker1" }).click();
+  await expect(page.getByRole("menu")).toBeVisible();
+  await expectAccessible(page);
+});
 
 test("a phone in portrait", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
