@@ -7,7 +7,7 @@ import { Player } from "../simulation/player.svelte";
 import type { Entered } from "../simulation/terminal.svelte";
 import type { Ahead } from "../simulation/protocol";
 import { settled } from "../simulation/sim";
-import { exampleWith, hasAddedExpectations, withoutExpectations } from "../examples/expectations";
+import { exampleWith } from "../examples/expectations";
 import { load, shownTitle } from "../examples/scenarios";
 import { frame } from "../frame/state.svelte";
 import { premise } from "./premises";
@@ -228,15 +228,11 @@ export class Experiment {
   /** Returns a file after some edits. An example loses its expectations as soon as its runs change. */
   async #edited(yaml: string, edits: ExperimentEdit[]): Promise<string> {
     const changesRuns = edits.some((edit) => "add" in edit || "share" in edit || "sessions" in edit);
-    const edited = await this.lead.sim.ask("edit", yaml, edits);
-
     const name = exampleWith(this.lead.title);
     const example = changesRuns && name ? await load(name) : null;
-    if (example === null) return edited;
 
-    // A user's file can keep the title of an example. An empty edit lets the core write the example in the same style.
-    const rewritten = await this.lead.sim.ask("edit", example, [{ share: [] }]);
-    return hasAddedExpectations(edited, rewritten) ? edited : withoutExpectations(edited);
+    const allEdits = example === null ? edits : [{ drop_expectations_of: example }, ...edits];
+    return this.lead.sim.ask("edit", yaml, allEdits);
   }
 
   end() {
