@@ -12,7 +12,7 @@
   let { mode, left, right }: Props = $props();
 
   /** The sheet's share of the width in percent: usually, for a lesson, and for a file or a long text. */
-  const SHARES = { usual: 26, lesson: 42, wide: 50 };
+  const SHARES = { usual: 26, lesson: 34, wide: 50 };
 
   /** While a stack is checked, its file lies over the left side. */
   let isCovered = $derived(mode === "stack" && frame.cue !== null);

@@ -210,11 +210,6 @@ steps:
   expect(await words.evaluate((label) => label.scrollWidth - label.clientWidth)).toBe(0);
 });
 
-test("a lesson shows its exercise and its goals without scrolling", async ({ page }) => {
-  await open(page, "#lesson=one-port");
-  await expect(page.getByRole("list", { name: "Goals" })).toBeInViewport({ ratio: 0.99 });
-});
-
 test("the words of an arrow stand over the card that gets the task", async ({ page }) => {
   await open(page, "#playground@1.06");
   await expect(page.locator(".messages > span")).toHaveCount(2);

@@ -174,11 +174,11 @@ test("a page is taught in full screen with one key, and its tables are whole", a
   await expect(page.getByText("List the tasks.")).toBeVisible();
   await page.keyboard.press("Enter");
   await expect(page.locator(".block .table")).toHaveCount(2);
-  expect(await cut(page, ".output pre")).toBe(0);
+  await expect.poll(() => cut(page, ".output pre")).toBe(0);
   await page.setViewportSize({ width: 1920, height: 1080 });
   await button(page, "Full screen").click();
   await expect(page.getByText("Update them.")).toBeHidden();
-  expect(await cut(page, ".output pre")).toBe(0);
+  await expect.poll(() => cut(page, ".output pre")).toBe(0);
   await expect(button(page, "Go on with block 2")).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(page.getByText("Update them.")).toBeVisible();
@@ -235,7 +235,7 @@ test("the console grows with its output, cuts nothing, and shows long output fro
   const low = (await log.boundingBox())?.height ?? 0;
   await type(page, "docker service ps --no-trunc web");
   await expect(log.getByText(/No such image/).first()).toBeInViewport({ ratio: 0.999 });
-  expect(await cut(page, ".log")).toBe(0);
+  await expect.poll(() => cut(page, ".log")).toBe(0);
   await type(page, "help");
   await expect(log.locator(".typed").last()).toBeInViewport();
   expect((await log.boundingBox())?.height).toBeGreaterThan(low);
