@@ -37,7 +37,7 @@ const RULES: { text: string; events: Message["code"][] }[] = [
   { text: texts.leader, events: ["narration.leader_lost", "narration.refused"] },
   { text: texts.majority, events: ["narration.voted", "narration.won"] },
   { text: texts.campaign, events: ["narration.campaigned"] },
-  { text: texts.heartbeat, events: ["fault.power_lost"] },
+  { text: texts.heartbeat, events: ["cause.power_lost"] },
   { text: texts.pending, events: ["narration.unplaced"] },
   { text: texts.paused, events: ["narration.update_paused"] },
   { text: texts.placement, events: ["narration.assigned", "narration.assigned_many"] },
