@@ -74,12 +74,15 @@ export class Sight {
     return voters.length > 1 ? voters.find((voter) => voter.node === node && voter.role !== "absent") : undefined;
   }
 
-  /** What a manager takes itself for, and in which term. */
-  rank(node: number) {
+  /** What a manager takes itself for, and in which term if that fits. */
+  rank(node: number, fits: (text: string) => boolean = () => true) {
     const voter = this.voter(node);
+    if (!voter) return undefined;
+
     // The winner of an election leads the swarm only once a majority has its first entry.
-    const isElect =
-      voter?.role === "leader" && this.player.stop?.scene === "votes" && this.player.loop?.leader === null;
-    return voter && `${texts.roles[isElect ? "candidate" : voter.role]} · ${texts.term(voter.term)}`;
+    const isElect = voter.role === "leader" && this.player.stop?.scene === "votes" && this.player.loop?.leader === null;
+    const role = texts.roles[isElect ? "candidate" : voter.role];
+    const withTerm = `${role} · ${texts.term(voter.term)}`;
+    return fits(withTerm) ? withTerm : role;
   }
 }

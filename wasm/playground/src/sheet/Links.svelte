@@ -53,6 +53,8 @@
     gap: 0 1em;
     margin-top: auto;
     padding: 4px 4px 5px var(--inset);
+    /* The text above scrolls, and needs an edge to end at. */
+    box-shadow: inset 0 1px var(--line);
   }
   [aria-current="true"] {
     color: var(--ink);

@@ -95,7 +95,7 @@ function formations({ managers }: Outline, style: CardStyle): Arrangement[] {
   const canBeRing = isRoomy(style.detail) && (managers.length === 4 || managers.length === 5);
   if (canBeRing) bare.push({ block: ring(managers, style), merit: 1 });
 
-  const foot = style.detail.tasks === "marked" ? 10 : 20;
+  const foot = style.detail.tasks === "marked" ? 10 : 24;
   return bare.map(({ block, merit }) => {
     const sides = Math.max(PADDING, (BOX_WIDTH_MIN - block.width) / 2);
     return { block: padded(block, { top: TALLY_ROOM, sides, foot }), merit };

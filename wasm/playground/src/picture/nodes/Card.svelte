@@ -38,7 +38,8 @@
 
   let { look, word } = $derived(badgeOf(player, node));
   let isElecting = $derived(sight.facts.quorum?.state !== "held");
-  let rank = $derived(!isSmall && (isElecting || sight.hasDetails) ? sight.rank(node.id) : undefined);
+  const fitsStatus = (text: string) => textWidth(text, LETTER_SIZE) <= seat.status.width;
+  let rank = $derived(!isSmall && (isElecting || sight.hasDetails) ? sight.rank(node.id, fitsStatus) : undefined);
   let badge = $derived(look === "aside" ? (rank ?? word) : word || rank);
   let hasStatusLine = $derived(seat.status.height > 0);
   let isBadgeInside = $derived(

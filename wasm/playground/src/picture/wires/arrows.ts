@@ -21,7 +21,7 @@ export interface Arrow {
 const VOTE_COLOURS = { vote_request: "var(--accent)", vote: "var(--good)", refusal: "var(--down)" };
 const LABEL_PADDING = 8;
 /** The words stand this far from their card, which leaves the head of the arrow in view. */
-const LABEL_DISTANCE = 23;
+const LABEL_DISTANCE = 20;
 
 export const liveryOfMessage = (player: Player, { kind, task }: WireMessage): Livery =>
   kind === "assignment" ? player.liveryOf(player.task(task)) : { colour: VOTE_COLOURS[kind], figure: "circle" };
