@@ -213,7 +213,7 @@ impl Cluster {
             })
         });
         Ok(started
-            .inspect_err(|mistakes| input::report(mistakes, yaml, name, color))
+            .inspect_err(|mistakes| input::eprint_diagnostics(mistakes, yaml, name, color))
             .ok())
     }
 }
