@@ -91,11 +91,12 @@ pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
     Ok(total_bytes)
 }
 
-/// Lints the page, and tests it in a browser. The page has to be built.
-pub fn check() -> anyhow::Result<String> {
+/// Lints the page, and tests it in a browser. The page has to be built. `variables` give the laws
+/// their seed.
+pub fn check(variables: &[(&str, &str)]) -> anyhow::Result<String> {
     npm(&["run", "lint"])?;
     npm(&["run", "check"])?;
-    npm(&["run", "unit"])?;
+    npm_with(&["run", "unit"], variables)?;
 
     let browser = system::install_chromium()?;
     let printed = npm_with(&["run", "e2e"], &[("CHROMIUM", &browser.to_string_lossy())])?;

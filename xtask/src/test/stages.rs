@@ -354,7 +354,7 @@ fn build_page(shared: &Shared) -> anyhow::Result<String> {
 
 fn check_playground(shared: &Shared) -> anyhow::Result<String> {
     shared.page_bytes()?;
-    playground::check()
+    playground::check(&[(SEED_VARIABLE, &shared.seed)])
 }
 
 fn check_generated(shared: &Shared) -> anyhow::Result<String> {
