@@ -488,6 +488,8 @@ export type ExperimentEdit = {
   hide: boolean;
 } | {
   share: string[];
+} | {
+  drop_expectations_of: string;
 };
 
 /** The result of an experiment: the outcomes of its variants side by side. */
