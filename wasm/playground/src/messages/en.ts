@@ -40,7 +40,7 @@ export const en = {
   dropHere: "Drop a Markdown page, a scenario, or a stack file with the files it needs",
   language: "한국어",
   languageLabel: "한국어로 보기",
-  restored: "You opened a shared link. Your own work is saved.",
+  restored: "This was shared with you. Your own work is saved.",
   restore: "Back to my own work",
   dismiss: "Close",
 

@@ -112,7 +112,7 @@ export const ko: Messages = {
   dropHere: "마크다운 문서나 시나리오, 스택 파일, 그리고 필요한 파일을 여기에 놓으세요",
   language: "English",
   languageLabel: "Show in English",
-  restored: "공유 링크를 열었습니다. 내 작업은 저장되어 있습니다.",
+  restored: "공유받은 내용입니다. 내 작업은 저장되어 있습니다.",
   restore: "내 작업으로 돌아가기",
   dismiss: "닫기",
 

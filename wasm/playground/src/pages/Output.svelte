@@ -119,10 +119,21 @@
   let box: HTMLElement | undefined = $state();
   // The newest output is kept in view, unless the reader has scrolled away from it.
   $effect(() => {
-    void isOver;
+    const offersNext = isOver;
     const top = box?.getBoundingClientRect().top ?? 0;
-    if (isLast && top > 0 && top < innerHeight + 20) box?.scrollIntoView({ block: "nearest" });
+    const isFollowed = isLast && top > 0 && top < innerHeight + 20;
+    if (!box || !isFollowed) return;
+
+    if (offersNext) revealNextBlock(box);
+    box.scrollIntoView({ block: "nearest" });
   });
+
+  /** Scrolls to the next block and its instructions, unless the output needs all the room. */
+  function revealNextBlock(output: HTMLElement) {
+    const column = output.closest(".scroll");
+    if (!column || output.offsetHeight >= column.clientHeight) return;
+    column.querySelector(".block.next")?.scrollIntoView({ block: "nearest" });
+  }
 </script>
 
 <div class="output" bind:this={box} aria-busy={!isOver}>

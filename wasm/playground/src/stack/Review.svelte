@@ -41,7 +41,7 @@
   let editor = $state.raw<Handle>();
   let check = $state.raw<StackCheck>();
   let editorHost: HTMLElement | undefined = $state();
-  let pane = $state<"lint" | "search" | "cluster">("lint");
+  let pane = $derived<"lint" | "search" | "cluster">(stack.showsCluster ? "cluster" : "lint");
   let isWatching = $derived(pane === "cluster");
   /** The fix that was applied last. It is shown until the next edit. */
   let applied = $state.raw<{ before: Named[]; after: Named[]; fixed: Record<string, string> }>();
@@ -107,6 +107,10 @@
 
   $effect(() => {
     if (pane === "search" && current?.isLinted) untrack(() => current.search());
+  });
+
+  $effect(() => {
+    stack.showsCluster = isWatching || !isInView;
   });
 
   onMount(() => player.clock.pause());

@@ -5,10 +5,13 @@ export class OwnStack {
   files = $state.raw<Named[]>([]);
   /** The files that the swarm on the page was generated for. */
   deployed: Named[] | null;
+  /** Whether the cluster is in view, in place of the files. A link opens with the same view. */
+  showsCluster: boolean;
 
-  constructor(files: Named[], isDeployed: boolean) {
+  constructor(files: Named[], isDeployed: boolean, showsCluster = false) {
     this.files = files;
     this.deployed = isDeployed ? files : null;
+    this.showsCluster = showsCluster;
   }
 
   /** Adds files, in place of those with the same names. */

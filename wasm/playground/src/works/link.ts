@@ -27,7 +27,7 @@ export async function link(player: Player, opened: Opened): Promise<Link> {
   const isUnchangedExample = !name.startsWith(OWN) && yaml === (await load(name));
   if (isUnchangedExample) return { fragment: `${name}@${at / 1e9}`, values: [] };
 
-  const shared = { yaml, at, page, stack: opened.stack?.files };
+  const shared = { yaml, at, page, stack: opened.stack?.files, showsCluster: opened.stack?.showsCluster };
   return { fragment: await pack(shared), values: valuesInData(shared) };
 }
 

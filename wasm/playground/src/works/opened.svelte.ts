@@ -14,7 +14,7 @@ import { areFiles, OwnStack } from "../stack/own.svelte";
 import type { Named } from "./files";
 import { t } from "../messages";
 import type { Destination } from "./start-document";
-import { keepMoment, takeMoment, works, type Work } from "./works";
+import { keepMoment, setAbandoned, tabWorks, takeMoment, works, type Work } from "./works";
 
 /** How long after a change it is saved. */
 const SAVE_MS = 400;
@@ -25,12 +25,24 @@ const frontPage = () => (preferences.isFirstVisit ? PAGE + TOUR : first.name);
 /** What an entry of the browser's history stores. */
 interface Entry {
   work?: number;
+  /** Whether only the tab holds the latest state of that work. */
+  isInTab?: boolean;
   /** A scenario of the project, where the address does not name it. */
   name?: string;
   at?: number;
 }
 
 const entry = () => history.state as Entry | null;
+
+const workEntry = (id: number): Entry => ({ work: id, isInTab: tabWorks.has(id) });
+
+/** Whether a reload has discarded the latest state of an entry's work. */
+const isLost = ({ work, isInTab }: Entry) => isInTab && work !== undefined && !tabWorks.has(work);
+
+async function explainLoss() {
+  const [{ alert }, { texts }] = await Promise.all([import("../frame/alerts.svelte"), import("./texts")]);
+  alert("lost-work", texts.lostWithTab);
+}
 
 /** Identifies the present entry of the browser's history. */
 const entryName = () => `${entry()?.work ?? ""}${location.hash}`;
@@ -70,7 +82,7 @@ export class Opened {
   async #beforeQuestion() {
     await this.save();
     const at = Math.round(this.#player.now);
-    const origin: Entry = this.#workId === null ? { name: this.name, at } : { work: this.#workId, at };
+    const origin: Entry = this.#workId === null ? { name: this.name, at } : { ...workEntry(this.#workId), at };
 
     return () => {
       history.replaceState(origin, "");
@@ -121,8 +133,8 @@ export class Opened {
   }
 
   /** Opens a link or a work, with its page if it has one. Without a moment, it begins to play. */
-  async #openShared({ yaml, page, stack }: Shared, at?: number): Promise<boolean> {
-    this.stack = areFiles(stack) ? new OwnStack(stack, true) : null;
+  async #openShared({ yaml, page, stack, showsCluster }: Shared, at?: number): Promise<boolean> {
+    this.stack = areFiles(stack) ? new OwnStack(stack, true, showsCluster === true) : null;
     this.#reader = null;
     if (isReading(page) && (await this.#openReading(page, at))) return true;
 
@@ -180,13 +192,22 @@ export class Opened {
 
     const isLesson = await this.#openLesson(fragment, link?.yaml ?? "");
     if (!isLesson) {
+      const questionId = this.#player.experiment ? this.#workId : null;
       await this.#openEntry(visited, destination, link);
+      if (questionId !== null && !link && !this.#player.experiment) this.#setAbandoned(questionId, true);
+      if (isLost(visited)) await explainLoss();
+
       // Back leads here, even after later changes.
       if (location.hash === "") {
-        history.replaceState(this.#workId === null ? { name: this.name } : { work: this.#workId }, "");
+        history.replaceState(this.#workId === null ? { name: this.name } : workEntry(this.#workId), "");
       }
     }
     this.isReady = true;
+  }
+
+  #setAbandoned(id: number, isAbandoned: boolean) {
+    setAbandoned(id, isAbandoned);
+    this.works = works();
   }
 
   /** Returns where the address leads. If neither it nor the history names anything, a single file has its own start. */
@@ -208,7 +229,7 @@ export class Opened {
       return;
     }
 
-    const latest = isEmbedded ? undefined : this.works[0];
+    const latest = isEmbedded ? undefined : this.works.find(({ isAbandoned }) => !isAbandoned);
     const linkedAt = isUnplayed ? undefined : link?.at;
     if (link && (await this.#openShared(link, visited.at ?? linkedAt))) {
       this.#workId = null;
@@ -223,7 +244,7 @@ export class Opened {
       return;
     }
 
-    if (latest && (await this.#restore(latest, visited.at))) return;
+    if (latest && !isLost(visited) && (await this.#restore(latest, visited.at))) return;
     await this.#openByName(frontPage(), visited.at);
   }
 
@@ -286,7 +307,7 @@ export class Opened {
       const at = Math.round(this.#player.now);
       if (!(await this.#openByName(name))) return;
       history.replaceState({ ...entry(), at }, "");
-      history.pushState(this.#workId === null ? {} : { work: this.#workId }, "", address(name));
+      history.pushState(this.#workId === null ? {} : workEntry(this.#workId), "", address(name));
     });
   }
 
@@ -329,6 +350,7 @@ export class Opened {
     this.#player.isPlaying = false;
     if (!(await this.#openShared(work, at))) return false;
 
+    if (work.isAbandoned) this.#setAbandoned(work.id, false);
     this.#workId = work.id;
     this.#storedYaml = work.yaml;
     this.name = OWN + work.id;
@@ -380,9 +402,10 @@ export class Opened {
       this.#storedYaml = kept.yaml;
       this.name = OWN + kept.id;
 
+      const isEntryCurrent = entry()?.work === kept.id && entry()?.isInTab === tabWorks.has(kept.id);
       // A link that was opened meanwhile must keep its address.
-      if (entryName() === entryAtStart && entry()?.work !== kept.id) {
-        history.replaceState({ work: kept.id }, "", address(this.name));
+      if (entryName() === entryAtStart && !isEntryCurrent) {
+        history.replaceState(workEntry(kept.id), "", address(this.name));
       }
     });
   }

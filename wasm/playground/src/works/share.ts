@@ -10,6 +10,8 @@ export interface Shared {
   page?: unknown;
   /** The stack files that the scenario was generated for. Older releases open the scenario without them. */
   stack?: unknown;
+  /** Whether the cluster is in view, in place of those stack files. */
+  showsCluster?: unknown;
 }
 
 /** The first character of a link. It is raised when older pages could not read the rest. */
@@ -44,9 +46,9 @@ function fromBase64Url(text: string): Uint8Array<ArrayBuffer> {
 }
 
 /** Returns the fragment of a link. The positions of its fields are a stored format. */
-export async function pack({ yaml, at, page, stack }: Shared): Promise<string> {
+export async function pack({ yaml, at, page, stack, showsCluster }: Shared): Promise<string> {
   const fields: unknown[] = [yaml, at];
-  if (stack) fields.push(null, stack);
+  if (stack) fields.push(null, stack, showsCluster);
   else if (page) fields.push(page);
 
   const compressed = await transform(JSON.stringify(fields), new CompressionStream("deflate-raw"));
@@ -60,8 +62,8 @@ export async function unpack(fragment: string): Promise<Shared | null> {
   try {
     const compressed = fromBase64Url(fragment.slice(VERSION.length));
     const json = await transform(compressed, new DecompressionStream("deflate-raw"));
-    const [yaml, at, page, stack] = JSON.parse(await json.text()) as unknown[];
-    return typeof yaml === "string" && typeof at === "number" ? { yaml, at, page, stack } : null;
+    const [yaml, at, page, stack, showsCluster] = JSON.parse(await json.text()) as unknown[];
+    return typeof yaml === "string" && typeof at === "number" ? { yaml, at, page, stack, showsCluster } : null;
   } catch {
     return null;
   }

@@ -74,6 +74,8 @@ const en = {
   filePreparing: "Preparing the file…",
   fileSaved: "The file is ready. Send it from your downloads.",
   fileFailed: "The file could not be fetched from the server. Check your connection, and try again.",
+  lostWithTab:
+    "Your latest changes were not kept. They held values of variables or secrets, which other local files could read in the browser's storage.",
   onlyInTab: (names: string[]) =>
     `This work is lost when you close or reload the tab. It holds the values of ${shortList(names)}, which other local files could read in the browser's storage.`,
 };
@@ -142,6 +144,8 @@ export const ko: typeof en = {
   filePreparing: "파일을 준비하는 중…",
   fileSaved: "파일이 준비되었습니다. 다운로드 폴더에서 찾아 보내세요.",
   fileFailed: "서버에서 파일을 가져오지 못했습니다. 연결을 확인하고 다시 시도하세요.",
+  lostWithTab:
+    "최근 변경 내용은 사라졌습니다. 변수나 시크릿 값이 들어 있어, 다른 로컬 파일도 읽을 수 있는 브라우저 저장 공간에 두지 않았습니다.",
   onlyInTab: (names) =>
     `탭을 닫거나 새로 고치면 이 작업은 사라집니다. ${shortList(names)} 값이 들어 있어, 다른 로컬 파일도 읽을 수 있는 브라우저 저장 공간에는 두지 않습니다.`,
 };

@@ -16,6 +16,9 @@ const ASSIGNMENTS = [
 /** An entry of a YAML list or mapping that gives a name a value. */
 const ENTRY = /(?:^[ -]*|[[{,] *)["'\\]*([A-Za-z_][\w.-]*)["']*(?:=|: +)\S/gm;
 
+/** Names that suggest a credential. They come first, since a warning cuts a long list short. */
+const CREDENTIAL = /pass|pwd|secret|token|key|credential/i;
+
 const capturedNames = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].flatMap(([, name]) => name ?? []);
 
 const indentOf = (line: string) => line.search(/\S|$/);
@@ -59,7 +62,12 @@ function textsIn(data: unknown): string[] {
 }
 
 /** The names of the variables and secrets that have values in any text of some data, such as a line that was undone. */
-export const valuesInData = (data: unknown) => valuesIn(textsIn(data).join("\n"));
+export function valuesInData(data: unknown): string[] {
+  const names = valuesIn(textsIn(data).join("\n"));
+  const credentials = names.filter((name) => CREDENTIAL.test(name));
+  const others = names.filter((name) => !CREDENTIAL.test(name));
+  return [...credentials, ...others];
+}
 
 /** Whether data may go into the browser's storage, which local files can share. */
 export const mayStore = (data: unknown) => !isLocalFile || valuesInData(data).length === 0;

@@ -8,6 +8,8 @@ export interface Work extends Shared {
   /** When it was begun, which also names it. */
   id: number;
   title: string;
+  /** Whether it is a question that the user has gone back from. A new visit does not begin with it. */
+  isAbandoned?: boolean;
 }
 
 export const WORKS_KEY = "swarmlab.works";
@@ -34,6 +36,15 @@ export function storedWorks(): Work[] {
 export function works(): Work[] {
   const stored = storedWorks().filter(({ id }) => !tabWorks.has(id));
   return [...tabWorks.values()].reverse().concat(stored);
+}
+
+export function setAbandoned(id: number, isAbandoned: boolean) {
+  const marked = storedWorks().map((work) => (work.id === id ? { ...work, isAbandoned } : work));
+  try {
+    localStorage.setItem(WORKS_KEY, JSON.stringify(marked));
+  } catch {
+    // No work is lost. The next visit may only begin with another one.
+  }
 }
 
 const MOMENT_KEY = "swarmlab.moment";

@@ -101,14 +101,18 @@ test("a lesson is solved in Korean, and passed on as a file", async ({ page }) =
 });
 
 test("a course page has its files, and a reload keeps its progress", async ({ page }) => {
-  const markdown = "# Day one\n\n```sh\ndocker stack deploy -c stacks/shop.yml shop\n```\n";
+  const markdown =
+    "# Day one\n\n```sh\ndocker stack deploy -c stacks/shop.yml shop\n```\n\nList its tasks.\n\n```sh\ndocker stack ps shop\n```\n";
   const files = { "stacks/shop.yml": "services: {web: {image: nginx, deploy: {replicas: 3}}}\n" };
+  await page.setViewportSize({ width: 1366, height: 600 });
   await openFile(page, fileStartingWith({ markdown, files, begins_ns: 0 }));
   await expect(title(page)).toHaveText("Day one");
 
   const block = page.getByRole("group", { name: "Block 1", exact: true });
   await block.getByRole("button", { name: /^Run/ }).click();
   await expectRunning(page, 3);
+  await expect(page.getByText("List its tasks.")).toBeInViewport();
+  await expect(block.locator(".output")).toBeInViewport({ ratio: 0.9 });
   await expect.poll(() => storage(page)).toContain("run: docker stack deploy");
 
   await page.reload();
@@ -195,6 +199,7 @@ test.describe("values stay out of the storage that local files share", () => {
     await expect(page.locator(".share")).toContainText("The file would hold the values of TOKEN. Everyone");
     await openFile(page, await download(page, "values.html", "Download the HTML file anyway"));
     await expectRunning(page, 2);
+    await expect(page.getByText("This was shared with you.")).toBeVisible();
   });
 
   test("in a pasted stack", async ({ page }) => {
@@ -202,6 +207,17 @@ test.describe("values stay out of the storage that local files share", () => {
     await paste(page, "services:\n  db:\n    image: redis\n    environment:\n      token: hunter2\n");
     await expect(notice(page)).toBeVisible();
     expect(await storage(page)).not.toContain("hunter2");
+
+    await button(page, "Watch it run").click();
+    await expectRunning(page, 1);
+    await button(page, "Share").click();
+    const sharedFile = await download(page, "stack.html", "Download the HTML file anyway");
+
+    await page.reload();
+    await expect(page.getByText("Your latest changes were not kept.")).toBeVisible();
+
+    await openFile(page, sharedFile);
+    await expect(page.locator(".review").getByRole("button", { pressed: true })).toHaveText("Cluster");
   });
 
   test("in an edit that is not saved", async ({ page }) => {

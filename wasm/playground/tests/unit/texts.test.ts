@@ -5,7 +5,7 @@ import { cells } from "../../src/console/table";
 import { PREMISES } from "../../src/experiment/premises";
 import { menu } from "../../src/examples/topics";
 import { freeName, isInspected, isScenario, isStack } from "../../src/works/files";
-import { valuesIn } from "../../src/works/values";
+import { valuesIn, valuesInData } from "../../src/works/values";
 import { withoutFlags } from "../../src/search/advice";
 import { ko, texts } from "../../src/search/texts";
 
@@ -40,6 +40,10 @@ test.each([
   ["secrets:\n  pw:\n    file: pw.txt\n", ["pw"]],
 ])("the values in %j", (yaml, names) => {
   expect(valuesIn(yaml)).toEqual(names);
+});
+
+test("credentials are named before other values", () => {
+  expect(valuesInData("DB_HOST=db DB_USER=me DB_PASSWORD=x")).toEqual(["DB_PASSWORD", "DB_HOST", "DB_USER"]);
 });
 
 test("the output of docker inspect is told from commands that hold JSON", () => {
