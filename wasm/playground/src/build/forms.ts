@@ -131,6 +131,16 @@ function placeOptions(view: View): Record<string, string> {
 const spreadOptions = (view: View) =>
   Object.fromEntries([...labelsOf(view).keys()].map((key) => [`spread=node.labels.${key}`, texts.spreadOver(key)]));
 
+/** Returns a warning if a placement preference names a label that some active nodes lack. */
+function unlabelledWarning(view: View, spread: string): string {
+  const label = /^spread=node\.labels\.(.+)/.exec(spread)?.[1];
+  if (label === undefined) return "";
+
+  const activeNodes = view.nodes.filter((node) => !node.has_left && node.availability === "active");
+  const unlabelled = activeNodes.find((node) => !(label in node.labels));
+  return unlabelled ? texts.aboutUnlabelled(label, unlabelled.name) : "";
+}
+
 export function serviceForm(view: View): Form {
   const taken = view.services.map(({ name }) => name);
   let freeName = "web";
@@ -156,6 +166,7 @@ export function serviceForm(view: View): Form {
         ...(port && { target: { label: texts.targetPort, value: target, range: PORTS } }),
       },
       line: `docker service create ${flags.join(" ")} ${quoted(image.trim())}`,
+      about: unlabelledWarning(view, spread),
     };
   };
 }

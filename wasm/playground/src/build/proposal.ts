@@ -2,6 +2,7 @@
 import { availability, leading, rejoin, scale, type Action } from "./actions";
 import type { Line, NodeView, View } from "../core";
 import { t } from "../messages";
+import { isOver, type Task } from "../simulation/tasks";
 import { addNode, forceUpdate, rollBack } from "./commands";
 import { texts } from "./texts";
 
@@ -47,21 +48,21 @@ function repair(view: View, canChange: boolean): Proposal | null {
 }
 
 /** Leads through a drain, a rolling update and an election. */
-function untried(view: View, lines: Line[]): Action | null {
+function untried(view: View, lines: Line[], tasks: Task[]): Action | null {
   const { nodes, services } = view;
   const lastTyped = (command: RegExp) =>
     lines.findLastIndex(({ kind, text }) => kind === "command" && command.test(text));
   const service = services.find(({ replicas }) => replicas !== null);
 
   const workers = nodes.filter((node) => node.role === "worker" && node.state === "ready");
-  const worker = workers.at(-1);
-  if (worker && workers.length > 1) {
+  if (workers.length > 1) {
     // A worker that has just come gets no tasks by itself.
     const hasIdleWorker = lastTyped(/token:worker|--availability.active/) > lastTyped(/service (create|scale|update)/);
     if (service && hasIdleWorker) return { label: texts.spread(service.name), line: forceUpdate(service) };
 
     const hasDrained = lastTyped(/--availability.drain/) >= 0;
-    if (!hasDrained) return { label: texts.drain(worker.name), line: availability(worker, "drain") };
+    const worker = workers.findLast(({ id }) => tasks.some((task) => task.node === id && !isOver(task)));
+    if (worker && !hasDrained) return { label: texts.drain(worker.name), line: availability(worker, "drain") };
   }
 
   const leader = leading(view);
@@ -77,10 +78,16 @@ function untried(view: View, lines: Line[]): Action | null {
 }
 
 /** `isEmpty` if the run never has a service. `lines` are its events up to the moment of the view. */
-export function proposal(view: View, canChange: boolean, isEmpty: boolean, lines: Line[] = []): Proposal | null {
+export function proposal(
+  view: View,
+  tasks: Task[],
+  canChange: boolean,
+  isEmpty: boolean,
+  lines: Line[] = [],
+): Proposal | null {
   const needed = repair(view, canChange);
   if (needed || !canChange) return needed;
 
-  if (view.services.length > 0) return untried(view, lines);
+  if (view.services.length > 0) return untried(view, lines, tasks);
   return isEmpty ? { label: texts.create, line: FIRST_SERVICE } : null;
 }

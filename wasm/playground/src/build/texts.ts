@@ -29,6 +29,8 @@ const en = {
   addZone: "Add a zone",
   firstNode: "Its first node",
   newWorker: "a new worker",
+  aboutUnlabelled: (label: string, node: string) =>
+    `Nodes without the label ${label}, such as ${node}, form one more group. It gets an equal share, unless “Where?” rules it out.`,
   aboutZone: "To Swarm, a zone is only a label that some nodes share.",
   eventAt: (when: string) => `Add an event at ${when}`,
   node: "Node",
@@ -96,6 +98,8 @@ const ko: typeof en = {
   addZone: "존 추가",
   firstNode: "첫 노드",
   newWorker: "새 워커",
+  aboutUnlabelled: (label, node) =>
+    `${node}처럼 ${label} 레이블이 없는 노드도 한 그룹이 됩니다. 배치 조건으로 제외하지 않으면 같은 몫을 받습니다.`,
   aboutZone: "스웜에서 존은 여러 노드가 함께 쓰는 레이블일 뿐입니다.",
   eventAt: (when) => `${when}에 이벤트 추가`,
   node: "노드",

@@ -1,7 +1,10 @@
 <script lang="ts">
   /** An experiment in the frame: the picture once for each variant, on one plan, each under one line of answer. */
   import { untrack } from "svelte";
+  import { MediaQuery } from "svelte/reactivity";
+  import { frame } from "../frame/state.svelte";
   import { t } from "../messages";
+  import { lastStop } from "../narrator/sentences";
   import { largest } from "../picture/layout/blocks";
   import { Planner } from "../picture/planner.svelte";
   import Stage from "../picture/Stage.svelte";
@@ -29,6 +32,31 @@
     const other = columns.find((column) => column.hasSelection && column !== experiment.active);
     if (other) untrack(() => experiment.look(other));
   });
+
+  const phone = new MediaQuery("max-width: 699.9px");
+  let restedAt = untrack(() => experiment.lead.now);
+
+  // A picture that was unfolded by hand stays until the clock rests at another moment.
+  $effect(() => {
+    const { now, isPlaying } = experiment.lead;
+    if (isPlaying || now === restedAt) return;
+
+    restedAt = now;
+    untrack(() => unfoldNarrated(now));
+  });
+
+  /** Where only one picture is shown, makes it one that the narrator speaks of. */
+  function unfoldNarrated(now: number) {
+    const showsOnePicture = phone.current && columns.length > PHONE_PICTURE_COUNT;
+    // The console and the sheet belong to the shown variant, and must not change while they are in use.
+    if (!showsOnePicture || experiment.chosen || frame.isDrawerOpen) return;
+
+    const stop = lastStop(experiment.lead.stops, now);
+    if (!stop || stop.at_ns <= experiment.opening) return;
+
+    const narrated = columns.filter(({ stops }) => lastStop(stops, now)?.at_ns === stop.at_ns);
+    if (!narrated.some((column) => column === experiment.active)) experiment.look(narrated[0] ?? null);
+  }
 </script>
 
 <div class="board" aria-busy={outcomes.isStale}>

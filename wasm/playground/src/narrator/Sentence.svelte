@@ -99,6 +99,11 @@
     color: var(--accent);
     font-weight: inherit;
   }
+  @media (max-width: 699.9px) {
+    .names::after {
+      content: ":";
+    }
+  }
   @media (min-width: 700px) {
     .names {
       display: block;

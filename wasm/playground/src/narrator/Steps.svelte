@@ -40,7 +40,7 @@
     const isEmpty = ahead?.complete === true && series.length === 0;
     const isFree = yaml === first.yaml || terminal.log.length > 0 || isEmpty;
     return view && isFree && !reader && !experiment
-      ? proposal?.(view, canChange, isEmpty, player.lines.slice(0, pastCount))
+      ? proposal?.(view, player.tasks, canChange, isEmpty, player.lines.slice(0, pastCount))
       : null;
   });
 

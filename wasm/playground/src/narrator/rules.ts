@@ -11,7 +11,7 @@ const en = {
   heartbeat: "Swarm notices a dead node only by its missing heartbeats.",
   pending: "A task stays pending until a node meets all its needs.",
   paused: "A paused update starts no further batch, and undoes nothing.",
-  placement: "The scheduler rules out nodes, and spreads tasks over the rest.",
+  placement: "The scheduler spreads tasks over the nodes that can take them.",
   replacement: "A task never moves or changes. A new one takes its place.",
   balance: "Running tasks do not move to a node that becomes available.",
 };
@@ -24,7 +24,7 @@ const ko: typeof en = {
   heartbeat: "스웜은 하트비트가 끊겨야 노드 장애를 알아챕니다.",
   pending: "조건에 맞는 노드가 생길 때까지 태스크는 대기합니다.",
   paused: "일시 중지된 업데이트는 더 진행하지도, 되돌리지도 않습니다.",
-  placement: "스케줄러는 맞지 않는 노드를 빼고 나머지에 태스크를 분산합니다.",
+  placement: "스케줄러는 조건에 맞는 노드에 태스크를 분산합니다.",
   replacement: "태스크는 옮겨지거나 바뀌지 않습니다. 새 태스크가 대신합니다.",
   balance: "쓸 수 있는 노드가 늘어도 실행 중인 태스크는 옮겨지지 않습니다.",
 };

@@ -33,6 +33,7 @@ const en = {
   groupTurn: "its group’s turn",
   otherGroup: "not its group’s turn",
   tie: "a tie",
+  grows: (before: number, after: number) => `${before} → ${after} ${after === 1 ? "task" : "tasks"}`,
   hadTasks: (count: number) => (count === 1 ? "had 1 task" : `had ${count} tasks`),
 
   zone: (label: string, value: string) => `${label} ${value}`,
@@ -76,6 +77,7 @@ export const ko: typeof en = {
   groupTurn: "이 그룹 차례",
   otherGroup: "다른 그룹 차례",
   tie: "동점",
+  grows: (before, after) => `${before} → ${after}개`,
   hadTasks: (count) => `기존 ${count}개`,
 
   zone: (label, value) => (label === "zone" ? `${value} 존` : `${label} ${value}`),

@@ -128,6 +128,13 @@ test("the main button rolls back a paused update, whose progress has no row for 
   await expect(log(page)).not.toContainText("4/4:");
 });
 
+test("the main button does not offer to drain an empty node", async ({ page }) => {
+  await open(page, "#playground@10");
+  await type(page, "docker service update -d --constraint-add node.hostname==swarm-worker1 web-alb");
+  await finish(page);
+  await expect(page.locator(".narrator .primary")).toHaveText("Drain swarm-worker1");
+});
+
 test("the main button leads to an election, and the demo stays up", async ({ page }) => {
   await open(page, "#playground@10");
   expect(await follow(page, "Bring swarm-manager back")).toEqual([

@@ -299,6 +299,11 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
   await expect(page.getByRole("article", { name: /^manager/ })).toHaveCount(5);
   for (const column of await columns(page).all()) await expect(column).toBeInViewport({ ratio: 0.99 });
   expect(await misplaced(page)).toEqual([]);
+
+  // The picture follows the narrator, whose last sentence is about four managers.
+  await seek(page, 140);
+  await expect(page.locator(".happened .names")).toContainText("4");
+  await expect(page.getByRole("article", { name: /^manager/ })).toHaveCount(4);
 });
 
 test("an answer judges whole runs, the rows tell the played one, and the lanes show the update and the outage", async ({

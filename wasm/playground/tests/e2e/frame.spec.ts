@@ -152,6 +152,7 @@ test("zones are built, used and struck by click", async ({ page }) => {
   await button(page, "+ Service").click();
   await page.getByLabel("Where?").selectOption("Only in zone a");
   await page.getByLabel("Spread").selectOption("Evenly by zone");
+  await expect(page.getByRole("dialog")).toContainText("such as swarm-manager, form one more group");
   await expect(field(page, "The command")).toContainText(
     "--constraint node.labels.zone==a --placement-pref spread=node.labels.zone",
   );
@@ -159,6 +160,13 @@ test("zones are built, used and struck by click", async ({ page }) => {
   await expect(page.locator(".services")).toContainText(/Only in zone a\s*3 of 3 running/);
   await expect(page.locator(".heartbeat.beating")).toHaveCount(3);
   expect(await violations(page)).toEqual([]);
+
+  await page
+    .getByRole("article")
+    .getByRole("button", { name: /^web\.3/ })
+    .click();
+  await expect(page.getByRole("group", { name: "zone a" }).locator(".stamp")).toHaveText("✓ 0 → 3 tasks");
+  await page.keyboard.press("Escape");
 
   await choose(page, "What to do with zone a", "Cut its power");
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(2);
@@ -272,6 +280,14 @@ test("a question has no hidden check and no early verdict, and Back returns from
   await expect(page.getByRole("article", { name: /swarm-worker1.*no power/ })).toBeVisible();
   await page.goForward();
   await expect(page.locator(".column")).toHaveCount(2);
+
+  // A new visit does not begin with the question that was left.
+  await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works"))).toContain('"isAbandoned":false');
+  await page.goBack();
+  await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works"))).toContain('"isAbandoned":true');
+  await page.goto("about:blank");
+  await open(page);
+  await expect(state(page)).toHaveAttribute("data-mode", "free");
 });
 
 test("an event is added to every variant, and ends the expectations of the example", async ({ page }) => {

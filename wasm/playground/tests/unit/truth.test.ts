@@ -77,7 +77,7 @@ function* violations(swarm: Console, roll: (sides: number) => number) {
   const nodes = new Set([view.nodes[roll(view.nodes.length)], view.nodes.find((one) => !one.is_up)]);
   const service = canChange ? view.services[roll(view.services.length)] : undefined;
   const lines = [
-    proposal(view, canChange, view.services.length === 0)?.line,
+    proposal(view, tasks, canChange, view.services.length === 0)?.line,
     ...[...nodes].flatMap((node) => (node ? nodeActions(node, view, canChange).map(({ line }) => line) : [])),
     ...(canChange ? joinable(view).slice(0, 1).map(joinLine) : []),
     service && remove(service),

@@ -83,9 +83,14 @@ export function zoneVerdict({ branches }: Why, zone: string): Stamp | undefined 
   const branch = branches.find(({ value }) => value === zone);
   if (!branch) return undefined;
 
-  const had = texts.hadTasks(branch.tasks);
-  if (branch.took === 0) return { kind: "compared", text: had, brief: "", turn: 0 };
-  return { kind: "winner", text: `✓ ${had}`, brief: "✓", turn: 0 };
+  // The scheduler asks a zone again when another one cannot take its share.
+  const turns = branches.filter(({ value, level }) => value === zone && level === branch.level);
+  const takenCount = turns.reduce((sum, { took }) => sum + took, 0);
+  if (takenCount === 0) return { kind: "compared", text: texts.hadTasks(branch.tasks), brief: "", turn: 0 };
+
+  // A zone takes several tasks at once, so the count in the reason for one of them lies in this range.
+  const growth = texts.grows(branch.tasks, branch.tasks + takenCount);
+  return { kind: "winner", text: `✓ ${growth}`, brief: "✓", turn: 0 };
 }
 
 /** Returns the votes of a node, if it is a candidate at this stop. */
