@@ -3859,7 +3859,7 @@ export interface MessageArgs {
    * @example the service is spread over {label}, and {group} has fewer of its tasks ({count}) than {other} ({other_count}) */
   "reason.emptier_group": { label: string; group: Message; count: number; other: Message; other_count: number };
   /** The task is within the even share of its group.
-   * @example the service is spread over {label}, and {group} has only {count} of its tasks so far, while {other} gets {other_total} */
+   * @example the service is spread over {label}, and {group} has only {count} of its tasks so far, and {other} will end up with {other_total} */
   "reason.share": { label: string; group: Message; count: number; other: Message; other_total: number };
   /** The tasks do not divide evenly among the groups.
    * @example the service is spread over {label}, and {group} wins a tie with {other} at {count} {count?task|tasks} each */

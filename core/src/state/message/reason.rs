@@ -26,7 +26,7 @@ messages! {
         "the service is spread over {label}, and {group} has fewer of its tasks ({count}) than {other} ({other_count})";
     /// The task is within the even share of its group.
     share(label: &str, group: Message, count: u64, other: Message, other_total: u64) =
-        "the service is spread over {label}, and {group} has only {count} of its tasks so far, while {other} gets {other_total}";
+        "the service is spread over {label}, and {group} has only {count} of its tasks so far, and {other} will end up with {other_total}";
     /// The tasks do not divide evenly among the groups.
     group_tie(label: &str, group: Message, count: u64, other: Message) =
         "the service is spread over {label}, and {group} wins a tie with {other} at {count} {count?task|tasks} each";

@@ -659,7 +659,7 @@ export const ko: Wording = {
   "reason.emptier_group": ({ label, group, count, other, other_count }) =>
     `${label} 기준으로 분산하는데, ${say(group)}의 태스크가 ${count}개로 ${say(other)}의 ${other_count}개보다 적습니다`,
   "reason.share": ({ label, group, count, other, other_total }) =>
-    `${label} 기준으로 분산하는데, ${say(group)}에는 아직 ${count}개뿐이고 ${say(other)}에는 ${other_total}개가 배치됩니다`,
+    `${label} 기준으로 분산하는데, ${say(group)}에는 아직 ${count}개뿐이고 ${say(other)}에는 최종적으로 ${other_total}개가 배치됩니다`,
   "reason.group_tie": ({ label, group, count, other }) =>
     `${label} 기준으로 분산하는데, ${josa(say(other), "과/와")} ${count}개씩 동점인 ${josa(say(group), "이/가")} 뽑혔습니다`,
   "reason.group_full": ({ other, other_total }) =>
