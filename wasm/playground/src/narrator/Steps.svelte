@@ -34,15 +34,18 @@
   /** A count changes less often than the clock. */
   let pastCount = $derived(player.lines.findLastIndex(({ at_ns }) => at_ns <= (player.frame?.now ?? 0)) + 1);
 
+  let isEmpty = $derived(player.ahead?.complete === true && player.series.length === 0);
   /** A scenario that plays by itself has its own story, so only free play gets an offer. */
+  let isFreePlay = $derived(
+    !reader && !experiment && (player.yaml === first.yaml || player.terminal.log.length > 0 || isEmpty),
+  );
+
   let offer = $derived.by(() => {
-    const { view, canChange, yaml, terminal, series, ahead } = player;
-    const isEmpty = ahead?.complete === true && series.length === 0;
-    const isFree = yaml === first.yaml || terminal.log.length > 0 || isEmpty;
-    return view && isFree && !reader && !experiment
-      ? proposal?.(view, player.tasks, canChange, isEmpty, player.lines.slice(0, pastCount))
-      : null;
+    if (!player.view || !isFreePlay) return null;
+    return proposal?.(player.view, player.tasks, player.canChange, isEmpty, player.lines.slice(0, pastCount));
   });
+  /** The managers can refuse commands for a moment, as when one joins. The next offer then comes by itself. */
+  let awaitsOffer = $derived(isFreePlay && !offer && !player.canChange && player.now < player.clock.end);
 
   /** A block prints into the page, so the sheet returns to that. */
   function startBlock(index: number) {
@@ -63,7 +66,7 @@
 
     const isOfferDue =
       offer && (offer.isUrgent || preferences.playsThrough || (!nextStop && player.terminal.log.length === 0));
-    if ((hasMore && !isOfferDue) || (!reader && !proposal))
+    if ((hasMore && !isOfferDue) || awaitsOffer || (!reader && !proposal))
       return { label: t.narrator.next, act: () => player.clock.goOn() };
 
     if (reader?.asking?.isOpen) {
