@@ -98,6 +98,24 @@ expect: [{always: {from: 1m}, service: web, per: node, serving: {at_most: 1}}]";
 }
 
 #[test]
+fn a_breach_that_returns_names_the_step_of_each_time() {
+    let scenario = "\
+steps:
+- {at: 1s, run: docker service create -d --name db redis}
+- {at: 70s, run: docker service update -d --env-add TURN=first db}
+- {at: 200s, run: docker service update -d --env-add TURN=second db}
+- {at: 300s, run: docker node update --label-add afterwards w1}
+expect: [{always: {from: 1m}, service: db, serving: 1}]";
+
+    for search in [FAILURES, SEQUENCES] {
+        let text = counterexample(2, scenario, search);
+        assert!(text.contains("at 1m10s, `"), "{text}");
+        assert!(text.contains("at 3m20s, `"), "{text}");
+        assert!(!text.contains("afterwards"), "{text}");
+    }
+}
+
+#[test]
 fn a_quoted_step_hides_its_secret() {
     let scenario = "\
 steps:

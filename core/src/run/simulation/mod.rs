@@ -229,6 +229,13 @@ impl Simulation {
         self.history.world().judgements()
     }
 
+    /// Returns when the last period ended in which the `always` expectation with this index failed.
+    /// The end of the run also ends such a period.
+    pub(crate) fn failed_until(&self, index: usize) -> Option<SimTime> {
+        let expectations = &self.history.world().expectations;
+        expectations.failed_until.get(&index).copied()
+    }
+
     /// Whether a claim holds now.
     pub(crate) fn holds(&self, claim: &Claim) -> bool {
         expectations::holds(self.history.world(), claim)

@@ -70,14 +70,11 @@ impl Session {
     /// Returns the earliest breach of an expectation or an invariant. Any other error is explained
     /// by the state of `services` at the end.
     fn first_breach<'r>(&'r self, end: &'r Simulation, services: &[&'r str]) -> Breach<'r> {
-        let judged = self
-            .initial_scenario()
-            .expectations
-            .iter()
-            .zip(end.judgements());
-        let of_expectations = judged
+        let expectations = self.initial_scenario().expectations.iter().enumerate();
+        let of_expectations = expectations
+            .zip(end.judgements())
             .filter(|(_, judgement)| judgement.outcome == ExpectationOutcome::Fails)
-            .map(|(expectation, judgement)| Breach::of(expectation, judgement, end));
+            .map(|((index, expectation), _)| Breach::of(expectation, index, end));
         let of_invariant = self.console.invariants().first_broken_at().map(Breach::at);
 
         let first = of_expectations

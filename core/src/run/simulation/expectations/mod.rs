@@ -94,6 +94,8 @@ pub(super) struct Expectations {
     evaluated: Option<EvaluatedState>,
     /// For `always` expectations that currently do not hold: since when, by index.
     failing: FlatMap<usize, SimTime>,
+    /// For `always` expectations that have failed: when the last such period ended, by index.
+    pub(super) failed_until: FlatMap<usize, SimTime>,
     /// The `always` expectations that do not hold but are still within their tolerance, by index.
     tolerated: FlatMap<usize, ToleratedViolation>,
     /// The indexes of the expectations whose tolerance was enough in this run, but may not be in
@@ -327,6 +329,7 @@ impl Expectations {
             due: evaluation_times(expectations),
             evaluated: None,
             failing: FlatMap::new(),
+            failed_until: FlatMap::new(),
             tolerated: FlatMap::new(),
             doubts: FlatSet::new(),
             follower: PlacementFollower::default(),
@@ -663,6 +666,7 @@ impl Expectations {
     fn stop_failing(&mut self, index: usize, now: SimTime) {
         if let Some(since) = self.failing.remove(&index) {
             self.judgements[index].failing_ns += now.since(since);
+            self.failed_until.insert(index, now);
         }
     }
 

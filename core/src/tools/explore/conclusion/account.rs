@@ -14,7 +14,7 @@ use crate::run::report::why::PlacementHistory;
 use crate::run::scenario::{
     Claim, Expectation, NodeGrouping, ParsedScenario, PlacementClaim, Step, When,
 };
-use crate::run::simulation::{Judgement, Simulation};
+use crate::run::simulation::Simulation;
 use crate::state::model::{Service, UpdateOrder, UpdateState};
 
 /// An account has at most this many chains of causes, and as many stalls.
@@ -28,8 +28,8 @@ pub(crate) struct Breach<'r> {
     /// Since when the claim was false. With `tolerate`, that is earlier than `broken_at`.
     from: SimTime,
     pub(crate) broken_at: SimTime,
-    /// For how long the claim was false in all.
-    lasting_ns: u64,
+    /// When the claim was false for the last time. It may have held in between.
+    until: SimTime,
     /// The services that the requirement names. If there are none, all of them count.
     pub(crate) services: Vec<&'r str>,
     client: Option<&'r str>,
@@ -44,7 +44,7 @@ impl<'r> Breach<'r> {
         Self {
             from: moment,
             broken_at: moment,
-            lasting_ns: 0,
+            until: moment,
             services: Vec::new(),
             client: None,
             claim: None,
@@ -52,16 +52,12 @@ impl<'r> Breach<'r> {
         }
     }
 
-    /// Returns the breach of an expectation that has failed in `run`.
-    pub(crate) fn of(
-        expectation: &'r Expectation,
-        judgement: &Judgement,
-        run: &'r Simulation,
-    ) -> Self {
-        let broken_at = judgement.at.unwrap_or(run.moment().time);
+    /// Returns the breach of an expectation that has failed in `run`, where it has this index.
+    pub(crate) fn of(expectation: &'r Expectation, index: usize, run: &'r Simulation) -> Self {
+        let broken_at = run.judgements()[index].at.unwrap_or(run.moment().time);
         let mut breach = Self {
             claim: Some(expectation.claim.strict()),
-            lasting_ns: judgement.failing_ns,
+            until: run.failed_until(index).unwrap_or(broken_at),
             services: expectation.claim.main_services(&run.swarm().kernel.store),
             ..Self::at(broken_at)
         };
@@ -375,11 +371,10 @@ fn describe_steps(
 ) -> Vec<(SimTime, String)> {
     let services = run.swarm().kernel.store.services();
     let creation_times: Vec<SimTime> = services.map(|it| it.meta.created_at).collect();
-    let until = breach.broken_at.max(breach.from + breach.lasting_ns);
     let steps: Vec<&Step> = steps
         .iter()
         .skip_while(|step| sets_up(step, &creation_times))
-        .take_while(|step| step.at <= until)
+        .take_while(|step| step.at <= breach.until)
         .collect();
 
     // If there are too many, keep those that lead up to the breach.

@@ -481,7 +481,7 @@ pub(crate) fn with_tied_services<'s>(
 /// Returns the breach of a requirement in a run that has no other expectation.
 fn find_breach<'r>(monitored: &'r MonitoredRequirement, run: &'r Simulation) -> Breach<'r> {
     let mut breach = match &monitored.expectation {
-        Some(expectation) => Breach::of(expectation, &run.judgements()[0], run),
+        Some(expectation) => Breach::of(expectation, 0, run),
         None => Breach::at(run.moment().time),
     };
 
