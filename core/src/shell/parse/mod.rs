@@ -63,6 +63,13 @@ pub(super) fn parse_script(text: &str) -> ParseResult<Script> {
     Parser::new(text).whole_script()
 }
 
+/// Whether a text ends with an escaped newline. A backslash in a comment escapes nothing, nor does
+/// one that is escaped itself.
+pub(super) fn ends_with_continuation(text: &str) -> bool {
+    let mut parser = Parser::new(text);
+    parser.list(&[]).is_ok() && parser.continuation_end == Some(text.len())
+}
+
 /// Parses the commands that begin on the first line, and returns the length of their text.
 pub(super) fn parse_line(text: &str) -> ParseResult<(Script, usize)> {
     let mut parser = Parser {
@@ -98,6 +105,8 @@ struct Parser<'t> {
     is_in_case: bool,
     /// The end of the here-documents of this line, which follow the line.
     documents_end: Option<usize>,
+    /// The end of the last escaped newline.
+    continuation_end: Option<usize>,
 }
 
 impl<'t> Parser<'t> {
@@ -109,6 +118,7 @@ impl<'t> Parser<'t> {
             stops_at_newline: false,
             is_in_case: false,
             documents_end: None,
+            continuation_end: None,
         }
     }
 
@@ -179,10 +189,19 @@ impl<'t> Parser<'t> {
             match self.peek() {
                 Some(b' ' | b'\t' | b'\r') => self.at += 1,
                 Some(b'#') => self.at += self.rest().find('\n').unwrap_or(self.rest().len()),
-                Some(b'\\') if self.eat("\\\n") || self.eat("\\\r\n") => {}
+                Some(b'\\') if self.eat_continuation() => {}
                 _ => return,
             }
         }
+    }
+
+    /// Consumes a backslash and the newline that it escapes.
+    fn eat_continuation(&mut self) -> bool {
+        let is_next = self.eat("\\\n") || self.eat("\\\r\n");
+        if is_next {
+            self.continuation_end = Some(self.at);
+        }
+        is_next
     }
 
     /// Consumes a newline and the here-documents that follow it.

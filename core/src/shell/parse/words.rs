@@ -186,11 +186,11 @@ impl<'t> Parser<'t> {
 
     /// Parses a backslash and the character that it escapes.
     fn escaped(&mut self, word: &mut Word, end: WordEnd, is_quoted: bool) {
-        self.at += 1;
-        if self.eat("\n") || self.eat("\r\n") {
+        if self.eat_continuation() {
             return;
         }
 
+        self.at += 1;
         let is_special = match self.peek() {
             // At the end of the text, a backslash is literal.
             None => false,

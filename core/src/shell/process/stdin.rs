@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::{Frame, InputBuffer, OutputDescriptor, Process, Snag};
 use crate::base::classified::Classified;
-use crate::shell::parse::parse_script;
+use crate::shell::parse::{ends_with_continuation, parse_script};
 use crate::shell::syntax::Script;
 use crate::shell::{Files, INTERRUPTED, SyntaxError};
 
@@ -29,12 +29,13 @@ impl Stdin {
         let mut length_bytes = 0;
         for line in unread.split_inclusive('\n') {
             length_bytes += line.len();
-            let script = parse_script(&unread[..length_bytes]);
+            let text = &unread[..length_bytes];
+            let script = parse_script(text);
 
             let has_more = self.is_open || length_bytes < unread.len();
             let is_incomplete = !line.ends_with('\n')
-                || ends_with_escaped_newline(line)
-                || script.as_ref().is_err_and(|it| it.error.is_incomplete);
+                || script.as_ref().is_err_and(|it| it.error.is_incomplete)
+                || ends_with_continuation(text);
             if !is_incomplete || !has_more {
                 return Some(ArrivedCommand {
                     length_bytes,
@@ -44,15 +45,6 @@ impl Stdin {
         }
         None
     }
-}
-
-/// Two backslashes stand for a literal one, so only an odd number of them escapes the newline.
-fn ends_with_escaped_newline(line: &str) -> bool {
-    let Some(text) = line.strip_suffix('\n') else {
-        return false;
-    };
-    let backslash_count = text.len() - text.trim_end_matches('\\').len();
-    backslash_count % 2 == 1
 }
 
 impl Process {
@@ -161,7 +153,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_escaped_backslash_does_not_continue_a_line() {
+    fn only_a_backslash_that_escapes_the_newline_continues_a_line() {
         let stdin = Stdin {
             is_open: true,
             is_terminal: false,
@@ -169,6 +161,10 @@ mod tests {
 
         for (line, continues) in [
             ("echo a", false),
+            (r"echo a # C:\", false),
+            (r"echo a#\", true),
+            (r"echo a \", true),
+            ("echo a \\\r", true),
             (r"echo a\", true),
             (r"echo a\\", false),
             (r"echo a\\\", true),
