@@ -82,7 +82,7 @@ impl ParsedCall {
     pub(crate) fn needs_at(&self, context: &Context, at: NodeId) -> Needs {
         if let Self::Docker(command, _) = self
             && let DockerCommand::Volume(command) = &**command
-            && volume::inspects_only_local(context, at, command)
+            && volume::concerns_only_local(context, at, command)
         {
             return Needs::Nothing;
         }

@@ -75,8 +75,9 @@ steps:
     );
     assert_eq!(services(&run), ["late"]);
 }
+
 #[test]
-fn local_volumes_can_be_read_without_a_leader() {
+fn local_volumes_can_be_read_and_removed_without_a_leader() {
     check(
         "\
 cluster: {managers: 3}
@@ -90,6 +91,7 @@ steps:
 - {at: 22s, run: \"docker volume inspect -f '{{.Name}}' data\"}
 - {at: 60s, run: docker volume ls -q}
 - {at: 61s, run: docker volume inspect shared 2>&1 | grep -c 'not have a leader'}
+- {at: 62s, run: docker volume rm data}
 ",
         &expect![[r#"
             1.000s $ docker volume create data
@@ -106,6 +108,8 @@ steps:
             60.000s data
             61.000s $ docker volume inspect shared 2>&1 | grep -c 'not have a leader'
             61.000s 1
+            62.000s $ docker volume rm data
+            62.000s data
         "#]],
     );
 }

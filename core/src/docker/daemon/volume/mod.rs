@@ -91,14 +91,17 @@ pub(in crate::docker) fn run_leaderless(
     }
 }
 
-/// Whether a command inspects only volumes that the engine has itself, so that it asks no leader.
-pub(in crate::docker) fn inspects_only_local(
+/// Whether a command is only about volumes that the engine has itself, so that it asks no leader.
+pub(in crate::docker) fn concerns_only_local(
     context: &Context,
     at: NodeId,
     command: &VolumeCommand,
 ) -> bool {
-    let VolumeCommand::Inspect { names, .. } = command else {
-        return false;
+    let names = match command {
+        VolumeCommand::Inspect { names, .. } => names,
+        // With `--force`, a manager also tries to remove a cluster volume of each name.
+        VolumeCommand::Rm { names, force } if !force => names,
+        _ => return false,
     };
     names
         .iter()

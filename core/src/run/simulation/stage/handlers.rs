@@ -32,7 +32,9 @@ impl Stage {
         if is_forcing(call) {
             return other_calls.any(|other| other.is_handled(self.swarm.kernel.now));
         }
-        let needs_lock = call.needs() != Needs::Nothing || self.is_handled_by_engine(node, call);
+
+        let needs_managers = call.needs_at(&self.swarm.kernel, node) != Needs::Nothing;
+        let needs_lock = needs_managers || self.is_handled_by_engine(node, call);
         needs_lock && other_calls.any(|other| is_forcing(&other.call))
     }
 
