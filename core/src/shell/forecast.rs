@@ -27,6 +27,8 @@ const DEPTH_MAX: u8 = 8;
 pub(crate) struct Forecast {
     /// Whether the line may make a call that passes the test.
     pub(crate) may_call: bool,
+    /// Whether the line may make calls that only a run can tell.
+    pub(crate) has_unforeseen_calls: bool,
     /// Whether the line reads the exit code of the line before it.
     pub(crate) reads_status: bool,
     /// For each pipeline, the words of the program with which it begins, without `sudo`. There are
@@ -55,8 +57,27 @@ impl Line {
         has_input: bool,
         matches_call: &dyn Fn(&Call) -> bool,
     ) -> Forecast {
+        let mut has_match = false;
+        let mut test = |call: &Call| has_match |= matches_call(call);
+        let forecast = self.visit_calls(shell, files, has_input, &mut test);
+
+        Forecast {
+            may_call: has_match || forecast.has_unforeseen_calls,
+            ..forecast
+        }
+    }
+
+    /// Passes each foreseeable call of a program outside of the shell to `on_call`, and returns
+    /// the forecast. There is no test, so its `may_call` is false.
+    pub(crate) fn visit_calls(
+        &self,
+        shell: &Shell,
+        files: &Files,
+        has_input: bool,
+        on_call: &mut dyn FnMut(&Call),
+    ) -> Forecast {
         let mut reader = LineReader {
-            matches_call,
+            on_call,
             files,
             allowance: &Allowance::new(Meter::new(BUDGET).left()),
             forecast: Forecast::default(),
@@ -83,7 +104,7 @@ impl Line {
 /// Walks through a line. The methods that read a command return its head, as
 /// [`Forecast::heads`] defines it.
 struct LineReader<'r> {
-    matches_call: &'r dyn Fn(&Call) -> bool,
+    on_call: &'r mut dyn FnMut(&Call),
     files: &'r Files,
     allowance: &'r Allowance,
     forecast: Forecast,
@@ -260,7 +281,7 @@ impl LineReader<'_> {
                 self.state.knows_files = false;
             }
             return match program.kind {
-                ProgramKind::Outside(outside) => self.test_call(Some(outside), words),
+                ProgramKind::Outside(outside) => self.report_call(Some(outside), words),
                 ProgramKind::Inside(_) => self.read_builtin_call(program, words),
             };
         }
@@ -272,19 +293,19 @@ impl LineReader<'_> {
         }
         match find_script(name, shell, self.files) {
             Some(text) => self.read_text(text, ScriptShell::New(words)),
-            None => self.test_call(None, words),
+            None => self.report_call(None, words),
         }
     }
 
-    /// Applies the caller's test to a program outside of the shell.
-    fn test_call(&mut self, program: Option<Outside>, words: Vec<String>) -> Vec<String> {
+    /// Reports a program outside of the shell to the caller, and returns its words.
+    fn report_call(&mut self, program: Option<Outside>, words: Vec<String>) -> Vec<String> {
         let call = Call {
             program,
             words,
             input: self.place.has_input.then(Arc::default),
             shell: self.state.shell.clone(),
         };
-        self.forecast.may_call |= (self.matches_call)(&call);
+        (self.on_call)(&call);
         call.words
     }
 
@@ -384,7 +405,7 @@ impl LineReader<'_> {
 
     /// Assumes that a command may call anything. Returns its head, which is empty.
     fn give_up(&mut self) -> Vec<String> {
-        self.forecast.may_call = true;
+        self.forecast.has_unforeseen_calls = true;
         Vec::new()
     }
 

@@ -1,6 +1,5 @@
 //! Extracts the facts by which runs are compared: availability, data, requests and findings.
 
-use std::cell::Cell;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -529,21 +528,19 @@ fn requests_fact(subject: &str, title: Message, clients: &[TrafficView]) -> Outc
 /// Whether a line has a command or a flag that docker does not know. A saved session keeps such
 /// lines, but they say nothing about the swarm.
 fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
-    // The forecast only serves to visit each call of the line.
-    let has_unknown_call = Cell::new(false);
-    let inspect_call = |call: &Call| {
+    let mut has_unknown_call = false;
+    let mut on_call = |call: &Call| {
         if call.program == Some(Outside::Docker)
             && !call.words.iter().any(|it| it.contains(UNKNOWN))
             && Invocation::from_call(call).is_none()
         {
-            has_unknown_call.set(true);
+            has_unknown_call = true;
         }
-        false
     };
 
     let client = scenario.client();
-    Line::from(line).forecast(client.shell(), client.files(), false, &inspect_call);
-    has_unknown_call.get()
+    Line::from(line).visit_calls(client.shell(), client.files(), false, &mut on_call);
+    has_unknown_call
 }
 
 pub(super) fn rounded_duration(duration_ns: u64) -> Duration {

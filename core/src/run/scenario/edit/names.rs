@@ -1,8 +1,6 @@
 //! The names in a change: the full name of a stack's service for its short one, and the names that
 //! only a run can check.
 
-use std::cell::RefCell;
-
 use super::{EditError, EditKind, ScenarioEdit};
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::quoted_list;
@@ -280,14 +278,10 @@ impl ParsedScenario {
 /// Returns the services and nodes that the docker commands of a line need. A name that the line
 /// does not spell out is left out, because it depends on a variable or on the output of a command.
 fn names_in_line(line: &str) -> Vec<(AwaitedKind, &str)> {
-    // The forecast only serves to visit each call. Its result is not needed.
-    let names = RefCell::new(Vec::new());
-    let visit = |call: &Call| {
-        names.borrow_mut().extend(names_in_call(call, line));
-        false
-    };
-    Line::from(line).forecast(&Shell::default(), &Files::default(), false, &visit);
-    names.into_inner()
+    let mut names = Vec::new();
+    let mut on_call = |call: &Call| names.extend(names_in_call(call, line));
+    Line::from(line).visit_calls(&Shell::default(), &Files::default(), false, &mut on_call);
+    names
 }
 
 /// Returns the services or nodes that one call needs, as far as its line spells them out.

@@ -4,7 +4,6 @@
 //! When in doubt, nodes count as different: a name that occurs anywhere sets a node apart, and so
 //! does a command that may compute a name.
 
-use std::cell::Cell;
 use std::sync::Arc;
 
 use super::unrelated::Unrelated;
@@ -67,42 +66,43 @@ impl CommandReferences {
         // Read all steps as one script, because a variable lasts into the later ones.
         let text = lines.collect::<Vec<_>>().join("\n");
 
-        let has_stack = Cell::new(!scenario.existing.services.is_empty());
-        let may_scale = Cell::new(false);
-        let note_scaling = |call: &Call| {
-            if Invocation::from_call(call).is_some_and(|it| scales(&it, &has_stack)) {
-                may_scale.set(true);
-            }
-            // Match no call, so that `may_call` only reports the calls that cannot be foreseen.
-            false
-        };
+        let mut invocations = Vec::new();
+        let mut on_call = |call: &Call| invocations.extend(Invocation::from_call(call));
         let line = Line::from(text.as_str());
         let client = scenario.client();
         let has_input = false;
-        let mut forecast = line.forecast(client.shell(), client.files(), has_input, &note_scaling);
+        let mut forecast =
+            line.visit_calls(client.shell(), client.files(), has_input, &mut on_call);
 
         // The forecast puts `UNKNOWN` for the parts of a word that only a run can tell.
         let has_unknown_word = forecast.texts.iter().any(|it| it.contains(UNKNOWN));
         let has_syntax_error = line.script().is_err();
-        let may_name_any_node = has_syntax_error || forecast.may_call || has_unknown_word;
+        let may_name_any_node =
+            has_syntax_error || forecast.has_unforeseen_calls || has_unknown_word;
+
         forecast.texts.push(text);
         Self {
             texts: forecast.texts,
             may_name_any_node,
-            may_scale: may_scale.get(),
+            may_scale: may_change_replicas(scenario, &invocations),
         }
     }
 }
 
-/// Whether a command may change the replicas of a service. A deployment only does if a stack may
-/// exist already, which `has_stack` tracks.
-fn scales(invocation: &Invocation, has_stack: &Cell<bool>) -> bool {
-    match invocation.path[..] {
-        ["service", "scale"] => true,
-        ["service", "update"] => invocation.matches.changed("replicas"),
-        ["stack", "deploy"] => has_stack.replace(true),
-        _ => false,
+/// Whether the docker commands of a scenario may change the replicas of a service. A deployment
+/// only does if a stack may exist already.
+fn may_change_replicas(scenario: &ParsedScenario, invocations: &[Invocation]) -> bool {
+    let mut has_stack = !scenario.existing.services.is_empty();
+    for invocation in invocations {
+        match invocation.path[..] {
+            ["service", "scale"] => return true,
+            ["service", "update"] if invocation.matches.changed("replicas") => return true,
+            ["stack", "deploy"] if has_stack => return true,
+            ["stack", "deploy"] => has_stack = true,
+            _ => {}
+        }
     }
+    false
 }
 
 /// The nodes and slots that a scenario can tell apart from others.
