@@ -85,11 +85,11 @@ struct Proxy {
     healthy: Option<Arc<RouteTable>>,
     health: ServerHealth,
     /// When it next reads its routes.
-    reads_at: SimTime,
+    next_read_at: SimTime,
     /// The version of the store that Traefik has its table from.
     table_version: Option<Version>,
     /// When it next reads its routes or probes a server.
-    next_at: SimTime,
+    next_wake_at: SimTime,
     /// How often it reads its routes.
     period_ns: u64,
     /// The number of requests of programs that it has passed on.
@@ -223,9 +223,9 @@ impl Proxy {
             table: None,
             healthy: None,
             health: ServerHealth::default(),
-            reads_at: SimTime::ZERO,
+            next_read_at: SimTime::ZERO,
             table_version: None,
-            next_at: SimTime::ZERO,
+            next_wake_at: SimTime::ZERO,
             turn: 0,
         })
     }
@@ -319,32 +319,45 @@ impl Proxy {
         shared: &mut SharedReading<'_>,
     ) -> bool {
         let now = context.now;
-        self.next_at = self.next_at.max(started_at);
-
-        // Readings are due at whole periods after the start. Only the last due one is made.
-        let due_at = self.reads_at.max(started_at);
-        let period_count = now.since(started_at) / self.period_ns;
-        let last_read_at = started_at + period_count * self.period_ns;
-        if due_at <= now {
-            self.reads_at = last_read_at + self.period_ns;
-            self.update_table(context, agents, shared);
-        }
+        self.next_wake_at = self.next_wake_at.max(started_at);
+        let read_at = self.read_if_due(context, agents, started_at, shared);
 
         // Nothing is probed before the first reading, or between two due times.
         let Some(table) = &self.table else {
             return false;
         };
-        if self.next_at > now {
+        if self.next_wake_at > now {
             return false;
         }
 
-        // In an idle swarm, many readings pass unseen. The first of them has begun the probes.
-        let first_read_at = due_at.min(last_read_at);
         let cluster = MeshView { context, agents };
-        let probed = self.health.probe(cluster, self.node, first_read_at, table);
+        let probed = self.health.probe(cluster, self.node, read_at, table);
         self.healthy = Some(probed.healthy);
-        self.next_at = probed.next_at.min(self.reads_at);
+        self.next_wake_at = probed.next_at.min(self.next_read_at);
         true
+    }
+
+    /// Reads its routes if a reading is due. That is so at whole periods after the start, and in an
+    /// idle swarm one reading stands for many that have passed unseen.
+    ///
+    /// Returns when the probes of a new server have begun: at the first of those readings, or at
+    /// the latest reading if none was due.
+    fn read_if_due(
+        &mut self,
+        context: &mut Context,
+        agents: &Agents,
+        started_at: SimTime,
+        shared: &mut SharedReading<'_>,
+    ) -> SimTime {
+        let period_count = context.now.since(started_at) / self.period_ns;
+        let period_start = started_at + period_count * self.period_ns;
+        let due_at = self.next_read_at.max(started_at);
+
+        if due_at <= context.now {
+            self.next_read_at = period_start + self.period_ns;
+            self.update_table(context, agents, shared);
+        }
+        due_at.min(period_start)
     }
 
     /// Reads its routes, or takes those that a sibling has read from the same version of the store.
@@ -537,7 +550,7 @@ impl Proxies {
 
         self.tasks.retain(|&id, proxy| {
             // Whether a Traefik has ended is only seen when it is due.
-            if proxy.traefik.is_none() || proxy.next_at <= now {
+            if proxy.traefik.is_none() || proxy.next_wake_at <= now {
                 let agent = agents.get(proxy.node);
                 let Some(agent) = agent.filter(|it| it.is_at_work_on(id, now)) else {
                     // The task has ended, so forget its proxy.
@@ -553,7 +566,7 @@ impl Proxies {
                 }
             }
 
-            self.due_at = Some(self.due_at.unwrap_or(SimTime::MAX).min(proxy.next_at));
+            self.due_at = Some(self.due_at.unwrap_or(SimTime::MAX).min(proxy.next_wake_at));
             true
         });
     }

@@ -24,6 +24,7 @@ pub(super) struct VariantPremises {
 /// Returns the premises of each variant, given one run of each.
 pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<VariantPremises> {
     let variants = || columns.iter().map(|it| &it.column).zip(runs);
+    // Only the time is compared, since a varied setting rewrites the line that creates a service.
     let is_shared = |step: &Step| {
         variants().all(|(column, _)| column.scenario.steps.iter().any(|it| it.at == step.at))
     };

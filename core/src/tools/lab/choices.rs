@@ -103,8 +103,7 @@ impl Lab {
         let scenario = session.initial_scenario();
         let store = &session.simulation().swarm().kernel.store;
 
-        let mut choices = constant_choices(store, scenario);
-        choices.retain(|choice| can_vary(choice, scenario));
+        let choices = whole_run_choices(store, scenario);
         let mut single_choices = single_choices(scenario);
         single_choices.retain(|choice| can_vary(choice, scenario));
 
@@ -159,9 +158,8 @@ pub(super) fn has_randomness_key(text: &str) -> bool {
         .any(|key| document.root().get(key).is_some())
 }
 
-/// Returns the choices that may have the same outcome every time. Some have too few options to
-/// choose from.
-fn constant_choices(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
+/// Returns the choices that a strategy may decide once for a whole run.
+fn whole_run_choices(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
     let nodes = schedulable_nodes(store, scenario);
     let services = store.services().map(|it| it.name());
     let mut choices = vec![
@@ -189,6 +187,8 @@ fn constant_choices(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice>
             DELAY_OPTIONS,
         ));
     }
+
+    choices.retain(|choice| can_vary(choice, scenario));
     choices
 }
 

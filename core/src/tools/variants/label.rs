@@ -5,9 +5,12 @@ use super::FactTopic;
 /// What a line of an answer is about. The lines come in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AnswerLabel {
+    /// Where single tasks run, and what has happened to them.
     Tasks,
+    /// How a service does as a whole.
     Service,
     Data,
+    /// The state of the machines themselves.
     Nodes,
     Managers,
     Update,
@@ -22,12 +25,14 @@ impl AnswerLabel {
     pub(super) const fn from_topic(topic: FactTopic) -> Self {
         use FactTopic as Topic;
         match topic {
+            // The topic `Nodes` lists the nodes on which the tasks of a service run.
             Topic::Nodes
             | Topic::Zones
             | Topic::Replaced
             | Topic::Removed
             | Topic::Failed
             | Topic::ListedTasks => Self::Tasks,
+            // The topic `Tasks` counts the running tasks of a service.
             Topic::Outage
             | Topic::Tasks
             | Topic::Fewest

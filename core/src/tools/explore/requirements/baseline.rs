@@ -112,7 +112,7 @@ impl BaselineRun {
             &outcome,
             restart_loops.as_ref(),
             &available_since,
-            limits,
+            limits.uses_current_rules,
         );
         let mut between_changes = limits.between_changes(scenario, &warm, expectations);
         if let Some(loops) = &restart_loops {
@@ -174,13 +174,16 @@ fn watch_task_changes(
 
 /// Returns the moments after changes of tasks and after steps at which a failure is worth trying,
 /// and as the last one the moment at which the swarm has settled.
+///
+/// A batch that an earlier version has stored must get the same moments when it is resumed.
+/// `uses_current_rules` is false then, which leaves out the rules that came later.
 fn moments_after_changes(
     task_changes: Vec<SimTime>,
     scenario: &ParsedScenario,
     outcome: &Outcome,
     restart_loops: Option<&RestartLoops>,
     available_since: &FlatMap<ServiceId, SimTime>,
-    limits: MomentLimits,
+    uses_current_rules: bool,
 ) -> Vec<SimTime> {
     // Skip the changes before the first service has all its tasks running, because a fault then
     // affects no client.
@@ -190,7 +193,7 @@ fn moments_after_changes(
 
     // A step that changes no task, such as the pause of a node, can still change the effect of a
     // failure.
-    if limits.uses_current_rules && !moments.is_empty() {
+    if uses_current_rules && !moments.is_empty() {
         let period = served_at..=just_after(outcome.ended_at_ns);
         let steps = scenario.steps.iter().map(|step| just_after(step.at));
         moments.extend(steps.filter(|at| period.contains(at)));
@@ -208,7 +211,7 @@ fn moments_after_changes(
     }
 
     // Without a step at time zero, the changes at that time are the initial tasks of an import.
-    if limits.uses_current_rules && scenario.steps.iter().all(|step| step.at > SimTime::ZERO) {
+    if uses_current_rules && scenario.steps.iter().all(|step| step.at > SimTime::ZERO) {
         moments.retain(|&at| at > SimTime::ZERO);
     }
     moments
