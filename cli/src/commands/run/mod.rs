@@ -14,7 +14,6 @@ mod timeline;
 
 use std::io::{self, Write as _};
 
-use self::scenario::what_if_variants;
 use self::source::RunInput;
 use self::timeline::{BAD, HEADING};
 use crate::args::{Color, Format, Run};
@@ -169,8 +168,8 @@ fn play_input(
         experiment::run(&mut source, arguments, color, out)?
     } else if arguments.replay.is_some() {
         // `--what-if` gives variants to a scenario that has none of its own.
-        if let Some(variants) = what_if_variants(arguments, &source.scenario) {
-            experiment::replay(&variants, &source, arguments, color, out)?
+        if arguments.what_if {
+            scenario::replay_what_if(&source, arguments, color, out)?
         } else {
             complain!("swarmlab: --replay is for variants, and {name} has none: add --vary");
             ExitCode::Input

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use swarmlab_core::availability::running::AvailabilityWatch;
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::experiment::Experiment;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::timeline::TimelineBuilder;
@@ -45,12 +46,7 @@ pub(super) fn play(
 
     let mut simulation = match Simulation::start(scenario, &options) {
         Ok(simulation) => simulation,
-        Err(mistakes) => {
-            let settings = &arguments.overrides.set;
-            let name = source.path.to_string_lossy();
-            input::eprint_diagnostics_with(settings, &mistakes, &source.batch.text, &name, color);
-            return Ok(ExitCode::Input);
-        }
+        Err(mistakes) => return Ok(refuse(&mistakes, source, arguments, color)),
     };
     write_pictures(&arguments.picture, scenario, &simulation)?;
 
@@ -72,6 +68,27 @@ pub(super) fn play(
         played.write_reports(out, &timeline.kept, arguments)?;
     }
     Ok(ExitCode::ok_if(played.outcome.verdict.passes))
+}
+
+/// Plays one run of a variant of `--what-if`.
+pub(super) fn replay_what_if(
+    source: &RunInput,
+    arguments: &Run,
+    color: Color,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    match Experiment::of_usual_changes(&source.scenario, &options(arguments)) {
+        Ok(variants) => experiment::replay(&variants, source, arguments, color, out),
+        Err(mistakes) => Ok(refuse(&mistakes, source, arguments, color)),
+    }
+}
+
+/// Prints why a scenario cannot start.
+fn refuse(mistakes: &Diagnostics, source: &RunInput, arguments: &Run, color: Color) -> ExitCode {
+    let settings = &arguments.overrides.set;
+    let name = source.path.to_string_lossy();
+    input::eprint_diagnostics_with(settings, mistakes, &source.batch.text, &name, color);
+    ExitCode::Input
 }
 
 /// Runs a simulation to its end, and passes each record to the outputs that need it.
@@ -135,21 +152,14 @@ fn availability_watch(format: Format, timeline: &TimelineSink) -> AvailabilityWa
     }
 }
 
-/// The variants of `--what-if`, if it is given.
-pub(super) fn what_if_variants(arguments: &Run, scenario: &ParsedScenario) -> Option<Experiment> {
-    if !arguments.what_if {
-        return None;
-    }
-    Experiment::of_usual_changes(scenario, &options(arguments)).ok()
-}
-
 /// Plays the variants of `--what-if`, unless one of their runs is replayed.
 fn play_what_if(arguments: &Run, source: &RunInput) -> Option<WhatIfResult> {
-    if arguments.replay.is_some() {
+    if !arguments.what_if || arguments.replay.is_some() {
         return None;
     }
 
-    let variants = what_if_variants(arguments, &source.scenario)?;
+    // The variants can only fail to start if the scenario does, and that has run by now.
+    let variants = Experiment::of_usual_changes(&source.scenario, &options(arguments)).ok()?;
     Some(WhatIfResult {
         cases: variants.usual_cases(),
         experiment: experiment::play(variants, source, arguments),

@@ -149,6 +149,17 @@ fn a_file_without_variants_does_not_stop_the_replay_of_the_next() {
 }
 
 #[test]
+fn a_replay_of_what_if_says_why_the_scenario_cannot_start() {
+    let scenario = "cluster: {managers: 1}\nsteps: [{run: echo (}]";
+    let (_, plain_error, _) = run(&["run", "-"], scenario);
+    let (_, replay_error, code) = run(&["run", "--what-if", "--replay", "1", "-"], scenario);
+
+    assert_eq!(code, Some(2));
+    assert!(replay_error.contains("cannot be read"), "{replay_error}");
+    assert_eq!(replay_error, plain_error);
+}
+
+#[test]
 fn several_files() {
     let good = File::new("good.yaml", "title: Good\ncluster: {managers: 1}\n");
     let bad = File::new("bad.yaml", "cluster: {mangers: 1}\n");
