@@ -157,6 +157,12 @@ describe("completion of scenarios", () => {
   test("knows the place", () => {
     expect(path(["cluster:", "  managers:", "    - na"])).toEqual(["cluster", "managers", "[]"]);
     expect(path(["steps:", "  - at: 1s", "    ru"])).toEqual(["steps", "[]"]);
+    expect(path(["steps:", "- at: 1s", "", "# Then", "- ru"])).toEqual(["steps", "[]"]);
+  });
+
+  test("knows the place under a key that follows a dash", () => {
+    expect(path(["expect:", "  - always:", "      fr"])).toEqual(["expect", "[]", "always"]);
+    expect(path(["variants:", "- steps:", "  - ru"])).toEqual(["variants", "[]", "steps", "[]"]);
   });
 
   test("offers the keys and words of the schema", () => {

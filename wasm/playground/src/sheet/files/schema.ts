@@ -52,38 +52,30 @@ function* below(node: Node, key: string): Generator<Node> {
   }
 }
 
+/** A key or a dash, which holds what follows further to the right. */
+interface Opener {
+  key: string;
+  column: number;
+}
+
+/** Returns the dashes at the start of a line, and the key after them. The key is empty if there is none. */
+function openersOf(line: string): Opener[] {
+  const [, lead = "", key = ""] = /^(\s*(?:-\s+)*)(?:([\w.-]+):)?/.exec(line) ?? [];
+  // A dash may stand right below the key of its list, so it counts as one column further in.
+  const dashes = [...lead.matchAll(/-/g)].map(({ index }) => ({ key: "[]", column: index + 1 }));
+  return [...dashes, { key, column: lead.length }];
+}
+
 /** The keys above the last line of a text; `[]` is an element of a list. */
 export function path(lines: string[]): string[] {
-  const last = lines.at(-1) ?? "";
-  let indent = last.search(/\S|$/);
+  const openers = lines.flatMap(openersOf);
+  let column = openers.pop()?.column ?? 0;
+
   const keys: string[] = [];
-
-  const dash = /^(\s*)-\s+/.exec(last);
-  if (dash) {
-    keys.unshift("[]");
-    indent = (dash[1] ?? "").length;
-  }
-
-  // The first key of an element stands behind its dash.
-  let isElement = Boolean(dash);
-  for (let index = lines.length - 2; index >= 0 && (indent > 0 || isElement); index--) {
-    const line = lines[index] ?? "";
-    if (!line.trim() || line.trim().startsWith("#")) continue;
-
-    const lineIndent = line.search(/\S/);
-    const element = /^(\s*)-\s+/.exec(line);
-    if (element && !isElement && lineIndent < indent) {
-      keys.unshift("[]");
-      indent = lineIndent;
-      isElement = true;
-      continue;
-    }
-
-    const key = /^\s*([\w.-]+):/.exec(line);
-    if (key && (lineIndent < indent || (isElement && lineIndent <= indent))) {
-      keys.unshift(key[1] ?? "");
-      indent = lineIndent;
-      isElement = false;
+  for (const opener of openers.reverse()) {
+    if (opener.key && opener.column < column) {
+      keys.unshift(opener.key);
+      column = opener.column;
     }
   }
   return keys;
