@@ -72,9 +72,9 @@ export const scale = (service: ServiceView, replicas: number) => `docker service
 
 export const remove = (service: ServiceView) => `docker service rm ${service.name}`;
 
-/** Where the first published TCP port of a service is reached; empty if it has none. */
-export function entrance(service: ServiceView, view: View | null, tasks: Task[]): string {
-  const [, port, isHostMode] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(service.ports.join("\n")) ?? [];
+/** Where the first published TCP port among some of a service's is reached; empty if there is none. */
+export function entrance(service: ServiceView, view: View | null, tasks: Task[], ports = service.ports): string {
+  const [, port, isHostMode] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(ports.join("\n")) ?? [];
   if (!port) return "";
 
   const hasTask = (node: number) =>

@@ -179,3 +179,13 @@ test("Break it names each finding once, with its cause and a remedy that holds",
   await page.getByRole("button", { name: "Break it" }).click();
   await expect(page.getByText("All of this survives every single failure")).toBeVisible();
 });
+
+test("the link of a host port leads to a node with a task", async ({ page }) => {
+  await open(page, "#playground@10");
+  const ports = "-p 70:80 -p mode=host,published=71,target=80";
+  await typeAndGo(page, `docker service create -d ${ports} --constraint node.hostname==swarm-worker2 nginx`, 20);
+
+  await page.getByRole("button", { name: "71→80/tcp (host)" }).click();
+  await finish(page);
+  await expect(page.locator(".window")).toContainText("Welcome to nginx");
+});

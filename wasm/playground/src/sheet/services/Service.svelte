@@ -27,7 +27,6 @@
 
   /** Among more services, all but the selected one take a single line. */
   const OPEN_COUNT_MAX = 3;
-  const PUBLISHED_TCP_PORT = /^[1-9].*tcp/;
 
   let { view, overview, canChange } = $derived(player);
   let { id, name, replicas } = $derived(service);
@@ -104,8 +103,8 @@
       {#if oldImage && oldImage !== image}{@render version(oldImage)} →{/if}
       {@render version(image)}
       {#each isBrief ? [] : service.ports as port, index (index)}
-        {#if address && PUBLISHED_TCP_PORT.test(port)}
-          {@const served = address.replace(/\d+$/, String(parseInt(port)))}
+        {@const served = entrance(service, view, player.tasks, [port])}
+        {#if served}
           <button class="link mono" title={t.browse(served)} onclick={() => (player.visit = { address: served })}>
             {port}
           </button>
