@@ -26,6 +26,15 @@ pub fn edit_experiment(yaml: &str, edit: &str) -> Result<String, JsError> {
     Ok(edited.to_yaml())
 }
 
+/// Whether a scenario file has an expectation that the file of an example lacks.
+#[wasm_bindgen(js_name = hasOwnExpectations)]
+pub fn has_own_expectations(yaml: &str, example: String) -> Result<bool, JsError> {
+    let edited = ExperimentEdit::DropExpectationsOf(example)
+        .apply(parse_scenario(yaml)?)
+        .map_err(|why| JsError::new(&why))?;
+    Ok(!edited.expectations.is_empty())
+}
+
 /// The numbers that the variants set: the JSON of an array of `VariantNumber`.
 #[wasm_bindgen(js_name = variantNumbers)]
 pub fn variant_numbers(yaml: &str) -> Result<String, JsError> {

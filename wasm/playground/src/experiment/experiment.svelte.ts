@@ -7,7 +7,7 @@ import { Player } from "../simulation/player.svelte";
 import type { Entered } from "../simulation/terminal.svelte";
 import type { Ahead } from "../simulation/protocol";
 import { settled } from "../simulation/sim";
-import { exampleWith } from "../examples/expectations";
+import { exampleWith } from "../examples/expectations.svelte";
 import { load, shownTitle } from "../examples/scenarios";
 import { frame } from "../frame/state.svelte";
 import { premise } from "./premises";

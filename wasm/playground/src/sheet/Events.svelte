@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The description of the scenario, and its events up to the moment on the clock. */
   import type { Player } from "../simulation/player.svelte";
-  import { judgedLines } from "../examples/expectations";
+  import { JudgedRun } from "../examples/expectations.svelte";
   import { isStep } from "../experiment/steps";
   import WhatIf from "../experiment/WhatIf.svelte";
   import { clock } from "../messages/format";
@@ -26,9 +26,9 @@
 
   let list: HTMLElement | undefined = $state();
   let width = $state(0);
-  let isChanged = $derived((player.history?.undoCount ?? 0) > 0);
+  const judged = new JudgedRun(() => player);
   /** Output of commands is shown in the console. */
-  let lines = $derived(judgedLines(player, isChanged).filter((line) => line.kind !== "output" && !isExitCode(line)));
+  let lines = $derived(judged.lines.filter((line) => line.kind !== "output" && !isExitCode(line)));
 
   /** Counts the events up to a moment, by binary search. */
   function countUntil(now: number): number {

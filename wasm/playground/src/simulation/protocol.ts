@@ -204,6 +204,8 @@ export interface Questions {
   foundRun(promise: number, way: number): { yaml: string; at: number };
   /** The variants of a scenario, each as a plain one. */
   variants(yaml: string): ExperimentView;
+  /** Whether a file has an expectation that the file of an example lacks. */
+  hasOwnExpectations(yaml: string, example: string): boolean;
   /** The file after some edits. */
   edit(yaml: string, edits: ExperimentEdit[]): string;
   /** Prepares the runs of an experiment for `searchOn`, and says how many. */

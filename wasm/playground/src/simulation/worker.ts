@@ -10,6 +10,7 @@ import {
   Console,
   check,
   editExperiment,
+  hasOwnExpectations,
   importCluster,
   lesson,
   lintStack,
@@ -377,6 +378,7 @@ const questions: Questions = {
 
   variants: (yaml) => JSON.parse(variants(yaml)),
   edit: (yaml, edits) => edits.reduce((file, edit) => editExperiment(file, JSON.stringify(edit)), yaml),
+  hasOwnExpectations,
   numbers: (yaml) => JSON.parse(variantNumbers(yaml)),
   setNumber: setVariantNumber,
   lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The run over time: its steps, a lane for each swarm, and the hand of the clock, which can be dragged. */
-  import { judgedLines } from "../examples/expectations";
+  import { JudgedRun } from "../examples/expectations.svelte";
   import { eventText, t } from "../messages";
   import { clock } from "../messages/format";
   import { largest } from "../picture/layout/blocks";
@@ -52,8 +52,8 @@
     ),
   );
 
-  let isChanged = $derived((player.history?.undoCount ?? 0) > 0);
-  let lines = $derived(experiment?.steps.map(({ line }) => line) ?? judgedLines(player, isChanged));
+  const judged = new JudgedRun(() => player);
+  let lines = $derived(experiment?.steps.map(({ line }) => line) ?? judged.lines);
   let failing = $derived(lines.filter(({ kind }) => kind === "fails"));
   let marks = $derived(
     marksOf(
@@ -165,7 +165,7 @@
 
 {#if failing[0]}
   {@const { at_ns } = failing[0]}
-  {@const label = (isChanged ? t.failingAfterChanges : t.failing)(failing.length)}
+  {@const label = (judged.isChanged ? t.failingAfterChanges : t.failing)(failing.length)}
   <button class="outlined failing" aria-label={label} title={label} onclick={() => seek(at_ns)}>✗</button>
 {/if}
 {#if end > LONG_NS}

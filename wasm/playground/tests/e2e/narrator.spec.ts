@@ -113,11 +113,14 @@ test("expectations that the user has broken are hidden, or explained", async ({ 
   await expect(sheet(page)).toContainText("web=1");
   await expect(page.locator(".fails, .failing")).toHaveCount(0);
 
-  // The expectations of the user's own file still count.
-  await drop(page, {
-    "own.yaml":
-      "cluster: {managers: 1}\nsteps: [{run: docker service create -d --name web nginx}]\nexpect: [{at: 30s, service: web, running: 1}]\n",
-  });
+  // The expectations of the user's own file still count, even under the title of the example.
+  const yaml = [
+    "title: A node loses power",
+    "cluster: {managers: 1}",
+    "steps: [{run: docker service create -d --name web nginx}]",
+    "expect: [{at: 30s, service: web, running: 1}]",
+  ].join("\n");
+  await drop(page, { "own.yaml": yaml });
   await seek(page, 10);
   await type(page, "docker service scale -d web=2");
   await expect(page.locator(".mark.fails")).toBeAttached();
