@@ -24,13 +24,18 @@ export class Drawing {
     this.racks = $derived(filledRacks(player, this.plan.racks));
 
     const nodes = $derived(player.view?.nodes ?? []);
+    let lastSeats = new Map<number, Seat>();
     this.seats = $derived.by(() => {
       const seats = new Map<number, Seat>();
       for (const [node, key] of seatKeys(nodes)) {
         const seat = this.plan.seats.get(key);
         if (seat) seats.set(node, seat);
       }
-      return seats;
+
+      // Nodes change more often than their seats, and a new map would have all paths made again.
+      const isSame = seats.size === lastSeats.size && [...seats].every(([node, seat]) => lastSeats.get(node) === seat);
+      if (!isSame) lastSeats = seats;
+      return lastSeats;
     });
 
     let drawn: Task[] = [];

@@ -2,6 +2,7 @@
 import type { Requests } from "../../core";
 import type { Drawing } from "../drawing.svelte";
 import { curve, lengthOf, pathOf, topOf, type Point, type Rect } from "../layout/geometry";
+import type { Seat } from "../layout/plan";
 import { entryPath, floorOf, hopPath } from "../layout/routes";
 import { way, type Stream } from "./stream";
 
@@ -32,27 +33,55 @@ export function reboundOf(client: Rect, floor: number) {
   return { start, turn, arcs };
 }
 
+/** The way of a request from its client to the node at which it enters, and on to the node of its task. */
+interface Road {
+  entry: string;
+  hop: string;
+  at: Stream["at"];
+  density: number;
+}
+
+/** The first part of a road, as points and as an SVG path. */
+interface Entry {
+  points: Point[];
+  path: string;
+}
+
 /** The paths of one plan. A busy cluster asks for the same ones in every second, so each is made once. */
 export class Roads {
-  readonly #known = new Map<string, { entry: string; hop: string; at: Stream["at"]; density: number }>();
+  readonly #roads = new Map<string, Road>();
+  /** All roads through one node share their entry. */
+  readonly #entries = new Map<string, Entry>();
 
   constructor(
     readonly plan: Drawing["plan"],
     readonly seats: Drawing["seats"],
   ) {}
 
-  between(client: Rect, door: number, host: number) {
+  between(client: Rect, door: number, host: number): Road | undefined {
     const key = `${client.x} ${door} ${host}`;
     const entrance = this.seats.get(door);
     const goal = this.seats.get(host);
 
-    if (entrance && goal && !this.#known.has(key)) {
-      const entry = entryPath(this.plan, client, entrance);
+    if (entrance && goal && !this.#roads.has(key)) {
+      const entry = this.#entry(client, door, entrance);
       const hop = hopPath(this.plan, entrance, goal);
-      const density = Math.min(1, lengthOf([...entry, ...hop]) / FULL_ROAD_LENGTH);
-      this.#known.set(key, { entry: pathOf(entry), hop: pathOf(hop), at: way([...entry, ...hop]), density });
+      const points = [...entry.points, ...hop];
+      const density = Math.min(1, lengthOf(points) / FULL_ROAD_LENGTH);
+      this.#roads.set(key, { entry: entry.path, hop: pathOf(hop), at: way(points), density });
     }
-    return this.#known.get(key);
+    return this.#roads.get(key);
+  }
+
+  #entry(client: Rect, door: number, entrance: Seat): Entry {
+    const key = `${client.x} ${door}`;
+    const known = this.#entries.get(key);
+    if (known) return known;
+
+    const points = entryPath(this.plan, client, entrance);
+    const entry = { points, path: pathOf(points) };
+    this.#entries.set(key, entry);
+    return entry;
   }
 }
 
