@@ -12,7 +12,8 @@ export default defineConfig({
   timeout: 180_000,
   expect: { timeout: 30_000 },
   fullyParallel: false,
-  workers: 1,
+  // One browser leaves much of a second core idle. More would compete with the other test stages.
+  workers: 2,
   reporter: "line",
   use: {
     baseURL: `${origin}/`,
