@@ -64,6 +64,7 @@
   {#each notices.slice(0, shownCount) as { what, wayOut }, index (index)}
     <p class="notice">
       {what}.
+      {#if wayOut}→{/if}
       {#each wayOut.split("`") as part, place (place)}
         {#if place % 2 === 1}<button class="link mono" onclick={() => run(part)}>{part}</button>{:else}{part}{/if}
       {/each}
