@@ -72,7 +72,7 @@ export const scale = (service: ServiceView, replicas: number) => `docker service
 
 export const remove = (service: ServiceView) => `docker service rm ${service.name}`;
 
-/** Where the first published TCP port among some of a service's is reached; empty if there is none. */
+/** Returns the address of the first of `ports` that is published for TCP; empty if no node serves it. */
 export function entrance(service: ServiceView, view: View | null, tasks: Task[], ports = service.ports): string {
   const [, port, isHostMode] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(ports.join("\n")) ?? [];
   if (!port) return "";
