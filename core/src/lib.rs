@@ -114,7 +114,7 @@ pub use {
     base::{collections, diagnostic, escape, ids, kernel, rng, time, units, yaml},
     manager::{allocator, control, csi, dispatcher, orchestrator, scheduler},
     node::{agent, mesh, traffic},
-    run::{availability, cause, console, mask, report, view},
+    run::{availability, cause, console, mask, moments, report, view},
     state::{
         api, ca, chance, constraint, context, engine, engine::bugs as engine_bugs, message,
         network, raft, request_stats, store,

@@ -2,11 +2,13 @@
 //! with its step.
 //!
 //! `run::cause` builds chains of causes from this log. A run without a trace keeps none, so the
-//! runs of a search pay nothing for it.
+//! runs of a search pay nothing for it. With its `log_details`, the log also has the moments of the
+//! run.
 
 use std::sync::Arc;
 
 use super::availability::TaskObstacle;
+use super::log_details::LogDetail;
 use super::{Quorum, Swarm};
 use crate::base::collections::SharedLog;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -21,6 +23,9 @@ use crate::state::store::{Change, Delta};
 
 /// The log ends after this many entries, so that a restart loop does not fill the memory.
 const ENTRY_COUNT_MAX: usize = 400_000;
+/// Details are counted apart, so that the log of a run ends at the same time with and without them.
+/// A task has about two for each entry.
+const DETAIL_COUNT_MAX: usize = 4 * ENTRY_COUNT_MAX;
 /// The log keeps this much of the output of a step.
 const OUTPUT_BYTES_MAX: usize = 4096;
 
@@ -221,12 +226,18 @@ pub(crate) enum CauseEntry {
         step: StepOrigin,
         output: Arc<str>,
     },
+    Detail(LogDetail),
 }
 
 /// The log of the swarm that reports follow.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct CauseLog {
     is_on: bool,
+    pub(crate) has_details: bool,
+    detail_count: usize,
+    /// Whether the log goes on however long it gets.
+    pub(crate) is_unlimited: bool,
     /// The step whose command or fault is being carried out.
     pub(crate) step: Option<StepOrigin>,
     entries: SharedLog<(SimTime, CauseEntry)>,
@@ -256,13 +267,31 @@ impl CauseLog {
     }
 
     pub(crate) fn is_full(&self) -> bool {
-        self.entries.len() >= ENTRY_COUNT_MAX
+        let entry_count = self.entries.len() - self.detail_count;
+        (entry_count >= ENTRY_COUNT_MAX || self.detail_count >= DETAIL_COUNT_MAX)
+            && !self.is_unlimited
     }
 
     pub(crate) fn note(&mut self, at: SimTime, entry: CauseEntry) {
         if self.is_on {
             self.entries.push((at, entry));
             self.is_on = !self.is_full();
+        }
+    }
+
+    pub(crate) fn note_detail(&mut self, at: SimTime, detail: LogDetail) {
+        if self.is_on && self.has_details {
+            self.detail_count += 1;
+            self.note(at, CauseEntry::Detail(detail));
+        }
+    }
+
+    /// Notes only the details of a change of the store, which blames it on nothing.
+    pub(super) fn note_details_of(&mut self, at: SimTime, change: &Change) {
+        if self.has_details
+            && let Some(detail) = LogDetail::from_change(change)
+        {
+            self.note_detail(at, detail);
         }
     }
 
@@ -350,6 +379,7 @@ impl CauseLog {
             }
             _ => {}
         }
+        self.note_details_of(context.now, change);
     }
 
     fn note_setback(&mut self, at: SimTime, node: &Arc<Node>, setback: NodeSetback) {

@@ -324,6 +324,8 @@ impl Swarm {
     /// Looks at the changes of this moment if it has no further event, so that
     /// [`Self::next_availability_change`] is known.
     pub(crate) fn close_moment(&mut self) {
+        self.log_processes();
+
         let queue = &self.kernel.queue;
         let now = self.kernel.now;
         if queue.next_at() != Some(now) || queue.is_quiet() {

@@ -146,6 +146,9 @@ impl Swarm {
         while let Some(commit) = self.kernel.store.next_commit() {
             if self.is_followed() {
                 self.kernel.trace.record_each(commit.at, &commit.changes);
+                for change in &commit.changes {
+                    self.causes.note_details_of(commit.at, change);
+                }
             } else {
                 self.note_commit(&commit);
             }

@@ -12,8 +12,9 @@
 //! earlier disk. `planes` holds the control planes of further swarms, of which one is entered at a
 //! time, and `split` moves nodes between the halves of a split swarm. `availability` says whether a
 //! task can answer, and `availability_history` how many could. `degraded_periods` notes a lost
-//! `quorum` and duplicate tasks, `cause_log` what has set each change off, and `state_facts` tells
-//! a search what the state is. `network_joins` has the race of a node that joins several networks.
+//! `quorum` and duplicate tasks, `cause_log` what has set each change off, `log_details` what was
+//! listed and what ran, and `state_facts` tells a search what the state is. `network_joins` has the
+//! race of a node that joins several networks.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -30,6 +31,7 @@ mod expiry;
 mod invariants;
 mod leader;
 pub(crate) mod local_data;
+pub(crate) mod log_details;
 mod managers;
 mod membership;
 mod network_joins;
@@ -119,12 +121,14 @@ pub struct Swarm {
     planes: planes::Planes,
     degraded_periods: degraded_periods::DegradedPeriods,
     pub(crate) causes: CauseLog,
+    logged_lifetimes: log_details::LoggedLifetimes,
 }
 
 impl Swarm {
     fn from_parts(context: Context, leader: Leader) -> Self {
         Self {
             causes: CauseLog::new(context.settings.is_traced),
+            logged_lifetimes: log_details::LoggedLifetimes::new(),
             kernel: context,
             leader,
             network_members: Arc::default(),
@@ -292,6 +296,8 @@ impl Swarm {
             &mut self.proxies,
             to,
         );
+        // An open request can delay the exit of a process.
+        self.log_processes();
         self.refresh_proxies(to);
     }
 

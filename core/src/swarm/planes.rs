@@ -279,6 +279,9 @@ impl Swarm {
         });
         while let Some(commit) = traced_store.next_commit() {
             self.kernel.trace.record_each(commit.at, &commit.changes);
+            for change in &commit.changes {
+                self.causes.note_details_of(commit.at, change);
+            }
             self.note_in_degraded_periods(&commit);
         }
 

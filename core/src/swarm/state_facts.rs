@@ -134,6 +134,7 @@ impl HasStateFacts for Swarm {
             // These logs are about the past, and a finding has the worst of all runs.
             degraded_periods: _,
             causes: _,
+            logged_lifetimes: _,
         } = self;
 
         // A state that fails one of these requirements equals no other.

@@ -237,6 +237,47 @@ fn a_task_that_is_cut_off_runs_beside_its_replacement() {
 }
 
 #[test]
+fn tasks_run_on_whichever_side_of_a_partition_is_named() {
+    for side in ["manager1", "worker1+worker2"] {
+        let question = format!("--if 'partition {side}; tick 1m; heal'");
+        ask(
+            &question,
+            &["on worker1 and worker2 keep running until the partition ends"],
+            "",
+        );
+        assert!(!report(&format!("{question} --seeds 2")).contains("manager1 is back"));
+    }
+}
+
+#[test]
+fn a_task_outlives_its_killed_engine() {
+    ask(
+        "--if 'kill-engine worker1; tick 2m; recover worker1'",
+        &["on worker1 keeps running for a while, but is replaced"],
+        "",
+    );
+}
+
+#[test]
+fn removing_a_service_does_not_stop_a_container_that_is_cut_off() {
+    ask(
+        "--if 'partition worker1; docker service rm web'",
+        &["on worker1 is removed, but the old container still runs"],
+        "",
+    );
+}
+
+#[test]
+fn a_slot_that_failed_once_is_not_part_of_the_restart_loop_of_another() {
+    ask(
+        "--if 'kill web.1; kill web.2; kill web.3; tick 30s; \
+         docker service update -d --update-delay 20s --entrypoint false web'",
+        &["2 tasks of web*stop, and are replaced*1 task of web*by tasks that fail again and again"],
+        "",
+    );
+}
+
+#[test]
 fn a_service_that_the_question_creates_is_followed_through_the_later_events() {
     ask(
         "--if 'docker service create --name api nginx; drain node-of:api.1'",

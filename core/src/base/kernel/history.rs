@@ -450,6 +450,16 @@ impl<W: World> History<W> {
         }
     }
 
+    /// Plays the run again up to the current point, after a change of the initial world that
+    /// changes no event. The copy has no records.
+    pub(crate) fn replayed_with(&self, change: fn(&mut W)) -> Self {
+        let mut replay = self.for_replay();
+        replay.snapshots.truncate(1);
+        replay.amend(change);
+        replay.rewind(self.position());
+        replay
+    }
+
     /// Goes to just before the events and inputs of a moment.
     pub(crate) fn seek_before(&mut self, moment: SimTime) {
         match moment.0.checked_sub(1) {

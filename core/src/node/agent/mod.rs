@@ -103,6 +103,9 @@ pub struct Agents {
     /// The containers that may have changed since expectations last looked, which they do at other
     /// times than the readers of `touched`. None until their first look.
     unjudged: Option<TouchedContainers>,
+    /// The agents that may have changed one task's container, or any, since the cause log last
+    /// looked. None if it does not follow containers.
+    pub(crate) unlogged: Option<Vec<(NodeId, Option<TaskId>)>>,
 }
 
 impl Agents {
@@ -117,6 +120,9 @@ impl Agents {
         if let Some(unjudged) = &mut self.unjudged {
             unjudged.add_node(node);
         }
+        if let Some(unlogged) = &mut self.unlogged {
+            unlogged.push((node, None));
+        }
         self.get_or_create(node)
     }
 
@@ -125,6 +131,9 @@ impl Agents {
         self.touched.add_task(task);
         if let Some(unjudged) = &mut self.unjudged {
             unjudged.add_task(task);
+        }
+        if let Some(unlogged) = &mut self.unlogged {
+            unlogged.push((node, Some(task)));
         }
         self.get_or_create(node)
     }
@@ -324,6 +333,11 @@ impl Agent {
     pub fn container(&self, task: TaskId) -> Option<&Container> {
         let container = self.tasks.get(&task)?.controller.container.as_ref();
         container.filter(|container| !container.is_removed)
+    }
+
+    /// The hostname of the machine on which the agent runs a task.
+    pub(crate) fn host_of(&self, task: TaskId) -> Option<&str> {
+        Some(&self.tasks.get(&task)?.controller.machine.hostname)
     }
 
     /// Whether the agent has a task whose container runs, or may still start.

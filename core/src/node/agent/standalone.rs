@@ -38,6 +38,9 @@ pub(crate) struct Standalones {
     by_id: FlatMap<Arc<str>, TaskId>,
     /// The containers that were changed since the supervisor last took them.
     pub(crate) touched: FlatSet<TaskId>,
+    /// The containers that were changed since the cause log last looked. None if it does not follow
+    /// containers.
+    pub(crate) unlogged: Option<Vec<TaskId>>,
     removed: VecDeque<(SimTime, Arc<Standalone>)>,
     count: u32,
     /// Whether something was changed since waiting commands were last woken.
@@ -70,6 +73,9 @@ impl Standalones {
         self.has_changed = true;
         self.revision += 1;
         self.touched.insert(id);
+        if let Some(unlogged) = &mut self.unlogged {
+            unlogged.push(id);
+        }
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Standalone> {

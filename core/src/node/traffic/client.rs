@@ -1,7 +1,8 @@
 //! The state of a client: position in its round, connections, and statistics.
 
-use crate::base::collections::{BTreeMap, FlatMap};
+use crate::base::collections::{BTreeMap, FlatMap, SharedLog};
 use crate::node::proxy::HttpTarget;
+use std::ops::Range;
 use std::sync::Arc;
 
 use super::arrivals::ArrivalTimes;
@@ -9,7 +10,7 @@ use super::entry_point::BackendPath;
 use super::health_checks::SteadyCheck;
 use super::setup::ClientSetup;
 use crate::base::ids::{NodeId, TaskId};
-use crate::base::time::SimTime;
+use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
 use crate::state::request_stats::{
     Cause, Counts, Histogram, Interval, LoggedRequest, RequestResult, Sums, UpstreamFault,
@@ -68,7 +69,13 @@ pub(super) struct Client {
     /// Totals of all earlier intervals.
     pub(super) sums: Sums,
     pub(super) failure_times: Option<FailureTimes>,
+    /// The latest period in which requests have failed, and those before it.
+    failure_period: Option<Range<SimTime>>,
+    past_failure_periods: SharedLog<Range<SimTime>>,
 }
+
+/// A period of failures is over once no request has failed for this long.
+const RECOVERY_NS: u64 = 2 * SECOND;
 
 /// The first and the last request of a client that have failed.
 #[derive(Clone, Copy, Debug)]
@@ -140,6 +147,8 @@ impl Client {
             log_left: if setup.log { LOG_LENGTH_MAX } else { 0 },
             sums: Sums::default(),
             failure_times: None,
+            failure_period: None,
+            past_failure_periods: SharedLog::default(),
         }
     }
 
@@ -273,6 +282,19 @@ impl Client {
         let last = RequestTimes { sent_at, ended_at };
         let first = self.failure_times.map_or(last, |times| times.first);
         self.failure_times = Some(FailureTimes { first, last });
+
+        let recovers_at = ended_at + RECOVERY_NS;
+        if let Some(period) = &mut self.failure_period
+            && ended_at <= period.end
+        {
+            period.end = period.end.max(recovers_at);
+        } else if let Some(past) = self.failure_period.replace(ended_at..recovers_at) {
+            self.past_failure_periods.push(past);
+        }
+    }
+
+    pub(super) fn failure_periods(&self) -> impl Iterator<Item = &Range<SimTime>> {
+        self.past_failure_periods.iter().chain(&self.failure_period)
     }
 
     /// Counts a failed request.

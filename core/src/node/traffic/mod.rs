@@ -270,6 +270,15 @@ impl Traffic {
         client.failure_times
     }
 
+    /// Returns the periods in which requests have failed, each with its client. The last one of a
+    /// client can end in the future.
+    pub(crate) fn failure_periods(
+        &self,
+    ) -> impl Iterator<Item = (&ClientSetup, &std::ops::Range<SimTime>)> {
+        let clients = self.setups().zip(self.senders());
+        clients.flat_map(|(setup, client)| client.failure_periods().map(move |it| (setup, it)))
+    }
+
     fn senders(&self) -> &[Client] {
         &self.clients[..self.sender_count]
     }

@@ -24,9 +24,9 @@ pub(crate) enum DataFate {
 }
 
 /// The moment at which a replica has lost its data.
-pub(super) struct DataLoss<'s> {
+pub(crate) struct DataLoss<'s> {
     pub(super) fate: DataFate,
-    pub(super) at: SimTime,
+    pub(crate) at: SimTime,
     pub(super) message: Message,
     pub(super) triggers: Vec<Trigger<'s>>,
 }
@@ -56,7 +56,7 @@ impl<'s> SwarmCauseIndex<'s> {
 
     /// Returns the data losses of a service from `since` on, the worst first and then in order of
     /// time.
-    pub(super) fn data_losses(&self, service: ServiceId, since: SimTime) -> Vec<DataLoss<'s>> {
+    pub(crate) fn data_losses(&self, service: ServiceId, since: SimTime) -> Vec<DataLoss<'s>> {
         let mut losses = Vec::new();
         for tasks in self.runs_by_slot(service).values() {
             for (index, life) in tasks.iter().enumerate() {

@@ -13,9 +13,7 @@ use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::run::availability::uptime::ServiceUptime;
 use crate::run::cause::command_name::within_sentence;
-use crate::state::message::{
-    CommandLine, Message, cause as message, experiment, service as advice,
-};
+use crate::state::message::{CommandLine, Message, cause as message, service as advice};
 use crate::state::model::Service;
 use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent, StepOrigin};
 use crate::swarm::local_data::has_local_data;
@@ -140,27 +138,6 @@ impl<'s> CauseFinder<'s> {
     /// is not complete.
     pub(crate) fn data_fate(&self, service: &Service) -> Option<DataFate> {
         self.cause_index_for_data(service)?.data_fate(service.id)
-    }
-
-    /// Explains why a replica ran twice, if the managers replaced a task whose node was unreachable
-    /// but still running.
-    pub(crate) fn explain_duplicate(&self, service: &Service) -> Option<Message> {
-        use NodeSetback::{CutOff, EngineKilled, Frozen, Stalled};
-
-        let past = self.complete_cause_index()?;
-        let tasks = past.services.get(&service.id)?.slots.values().flatten();
-        tasks.filter(|it| it.ran_at().is_some()).find_map(|life| {
-            let (at, ShutdownReason::NodeDown) = life.unwanted()? else {
-                return None;
-            };
-            let setback =
-                past.setback_at(life.node, at, &[CutOff, EngineKilled, Frozen, Stalled])?;
-            Some(experiment::ran_on(
-                &past.task_name(life),
-                past.hostname(life.node),
-                reason(&self.reported_triggers(vec![setback]))?,
-            ))
-        })
     }
 
     /// Explains the longest leader election during which the managers kept their quorum. A lost

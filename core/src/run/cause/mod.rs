@@ -7,19 +7,16 @@
 //! `index` sorts the log by task and by node, `triggers` follows a lost task back to a step, and
 //! `waits` divides the time. `replicas` applies both to the missing tasks of a service, `data`
 //! compares the mounts of each task with those of its successor, and `effects` builds the chain of
-//! each effect. `departures` lists the tasks that failed, or were replaced or removed. `fates`
-//! compares each slot and node before the first event and at the end. `life` has the history of one
-//! task. `report::finding::causes` gives each finding its chain.
+//! each effect. `life` has the history of one task. `report::finding::causes` gives each finding its
+//! chain.
 
 pub(crate) mod command_name;
 mod data;
-mod departures;
 mod effects;
-pub(crate) mod fates;
-pub(super) mod index;
+pub(crate) mod index;
 pub mod life;
 mod replicas;
-pub(super) mod triggers;
+pub(crate) mod triggers;
 mod waits;
 
 use std::fmt;
@@ -27,7 +24,6 @@ use std::fmt;
 use serde::Serialize;
 
 pub(crate) use data::DataFate;
-pub(crate) use departures::DepartedTasks;
 pub(crate) use effects::{CauseFinder, ServiceSymptom};
 
 use crate::base::time::{SimTime, brief_unit_ns, briefly};

@@ -173,7 +173,10 @@ impl<'s> SwarmCauseIndex<'s> {
     /// Returns the failures or commands that had stopped a task by the time `by`. Returns `None` if
     /// there were none, which means that the task ended by itself.
     fn why_stopped(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Option<Vec<Trigger<'s>>> {
-        let node_fault = self.fatal_setback(life, by).map(Trigger::from);
+        let since = life.assigned_at().unwrap_or(SimTime::MAX);
+        let node_fault = self
+            .fatal_setback_between(life.node, since, by)
+            .map(Trigger::from);
         let container_fault =
             self.last_container_fault(life, by, |it| it != ContainerSetback::Paused);
         if let Some(latest_fault) = node_fault.into_iter().chain(container_fault).max() {
@@ -191,12 +194,16 @@ impl<'s> SwarmCauseIndex<'s> {
         Some(self.why_unwanted(life, at, reason))
     }
 
-    /// Returns the first setback of a task's node that has ended its container, up to `by`.
-    fn fatal_setback(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Option<&SetbackPeriod<'s>> {
+    /// Returns the first setback of a node from `since` on that has ended its containers by `by`.
+    pub(crate) fn fatal_setback_between(
+        &self,
+        node: Option<NodeId>,
+        since: SimTime,
+        by: SimTime,
+    ) -> Option<&SetbackPeriod<'s>> {
         use NodeSetback as Kind;
 
-        let since = life.assigned_at().unwrap_or(SimTime::MAX);
-        self.setbacks(life.node).iter().find(|setback| {
+        self.setbacks(node).iter().find(|setback| {
             let is_fatal = match setback.kind {
                 Kind::PowerLost
                 | Kind::DiskLost

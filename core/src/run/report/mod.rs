@@ -7,12 +7,13 @@
 //! findings pass, and `metrics` writes a verdict for Prometheus.
 //!
 //! `timeline` is for people, and `json` for programs. `stalls` has what waits for ever, and `why`
-//! has `explain`. `document` has a result as headings, tables and charts, and writes it in each
-//! format.
+//! has `explain`. `duplicate` says why a replica ran twice. `document` has a result as headings,
+//! tables and charts, and writes it in each format.
 
 pub mod accepted;
 pub(crate) mod certainty;
 pub mod document;
+pub(crate) mod duplicate;
 mod engine_bugs;
 pub mod finding;
 pub mod json;

@@ -1,6 +1,7 @@
 //! Explains the decisions about tasks. A past decision is played again in a copy of the run, so
 //! plain runs pay nothing for it.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 
 use super::expectations::newest_task;
@@ -116,6 +117,31 @@ impl Simulation {
         store
             .task(task)
             .is_some_and(|it| it.status.state >= TaskState::Assigned)
+    }
+
+    /// Returns a run whose cause log has its details, which may take a replay.
+    pub(crate) fn with_log_details(&self) -> Cow<'_, Self> {
+        if self.swarm().causes.has_details {
+            return Cow::Borrowed(self);
+        }
+        self.with_whole_log()
+    }
+
+    /// Like [`Self::with_log_details`], with a log that has not ended early. An untraced run stays
+    /// without a log.
+    pub(crate) fn with_whole_log(&self) -> Cow<'_, Self> {
+        let swarm = self.swarm();
+        let is_whole = swarm.causes.has_details && !swarm.causes.is_full();
+        if is_whole || !swarm.kernel.settings.is_traced {
+            return Cow::Borrowed(self);
+        }
+
+        let mut history = self
+            .history
+            .replayed_with(|stage| stage.swarm.causes.is_unlimited = true);
+        // A fork may hide more values than the run did at its start.
+        history.world_mut().swarm.kernel.mask = self.mask().clone();
+        Cow::Owned(Self { history, ..*self })
     }
 
     pub(crate) fn replay(&self) -> DecisionReplay {

@@ -145,11 +145,16 @@ impl Simulation {
         explorer: Option<Explorer>,
     ) -> Result<Self, Diagnostics> {
         let stage = setup::build_stage(scenario, prepared, options, explorer)?;
-        let history = if options.forget_past {
+        let mut history = if options.forget_past {
             History::without_snapshots(stage)
         } else {
             History::new(stage)
         };
+
+        // The snapshot of the start still logs details, so a replay can make up for them.
+        if options.forget_past && !options.keeps_moments {
+            history.world_mut().swarm.end_log_details();
+        }
         Ok(Self {
             history,
             until: options.until.or(scenario.until),

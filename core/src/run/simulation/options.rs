@@ -44,6 +44,8 @@ pub struct RunOptions {
     pub(crate) tie_rule: Option<TieRule>,
     /// From this time on, a run for an `Outcome` ends if only endless restart loops are left.
     pub(crate) loops_until: Option<SimTime>,
+    /// With `forget_past`, still log the details from which the moments are read.
+    pub(crate) keeps_moments: bool,
 }
 
 impl RunOptions {
@@ -137,6 +139,7 @@ impl From<Options> for RunOptions {
             notes_choices: false,
             tie_rule: None,
             loops_until: None,
+            keeps_moments: false,
         }
     }
 }

@@ -23,6 +23,7 @@ use crate::state::model::{
 use crate::state::registry::image_key;
 use crate::state::store::Transaction;
 use crate::swarm::Swarm;
+use crate::swarm::log_details::LogDetail;
 
 /// The simulated engine version.
 pub(crate) const ENGINE_VERSION: &str = "28.2.2";
@@ -68,6 +69,9 @@ pub(super) fn build_stage(
 
     // The settings come first, because the swarm already settles while the cluster is created.
     let mut swarm = Swarm::new(settings(scenario, options));
+    if !options.untraced {
+        swarm.keep_log_details();
+    }
     configure_choices(&mut swarm, scenario, options);
     swarm.kernel.chance.explore(explorer);
     configure_edits(&mut swarm, scenario);
@@ -93,6 +97,10 @@ pub(super) fn build_stage(
     // Bring the containers and the availability of tasks up to date, as after any event.
     stage.supervise();
     stage.swarm.close_moment();
+    stage
+        .swarm
+        .causes
+        .note_detail(stage.swarm.kernel.now, LogDetail::Began);
     Ok(stage)
 }
 

@@ -202,6 +202,12 @@ messages! {
     /// Tasks got successors during a partition, which has ended.
     run_while_cut_off(tasks: Message, most: u64) =
         "{tasks} {most?keeps|keep} running until the partition ends, but {most?is|are} replaced";
+    /// Tasks got successors while their nodes were out of reach, and have stopped since.
+    run_while_out_of_reach(tasks: Message, most: u64) =
+        "{tasks} {most?keeps|keep} running for a while, but {most?is|are} replaced";
+    /// The managers have given tasks up, and their containers run at the end.
+    but_still_run(sentence: Message, most: u64) =
+        "{sentence}, but the old {most?container still runs|containers still run}";
     /// New slots are in a restart loop.
     fail_from_start(tasks: Message, most: u64) = "{tasks} {most?fails|fail} again and again";
     /// Tasks never reach the scheduler.

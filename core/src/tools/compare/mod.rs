@@ -323,6 +323,7 @@ impl<'s> ComparedRun<'s> {
         scenario.override_with(options);
         let options = RunOptions {
             forget_past: true,
+            keeps_moments: true,
             hand_over_records: true,
             ..options.clone()
         };

@@ -211,6 +211,7 @@ impl ExperimentColumn {
     pub(super) fn options(&self, budget: Budget) -> RunOptions {
         RunOptions {
             amendment: self.amendment,
+            keeps_moments: true,
             ..budget.into()
         }
     }

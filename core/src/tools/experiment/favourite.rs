@@ -3,7 +3,7 @@
 use super::Experiment;
 use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
-use crate::run::cause::fates::{RunFates, TaskFate};
+use crate::run::moments::comparison::{RunFates, TaskFate};
 use crate::state::chance::TieRule;
 use crate::state::message::reason;
 use crate::tools::variants::VariantOutcome;

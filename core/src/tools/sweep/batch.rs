@@ -150,6 +150,7 @@ impl SweepBatch {
         let offset = (number % self.sweep.runs_per_variant()) as u64;
         let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
         options.seed = Some(seed);
+        options.keeps_moments = true;
 
         // A sweep over seeds asks for odds, so the seeds have to decide the scheduler's ties too.
         let asks_for_odds = self.sweep.seeds.is_some();

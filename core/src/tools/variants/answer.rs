@@ -9,7 +9,7 @@ use super::statement::{self, Statement};
 use super::{FactTopic, OutcomeFact, OutcomeGap, VariantOutcome, fate_lines, sentence};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::cause::command_name::shortened;
-use crate::run::cause::fates::RunFates;
+use crate::run::moments::comparison::RunFates;
 use crate::state::message::{CommandLine, Message, answer, compare, joined};
 
 /// An answer speaks of at most this many services one by one.

@@ -8,73 +8,72 @@ use super::placement::counted;
 use super::readings::{self, RunIds, without_volatile_values};
 use super::{FactTopic, OutcomeFact};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::ids::NodeId;
-use crate::base::time::SECOND;
 use crate::docker::cli::print::{
     ManagerStatus, familiar_image, host_ports, ingress_ports, natural,
 };
 use crate::docker::daemon::{container_state, manager_status, service_row};
 use crate::node::agent::Standalone;
-use crate::run::cause::{CauseFinder, DepartedTasks};
+use crate::run::cause::triggers::TriggerKind;
+use crate::run::moments::{ContainerTurn, MomentEvent, RunMoments, TaskMoments};
 use crate::run::scenario::{NodeSetup, Scenario};
 use crate::state::message::{Message, compare, experiment as message};
 use crate::state::model::{
     Availability, Node, NodeRole, NodeState, PortConfig, PublishMode, Service, Task, TaskState,
 };
-use crate::swarm::cause_log::{CauseEntry, TaskEvent, leader_of};
+use crate::swarm::cause_log::leader_of;
 use crate::swarm::{ServiceStatus, Swarm};
 
 /// More replaced or removed tasks than this are only counted.
 const NAME_COUNT_MAX: usize = 3;
-/// Requests still fail at the end if one has failed this shortly before its client stopped.
-const LAST_REQUESTS_NS: u64 = 2 * SECOND;
 
 pub(super) fn facts(
     scenario: &Scenario,
     swarm: &Swarm,
-    finder: &CauseFinder<'_>,
+    moments: &RunMoments<'_>,
 ) -> Vec<OutcomeFact> {
     let ids = RunIds::new(swarm);
-    let mut facts = node_facts(scenario, swarm);
+    let mut facts = node_facts(scenario, swarm, moments);
     for service in swarm.kernel.store.services() {
-        facts.extend(listing_facts(swarm, service, &ids));
-        facts.extend(departure_facts(service, finder));
-        facts.extend(failed_tasks_fact(service, finder));
+        facts.extend(listing_facts(swarm, moments, service, &ids));
+        if moments.is_complete() {
+            facts.extend(departure_facts(service, moments));
+            facts.extend(failed_tasks_fact(swarm, service, moments));
+        }
         facts.extend(job_facts(swarm, service));
     }
     facts.extend(container_facts(swarm));
-    facts.extend(readings::facts(swarm, &ids));
+    facts.extend(readings::facts(swarm, moments, &ids));
 
     facts.order_by_key(|it| it.topic);
     facts
 }
 
 /// Whether the last requests of a client have failed, and the swarm has not recovered since.
-pub(super) fn has_failing_requests(swarm: &Swarm) -> bool {
-    let is_recovery = |entry: &CauseEntry| {
-        matches!(
-            entry,
-            CauseEntry::Task(_, TaskEvent::Available { .. })
-                | CauseEntry::Repair(..)
-                | CauseEntry::Healed
-        )
-    };
+pub(super) fn has_failing_requests(swarm: &Swarm, moments: &RunMoments<'_>) -> bool {
+    let mut failing_clients = FlatSet::new();
+    let mut last_recovery = None;
+    for moment in moments.list() {
+        match moment.event {
+            MomentEvent::RequestsFail(client) => {
+                failing_clients.insert(client);
+            }
+            MomentEvent::RequestsRecover(client) => {
+                failing_clients.remove(client);
+            }
+            MomentEvent::Container(_, ContainerTurn::Serves(_))
+            | MomentEvent::Repair(..)
+            | MomentEvent::Healed => last_recovery = Some(moment.at),
+            _ => {}
+        }
+    }
 
-    swarm.traffic.setups().any(|client| {
-        let Some(failures) = swarm.traffic.failure_times(&client.name) else {
-            return false;
-        };
-        let stopped_at = client.until.min(swarm.kernel.now);
-        let mut later = swarm
-            .causes
-            .entries()
-            .filter(|(at, _)| *at > failures.last.sent_at);
-        failures.last.ended_at + LAST_REQUESTS_NS >= stopped_at
-            && !later.any(|(_, entry)| is_recovery(entry))
-    })
+    failing_clients
+        .iter()
+        .filter_map(|client| swarm.traffic.failure_times(client))
+        .any(|failures| last_recovery <= Some(failures.last.sent_at))
 }
 
-fn node_facts(scenario: &Scenario, swarm: &Swarm) -> Vec<OutcomeFact> {
+fn node_facts(scenario: &Scenario, swarm: &Swarm, moments: &RunMoments<'_>) -> Vec<OutcomeFact> {
     let nodes = FinalNodes::new(scenario, swarm);
     let mut facts = vec![
         nodes.role_fact(NodeRole::Manager, FactTopic::Managers, message::managers()),
@@ -83,8 +82,8 @@ fn node_facts(scenario: &Scenario, swarm: &Swarm) -> Vec<OutcomeFact> {
 
     // Without a leader, `docker node ls` fails, and the store does not follow the nodes.
     if let Some(leader) = leader_of(swarm).and_then(|id| swarm.kernel.store.node(id)) {
-        facts.push(leader_fact(swarm, leader));
-        facts.push(nodes.status_fact());
+        facts.push(leader_fact(moments, leader));
+        facts.push(nodes.status_fact(moments));
         facts.push(nodes.availability_fact());
     }
     facts
@@ -136,13 +135,13 @@ impl<'r> FinalNodes<'r> {
     }
 
     /// Names the nodes that are down or unreachable, and those that were down for a while.
-    fn status_fact(&self) -> OutcomeFact {
+    fn status_fact(&self, moments: &RunMoments<'_>) -> OutcomeFact {
         let is_down = |node: &Node| node.status.state == NodeState::Down;
         let is_silent = |node: &Node| {
             node.status.state != NodeState::Ready
                 || manager_status(&self.swarm.kernel, node) == Some(ManagerStatus::Unreachable)
         };
-        let ever_down = nodes_ever_marked_down(self.swarm);
+        let ever_down = moments.nodes_marked_down();
 
         let down = self.hostnames(&is_down);
         let silent = self.hostnames(&|node| is_silent(node) && !is_down(node));
@@ -184,22 +183,8 @@ impl<'r> FinalNodes<'r> {
     }
 }
 
-fn nodes_ever_marked_down(swarm: &Swarm) -> FlatSet<NodeId> {
-    swarm
-        .causes
-        .entries()
-        .filter_map(|(_, entry)| match *entry {
-            CauseEntry::Marked { node, is_down } if is_down => Some(node),
-            _ => None,
-        })
-        .collect()
-}
-
-fn leader_fact(swarm: &Swarm, leader: &Node) -> OutcomeFact {
-    let first_leader = swarm.causes.entries().find_map(|(_, entry)| match *entry {
-        CauseEntry::Leader(node) => node,
-        _ => None,
-    });
+fn leader_fact(moments: &RunMoments<'_>, leader: &Node) -> OutcomeFact {
+    let first_leader = moments.leader_changes().find_map(|(_, node)| node);
 
     let name = compare::value(leader.hostname());
     // Chance decides who wins an election, so the shape does not name a new leader.
@@ -226,7 +211,12 @@ fn listed<const N: usize>(clauses: [Option<Message>; N], otherwise: fn() -> Mess
 }
 
 /// Returns what `docker service ls` and `docker service ps` say about a service.
-fn listing_facts(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
+fn listing_facts(
+    swarm: &Swarm,
+    moments: &RunMoments<'_>,
+    service: &Service,
+    ids: &RunIds<'_>,
+) -> Vec<OutcomeFact> {
     let name = service.name();
     let row = service_row(&swarm.kernel, service);
     let was_never_updated = service.previous_spec.is_none() && service.update_status.is_none();
@@ -235,7 +225,7 @@ fn listing_facts(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<Outc
         ..OutcomeFact::new(topic, name, title, value)
     };
 
-    let images = describe_images(swarm, service, &row.image);
+    let images = describe_images(swarm, moments, service, &row.image);
     let ports = describe_ports(&row.ports);
     let tasks = listed_tasks(swarm, service, ids);
     let mut facts = vec![
@@ -268,7 +258,12 @@ fn listing_facts(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<Outc
 }
 
 /// Names the image of a service, and counts the tasks that still run others.
-fn describe_images(swarm: &Swarm, service: &Service, listed_image: &str) -> Message {
+fn describe_images(
+    swarm: &Swarm,
+    moments: &RunMoments<'_>,
+    service: &Service,
+    listed_image: &str,
+) -> Message {
     let image = shown_image(swarm, listed_image);
     let old_images: Vec<String> = swarm
         .kernel
@@ -279,7 +274,7 @@ fn describe_images(swarm: &Swarm, service: &Service, listed_image: &str) -> Mess
         .filter(|task_image| *task_image != image)
         .collect();
 
-    let mut description = if has_other_build(swarm, service) {
+    let mut description = if has_other_build(moments, service) {
         message::other_build(&image)
     } else {
         compare::value(&image)
@@ -353,16 +348,17 @@ fn shown_image(swarm: &Swarm, image: &str) -> String {
 
 /// Whether the first spec of a service with its present tag had another digest, which
 /// `docker service ls` does not show.
-fn has_other_build(swarm: &Swarm, service: &Service) -> bool {
+fn has_other_build(moments: &RunMoments<'_>, service: &Service) -> bool {
     let current = service.spec.task.container.reference();
-    let mut earlier = swarm.causes.entries().filter_map(|(_, entry)| match entry {
-        CauseEntry::Spec {
-            service: id,
-            before,
-            ..
-        } if *id == service.id => Some(before.container.reference()),
-        _ => None,
-    });
+    let mut earlier = moments
+        .list()
+        .iter()
+        .filter_map(|moment| match moment.event {
+            MomentEvent::Service(version, _) if version.id == service.id => {
+                Some(version.spec.task.container.reference())
+            }
+            _ => None,
+        });
     let first = earlier.find(|it| familiar_image(it) == familiar_image(&current));
     first.is_some_and(|it| it != current && it.contains('@') && current.contains('@'))
 }
@@ -371,24 +367,47 @@ fn stated_text(text: &str, say: fn(&str) -> Message) -> Option<Message> {
     (!text.is_empty()).then(|| say(text))
 }
 
-fn failed_tasks_fact(service: &Service, finder: &CauseFinder<'_>) -> Option<OutcomeFact> {
-    let (count, last_failure) = finder.failed_tasks(service)?;
+fn failed_tasks_fact(
+    swarm: &Swarm,
+    service: &Service,
+    moments: &RunMoments<'_>,
+) -> Option<OutcomeFact> {
+    let failures = moments.task_failures(service);
+    let last_failure = match failures.iter().max_by_key(|it| it.at)?.kind {
+        TriggerKind::Failed(error) | TriggerKind::LacksLogin(error) => message::with_error(error),
+        _ => message::by_health_check(),
+    };
+
+    let count = failures.len() as u64;
     let name = service.name();
     let value = message::task_count(count);
     Some(OutcomeFact {
         amount: count,
         is_bad: true,
-        cause: Some(last_failure),
+        cause: Some(last_failure.masked(&swarm.kernel.mask)),
         ..OutcomeFact::new(FactTopic::Failed, name, message::failed_of(name), value)
     })
 }
 
 /// Returns which tasks of a service were replaced, and which were removed.
-fn departure_facts(service: &Service, finder: &CauseFinder<'_>) -> Vec<OutcomeFact> {
-    let name = service.name();
-    let Some(DepartedTasks { replaced, removed }) = finder.departed_tasks(service) else {
+fn departure_facts(service: &Service, moments: &RunMoments<'_>) -> Vec<OutcomeFact> {
+    if service.spec.mode.is_job() {
         return Vec::new();
+    }
+
+    let name = service.name();
+    let task_name = |task: &&TaskMoments<'_>| {
+        let node = task.last.listing.node;
+        let hostname = moments.past.hostname(node);
+        match task.last.created.slot {
+            0 if node.is_some() => format!("{name}.{hostname}"),
+            slot if node.is_some() => format!("{name}.{slot} ({hostname})"),
+            slot => format!("{name}.{slot}"),
+        }
     };
+    let departed = moments.departed_tasks(service);
+    let replaced: Vec<String> = departed.replaced.iter().map(task_name).collect();
+    let removed: Vec<String> = departed.removed.iter().map(task_name).collect();
 
     let title = message::replaced_of(name);
     let mut facts = vec![task_list_fact(FactTopic::Replaced, name, title, &replaced)];

@@ -1,5 +1,6 @@
 //! Extracts the facts by which runs are compared: availability, data, requests and findings.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -13,6 +14,7 @@ use crate::docker::cli::Invocation;
 use crate::run::cause::SWARM;
 use crate::run::cause::command_name::shortened;
 use crate::run::cause::{CauseChain, CauseFinder, EffectKind};
+use crate::run::moments::RunMoments;
 use crate::run::report::finding::causes::ChainIndex;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
@@ -261,6 +263,8 @@ pub(super) struct FactSource<'r> {
     /// The findings that have not been turned into a fact yet.
     pub(super) unreported: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
     pub(super) chains: ChainIndex<'r>,
+    /// Listed only if a fact needs them, which few runs of a sweep do.
+    pub(super) moments: OnceCell<RunMoments<'r>>,
     pub(super) facts: Vec<OutcomeFact>,
 }
 
@@ -284,6 +288,7 @@ pub(super) fn collect(
             .map(|it| ((it.kind, it.subject.name.as_str()), it))
             .collect_tree(),
         chains: ChainIndex::new(&outcome.verdict.causes),
+        moments: OnceCell::new(),
         facts: Vec::new(),
     };
 

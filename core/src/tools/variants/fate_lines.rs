@@ -7,7 +7,7 @@ use super::answer::{NAME_COUNT_MAX, in_runs};
 use super::cell::span_of;
 use super::sentence;
 use crate::base::collections::{FlatMap, FlatSet};
-use crate::run::cause::fates::{NodeFate, RunFates, SlotFate, TaskFate};
+use crate::run::moments::comparison::{NodeFate, RunFates, SlotFate, TaskFate};
 use crate::state::message::{Message, answer, experiment as message};
 
 /// Returns a sentence for each service and fate. Many services are counted together.
@@ -24,14 +24,15 @@ pub(super) fn on_tasks(runs: &[&RunFates]) -> Vec<Message> {
                 .contains(slot.service.as_str())
                 .then_some(slot.service.as_str());
             let sorts_last = service.is_none();
-            let by_run = groups.entry((sorts_last, service, slot.fate)).or_default();
+            let key = (sorts_last, service, slot.fate, slot.runs_unwanted);
+            let by_run = groups.entry(key).or_default();
             by_run.resize(runs.len(), Vec::new());
             by_run[index].push(slot);
         }
     }
 
     let mut sentences = Vec::new();
-    for ((_, service, fate), mut by_run) in groups {
+    for ((_, service, fate, _), mut by_run) in groups {
         by_run.retain(|slots| !slots.is_empty());
         let group = SlotGroup {
             service,
@@ -109,12 +110,15 @@ impl SlotGroup<'_> {
     /// Says how many tasks had this fate, and where they ran.
     fn sentence(&self, names_roles: bool) -> Message {
         let (tasks, most) = self.subject(names_roles);
-        match self.fate {
+        let sentence = match self.fate {
             TaskFate::Kept => answer::are_kept(tasks, most),
             TaskFate::StoppedUnnoticed => answer::stop_unnoticed(tasks, most),
             TaskFate::Replaced => self.with_destination(answer::are_replaced(tasks, most), most),
             TaskFate::ReplacedWhileCutOff => {
                 self.with_destination(answer::run_while_cut_off(tasks, most), most)
+            }
+            TaskFate::ReplacedWhileOutOfReach => {
+                self.with_destination(answer::run_while_out_of_reach(tasks, most), most)
             }
             TaskFate::Duplicated => {
                 self.with_destination(answer::are_duplicated(tasks, most), most)
@@ -132,6 +136,12 @@ impl SlotGroup<'_> {
             TaskFate::AddedAndRemoved => answer::come_and_go(tasks, most),
             TaskFate::Unallocated => answer::stay_new(tasks, most),
             TaskFate::Pending => answer::stay_pending(tasks, most),
+        };
+
+        if self.fate != TaskFate::Duplicated && self.all(|slot| slot.runs_unwanted) {
+            answer::but_still_run(sentence, most)
+        } else {
+            sentence
         }
     }
 

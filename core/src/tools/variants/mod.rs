@@ -55,9 +55,10 @@ use self::rows::{RowFacts, pooled};
 use self::statement::Statement;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
-use crate::run::cause::CauseFinder;
-use crate::run::cause::fates::{RunFates, TaskFate};
+use crate::run::moments::RunMoments;
+use crate::run::moments::comparison::{RunFates, TaskFate};
 use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::looping_slots;
 use crate::run::report::verdict::{Assumption, Verdict};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
@@ -189,19 +190,12 @@ impl VariantOutcome {
         events: &[SimTime],
     ) -> Self {
         let swarm = simulation.swarm();
-        let finder = CauseFinder::new(swarm, SimTime::ZERO);
+        let moments = RunMoments::new(simulation);
         self.facts
-            .extend(end_state::facts(scenario, swarm, &finder));
-
-        let looping: Vec<&str> = self
-            .facts
-            .iter()
-            .filter(|fact| fact.harm.is_some_and(|it| it.is_loop))
-            .map(|fact| fact.subject.as_str())
-            .collect();
-        self.fates = finder.fates(events, &looping);
+            .extend(end_state::facts(scenario, swarm, &moments));
+        self.fates = moments.fates(events, &looping_slots(simulation));
         self.has_events = !events.is_empty();
-        self.has_failing_requests = end_state::has_failing_requests(swarm);
+        self.has_failing_requests = end_state::has_failing_requests(swarm, &moments);
         self
     }
 

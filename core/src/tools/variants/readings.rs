@@ -9,9 +9,9 @@ use crate::base::ids::{ID_LENGTH, NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::container_id;
 use crate::run::cause::command_name::shortened;
+use crate::run::moments::{MomentEvent, RunMoments};
 use crate::state::message::{compare, experiment as message};
 use crate::swarm::Swarm;
-use crate::swarm::cause_log::CauseEntry;
 
 /// Docker's listings cut an ID to this length.
 const SHORT_ID_LENGTH: usize = 12;
@@ -69,14 +69,14 @@ impl<'s> RunIds<'s> {
 }
 
 /// Returns the output of each step that only reads.
-pub(super) fn facts(swarm: &Swarm, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
+pub(super) fn facts(swarm: &Swarm, moments: &RunMoments<'_>, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
     let mut facts = Vec::new();
-    for (_, entry) in swarm.causes.entries() {
-        if let CauseEntry::Read {
+    for moment in moments.list() {
+        if let MomentEvent::Read {
             command,
             step,
             output,
-        } = entry
+        } = moment.event
         {
             facts.push(output_fact(swarm, ids, command, step.at, output));
         }

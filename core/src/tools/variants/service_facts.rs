@@ -9,6 +9,8 @@ use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::availability::uptime::ServiceUptime;
 use crate::run::cause::{CauseChain, CauseFinder, DataFate, EffectKind};
+use crate::run::moments::RunMoments;
+use crate::run::report::duplicate;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
 use crate::state::message::{Message, compare, experiment as message};
@@ -50,7 +52,7 @@ impl<'r> FactSource<'r> {
             self.add_availability(service, uptime, unavailable_ns);
             self.add_update(service);
             self.add_data(service, finder);
-            self.add_copies(service, finder);
+            self.add_copies(service);
         }
 
         for name in uptimes_by_name.keys() {
@@ -364,7 +366,7 @@ impl<'r> FactSource<'r> {
     }
 
     /// Adds for how long a replica ran twice, if one did.
-    fn add_copies(&mut self, service: &'r Service, finder: &CauseFinder<'_>) {
+    fn add_copies(&mut self, service: &'r Service) {
         let name = service.name();
         let kinds = [FindingKind::TwoWriters, FindingKind::RunsTwice];
         let Some(finding) = self.take_finding(&kinds, name) else {
@@ -376,8 +378,14 @@ impl<'r> FactSource<'r> {
         } else {
             message::two_at_end()
         };
-        let cause = finder
-            .explain_duplicate(service)
+        let moments = self
+            .moments
+            .get_or_init(|| RunMoments::new(self.simulation));
+        let cause = moments
+            .duplicates(service.id)
+            .iter()
+            .find(|it| it.time.contains(&finding.from) && it.is_out_of_reach())
+            .and_then(|it| duplicate::explain(moments, it))
             .unwrap_or_else(|| finding.message.clone());
         self.facts.push(OutcomeFact {
             amount: finding.lasting_ns,

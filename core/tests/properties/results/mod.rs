@@ -6,5 +6,6 @@ mod comparisons;
 mod drawings;
 pub(crate) mod experiments;
 mod findings;
+mod moments;
 mod selectors;
 mod task_line;

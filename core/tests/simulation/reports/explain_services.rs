@@ -59,6 +59,20 @@ steps:
 }
 
 #[test]
+fn an_update_whose_tasks_wait_for_the_room_of_their_predecessors_is_one_event() {
+    check(
+        "
+cluster: {managers: [{name: big, memory: 6GiB}], workers: [{name: small, memory: 2GiB}]}
+steps:
+- {at: 0s, run: docker service create -d --name web --replicas 4 --reserve-memory 2g nginx}
+- {at: 1m, run: docker service update -d --update-parallelism 2 --image nginx:2 web}
+",
+        &["web"],
+        &expect![[""]],
+    );
+}
+
+#[test]
 fn the_share_of_a_manager_without_a_zone_is_handed_on() {
     check(
         "

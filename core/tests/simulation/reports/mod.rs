@@ -5,6 +5,7 @@ mod causes;
 mod explain;
 mod explain_services;
 mod findings;
+mod moments;
 mod pitfalls;
 mod uptime;
 mod why;

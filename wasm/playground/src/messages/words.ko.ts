@@ -1082,6 +1082,10 @@ export const ko: Wording = {
   "experiment.spread_as": ({ counts, places }) => `노드 ${places}개에 ${counts}`,
   "experiment.zoned_as": ({ counts, places }) => `영역 ${places}개에 ${counts}`,
   "experiment.count_in": ({ count, place }) => `${place}에 ${count}개`,
+  "experiment.stopped_late": ({ task, node, reason }) =>
+    `매니저가 ${task} 태스크를 포기하고(${say(reason)}), ${node}의 컨테이너가 멈추기 전에 새 태스크를 시작함`,
+  "experiment.started_first": ({ task, update }) =>
+    `${task} 태스크가 둘 실행됨(${say(update)}). start-first는 새 컨테이너가 실행된 뒤에 이전 컨테이너를 멈춤`,
   "experiment.ran_on": ({ task, node, reason }) =>
     `매니저가 ${task} 태스크를 포기했지만 ${node}의 컨테이너는 멈추지 못했습니다. 원인: ${say(reason)}`,
   "experiment.removed": () => "제거됨",
@@ -1227,6 +1231,8 @@ export const ko: Wording = {
   "answer.are_added": ({ tasks }) => `${say(tasks)} 추가`,
   "answer.come_and_go": ({ tasks }) => `${say(tasks)} 추가 후 다시 제거`,
   "answer.other_tasks": ({ count }) => `나머지 태스크 ${say(count)}개`,
+  "answer.run_while_out_of_reach": ({ tasks }) => `${say(tasks)} 한동안 계속 실행되지만 교체됨`,
+  "answer.but_still_run": ({ sentence }) => `${say(sentence)}, 이전 컨테이너는 아직 실행 중`,
   "answer.run_while_cut_off": ({ tasks }) => `${say(tasks)} 네트워크 분리가 끝날 때까지 실행되지만 교체됨`,
   "answer.fail_from_start": ({ tasks }) => `${say(tasks)} 거듭 실패`,
   "answer.stay_new": ({ tasks }) => `${say(tasks)} 계속 New 상태`,

@@ -1,7 +1,5 @@
-//! Reads from the trace which events have changed the placement of a service.
-//!
-//! A task that comes or goes is attributed to the event that caused it, and not to the latest one,
-//! so a node that joins during an update is not blamed for what the update does.
+//! Groups the moments of one service by the event that has caused them, such as an update or a
+//! drain.
 
 use std::sync::Arc;
 
@@ -11,17 +9,16 @@ use super::balance::{Distribution, NodeLoad};
 use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{SECOND, SimTime};
-use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::manager::scheduler::tree::SpreadPreference;
+use crate::run::moments::{
+    MomentEvent, MomentId, NodeTurn, RunMoments, ServiceTurn, TaskTurn, TaskVersion,
+};
 use crate::run::simulation::Simulation;
 use crate::state::constraint::Constraint;
-use crate::state::context::RecordKind;
-use crate::state::model::{
-    Availability, Node, NodeState, Service, SlotKey, Task, TaskState, UpdateState,
-};
-use crate::state::store::{Change, Delta};
-use crate::swarm::cause_log::ShutdownReason;
+use crate::state::model::{Availability, Node, NodeState, Service, Task, TaskState, UpdateState};
+use crate::swarm::cause_log::SpecEvent;
+use crate::swarm::log_details::TaskListing;
 
 /// Equal events of several nodes within this time count as one, because the managers notice the
 /// loss of a zone node by node.
@@ -72,8 +69,7 @@ pub enum PlacementEventKind {
 /// An event to which tasks that come or go are attributed.
 #[derive(Clone, Copy)]
 struct Occasion {
-    /// The index of the event's record, which orders the events of one moment.
-    index: usize,
+    moment: MomentId,
     at: SimTime,
     kind: PlacementEventKind,
     node: Option<NodeId>,
@@ -98,87 +94,79 @@ pub(super) struct Episode {
     /// The tasks that have left their nodes.
     pub(super) departed: Vec<Arc<Task>>,
     pub(super) after: Distribution,
-    /// The index of the event's record.
-    index: usize,
+    moment: MomentId,
 }
 
 /// Returns the events of a service up to a moment. The last one has the placement at that moment.
 pub(super) fn episodes(run: &Simulation, service: ServiceId, until: SimTime) -> Vec<Episode> {
-    let records = run.records().iter().take_while(|it| it.at <= until);
-    // Until the service is created, only the nodes are tracked.
+    let run = run.with_whole_log();
+    let moments = RunMoments::new(&run);
+    let mut remaining = moments.numbered().take_while(|(_, it)| it.at <= until);
+
+    // Until the service is created, only the nodes matter.
     let mut nodes = BTreeMap::new();
-    let mut reader: Option<EpisodeReader<'_>> = None;
-
-    for (index, record) in records.enumerate() {
-        let RecordKind::Change(change) = &record.what else {
-            continue;
+    let mut reader = loop {
+        let Some((id, moment)) = remaining.next() else {
+            return Vec::new();
         };
-        match (&mut reader, change) {
-            (Some(reader), _) => reader.read(index, record.at, change),
-            (None, Change::Node(delta)) => set_node(&mut nodes, delta),
-            (None, Change::Service(Delta::Created(created))) if created.id == service => {
-                let nodes = std::mem::take(&mut nodes);
-                reader = Some(EpisodeReader::new(run, created, nodes, index, record.at));
+        match moment.event {
+            MomentEvent::Node(node, turn) => set_node(&mut nodes, node, turn),
+            MomentEvent::Service(created, _) if created.id == service => {
+                break EpisodeReader::new(&moments, id, created, nodes);
             }
-            (None, _) => {}
+            _ => {}
         }
-    }
-
-    let Some(mut reader) = reader else {
-        return Vec::new();
     };
+
+    for (id, _) in remaining {
+        reader.read(id);
+    }
     reader.close_episode();
     reader.episodes
 }
 
-/// Follows the changes of the store after the creation of a service, and collects its episodes.
-struct EpisodeReader<'r> {
-    run: &'r Simulation,
-    /// The index and the time of the record that is being read.
-    index: usize,
-    now: SimTime,
+/// Follows the moments after the creation of a service, and collects its episodes.
+struct EpisodeReader<'m> {
+    moments: &'m RunMoments<'m>,
+    /// The moment that is being read.
+    current: MomentId,
     service: Arc<Service>,
     constraints: Vec<Constraint>,
     nodes: BTreeMap<NodeId, Arc<Node>>,
+    /// The tasks that the scheduler counts, each with its node.
+    placed: BTreeMap<TaskId, NodeId>,
     task_counts: BTreeMap<NodeId, usize>,
-    /// The tasks that wait for a node, each with the event that created it.
-    pending: BTreeMap<TaskId, Occasion>,
+    pending: BTreeSet<TaskId>,
     /// The creation of the service, or its latest change.
     last_of_service: Occasion,
-    last_of_node: BTreeMap<NodeId, Occasion>,
-    /// Why each slot has last lost a task.
-    last_of_slot: BTreeMap<SlotKey, Occasion>,
     episodes: Vec<Episode>,
 }
 
-impl<'r> EpisodeReader<'r> {
-    /// Starts at the creation of a service, which is record `index` of the trace, and opens the
-    /// first episode. `nodes` are those of that moment.
+impl<'m> EpisodeReader<'m> {
+    /// Starts at the creation of a service, and opens the first episode. `nodes` are those of that
+    /// moment.
     fn new(
-        run: &'r Simulation,
+        moments: &'m RunMoments<'m>,
+        creation: MomentId,
         service: &Arc<Service>,
         nodes: BTreeMap<NodeId, Arc<Node>>,
-        index: usize,
-        at: SimTime,
     ) -> Self {
         let created = Occasion {
-            index,
-            at,
+            moment: creation,
+            at: moments[creation].at,
             kind: PlacementEventKind::Created,
             node: None,
         };
         let mut reader = Self {
-            run,
-            index,
-            now: at,
+            moments,
+            current: creation,
             service: Arc::clone(service),
             constraints: parse_constraints(&service.spec.task.placement.constraints),
             nodes,
+            placed: BTreeMap::new(),
             task_counts: BTreeMap::new(),
-            pending: BTreeMap::new(),
+            pending: BTreeSet::new(),
             last_of_service: created,
-            last_of_node: BTreeMap::new(),
-            last_of_slot: BTreeMap::new(),
             episodes: Vec::new(),
         };
 
@@ -186,57 +174,41 @@ impl<'r> EpisodeReader<'r> {
         reader
     }
 
-    fn read(&mut self, index: usize, at: SimTime, change: &Change) {
-        self.index = index;
-        self.now = at;
-        match change {
-            Change::Node(delta) => self.read_node(delta),
-            Change::Service(Delta::Updated { new, .. }) if new.id == self.service.id => {
-                self.read_service(new);
+    fn read(&mut self, id: MomentId) {
+        self.current = id;
+        match self.moments[id].event {
+            _ if self.moments.is_superseded(id) => {}
+            MomentEvent::Node(node, turn) => self.read_node(node, turn),
+            MomentEvent::Service(service, turn) if service.id == self.service.id => {
+                self.read_service(service, turn)
             }
-            Change::Task(delta) if delta.object().service_id == Some(self.service.id) => {
-                self.read_task(delta);
-            }
+            MomentEvent::Task(ref task, turn) if self.is_own(task) => self.read_task(task, turn),
             _ => {}
         }
     }
 
-    fn read_service(&mut self, new: &Arc<Service>) {
-        let old = &self.service.spec;
-        let has_new_policy = old.update != new.spec.update;
-        let has_new_tasks = old.task != new.spec.task || old.endpoint != new.spec.endpoint;
+    fn is_own(&self, task: &TaskVersion<'_>) -> bool {
+        task.created.service_id == Some(self.service.id)
+    }
 
-        if has_new_tasks || old.mode != new.spec.mode {
-            let kind = match new.update_status.as_ref().map(|it| it.state) {
-                Some(UpdateState::RollbackStarted) => PlacementEventKind::RolledBack,
-                _ if has_new_tasks => PlacementEventKind::Updated,
-                _ => PlacementEventKind::Scaled,
-            };
-            self.last_of_service = self.occasion(kind, None);
+    fn read_service(&mut self, new: &Arc<Service>, turn: ServiceTurn) {
+        if let ServiceTurn::Spec(_) = turn {
+            self.last_of_service = self.occasion();
             self.ensure_episode(self.last_of_service).service = Arc::clone(new);
-            self.constraints = parse_constraints(&new.spec.task.placement.constraints);
-        } else if has_new_policy {
-            // A new update config only gets an episode if it lets a stuck update go on.
-            self.last_of_service = self.occasion(PlacementEventKind::Updated, None);
         }
-
+        self.constraints = parse_constraints(&new.spec.task.placement.constraints);
         self.service = Arc::clone(new);
     }
 
-    fn read_node(&mut self, delta: &Delta<Node>) {
-        let node = delta.object();
-        if let Some(kind) = node_event(delta) {
-            let occasion = self.occasion(kind, Some(node.id));
-            self.last_of_node.insert(node.id, occasion);
-
-            // The event matters without moving a task, if it changes what an even spread would be.
-            if self.place_in_tree(self.nodes.get(&node.id)) != self.place_in_tree(delta.present()) {
-                self.ensure_episode(occasion)
-                    .nodes
-                    .insert(node.hostname().to_owned());
-            }
+    fn read_node(&mut self, node: &Arc<Node>, turn: NodeTurn) {
+        // The event matters without moving a task, if it changes what an even spread would be.
+        let present = (turn != NodeTurn::Deleted).then_some(node);
+        if self.place_in_tree(self.nodes.get(&node.id)) != self.place_in_tree(present) {
+            self.ensure_episode(self.occasion())
+                .nodes
+                .insert(node.hostname().to_owned());
         }
-        set_node(&mut self.nodes, delta);
+        set_node(&mut self.nodes, node, turn);
     }
 
     /// Returns the values of the spread labels of a node, if it is eligible.
@@ -250,131 +222,92 @@ impl<'r> EpisodeReader<'r> {
         node.description.is_some()
             && node.status.state != NodeState::Down
             && node.spec.availability == Availability::Active
-            && node_meets(&self.constraints, node, &self.run.swarm().kernel.ids)
+            && node_meets(&self.constraints, node, &self.moments.past.swarm.kernel.ids)
     }
 
-    fn read_task(&mut self, delta: &Delta<Task>) {
-        let task = delta.object();
-        let old = match delta {
-            Delta::Created(_) => None,
-            Delta::Updated { old, .. } | Delta::Deleted(old) => Some(&**old),
+    fn read_task(&mut self, task: &TaskVersion<'_>, turn: TaskTurn<'_>) {
+        let is_counted = turn != TaskTurn::Deleted && task.listing.is_counted();
+        let node = if is_counted {
+            task.listing.counted_node()
+        } else {
+            None
         };
-
-        let old_node = old.and_then(counted_node);
-        let new_node = delta.present().and_then(|it| counted_node(it));
-        match (old_node, new_node) {
-            (None, Some(node)) => {
-                let has_waited = old.is_some_and(|it| !it.status.err.is_empty());
-                self.add_task(task, node, has_waited);
-            }
-            (Some(node), None) => self.remove_task(task, node),
+        match (self.placed.get(&task.id()), node) {
+            (None, Some(node)) => self.add_task(task, node),
+            (Some(&node), None) => self.remove_task(task, node),
             _ => {}
         }
 
-        let is_pending = delta.present().is_some()
-            && task.is_wanted()
-            && task.status.state < TaskState::Assigned;
-        if !is_pending {
-            self.pending.remove(&task.id);
-        } else if old.is_none() {
-            let cause = self.creation_cause(task);
-            self.ensure_episode(cause);
-            self.pending.insert(task.id, cause);
+        if !is_counted || node.is_some() {
+            self.pending.remove(&task.id());
+        } else if turn == TaskTurn::Created {
+            self.ensure_episode(self.occasion());
+            self.pending.insert(task.id());
         }
     }
 
-    fn add_task(&mut self, task: &Arc<Task>, node: NodeId, has_waited: bool) {
-        let mut cause = *self.pending.get(&task.id).unwrap_or(&self.last_of_service);
-        if has_waited {
-            cause = self.end_of_wait_cause(task, node, cause);
-        }
-
-        let at = self.now;
-        if self.run.is_imported(task.id) {
+    fn add_task(&mut self, task: &TaskVersion<'_>, node: NodeId) {
+        if self.current < self.moments.began {
             self.episodes[0].kind = PlacementEventKind::Imported;
         } else {
-            let task = Arc::clone(task);
-            self.ensure_episode(cause)
-                .assigned
-                .push(AssignedTask { at, task });
+            let assigned = AssignedTask {
+                at: self.moments[self.current].at,
+                task: Arc::new(task.to_task()),
+            };
+            self.ensure_episode(self.occasion()).assigned.push(assigned);
         }
+
+        self.placed.insert(task.id(), node);
         *self.task_counts.entry(node).or_default() += 1;
     }
 
-    fn remove_task(&mut self, task: &Arc<Task>, node: NodeId) {
-        let cause = self.departure_cause(task, node);
-        self.ensure_episode(cause).departed.push(Arc::clone(task));
-        self.last_of_slot.insert(task.slot_key(), cause);
+    fn remove_task(&mut self, task: &TaskVersion<'_>, node: NodeId) {
+        self.ensure_episode(self.occasion())
+            .departed
+            .push(Arc::new(task.to_task()));
 
-        let count = self.task_counts.entry(node).or_default();
-        *count = count.saturating_sub(1);
+        self.placed.remove(&task.id());
+        *self.task_counts.entry(node).or_default() -= 1;
     }
 
-    /// Returns the latest of the events that can have made the orchestrator create a task.
-    fn creation_cause(&self, task: &Task) -> Occasion {
-        let of_slot = self.last_of_slot.get(&task.slot_key());
-        let of_node = task.node_id.and_then(|it| self.last_of_node.get(&it));
-        self.latest(of_slot.into_iter().chain(of_node))
-    }
+    /// Follows the causes of the current moment back to the first that users know as an event.
+    fn occasion(&self) -> Occasion {
+        let mut next = Some(self.current);
+        while let Some(id) = next {
+            let moment = &self.moments[id];
+            let occasion = |kind, node| Occasion {
+                moment: id,
+                at: moment.at,
+                kind,
+                node,
+            };
 
-    /// Returns the event that has let a task onto `node` after no node had fitted it.
-    fn end_of_wait_cause(&self, task: &Task, node: NodeId, created_by: Occasion) -> Occasion {
-        if let Some(&of_node) = self.last_of_node.get(&node)
-            && of_node.index > created_by.index
-        {
-            return of_node;
+            next = match moment.event {
+                MomentEvent::Node(node, turn) => return occasion(node_event(turn), Some(node.id)),
+                MomentEvent::Service(service, turn) => {
+                    return occasion(service_event(service, turn), None);
+                }
+                MomentEvent::Task(ref task, _) if !self.is_own(task) => {
+                    return occasion(PlacementEventKind::RoomFreed, task.listing.node);
+                }
+                MomentEvent::Task(ref task, TaskTurn::Ended(_)) => {
+                    let departed = self.moments.task(task.id()).departed;
+                    if departed < Some(id) {
+                        // The task has ended because it was given up.
+                        departed
+                    } else if self.service.spec.mode.is_job()
+                        && task.listing.state == TaskState::Complete
+                    {
+                        // The tasks of a job are meant to complete.
+                        None
+                    } else {
+                        return occasion(PlacementEventKind::TasksEnded, task.listing.node);
+                    }
+                }
+                _ => moment.cause,
+            };
         }
-
-        // A task that only waits for its predecessor to stop still belongs to the event that
-        // created it.
-        let follows_predecessor = task.desired_state == TaskState::Ready;
-        if follows_predecessor || self.last_of_service.index > created_by.index {
-            self.latest([&created_by])
-        } else {
-            self.occasion(PlacementEventKind::RoomFreed, Some(node))
-        }
-    }
-
-    fn departure_cause(&self, task: &Task, node: NodeId) -> Occasion {
-        use ShutdownReason::{
-            NodeDown, NodeDrained, ScaledDown, ServiceRemoved, Unsuited, Updated,
-        };
-
-        let of_node = self.last_of_node.get(&node);
-        let reason = match self.nodes.get(&node) {
-            Some(node) if task.status.err != ERR_REJECTED => {
-                ShutdownReason::of(task, Some(&self.service), Some(node))
-            }
-            _ => Some(Unsuited),
-        };
-
-        match reason {
-            Some(ServiceRemoved | ScaledDown | Updated) => self.last_of_service,
-            Some(NodeDown | NodeDrained) => *of_node.unwrap_or(&self.last_of_service),
-            Some(Unsuited) => self.latest(of_node),
-            // The tasks of a job are meant to complete.
-            None if self.service.spec.mode.is_job() && task.status.state == TaskState::Complete => {
-                self.last_of_service
-            }
-            None => self.occasion(PlacementEventKind::TasksEnded, Some(node)),
-        }
-    }
-
-    /// Returns the latest of some events and the last change of the service.
-    fn latest<'o>(&self, occasions: impl IntoIterator<Item = &'o Occasion>) -> Occasion {
-        let latest = occasions.into_iter().copied().max_by_key(|it| it.index);
-        latest
-            .filter(|it| it.index > self.last_of_service.index)
-            .unwrap_or(self.last_of_service)
-    }
-
-    const fn occasion(&self, kind: PlacementEventKind, node: Option<NodeId>) -> Occasion {
-        Occasion {
-            index: self.index,
-            at: self.now,
-            kind,
-            node,
-        }
+        self.last_of_service
     }
 
     /// Returns the episode of an event, which is the last one or a new one. Call it before the
@@ -388,14 +321,14 @@ impl<'r> EpisodeReader<'r> {
                 .is_some_and(|previous| occasion.at < previous.resumed_at.unwrap_or(previous.at));
             self.episodes.push(Episode {
                 at: occasion.at,
-                resumed_at: is_resumed.then_some(self.now),
+                resumed_at: is_resumed.then_some(self.moments[self.current].at),
                 kind: occasion.kind,
                 nodes: BTreeSet::new(),
                 service: Arc::clone(&self.service),
                 assigned: Vec::new(),
                 departed: Vec::new(),
                 after: Distribution::default(),
-                index: occasion.index,
+                moment: occasion.moment,
             });
         }
 
@@ -431,59 +364,46 @@ impl Episode {
     fn includes(&self, occasion: Occasion) -> bool {
         let is_close = occasion.node.is_some() && occasion.at.since(self.at) < SAME_EVENT_NS;
         let is_loop = occasion.kind == PlacementEventKind::TasksEnded;
-        occasion.index == self.index || (occasion.kind == self.kind && (is_close || is_loop))
+        occasion.moment == self.moment || (occasion.kind == self.kind && (is_close || is_loop))
     }
 }
 
 /// Returns the node on which the scheduler counts a task, if any.
 pub(super) fn counted_node(task: &Task) -> Option<NodeId> {
-    let is_placed = (TaskState::Assigned..=TaskState::Running).contains(&task.status.state);
-    if is_placed && task.is_wanted() {
-        task.node_id
-    } else {
-        None
+    TaskListing::new(task).counted_node()
+}
+
+fn set_node(nodes: &mut BTreeMap<NodeId, Arc<Node>>, node: &Arc<Node>, turn: NodeTurn) {
+    match turn {
+        NodeTurn::Deleted => nodes.remove(&node.id),
+        _ => nodes.insert(node.id, Arc::clone(node)),
+    };
+}
+
+const fn node_event(turn: NodeTurn) -> PlacementEventKind {
+    use PlacementEventKind as Kind;
+
+    match turn {
+        NodeTurn::Joined => Kind::NodeJoined,
+        NodeTurn::Drained => Kind::NodeDrained,
+        NodeTurn::Paused => Kind::NodePaused,
+        NodeTurn::Activated => Kind::NodeActivated,
+        NodeTurn::MarkedDown => Kind::NodeDown,
+        NodeTurn::Back => Kind::NodeBack,
+        NodeTurn::Relabelled => Kind::NodeRelabelled,
+        NodeTurn::Deleted => Kind::NodeRemoved,
+        NodeTurn::Promoted | NodeTurn::Demoted | NodeTurn::Changed | NodeTurn::Touched => {
+            Kind::NodeChanged
+        }
     }
 }
 
-fn set_node(nodes: &mut BTreeMap<NodeId, Arc<Node>>, delta: &Delta<Node>) {
-    match delta.present() {
-        Some(node) => nodes.insert(node.id, Arc::clone(node)),
-        None => nodes.remove(&delta.object().id),
-    };
-}
-
-/// Classifies a change of a node by the first difference below. Returns `None` if the change cannot
-/// affect placement.
-fn node_event(delta: &Delta<Node>) -> Option<PlacementEventKind> {
-    use PlacementEventKind as Kind;
-
-    let (old, new) = match delta {
-        // A new node has no hostname until its agent has described it.
-        Delta::Created(node) => return node.description.is_some().then_some(Kind::NodeJoined),
-        Delta::Deleted(_) => return Some(Kind::NodeRemoved),
-        Delta::Updated { old, new } => (old, new),
-    };
-    let is_down = |node: &Node| node.status.state == NodeState::Down;
-
-    if old.description.is_none() && new.description.is_some() {
-        Some(Kind::NodeJoined)
-    } else if old.spec.availability != new.spec.availability {
-        Some(match new.spec.availability {
-            Availability::Active => Kind::NodeActivated,
-            Availability::Pause => Kind::NodePaused,
-            Availability::Drain => Kind::NodeDrained,
-        })
-    } else if is_down(old) != is_down(new) {
-        Some(if is_down(new) {
-            Kind::NodeDown
-        } else {
-            Kind::NodeBack
-        })
-    } else if old.spec.annotations.labels != new.spec.annotations.labels {
-        Some(Kind::NodeRelabelled)
-    } else {
-        let has_changed =
-            old.spec != new.spec || old.role != new.role || old.description != new.description;
-        has_changed.then_some(Kind::NodeChanged)
+fn service_event(service: &Service, turn: ServiceTurn) -> PlacementEventKind {
+    let update_state = service.update_status.as_ref().map(|it| it.state);
+    match turn {
+        ServiceTurn::Created => PlacementEventKind::Created,
+        _ if update_state == Some(UpdateState::RollbackStarted) => PlacementEventKind::RolledBack,
+        ServiceTurn::Spec(SpecEvent::Scaled) => PlacementEventKind::Scaled,
+        _ => PlacementEventKind::Updated,
     }
 }

@@ -738,6 +738,7 @@ impl World for Stage {
             }
             Input::Interrupt { process } => {
                 self.interrupt(process);
+                self.swarm.log_processes();
                 // The command may have run in another swarm than the one that reports follow.
                 self.swarm.enter_followed();
             }

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::swarm::cause_log::{CauseEntry, CauseLog};
+use crate::run::moments::{MomentEvent, RunMoments};
 
 /// The votes that a candidate has received so far.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -42,17 +42,18 @@ pub(super) struct PastCampaign<'s> {
 
 impl<'s> PastCampaign<'s> {
     /// Returns the campaigns in order of time.
-    pub(super) fn list(log: &'s CauseLog) -> Vec<Self> {
+    pub(super) fn list(moments: &RunMoments<'s>) -> Vec<Self> {
         let mut campaigns = Vec::<Self>::new();
         // The number of campaigns before the last change of the leader.
         let mut settled_count = 0;
 
-        for &(at, ref entry) in log.entries() {
-            match *entry {
-                CauseEntry::Campaign {
+        for moment in moments.list() {
+            let at = moment.at;
+            match moment.event {
+                MomentEvent::Campaign {
                     candidate,
                     term,
-                    ref others,
+                    others,
                 } => {
                     let unsettled = &campaigns[settled_count..];
                     let is_retry = unsettled.iter().rev().any(|it| it.candidate == candidate);
@@ -66,7 +67,7 @@ impl<'s> PastCampaign<'s> {
                         is_retry,
                     });
                 }
-                CauseEntry::Vote {
+                MomentEvent::Vote {
                     candidate,
                     term,
                     voter,
@@ -79,7 +80,7 @@ impl<'s> PastCampaign<'s> {
                     };
                     Self::note_vote(&mut campaigns, candidate, term, vote);
                 }
-                CauseEntry::Leader(Some(leader)) => {
+                MomentEvent::Leader(Some(leader)) => {
                     Self::note_victory(&mut campaigns, leader, at);
                     settled_count = campaigns.len();
                 }

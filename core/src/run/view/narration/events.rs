@@ -1,21 +1,20 @@
-//! Lists the events of a run that the narrator mentions.
+//! Picks the moments of a run that the narrator mentions.
 
 use super::GAP_MAX_NS;
 use super::elections::PastCampaign;
-use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
-use crate::base::ids::{NodeId, TaskId};
+use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap, StableSort as _};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::run::cause::command_name::within_sentence;
-use crate::run::cause::index::{SwarmCauseIndex, TaskLifecycle};
 use crate::run::cause::triggers::{Trigger, TriggerKind};
 use crate::run::cause::{CauseChain, EffectKind};
-use crate::state::context::{Record, RecordKind};
-use crate::state::model::{Node, NodeRole, Service, TaskState, UpdateState};
-use crate::state::store::{Change, Delta};
-use crate::swarm::TaskObstacle;
-use crate::swarm::cause_log::{
-    CauseEntry, NodeRepair, NodeSetback, ShutdownReason, SpecEvent, TaskEvent,
+use crate::run::moments::{
+    ContainerTurn, MomentEvent, MomentId, NodeTurn, RunMoments, ServiceTurn, TaskMoments, TaskTurn,
+    TaskVersion,
 };
+use crate::state::model::{TaskState, UpdateState};
+use crate::swarm::TaskObstacle;
+use crate::swarm::cause_log::{NodeRepair, NodeSetback, ShutdownReason, SpecEvent};
 
 /// After this many failures in a row, a slot counts as being in a restart loop, and further
 /// restarts are not narrated.
@@ -94,23 +93,23 @@ impl<'s> NarratedEvent<'s> {
 
 /// Returns the events in order of time.
 pub(super) fn list<'s>(
-    past: &SwarmCauseIndex<'s>,
-    records: &[Record],
+    moments: &RunMoments<'s>,
     chains: &[CauseChain],
     campaigns: &[PastCampaign<'s>],
 ) -> Vec<NarratedEvent<'s>> {
-    let mut events: Vec<_> = past
-        .swarm
-        .causes
-        .entries()
-        .filter_map(|(at, entry)| past.event_of_entry(*at, entry))
+    let mut picker = MomentPicker {
+        moments,
+        chains,
+        round_counts: FlatMap::new(),
+    };
+    let mut events: Vec<_> = moments
+        .numbered()
+        .filter_map(|(id, _)| picker.pick(id))
         .collect();
-    events.extend(records.iter().filter_map(event_of_record));
-    for tasks in past.services.values().flat_map(|it| it.slots.values()) {
-        past.add_events_of_slot(tasks, &mut events);
-    }
+
+    picker.add_new_leaders(&mut events);
     for campaign in campaigns.iter().filter(|it| it.is_narrated()) {
-        past.add_events_of_campaign(campaign, &mut events);
+        picker.add_campaign(campaign, &mut events);
     }
     add_ends_of_chains(chains, &mut events);
 
@@ -118,13 +117,12 @@ pub(super) fn list<'s>(
     events
 }
 
-/// Adds an event for each loss of data, and for the end of each outage and each loss of the quorum.
+/// Adds an event for the end of each outage and each loss of the quorum.
 fn add_ends_of_chains(chains: &[CauseChain], events: &mut Vec<NarratedEvent<'_>>) {
     let times: BTreeSet<SimTime> = events.iter().map(|it| it.at).collect_tree();
     for (index, chain) in chains.iter().enumerate() {
         let at = chain.from_ns + chain.lasting_ns;
         let is_narrated = match chain.effect {
-            EffectKind::Data => true,
             EffectKind::Quorum => chain.is_over,
             // Leave out the outages in the later rounds of a restart loop, whose events are left
             // out too.
@@ -140,122 +138,77 @@ fn add_ends_of_chains(chains: &[CauseChain], events: &mut Vec<NarratedEvent<'_>>
     }
 }
 
-/// Returns the event for a node that joins or changes, or a service that is created, removed or
-/// changes its update state. These are only in the trace, not in the cause log.
-fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
-    let at = record.at;
-    let node_event =
-        |kind, node: &Node| NarratedEvent::new(at, kind, node.hostname()).on_node(Some(node.id));
-
-    match &record.what {
-        RecordKind::Change(Change::Node(Delta::Created(node))) if at > SimTime::ZERO => {
-            Some(node_event(NarratedKind::Joined, node))
-        }
-        RecordKind::Change(Change::Node(Delta::Updated { old, new })) => {
-            Some(node_event(node_update_kind(old, new)?, new))
-        }
-        RecordKind::Change(Change::Service(delta)) => {
-            let kind = match delta {
-                Delta::Created(_) => NarratedKind::Created,
-                Delta::Deleted(_) => NarratedKind::Removed,
-                Delta::Updated { old, new } => service_update_kind(old, new)?,
-            };
-            Some(NarratedEvent::new(at, kind, delta.object().name()))
-        }
-        _ => None,
-    }
+/// Goes through the moments in their order, and decides how each is narrated.
+struct MomentPicker<'m, 's> {
+    moments: &'m RunMoments<'s>,
+    chains: &'m [CauseChain],
+    /// For each task, how many failures in a row have preceded it in its slot.
+    round_counts: FlatMap<TaskId, usize>,
 }
 
-fn node_update_kind(old: &Node, new: &Node) -> Option<NarratedKind<'static>> {
-    match (old.spec.desired_role, new.spec.desired_role) {
-        (NodeRole::Worker, NodeRole::Manager) => Some(NarratedKind::Promoted),
-        (NodeRole::Manager, NodeRole::Worker) => Some(NarratedKind::Demoted),
-        _ if old.spec.annotations.labels == new.spec.annotations.labels => None,
-        _ => Some(NarratedKind::Relabelled),
-    }
-}
-
-fn service_update_kind(old: &Service, new: &Service) -> Option<NarratedKind<'static>> {
-    let old_state = old.update_status.as_ref().map(|it| it.state);
-    let new_state = new.update_status.as_ref()?.state;
-    if old_state == Some(new_state) {
-        return None;
-    }
-
-    Some(match new_state {
-        UpdateState::Updating => NarratedKind::UpdateBegan,
-        UpdateState::RollbackStarted => NarratedKind::RollbackBegan,
-        UpdateState::Paused | UpdateState::RollbackPaused => NarratedKind::UpdatePaused,
-        UpdateState::Completed => NarratedKind::UpdateCompleted,
-        UpdateState::RollbackCompleted => NarratedKind::RollbackCompleted,
-    })
-}
-
-impl<'s> SwarmCauseIndex<'s> {
-    /// Returns the event to narrate for a cause log entry about a node, a service, the managers or
-    /// a refused command, if there is one.
-    fn event_of_entry(&self, at: SimTime, entry: &'s CauseEntry) -> Option<NarratedEvent<'s>> {
+impl<'m, 's> MomentPicker<'m, 's> {
+    /// Returns the event to narrate for a moment, if it is worth a mention.
+    fn pick(&mut self, id: MomentId) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
 
-        // At time zero, entries other than setbacks and spec changes only set up the initial swarm.
-        let is_intervention = matches!(entry, CauseEntry::Setback { .. } | CauseEntry::Spec { .. });
-        if at == SimTime::ZERO && !is_intervention {
-            return None;
-        }
+        let moment = &self.moments[id];
+        let at = moment.at;
+        let event = |kind, node| Some(self.node_event(at, kind, node));
+        match moment.event {
+            MomentEvent::Task(ref task, TaskTurn::Created) => {
+                self.count_round(task.id());
+                None
+            }
+            MomentEvent::Task(ref task, turn) => {
+                let kind = self.task_kind(id, task, turn)?;
+                self.task_event(at, kind, task.id())
+            }
+            MomentEvent::Container(task, turn) => self.task_event(at, container_kind(turn)?, task),
+            MomentEvent::Service(service, turn) => {
+                Some(NarratedEvent::new(at, service_kind(turn)?, service.name()))
+            }
+            MomentEvent::DataLost(service) => self.data_event(at, service),
 
-        let event = |kind, node| self.node_event(at, kind, node);
-        Some(match *entry {
-            // The cause log does not say what about the node has changed. Only the trace does.
-            CauseEntry::Setback {
-                kind: NodeSetback::Changed,
-                ..
-            } => return None,
-            CauseEntry::Setback { ref node, kind, .. } => {
+            // The moment of the node says what about it has changed.
+            MomentEvent::Setback(_, NodeSetback::Changed) => None,
+            MomentEvent::Setback(node, kind) => {
                 event(Kind::Trigger(TriggerKind::Node(kind)), Some(node.id))
             }
-            CauseEntry::Spec {
-                service,
-                event: SpecEvent::Scaled,
-                ..
-            } => {
-                let kind = Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled));
-                NarratedEvent::new(at, kind, self.service_name(Some(service)))
-            }
+            MomentEvent::Node(node, NodeTurn::Promoted) => event(Kind::Promoted, Some(node.id)),
+            MomentEvent::Node(node, NodeTurn::Demoted) => event(Kind::Demoted, Some(node.id)),
+            MomentEvent::Node(node, NodeTurn::Relabelled) => event(Kind::Relabelled, Some(node.id)),
 
-            CauseEntry::Repair(node, NodeRepair::EngineStarted) => {
+            // At time zero, the other moments only set up the initial swarm.
+            _ if at == SimTime::ZERO => None,
+            MomentEvent::Repair(node, NodeRepair::EngineStarted) => {
                 event(Kind::EngineStarted, Some(node))
             }
-            CauseEntry::Repair(node, NodeRepair::Thawed) => event(Kind::Thawed, Some(node)),
-            CauseEntry::Repair(node, NodeRepair::Activated) => event(Kind::Activated, Some(node)),
-            CauseEntry::Healed => event(Kind::Healed, None),
-            CauseEntry::Marked {
-                node,
-                is_down: true,
-            } => NarratedEvent {
-                causes: Vec::from_iter(self.silencing_setback(Some(node), at).map(Trigger::from)),
-                ..event(Kind::Trigger(TriggerKind::MarkedDown), Some(node))
-            },
-            CauseEntry::Marked { node, .. } if self.was_down_just_before(node, at) => {
-                event(Kind::MarkedReady, Some(node))
-            }
+            MomentEvent::Repair(node, NodeRepair::Thawed) => event(Kind::Thawed, Some(node)),
+            MomentEvent::Repair(node, NodeRepair::Activated) => event(Kind::Activated, Some(node)),
+            MomentEvent::Healed => event(Kind::Healed, None),
+            MomentEvent::Node(node, NodeTurn::Joined) => event(Kind::Joined, Some(node.id)),
+            MomentEvent::Node(node, NodeTurn::Back) => event(Kind::MarkedReady, Some(node.id)),
+            MomentEvent::Node(node, NodeTurn::MarkedDown) => Some(NarratedEvent {
+                causes: Vec::from_iter(self.moments.blamed_setback(id).map(Trigger::from)),
+                ..self.node_event(at, Kind::Trigger(TriggerKind::MarkedDown), Some(node.id))
+            }),
 
-            CauseEntry::Leader(None) => event(Kind::LeaderLost, None),
-            CauseEntry::Leader(node) if self.is_leader_narrated(at, entry) => {
-                event(Kind::Elected, node)
-            }
-            CauseEntry::QuorumLost(_) => event(Kind::QuorumLost, None),
-            CauseEntry::Refused {
-                ref command,
+            MomentEvent::Leader(None) => event(Kind::LeaderLost, None),
+            MomentEvent::QuorumLost(_) => event(Kind::QuorumLost, None),
+            MomentEvent::Refused {
+                command,
                 node,
                 lacks_leader: true,
                 step,
             } => {
-                let shown = within_sentence(&self.swarm.kernel.mask.text(command));
-                NarratedEvent::new(at, Kind::Refused(command, step.at), &shown).on_node(Some(node))
+                let shown = within_sentence(&self.moments.past.swarm.kernel.mask.text(command));
+                Some(
+                    NarratedEvent::new(at, Kind::Refused(command, step.at), &shown)
+                        .on_node(Some(node)),
+                )
             }
-            // Tasks, campaigns and updates have their own sources in `list`.
-            _ => return None,
-        })
+            _ => None,
+        }
     }
 
     fn node_event(
@@ -264,38 +217,33 @@ impl<'s> SwarmCauseIndex<'s> {
         kind: NarratedKind<'s>,
         node: Option<NodeId>,
     ) -> NarratedEvent<'s> {
-        NarratedEvent::new(at, kind, self.hostname(node)).on_node(node)
+        NarratedEvent::new(at, kind, self.moments.past.hostname(node)).on_node(node)
     }
 
-    fn was_down_just_before(&self, node: NodeId, at: SimTime) -> bool {
-        let just_before = SimTime(at.as_nanos() - 1);
-        self.down_since(Some(node), just_before).is_some()
+    /// Only the worst losses of a service have a chain of causes, and only those are narrated.
+    fn data_event(&self, at: SimTime, service: ServiceId) -> Option<NarratedEvent<'s>> {
+        let name = self.moments.past.service_name(Some(service));
+        let index = self.chains.iter().position(|chain| {
+            chain.effect == EffectKind::Data && chain.from_ns == at && chain.subject == name
+        })?;
+        Some(NarratedEvent::new(at, NarratedKind::Chain(index), ""))
     }
 
-    /// Whether the new leader in `entry` is worth a mention, even if it leads without a campaign.
-    /// A leader that has founded the swarm, or is replaced at once, is not.
-    fn is_leader_narrated(&self, at: SimTime, entry: &CauseEntry) -> bool {
-        let mut leader_changes = self
-            .swarm
-            .causes
-            .entries()
-            .filter(|(_, other)| matches!(other, CauseEntry::Leader(_)));
-        let Some(index) = leader_changes.position(|(_, other)| std::ptr::eq(other, entry)) else {
-            return false;
-        };
-
-        let is_founder = index == 0;
-        !is_founder
-            && leader_changes
-                .next()
-                .is_none_or(|(replaced_at, _)| replaced_at.since(at) > GAP_MAX_NS)
+    /// Adds each new leader, even if it leads without a campaign. One that has founded the swarm,
+    /// or is replaced at once, is not worth a mention.
+    fn add_new_leaders(&self, events: &mut Vec<NarratedEvent<'s>>) {
+        let mut changes = self.moments.leader_changes().skip(1).peekable();
+        while let Some((at, leader)) = changes.next() {
+            let lasts = changes
+                .peek()
+                .is_none_or(|(replaced_at, _)| replaced_at.since(at) > GAP_MAX_NS);
+            if leader.is_some() && lasts && at > SimTime::ZERO {
+                events.push(self.node_event(at, NarratedKind::Elected, leader));
+            }
+        }
     }
 
-    fn add_events_of_campaign(
-        &self,
-        campaign: &PastCampaign<'s>,
-        events: &mut Vec<NarratedEvent<'s>>,
-    ) {
+    fn add_campaign(&self, campaign: &PastCampaign<'s>, events: &mut Vec<NarratedEvent<'s>>) {
         let candidate = campaign.candidate;
         events.push(self.node_event(campaign.at, NarratedKind::Campaigned, Some(candidate)));
         if let Some(won_at) = campaign.won_at {
@@ -315,118 +263,148 @@ impl<'s> SwarmCauseIndex<'s> {
         }
     }
 
-    /// Adds the events of the tasks of a slot. Of the later rounds of a restart loop, only faults
-    /// and the managers' shutdowns are added.
-    fn add_events_of_slot(&self, tasks: &[TaskLifecycle<'s>], events: &mut Vec<NarratedEvent<'s>>) {
-        let mut round_count = 0;
-        for (index, life) in tasks.iter().enumerate() {
-            let predecessor = tasks[..index]
-                .last()
-                .filter(|predecessor| replaces(life, predecessor));
-            let start_causes = predecessor
-                .map_or_else(Vec::new, |predecessor| self.why_replaced(predecessor, life));
-
-            // A round of a restart loop is a failure that is followed by a task with the same spec.
-            let is_retry = predecessor
-                .is_some_and(|it| it.task.spec_version == life.task.spec_version)
-                && start_causes.iter().any(Trigger::is_failure);
-            round_count = if is_retry { round_count + 1 } else { 0 };
-            let is_looping = round_count >= ROUND_COUNT_MAX;
-
-            for &(at, event) in &life.events {
-                if is_looping && !is_fault_or_shutdown(event) {
-                    continue;
-                }
-                let Some(kind) = kind_of(life, at, event, predecessor.is_some()) else {
-                    continue;
-                };
-
-                events.push(NarratedEvent {
-                    node: if names_node(kind) { life.node } else { None },
-                    task: Some(life.task.id),
-                    causes: self.causes_of_task_event(life, at, event, &start_causes),
-                    ..NarratedEvent::new(at, kind, &self.task_name(life))
-                });
-            }
+    /// Counts a round of a restart loop: a failure that is followed by a task with the same spec.
+    fn count_round(&mut self, task: TaskId) {
+        let spec_version = self.moments.task(task).last.created.spec_version;
+        if let Some(old) = self.replaced_by(task)
+            && old.last.created.spec_version == spec_version
+            && self
+                .why_replacing(task)
+                .iter()
+                .flatten()
+                .any(Trigger::is_failure)
+        {
+            self.round_counts
+                .insert(task, self.round_count(old.last.id()) + 1);
         }
     }
 
-    /// Only two events of a task are told with causes: its start, and that it has found no node.
-    fn causes_of_task_event(
+    fn round_count(&self, task: TaskId) -> usize {
+        self.round_counts.get(&task).copied().unwrap_or(0)
+    }
+
+    /// Returns how to narrate the moment `id` of a task, or `None` for an intermediate step such as
+    /// the pull of its image.
+    fn task_kind(
         &self,
-        life: &TaskLifecycle<'s>,
+        id: MomentId,
+        task: &TaskVersion<'s>,
+        turn: TaskTurn<'s>,
+    ) -> Option<NarratedKind<'s>> {
+        use NarratedKind as Kind;
+
+        let moments = self.moments;
+        let TaskMoments {
+            unplaced, departed, ..
+        } = *moments.task(task.id());
+        let was_already_shut_down = departed.is_some_and(|it| moments[it].at < moments[id].at);
+
+        Some(match turn {
+            TaskTurn::Assigned => Kind::Assigned,
+            TaskTurn::Running if self.replaced_by(task.id()).is_some() => Kind::Replaced,
+            TaskTurn::Running => Kind::Started,
+            TaskTurn::Unplaced(error) if unplaced == Some(id) => {
+                Kind::Trigger(TriggerKind::Unplaced(error))
+            }
+            TaskTurn::GivenUp(ShutdownReason::NodeDown) => Kind::GivenUp,
+            TaskTurn::GivenUp(_) => Kind::ToldToStop,
+            TaskTurn::Ended(error) => match task.listing.state {
+                TaskState::Failed if was_already_shut_down => Kind::ReportedLate,
+                TaskState::Failed | TaskState::Rejected => {
+                    Kind::Trigger(TriggerKind::Failed(error))
+                }
+                TaskState::Complete => Kind::Trigger(TriggerKind::Exited(0)),
+                _ => return None,
+            },
+            _ => return None,
+        })
+    }
+
+    /// Of the later rounds of a restart loop, only faults and the managers' shutdowns get an event.
+    fn task_event(
+        &self,
         at: SimTime,
-        event: &TaskEvent,
-        start_causes: &[Trigger<'s>],
-    ) -> Vec<Trigger<'s>> {
-        match event {
-            TaskEvent::Running => start_causes.to_vec(),
-            TaskEvent::Unplaced(_) => self.why_no_node(life, at),
+        kind: NarratedKind<'s>,
+        task: TaskId,
+    ) -> Option<NarratedEvent<'s>> {
+        use NarratedKind as Kind;
+
+        let is_fault_or_shutdown = matches!(
+            kind,
+            Kind::Trigger(TriggerKind::Container(_)) | Kind::GivenUp | Kind::ToldToStop
+        );
+        if self.round_count(task) >= ROUND_COUNT_MAX && !is_fault_or_shutdown {
+            return None;
+        }
+
+        let past = &self.moments.past;
+        let life = self.moments.life(task)?;
+        let causes = match kind {
+            Kind::Replaced => self.why_replacing(task).unwrap_or_default(),
+            Kind::Trigger(TriggerKind::Unplaced(_)) => past.why_no_node(life, at),
             _ => Vec::new(),
-        }
+        };
+
+        let names_node = matches!(
+            kind,
+            Kind::Assigned | Kind::Started | Kind::Replaced | Kind::ReportedLate
+        );
+        Some(NarratedEvent {
+            node: if names_node { life.node } else { None },
+            task: Some(task),
+            causes,
+            ..NarratedEvent::new(at, kind, &past.task_name(life))
+        })
     }
 
-    /// Returns what has ended the task `old`, and the update if `new` has another spec.
-    fn why_replaced(&self, old: &TaskLifecycle<'s>, new: &TaskLifecycle<'s>) -> Vec<Trigger<'s>> {
-        let mut causes = self.why_terminated(old);
+    /// Returns the task that a new one replaces. A job that runs again replaces no task, and
+    /// neither does a service that is scaled up again.
+    fn replaced_by(&self, new: TaskId) -> Option<&'m TaskMoments<'s>> {
+        let new = self.moments.task(new);
+        let old = self.moments.task(new.predecessor?);
+        let replaces = old.last.created.job_iteration == new.last.created.job_iteration
+            && old.shutdown_reason != Some(ShutdownReason::ScaledDown);
+        replaces.then_some(old)
+    }
+
+    /// Returns what has ended the task that `new` replaces, and the update if `new` has another
+    /// spec.
+    fn why_replacing(&self, new: TaskId) -> Option<Vec<Trigger<'s>>> {
+        let past = &self.moments.past;
+        let old = self.moments.life(self.replaced_by(new)?.last.id())?;
+        let new = self.moments.life(new)?;
+
+        let mut causes = past.why_terminated(old);
         if old.task.spec != new.task.spec {
-            causes.extend(self.last_update(new, new.created_at));
+            causes.extend(past.last_update(new, new.created_at));
         }
-        causes
+        Some(causes)
     }
 }
 
-/// Whether a task replaces the one before it in its slot. A job that runs again replaces no task,
-/// and neither does a service that is scaled up again.
-fn replaces(new: &TaskLifecycle<'_>, old: &TaskLifecycle<'_>) -> bool {
-    old.task.job_iteration == new.task.job_iteration
-        && old.shutdown_reason() != Some(ShutdownReason::ScaledDown)
+const fn container_kind(turn: ContainerTurn) -> Option<NarratedKind<'static>> {
+    Some(match turn {
+        ContainerTurn::Serves(Some(TaskObstacle::WarmingUp)) => NarratedKind::Listening,
+        ContainerTurn::Unhealthy => NarratedKind::Trigger(TriggerKind::Unhealthy),
+        ContainerTurn::Struck(kind) => NarratedKind::Trigger(TriggerKind::Container(kind)),
+        ContainerTurn::Serves(_) | ContainerTurn::CeasesToServe(_) => return None,
+    })
 }
 
-/// Whether a fault has hit the task's container, or the managers have decided to shut it down.
-const fn is_fault_or_shutdown(event: &TaskEvent) -> bool {
-    matches!(event, TaskEvent::Struck(..) | TaskEvent::Unwanted(_))
-}
-
-/// Whether the sentence about a task's event names its node.
-const fn names_node(kind: NarratedKind<'_>) -> bool {
-    use NarratedKind::{Assigned, Replaced, ReportedLate, Started};
-    matches!(kind, Assigned | Started | Replaced | ReportedLate)
-}
-
-/// Returns how to narrate a task's event, or `None` for an intermediate step such as the pull of
-/// its image.
-fn kind_of<'s>(
-    life: &TaskLifecycle<'s>,
-    at: SimTime,
-    event: &'s TaskEvent,
-    is_replacement: bool,
-) -> Option<NarratedKind<'s>> {
+const fn service_kind(turn: ServiceTurn) -> Option<NarratedKind<'static>> {
     use NarratedKind as Kind;
 
-    let is_first_unplaced = || life.unplaced().is_some_and(|(first_at, _)| first_at == at);
-    let was_already_shut_down = || life.terminated_at().is_some_and(|first_at| first_at < at);
-
-    Some(match event {
-        TaskEvent::Assigned(_) => Kind::Assigned,
-        TaskEvent::Running if is_replacement => Kind::Replaced,
-        TaskEvent::Running => Kind::Started,
-        TaskEvent::Available {
-            after: Some(TaskObstacle::WarmingUp),
-            ..
-        } => Kind::Listening,
-        TaskEvent::Unplaced(error) if is_first_unplaced() => {
-            Kind::Trigger(TriggerKind::Unplaced(error.as_str()))
+    Some(match turn {
+        ServiceTurn::Created => Kind::Created,
+        ServiceTurn::Deleted => Kind::Removed,
+        ServiceTurn::Spec(SpecEvent::Scaled) => Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled)),
+        ServiceTurn::Update(UpdateState::Updating) => Kind::UpdateBegan,
+        ServiceTurn::Update(UpdateState::RollbackStarted) => Kind::RollbackBegan,
+        ServiceTurn::Update(UpdateState::Paused | UpdateState::RollbackPaused) => {
+            Kind::UpdatePaused
         }
-        TaskEvent::Unhealthy => Kind::Trigger(TriggerKind::Unhealthy),
-        TaskEvent::Struck(kind, _) => Kind::Trigger(TriggerKind::Container(*kind)),
-        TaskEvent::Unwanted(ShutdownReason::NodeDown) => Kind::GivenUp,
-        TaskEvent::Unwanted(_) => Kind::ToldToStop,
-        TaskEvent::Ended(TaskState::Failed, _) if was_already_shut_down() => Kind::ReportedLate,
-        TaskEvent::Ended(TaskState::Failed | TaskState::Rejected, error) => {
-            Kind::Trigger(TriggerKind::Failed(error.as_str()))
-        }
-        TaskEvent::Ended(TaskState::Complete, _) => Kind::Trigger(TriggerKind::Exited(0)),
-        _ => return None,
+        ServiceTurn::Update(UpdateState::Completed) => Kind::UpdateCompleted,
+        ServiceTurn::Update(UpdateState::RollbackCompleted) => Kind::RollbackCompleted,
+        ServiceTurn::Spec(_) | ServiceTurn::UpdateConfig | ServiceTurn::Touched => return None,
     })
 }

@@ -1,7 +1,7 @@
 //! Divides a run into the stops of the playground's narrator, such as a crash, a vote or a choice
 //! of the scheduler.
 //!
-//! `events` lists what is worth a mention. Events that follow each other closely make one stop,
+//! `events` picks the moments to mention. Events that follow each other closely make one stop,
 //! which has the time of the last. `sentences` words it in the past tense, so that it stays true
 //! until the next one. `elections` has the votes, and `wires` the messages to draw.
 
@@ -16,13 +16,11 @@ pub use elections::VoteTally;
 pub use wires::{WireMessage, WireMessageKind};
 
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::run::cause::index::SwarmCauseIndex;
 use crate::run::cause::triggers::TriggerKind;
+use crate::run::moments::RunMoments;
 use crate::run::report::finding::causes;
 use crate::run::simulation::Simulation;
-use crate::state::context::RecordKind;
 use crate::state::message::Message;
-use crate::state::store::{Change, Delta};
 use elections::PastCampaign;
 use events::{NarratedEvent, NarratedKind};
 use sentences::StopWriter;
@@ -110,37 +108,17 @@ pub fn narration(simulation: &Simulation) -> Narration {
     narrate(simulation, |_| true)
 }
 
-/// Indexes the cause log of a run, with the names of all its services.
-fn cause_index(simulation: &Simulation) -> SwarmCauseIndex<'_> {
-    let swarm = simulation.swarm();
-    let records = simulation.records();
-    let mut past = SwarmCauseIndex::new(swarm);
-
-    // Add the names of jobs, which `past` lacks because it names only services that can have an
-    // outage. A job's name is in the store, or in the trace if the job was removed.
-    let removed = records.iter().filter_map(|record| match &record.what {
-        RecordKind::Change(Change::Service(Delta::Deleted(service))) => Some(service),
-        _ => None,
-    });
-    for service in swarm.kernel.store.services().chain(removed) {
-        past.names
-            .entry(service.id)
-            .or_insert_with(|| service.name().into());
-    }
-    past
-}
-
 fn narrate(simulation: &Simulation, includes: fn(NarratedKind<'_>) -> bool) -> Narration {
-    let swarm = simulation.swarm();
-    let past = &cause_index(simulation);
+    let logged_run = simulation.with_log_details();
+    let moments = &RunMoments::new(&logged_run);
     let chains = &causes::of(simulation);
-    let campaigns = &PastCampaign::list(&swarm.causes);
+    let campaigns = &PastCampaign::list(moments);
 
-    let mut events = events::list(past, simulation.records(), chains, campaigns);
+    let mut events = events::list(moments, chains, campaigns);
     events.retain(|it| includes(it.kind));
 
     let writer = StopWriter {
-        past,
+        past: &moments.past,
         chains,
         campaigns,
     };
@@ -154,7 +132,7 @@ fn narrate(simulation: &Simulation, includes: fn(NarratedKind<'_>) -> bool) -> N
 
     Narration {
         stops,
-        messages: wires::list(&swarm.causes, campaigns),
+        messages: wires::list(moments, campaigns),
     }
 }
 

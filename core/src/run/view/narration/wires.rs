@@ -6,7 +6,7 @@ use super::elections::PastCampaign;
 use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::swarm::cause_log::{CauseEntry, CauseLog, TaskEvent};
+use crate::run::moments::{MomentEvent, RunMoments, TaskTurn};
 
 /// Something that a manager has sent to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -55,10 +55,10 @@ impl WireMessage {
 }
 
 /// Returns the messages in order of time.
-pub(super) fn list(log: &CauseLog, campaigns: &[PastCampaign<'_>]) -> Vec<WireMessage> {
+pub(super) fn list(moments: &RunMoments<'_>, campaigns: &[PastCampaign<'_>]) -> Vec<WireMessage> {
     use WireMessageKind as Kind;
 
-    let mut messages = assignments(log);
+    let mut messages = assignments(moments);
     for campaign in campaigns {
         let candidate = campaign.candidate;
         for &other in campaign.others {
@@ -79,14 +79,11 @@ pub(super) fn list(log: &CauseLog, campaigns: &[PastCampaign<'_>]) -> Vec<WireMe
     messages
 }
 
-fn assignments(log: &CauseLog) -> Vec<WireMessage> {
-    // The log notes a new leader at the end of a moment, which can be after its first assignments.
-    let leaders: Vec<_> = log
-        .entries()
-        .filter_map(|(at, entry)| match entry {
-            CauseEntry::Leader(Some(node)) => Some((*at, *node)),
-            _ => None,
-        })
+fn assignments(moments: &RunMoments<'_>) -> Vec<WireMessage> {
+    // A new leader is noted at the end of an instant, which can be after its first assignments.
+    let leaders: Vec<_> = moments
+        .leader_changes()
+        .filter_map(|(at, node)| Some((at, node?)))
         .collect();
     let leader_at = |at: SimTime| {
         let count = leaders.partition_point(|&(elected_at, _)| elected_at <= at);
@@ -94,12 +91,14 @@ fn assignments(log: &CauseLog) -> Vec<WireMessage> {
     };
 
     let mut messages = Vec::new();
-    for &(at, ref entry) in log.entries() {
-        if let CauseEntry::Task(task, TaskEvent::Assigned(node)) = *entry
+    for moment in moments.list() {
+        let at = moment.at;
+        if let MomentEvent::Task(ref task, TaskTurn::Assigned) = moment.event
+            && let Some(node) = task.listing.node
             && let Some(leader) = leader_at(at)
         {
             messages.push(WireMessage {
-                task: Some(task.0),
+                task: Some(task.id().0),
                 ..WireMessage::new(at, WireMessageKind::Assignment, leader, node)
             });
         }

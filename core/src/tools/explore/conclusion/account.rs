@@ -1,11 +1,13 @@
-//! Picks from what `swarmlab run` reports about the file of a counterexample the part that concerns
-//! its violation: steps, chains of causes, failed requests, stalls and placements.
+//! Picks from the run of a counterexample what has led to its violation: steps, chains of causes,
+//! duplicates, failed requests, stalls and placements. Services are taken as they were at that time.
 
 use super::chains::request_causes;
 use crate::base::collections::StableSort as _;
 use crate::base::time::{SimTime, briefly, format_duration};
 use crate::manager::scheduler::tree::SpreadPreference;
 use crate::run::cause::{CauseChain, EffectKind};
+use crate::run::moments::{MomentEvent, RunMoments, ServiceTurn};
+use crate::run::report::duplicate;
 use crate::run::report::finding::causes;
 use crate::run::report::problems::{self, Problem};
 use crate::run::report::stalls::{self, StallKind};
@@ -79,6 +81,10 @@ impl<'r> Breach<'r> {
         self.services.is_empty() || self.services.contains(&service)
     }
 
+    const fn may_be_about_duplicates(&self) -> bool {
+        self.effects.is_empty() && !matches!(self.claim, Some(Claim::Quorum(_) | Claim::Traffic(_)))
+    }
+
     fn is_explained_by(&self, chain: &CauseChain) -> bool {
         if !self.effects.is_empty() && !self.effects.contains(&chain.effect) {
             return false;
@@ -106,6 +112,8 @@ pub(crate) struct RunAccount {
     /// The chains of causes, those about services first.
     pub(super) chains: Vec<CauseChain>,
     request_causes: Vec<String>,
+    /// Why replicas ran twice.
+    duplicates: Vec<String>,
     /// What does not end by itself: stalls and restart loops.
     stalls: Vec<String>,
     /// The settings that have led to the breach. A search has a tested fix instead.
@@ -123,9 +131,14 @@ impl RunAccount {
         other_steps: &[Step],
         breach: &Breach<'_>,
     ) -> Self {
+        let whole_run = run.with_whole_log();
+        let moments = RunMoments::new(&whole_run);
+        let services = concerned_services(&moments, breach);
         let chains = find_chains(run, breach);
+
         Self {
-            steps: describe_steps(run, scenario, other_steps, breach),
+            steps: describe_steps(&moments, scenario, other_steps, breach),
+            duplicates: describe_duplicates(&moments, &services, &chains, breach),
             request_causes: breach
                 .client
                 .map(|client| request_causes(run, client))
@@ -135,8 +148,8 @@ impl RunAccount {
                 describe_loops(run, breach),
             ]
             .concat(),
-            settings: describe_settings(run, &chains, breach),
-            placements: describe_placements(run, &chains, breach),
+            settings: describe_settings(run, &services, &chains),
+            placements: describe_placements(run, &services, &chains, breach),
             chains,
         }
     }
@@ -148,6 +161,7 @@ impl RunAccount {
             lines.push(format!("{}.", chain.message));
             lines.extend(chain.part_lines());
         }
+        lines.extend(self.duplicates.iter().cloned());
         lines.extend(self.stalls.iter().take(REASON_COUNT_MAX).cloned());
 
         if self.chains.len().max(self.stalls.len()) > REASON_COUNT_MAX {
@@ -158,6 +172,38 @@ impl RunAccount {
         }
         lines
     }
+}
+
+/// Returns the services that the breach is about, as they were when it happened.
+fn concerned_services<'m>(moments: &'m RunMoments<'_>, breach: &Breach<'_>) -> Vec<&'m Service> {
+    let services = moments.state_at(breach.broken_at).services.into_values();
+    services
+        .map(|service| &**service)
+        .filter(|service| breach.concerns(service.name()))
+        .collect()
+}
+
+/// Says why replicas ran twice at the breach. That is beside the point if `chains` show missing
+/// tasks and the managers could have stopped the old container.
+fn describe_duplicates(
+    moments: &RunMoments<'_>,
+    services: &[&Service],
+    chains: &[CauseChain],
+    breach: &Breach<'_>,
+) -> Vec<String> {
+    if !breach.may_be_about_duplicates() {
+        return Vec::new();
+    }
+
+    services
+        .iter()
+        .flat_map(|service| moments.duplicates(service.id))
+        .filter(|it| it.time.contains(&breach.broken_at))
+        .filter(|it| chains.is_empty() || it.is_out_of_reach())
+        .filter_map(|it| duplicate::explain(moments, &it))
+        .take(REASON_COUNT_MAX)
+        .map(|cause| format!("{cause}."))
+        .collect()
 }
 
 fn find_chains(run: &Simulation, breach: &Breach<'_>) -> Vec<CauseChain> {
@@ -225,17 +271,20 @@ fn describe_loops(run: &Simulation, breach: &Breach<'_>) -> Vec<String> {
 }
 
 /// Names the setting by which an update has done harm or stopped, and what would end each stall.
-fn describe_settings(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_>) -> Vec<String> {
+fn describe_settings(
+    run: &Simulation,
+    services: &[&Service],
+    chains: &[CauseChain],
+) -> Vec<String> {
     let swarm = run.swarm();
     let mut lines = Vec::new();
-    for service in swarm.kernel.store.services() {
+    for service in services {
         let name = service.name();
-        if !breach.concerns(name) {
-            continue;
-        }
+        lines.extend(describe_update_settings(service, chains));
 
-        lines.extend(describe_update_settings(service, chains, breach));
-        for stall in stalls::of_service(swarm, service) {
+        // A stall is what is left at the end of the run.
+        let at_end = swarm.kernel.store.service(service.id);
+        for stall in at_end.iter().flat_map(|it| stalls::of_service(swarm, it)) {
             if matches!(stall.kind, StallKind::Update | StallKind::Unplaced) {
                 lines.push(format!("What would help {name}: {}.", stall.way_out));
             }
@@ -247,14 +296,10 @@ fn describe_settings(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_
 }
 
 /// Returns a sentence for each update setting of `service` that has a part in the breach.
-fn describe_update_settings(
-    service: &Service,
-    chains: &[CauseChain],
-    breach: &Breach<'_>,
-) -> Vec<String> {
+fn describe_update_settings(service: &Service, chains: &[CauseChain]) -> Vec<String> {
     let name = service.name();
     let order = service.spec.update.unwrap_or_default().order;
-    let status = service.update_status.as_ref();
+    let state = service.update_status.as_ref().map(|it| it.state);
     let mut lines = Vec::new();
 
     let has_update_gap = chains.iter().any(|chain| {
@@ -269,11 +314,10 @@ fn describe_update_settings(
         ));
     }
 
-    let is_during_update = status.is_some_and(|status| {
-        status.state != UpdateState::Paused
-            && status.started_at.is_some_and(|at| at <= breach.broken_at)
-            && status.completed_at.is_none_or(|at| breach.broken_at < at)
-    });
+    let is_during_update = matches!(
+        state,
+        Some(UpdateState::Updating | UpdateState::RollbackStarted)
+    );
     if is_during_update && order == UpdateOrder::StartFirst {
         lines.push(format!(
             "{name} has the update order start-first, so an old task keeps running, with all that \
@@ -281,7 +325,7 @@ fn describe_update_settings(
         ));
     }
 
-    if status.is_some_and(|status| status.state == UpdateState::Paused) {
+    if state == Some(UpdateState::Paused) {
         lines.push(format!(
             "{name} has the failure action pause, Docker's default, so a failed update neither \
              goes on nor rolls back."
@@ -307,6 +351,7 @@ fn may_be_about_placement(breach: &Breach<'_>) -> bool {
 /// about placement, only services that were unevenly spread before the harm are included.
 fn describe_placements(
     run: &Simulation,
+    services: &[&Service],
     chains: &[CauseChain],
     breach: &Breach<'_>,
 ) -> Vec<String> {
@@ -324,9 +369,8 @@ fn describe_placements(
         SimTime(first_harm.unwrap_or(breach.from).0.saturating_sub(1))
     };
 
-    let services = run.swarm().kernel.store.services();
     let mut lines: Vec<String> = services
-        .filter(|service| breach.concerns(service.name()))
+        .iter()
         .filter_map(|service| PlacementHistory::new(run, service, moment))
         .filter(|history| is_about_placement || !history.is_even())
         .take(REASON_COUNT_MAX)
@@ -334,13 +378,13 @@ fn describe_placements(
         .collect();
 
     if let Some(Claim::Placement(claim)) = breach.claim {
-        lines.extend(unknown_to_scheduler(run, claim));
+        lines.extend(unknown_to_scheduler(services, claim));
     }
     lines
 }
 
 /// Says so if a claim asks for something that the scheduler does not aim for.
-fn unknown_to_scheduler(run: &Simulation, claim: &PlacementClaim) -> Option<String> {
+fn unknown_to_scheduler(services: &[&Service], claim: &PlacementClaim) -> Option<String> {
     if claim.together_with.is_some() || claim.apart_from.is_some() {
         return Some("Only constraints keep two services together or apart.".to_owned());
     }
@@ -355,7 +399,7 @@ fn unknown_to_scheduler(run: &Simulation, claim: &PlacementClaim) -> Option<Stri
     else {
         return None;
     };
-    let service = run.swarm().kernel.store.service_by_name(&claim.service)?;
+    let service = services.iter().find(|it| it.name() == claim.service)?;
     let spreads = SpreadPreference::all_of(&service.spec.task);
     let is_ignored = spreads.iter().all(|it| it.label() != label);
     is_ignored.then(|| format!("{} has no spread preference for {label}.", claim.service))
@@ -364,13 +408,17 @@ fn unknown_to_scheduler(run: &Simulation, claim: &PlacementClaim) -> Option<Stri
 /// Describes the steps up to the end of the breach, each with its time. Skips the set-up, which is
 /// the leading commands that create services or come before the first one.
 fn describe_steps(
-    run: &Simulation,
+    moments: &RunMoments<'_>,
     scenario: &ParsedScenario,
     steps: &[Step],
     breach: &Breach<'_>,
 ) -> Vec<(SimTime, String)> {
-    let services = run.swarm().kernel.store.services();
-    let creation_times: Vec<SimTime> = services.map(|it| it.meta.created_at).collect();
+    let creation_times: Vec<SimTime> = moments
+        .list()
+        .iter()
+        .filter(|moment| matches!(moment.event, MomentEvent::Service(_, ServiceTurn::Created)))
+        .map(|moment| moment.at)
+        .collect();
     let steps: Vec<&Step> = steps
         .iter()
         .skip_while(|step| sets_up(step, &creation_times))

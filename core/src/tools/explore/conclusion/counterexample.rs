@@ -583,6 +583,7 @@ fn replay(
     let options = RunOptions {
         forget_past: true,
         hand_over_records: true,
+        keeps_moments: true,
         ..budget.into()
     };
     let mut run = Simulation::start(scenario, &options).ok()?;

@@ -1,0 +1,293 @@
+//! Turns what a run has recorded into events, in order of time.
+
+use std::mem::take;
+
+use super::event::TimedEvent;
+use super::processes::{PlannedEvents, ProcessPlans};
+use super::{ContainerTurn, MomentEvent, NodeTurn, ServiceTurn, TaskTurn, TaskVersion};
+use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::ids::TaskId;
+use crate::base::time::SimTime;
+use crate::run::cause::index::SwarmCauseIndex;
+use crate::state::model::{Availability, Node, NodeRole, NodeState, Service};
+use crate::state::store::Delta;
+use crate::swarm::Swarm;
+use crate::swarm::cause_log::{CauseEntry, TaskEvent};
+use crate::swarm::log_details::{LogDetail, TaskListing};
+
+pub(super) fn read<'s>(past: &SwarmCauseIndex<'s>) -> Vec<TimedEvent<'s>> {
+    let swarm = past.swarm;
+    if !swarm.causes.has_details {
+        return Vec::new();
+    }
+
+    let mut reader = CauseLogReader::default();
+    for (at, entry) in swarm.causes.entries() {
+        reader.now = *at;
+        reader.read_entry(entry);
+    }
+
+    let mut events: Vec<_> = reader.events.into_iter().flatten().collect();
+    events.extend(data_losses(past));
+    events.extend(request_failures(swarm));
+    events.retain(|&(at, _)| at <= swarm.kernel.now && swarm.causes.covers(at));
+    events.order_by_key(|(at, _)| *at);
+    events
+}
+
+#[derive(Default)]
+struct CauseLogReader<'s> {
+    /// The time of the entry that is being read.
+    now: SimTime,
+    events: PlannedEvents<'s>,
+    processes: ProcessPlans<'s>,
+    tasks: FlatMap<TaskId, TaskVersion<'s>>,
+    /// What the log has said about a change of a task or a service. The new version follows.
+    task_turns: Vec<TaskTurn<'s>>,
+    service_turns: Vec<ServiceTurn>,
+}
+
+impl<'s> CauseLogReader<'s> {
+    fn add(&mut self, event: MomentEvent<'s>) {
+        self.events.push(Some((self.now, event)));
+    }
+
+    fn read_entry(&mut self, entry: &'s CauseEntry) {
+        match *entry {
+            CauseEntry::Detail(ref detail) => self.read_detail(detail),
+            CauseEntry::Task(task, ref event) => self.read_task_event(task, event),
+            CauseEntry::Spec { event, .. } => self.service_turns.push(ServiceTurn::Spec(event)),
+            // The details have the first two as well. A lost session only matters as a cause.
+            CauseEntry::TaskCreated(_)
+            | CauseEntry::Marked { .. }
+            | CauseEntry::SessionLost { .. } => {}
+
+            CauseEntry::Setback { ref node, kind, .. } => {
+                self.add(MomentEvent::Setback(node, kind));
+            }
+            CauseEntry::Repair(node, repair) => self.add(MomentEvent::Repair(node, repair)),
+            CauseEntry::Healed => self.add(MomentEvent::Healed),
+            CauseEntry::Refused {
+                ref command,
+                step,
+                node,
+                lacks_leader,
+            } => self.add(MomentEvent::Refused {
+                command,
+                step,
+                node,
+                lacks_leader,
+            }),
+            CauseEntry::Read {
+                ref command,
+                step,
+                ref output,
+            } => self.add(MomentEvent::Read {
+                command,
+                step,
+                output,
+            }),
+
+            CauseEntry::Leader(node) => self.add(MomentEvent::Leader(node)),
+            CauseEntry::QuorumLost(ref managers) => self.add(MomentEvent::QuorumLost(managers)),
+            CauseEntry::Campaign {
+                candidate,
+                term,
+                ref others,
+            } => self.add(MomentEvent::Campaign {
+                candidate,
+                term,
+                others,
+            }),
+            CauseEntry::Vote {
+                candidate,
+                term,
+                voter,
+                is_granted,
+            } => self.add(MomentEvent::Vote {
+                candidate,
+                term,
+                voter,
+                is_granted,
+            }),
+        }
+    }
+
+    fn read_task_event(&mut self, task: TaskId, event: &'s TaskEvent) {
+        let on_machine = |turn| MomentEvent::Container(task, turn);
+        match *event {
+            TaskEvent::Unplaced(ref error) => {
+                self.task_turns.push(TaskTurn::Unplaced(error.as_str()))
+            }
+            TaskEvent::Assigned(_) => self.task_turns.push(TaskTurn::Assigned),
+            TaskEvent::Running => self.task_turns.push(TaskTurn::Running),
+            TaskEvent::Unwanted(reason) => self.task_turns.push(TaskTurn::GivenUp(reason)),
+            TaskEvent::Ended(_, ref error) => self.task_turns.push(TaskTurn::Ended(error.as_str())),
+
+            // A fault can strike a task of another swarm than the one that reports follow.
+            _ if !self.tasks.contains_key(&task) => {}
+            TaskEvent::Available { after, .. } => {
+                self.add(on_machine(ContainerTurn::Serves(after)))
+            }
+            TaskEvent::Unavailable(obstacle) => {
+                self.add(on_machine(ContainerTurn::CeasesToServe(obstacle)))
+            }
+            TaskEvent::Unhealthy => self.add(on_machine(ContainerTurn::Unhealthy)),
+            TaskEvent::Struck(kind, _) => self.add(on_machine(ContainerTurn::Struck(kind))),
+
+            // These only divide the time for which a task was awaited.
+            TaskEvent::Prepared
+            | TaskEvent::Released
+            | TaskEvent::AvailableAt(_)
+            | TaskEvent::Unreachable(_)
+            | TaskEvent::WrongPort => {}
+        }
+    }
+
+    fn read_detail(&mut self, detail: &'s LogDetail) {
+        match detail {
+            LogDetail::Began => self.add(MomentEvent::Began),
+            LogDetail::Node(delta) => {
+                for turn in node_turns(delta) {
+                    self.add(MomentEvent::Node(delta.object(), turn));
+                }
+            }
+            LogDetail::Service(delta) => {
+                for turn in service_turns(delta, take(&mut self.service_turns)) {
+                    self.add(MomentEvent::Service(delta.object(), turn));
+                }
+            }
+
+            LogDetail::TaskCreated(created) => {
+                let listing = TaskListing::new(created);
+                self.tasks
+                    .insert(created.id, TaskVersion { created, listing });
+                self.add_task_turn(created.id, TaskTurn::Created);
+            }
+            LogDetail::TaskListed(id, listing) => self.read_listing(*id, listing),
+            LogDetail::TaskDeleted(id) => self.add_task_turn(*id, TaskTurn::Deleted),
+
+            LogDetail::Process(process) => self.processes.plan(self.now, process, &mut self.events),
+            LogDetail::NoProcess(key) => self.processes.withdraw(self.now, *key, &mut self.events),
+        }
+    }
+
+    fn read_listing(&mut self, id: TaskId, listing: &TaskListing) {
+        if let Some(task) = self.tasks.get_mut(&id) {
+            task.listing = listing.clone();
+        }
+
+        if self.task_turns.is_empty() {
+            self.add_task_turn(id, TaskTurn::Progressed);
+        }
+        for turn in take(&mut self.task_turns) {
+            self.add_task_turn(id, turn);
+        }
+    }
+
+    fn add_task_turn(&mut self, id: TaskId, turn: TaskTurn<'s>) {
+        if let Some(task) = self.tasks.get(&id) {
+            self.add(MomentEvent::Task(task.clone(), turn));
+        }
+    }
+}
+
+/// Returns what a write has changed about a node. There is at least one turn.
+fn node_turns(delta: &Delta<Node>) -> Vec<NodeTurn> {
+    let Some(new) = delta.present() else {
+        return vec![NodeTurn::Deleted];
+    };
+
+    // A new node has no hostname until its agent has described it.
+    let old = match delta.before() {
+        Some(old) if old.description.is_some() => old,
+        _ if new.description.is_some() => return vec![NodeTurn::Joined],
+        _ => return vec![NodeTurn::Touched],
+    };
+
+    let mut turns = Vec::new();
+    if old.spec.annotations.labels != new.spec.annotations.labels {
+        turns.push(NodeTurn::Relabelled);
+    }
+    if old.spec.desired_role != new.spec.desired_role {
+        turns.push(match new.spec.desired_role {
+            NodeRole::Manager => NodeTurn::Promoted,
+            NodeRole::Worker => NodeTurn::Demoted,
+        });
+    }
+    match (old.status.state, new.status.state) {
+        (NodeState::Down, NodeState::Down) => {}
+        (_, NodeState::Down) => turns.push(NodeTurn::MarkedDown),
+        (NodeState::Down, _) => turns.push(NodeTurn::Back),
+        _ => {}
+    }
+    // The last turn of a write is blamed for what follows, and this one matters most.
+    if old.spec.availability != new.spec.availability {
+        turns.push(match new.spec.availability {
+            Availability::Active => NodeTurn::Activated,
+            Availability::Pause => NodeTurn::Paused,
+            Availability::Drain => NodeTurn::Drained,
+        });
+    }
+
+    if !turns.is_empty() {
+        turns
+    } else if old.spec != new.spec || old.role != new.role || old.description != new.description {
+        vec![NodeTurn::Changed]
+    } else {
+        vec![NodeTurn::Touched]
+    }
+}
+
+/// Adds to the logged changes of a service's spec what else the write has changed. The result has
+/// at least one turn.
+fn service_turns(delta: &Delta<Service>, mut turns: Vec<ServiceTurn>) -> Vec<ServiceTurn> {
+    let (old, new) = match delta {
+        Delta::Created(_) => return vec![ServiceTurn::Created],
+        Delta::Deleted(_) => return vec![ServiceTurn::Deleted],
+        Delta::Updated { old, new } => (old, new),
+    };
+
+    if turns.is_empty() && old.spec.update != new.spec.update {
+        turns.push(ServiceTurn::UpdateConfig);
+    }
+    let update_state = |service: &Service| service.update_status.as_ref().map(|it| it.state);
+    if update_state(old) != update_state(new) {
+        turns.extend(update_state(new).map(ServiceTurn::Update));
+    }
+
+    if turns.is_empty() {
+        turns.push(ServiceTurn::Touched);
+    }
+    turns
+}
+
+fn data_losses<'s>(past: &SwarmCauseIndex<'s>) -> Vec<TimedEvent<'s>> {
+    // Services with the same name share their data, so the first one stands for all.
+    let mut services = FlatMap::new();
+    for (&id, name) in &past.names {
+        services.entry(name).or_insert(id);
+    }
+
+    let mut events = Vec::new();
+    for service in services.into_values() {
+        let losses = past.data_losses(service, SimTime::ZERO);
+        events.extend(
+            losses
+                .iter()
+                .map(|it| (it.at, MomentEvent::DataLost(service))),
+        );
+    }
+    events
+}
+
+fn request_failures(swarm: &Swarm) -> Vec<TimedEvent<'_>> {
+    let mut events = Vec::new();
+    for (client, period) in swarm.traffic.failure_periods() {
+        events.push((period.start, MomentEvent::RequestsFail(&client.name)));
+        if period.end < client.until {
+            events.push((period.end, MomentEvent::RequestsRecover(&client.name)));
+        }
+    }
+    events
+}
