@@ -2,6 +2,7 @@
 
 mod inherent_impls;
 mod layers;
+mod messages;
 mod type_names;
 
 use std::path::Path;
@@ -92,6 +93,7 @@ pub fn check() -> anyhow::Result<usize> {
             count += 1;
             violations.extend(findings(name, &text));
             violations.extend(layers.findings(name, &text));
+            violations.extend(messages::findings(name, &text));
             violations.extend(type_names.findings(name, &text));
             impls.read(name, &text);
         }

@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
-use crate::state::context::{Context, LeftData, RecordKind};
+use crate::state::context::{Context, FaultEvent, LeftData};
 use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec, TaskState};
 use crate::state::template::expand_templates;
 
@@ -85,9 +85,7 @@ fn ensure_volume(context: &mut Context, node: NodeId, task: Option<TaskId>, moun
         && let Some(left) = left_behind(context, node, task, name, is_empty)
     {
         if is_empty {
-            let what = left.message();
-            let fault = RecordKind::Fault { what, lost: None };
-            context.trace.record(now, fault);
+            context.record_fault(FaultEvent::DataLeft(Box::new(left.clone())));
         }
         context.incidents.note_left_data(now, left);
     }

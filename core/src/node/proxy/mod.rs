@@ -21,7 +21,7 @@ mod servers;
 mod traefik;
 
 pub(crate) use labels::named_routers;
-pub(crate) use route::{Handling, HttpTarget, RouteTable, Upstream, UpstreamCall};
+pub(crate) use route::{Handling, HttpTarget, RouteMistake, RouteTable, Upstream, UpstreamCall};
 
 use std::sync::Arc;
 

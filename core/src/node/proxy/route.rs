@@ -234,7 +234,33 @@ pub(crate) struct RouterFate {
     pub(crate) service: ServiceId,
     pub(crate) name: String,
     /// The mistake for which Traefik drops it.
-    pub(crate) refusal: Option<Message>,
+    pub(crate) refusal: Option<RouteMistake>,
+}
+
+/// A mistake for which a proxy does not serve a route.
+#[derive(Clone, Debug)]
+pub(crate) struct RouteMistake {
+    pub(crate) message: Message,
+    /// A part of the label that has the mistake, if one label has it.
+    pub(crate) label_part: Option<String>,
+}
+
+impl RouteMistake {
+    pub(super) fn in_label(part: &str, message: Message) -> Self {
+        Self {
+            message,
+            label_part: Some(part.to_owned()),
+        }
+    }
+}
+
+impl From<Message> for RouteMistake {
+    fn from(message: Message) -> Self {
+        Self {
+            message,
+            label_part: None,
+        }
+    }
 }
 
 /// Whether a port is in a list. No port stands for any, and an empty list for all.

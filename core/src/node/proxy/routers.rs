@@ -7,7 +7,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::labels::ServiceLabels;
-use super::route::{Handling, Matcher, ProxyRoute, RouteRisk, RouteTable, RouterFate, ServerCheck};
+use super::route::{
+    Handling, Matcher, ProxyRoute, RouteMistake, RouteRisk, RouteTable, RouterFate, ServerCheck,
+};
 use super::rule;
 use super::servers::{Exposed, RouteOmission, ServerGroup};
 use super::traefik::{INTERNAL_ENTRY_POINT, Traefik, TraefikTask, port_of};
@@ -285,7 +287,7 @@ impl<'s> DynamicConfig<'s> {
         blindness: Option<&Message>,
     ) -> Result<Vec<(Vec<u32>, RouterEffect<'s>)>, RouteOmission> {
         if let Some(why) = blindness {
-            return Err(RouteOmission::for_mistake(why.clone()));
+            return Err(RouteOmission::for_mistake(why.clone().into()));
         }
         if let Some(omission) = &router.owner.skipped {
             return Err(omission.clone());
@@ -297,7 +299,7 @@ impl<'s> DynamicConfig<'s> {
     fn effects(
         &self,
         router: LabelSection<'s>,
-    ) -> Result<Vec<(Vec<u32>, RouterEffect<'s>)>, Message> {
+    ) -> Result<Vec<(Vec<u32>, RouterEffect<'s>)>, RouteMistake> {
         let mut doubts = router.owner.doubts.clone();
         self.check_duplicates(router, &mut doubts)?;
         self.check_rule(router, &mut doubts)?;
@@ -330,7 +332,10 @@ impl<'s> DynamicConfig<'s> {
         }
 
         if effects.is_empty() {
-            let no_entry_point = || message::no_entry_point(router.name, &named.join(", "));
+            let no_entry_point = || {
+                let names = named.join(", ");
+                RouteMistake::in_label(&names, message::no_entry_point(router.name, &names))
+            };
             return Err(refusal.unwrap_or_else(no_entry_point));
         }
         Ok(effects)
@@ -355,11 +360,12 @@ impl<'s> DynamicConfig<'s> {
         entry_point: &'s TraefikKeys,
         port: u32,
         mut doubts: Vec<String>,
-    ) -> Result<RouterEffect<'s>, Message> {
+    ) -> Result<RouterEffect<'s>, RouteMistake> {
         let LabelSection { name, keys, .. } = router;
         let has_tls = keys.has_section("tls") || entry_point.has_section("http.tls");
         if has_tls && port == HTTP_PORT {
-            return Err(message::only_tls(name));
+            let why = message::only_tls(name);
+            return Err(RouteMistake::in_label(name, why));
         }
 
         // A plain router that names no entry points is on all of them, and not meant for port 443.
@@ -383,18 +389,16 @@ impl<'s> DynamicConfig<'s> {
         &self,
         router: LabelSection<'_>,
         doubts: &mut Vec<String>,
-    ) -> Result<(), Message> {
+    ) -> Result<(), RouteMistake> {
         let LabelSection { owner, name, keys } = router;
         for other in self.routers.get(name).into_iter().flatten() {
             let differs = ["rule", "service"]
                 .iter()
                 .any(|key| keys.get(key) != other.keys.get(key));
             if differs && self.certainly_sees(owner) && self.certainly_sees(other.owner) {
-                return Err(message::defined_twice(
-                    name,
-                    owner.service.name(),
-                    other.owner.service.name(),
-                ));
+                let why =
+                    message::defined_twice(name, owner.service.name(), other.owner.service.name());
+                return Err(RouteMistake::in_label(name, why));
             }
 
             // Other spellings can mean the same.
@@ -418,7 +422,7 @@ impl<'s> DynamicConfig<'s> {
         &self,
         router: LabelSection<'_>,
         doubts: &mut Vec<String>,
-    ) -> Result<(), Message> {
+    ) -> Result<(), RouteMistake> {
         let LabelSection { name, keys, .. } = router;
         let options = &self.traefik.options;
         let major = options.version.major();
@@ -430,7 +434,8 @@ impl<'s> DynamicConfig<'s> {
         let is_outdated = major > 2 && syntax != Some("v2") && rule::needs_version_2(text);
         let lacks_quotes = !text.contains(['`', '"']) && text.contains('(');
         if (is_outdated && !options.has_unread_file) || lacks_quotes {
-            return Err(message::bad_rule(name, &major.to_string()));
+            let why = message::bad_rule(name, &major.to_string());
+            return Err(RouteMistake::in_label(name, why));
         }
 
         // A configuration file may allow the old syntax.
@@ -462,7 +467,7 @@ impl<'s> DynamicConfig<'s> {
         entry_middlewares: Option<&'s str>,
         has_tls: bool,
         doubts: Vec<String>,
-    ) -> Result<RouterEffect<'s>, Message> {
+    ) -> Result<RouterEffect<'s>, RouteMistake> {
         let mut effect = self.effect_without_middlewares(router, doubts)?;
 
         if items(entry_middlewares).any(|it| !it.contains('@')) {
@@ -480,17 +485,19 @@ impl<'s> DynamicConfig<'s> {
         &self,
         router: LabelSection<'s>,
         mut doubts: Vec<String>,
-    ) -> Result<RouterEffect<'s>, Message> {
+    ) -> Result<RouterEffect<'s>, RouteMistake> {
         // If the labels define only one service, the router has got it by default.
         let Some(service) = router.keys.get("service") else {
-            return Err(message::several_services(router.name));
+            let why = message::several_services(router.name);
+            return Err(RouteMistake::in_label(router.name, why));
         };
         let Some(name) = self.local_name(service) else {
             doubts.push(format!("the answers of {service}"));
             return Ok(RouterEffect::new(Handling::Unknown, doubts));
         };
         let Some(group) = self.groups.get(name) else {
-            return Err(message::no_service(router.name, service));
+            let why = message::no_service(router.name, service);
+            return Err(RouteMistake::in_label(service, why));
         };
 
         doubts.extend_from_slice(&group.doubts);
@@ -508,7 +515,7 @@ impl<'s> DynamicConfig<'s> {
         mut references: Vec<&'s str>,
         has_tls: bool,
         effect: &mut RouterEffect<'s>,
-    ) -> Result<(), Message> {
+    ) -> Result<(), RouteMistake> {
         let mut index = 0;
         while let Some(&reference) = references.get(index) {
             // The limit ends a cycle of chains.
@@ -543,13 +550,16 @@ impl<'s> DynamicConfig<'s> {
         &self,
         router: &str,
         reference: &'s str,
-    ) -> Result<&[LabelSection<'s>], Message> {
+    ) -> Result<&[LabelSection<'s>], RouteMistake> {
         let Some(name) = self.local_name(reference) else {
             return Ok(&[]);
         };
         match self.middlewares.get(name) {
             Some(definitions) if !definitions.is_empty() => Ok(definitions),
-            _ => Err(message::no_middleware(router, reference)),
+            _ => Err(RouteMistake::in_label(
+                reference,
+                message::no_middleware(router, reference),
+            )),
         }
     }
 

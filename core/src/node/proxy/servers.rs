@@ -6,7 +6,9 @@
 use std::sync::Arc;
 
 use super::labels::TraefikLabels;
-use super::route::{Handling, PathRewrite, RouteRisk, ServerCheck, Upstream, UpstreamCall};
+use super::route::{
+    Handling, PathRewrite, RouteMistake, RouteRisk, ServerCheck, Upstream, UpstreamCall,
+};
 use super::traefik::{Traefik, TraefikTask};
 use crate::base::collections::FlatMap;
 use crate::base::ids::NetworkId;
@@ -14,7 +16,7 @@ use crate::base::time::SECOND;
 use crate::node::proxy_config::{KeyStanding, TraefikKeys, duration_ns, is_true};
 use crate::state::context::Context;
 use crate::state::engine::WellKnownImage;
-use crate::state::message::{Message, finding, proxy as message, traffic};
+use crate::state::message::{finding, proxy as message, traffic};
 use crate::state::model::{Service, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::state::request_stats::Cause;
@@ -43,11 +45,11 @@ pub(super) struct Exposed<'s> {
 pub(super) struct RouteOmission {
     pub(super) cause: Cause,
     /// The mistake in the configuration, if there is one.
-    pub(super) mistake: Option<Message>,
+    pub(super) mistake: Option<RouteMistake>,
 }
 
 impl RouteOmission {
-    pub(super) fn for_mistake(mistake: Message) -> Self {
+    pub(super) fn for_mistake(mistake: RouteMistake) -> Self {
         Self {
             cause: Cause::NoRoute,
             mistake: Some(mistake),
@@ -153,7 +155,7 @@ fn mixes_providers(labels: &TraefikLabels) -> bool {
 /// What follows from the labels of a service that are not understood.
 struct LabelReview {
     /// A field that Traefik certainly lacks, which makes it skip the service.
-    mistake: Option<Message>,
+    mistake: Option<RouteMistake>,
     doubts: Vec<String>,
 }
 
@@ -175,7 +177,8 @@ fn review_labels(traefik: &Traefik, service: &Service, labels: &TraefikLabels) -
 
         match standing {
             KeyStanding::Absent if is_decoded && !options.is_version_guessed => {
-                mistake = Some(message::no_field(name, &label));
+                let why = message::no_field(name, &label);
+                mistake = Some(RouteMistake::in_label(&label, why));
             }
             // The doubt about a middleware belongs to the routers that use it.
             KeyStanding::Unmodelled if key.starts_with("http.middlewares.") => {}
@@ -249,7 +252,7 @@ impl<'s> Exposed<'s> {
         if lacks_port {
             return Some(RouteOmission {
                 cause: Cause::NoPort,
-                mistake: Some(traffic::no_port_label(self.service.name())),
+                mistake: Some(traffic::no_port_label(self.service.name()).into()),
             });
         }
 

@@ -141,6 +141,9 @@ pub struct CausePart {
     pub lasting_ns: u64,
     /// What the swarm waited for.
     pub message: Message,
+    /// The state that keeps the wait from ending, if it still lasts.
+    #[serde(skip)]
+    ongoing_state: Option<Message>,
 }
 
 impl CauseChain {
@@ -180,7 +183,7 @@ impl CauseChain {
     /// more of the end state than the log does.
     pub(crate) fn final_part_lines(&self, obstacle: Option<&Message>) -> Vec<String> {
         let mut lines = self.part_lines();
-        if let Some(logged_state) = self.parts.last().and_then(|it| it.message.arg("state"))
+        if let Some(logged_state) = self.parts.last().and_then(|it| it.ongoing_state.as_ref())
             && let Some(last_line) = lines.last_mut()
         {
             *last_line = match obstacle {

@@ -53,6 +53,7 @@ impl<'p, 's> WaitList<'p, 's> {
             self.parts.push(CausePart {
                 lasting_ns,
                 message,
+                ongoing_state: None,
             });
         }
     }
@@ -349,10 +350,11 @@ impl<'p, 's> WaitList<'p, 's> {
         }
         self.await_notice(life);
 
-        let message = message::so_far(self.explain_present_state(life));
+        let state = self.explain_present_state(life);
         self.parts.push(CausePart {
             lasting_ns: self.until.since(self.reached),
-            message,
+            message: message::so_far(state.clone()),
+            ongoing_state: Some(state),
         });
     }
 

@@ -30,6 +30,29 @@ pub struct Subject {
     pub id: String,
 }
 
+/// How a real swarm would decide a tie between nodes, unless their odds are equal.
+enum TieOdds<'s> {
+    Unknown,
+    Favours {
+        node: &'s str,
+        win_count: u64,
+        order_count: u64,
+    },
+}
+
+impl TieOdds<'_> {
+    fn message(self) -> Message {
+        match self {
+            Self::Unknown => reason::unknown_favourite(),
+            Self::Favours {
+                node,
+                win_count,
+                order_count,
+            } => reason::favourite(node, win_count, order_count),
+        }
+    }
+}
+
 impl Simulation {
     /// Finds a task by name (`web.3`, the newest one in that slot) or by an ID prefix.
     pub fn find_task(&self, text: &str) -> Option<Subject> {
@@ -80,9 +103,19 @@ impl Simulation {
             decision
                 .reason
                 .details
-                .extend(self.real_odds(tie, assigned_at));
+                .extend(self.real_odds(tie, assigned_at).map(TieOdds::message));
         }
         Some((assigned_at, decision))
+    }
+
+    /// Returns the node that a real swarm favours, if a tie has placed the task.
+    pub(crate) fn favoured_node(&self, task: TaskId) -> Option<&str> {
+        let assigned_at = self.assigned_at(task)?;
+        let tie = self.replay().placement(task, assigned_at)?.tie?;
+        match self.real_odds(&tie, assigned_at)? {
+            TieOdds::Favours { node, .. } => Some(node),
+            TieOdds::Unknown => None,
+        }
     }
 
     fn pending_decision(&self, id: TaskId) -> Option<TaskDecision> {
@@ -175,9 +208,9 @@ impl Simulation {
     ///
     /// The scheduler iterates over a Go map of the nodes, and the tied nodes that come first win. A
     /// small map has only a few iteration orders, all equally likely, so the wins can be counted.
-    fn real_odds(&self, tie: &NodeTie, at: SimTime) -> Option<Message> {
+    fn real_odds(&self, tie: &NodeTie, at: SimTime) -> Option<TieOdds<'_>> {
         let Some(orders) = self.node_map_at(at).and_then(|it| it.possible_ranges()) else {
-            return Some(reason::unknown_favourite());
+            return Some(TieOdds::Unknown);
         };
 
         let win_count = |node: NodeId| {
@@ -199,11 +232,11 @@ impl Simulation {
         }
 
         let node = self.swarm().kernel.store.node(favourite)?;
-        Some(reason::favourite(
-            node.hostname(),
-            favourite_wins,
-            orders.len() as u64,
-        ))
+        Some(TieOdds::Favours {
+            node: node.hostname(),
+            win_count: favourite_wins,
+            order_count: orders.len() as u64,
+        })
     }
 
     /// Returns the map in which a real scheduler would keep the nodes, if its order is known.

@@ -59,7 +59,7 @@ use crate::docker::http::{Request, Response};
 use crate::run::scenario::{Action, Claim, ParsedScenario, Step};
 use crate::shell::Line;
 use crate::state::chance::{ChoiceList, ChoiceMade, Explorer};
-use crate::state::context::Record;
+use crate::state::context::{FaultEvent, Record};
 use crate::state::engine::ENGINE_CONFIG;
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::SpecEdit;
@@ -69,8 +69,8 @@ pub use crate::base::budget::Budget;
 pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
 pub(crate) use endless::{LOOP_COUNT_MIN, LoopCutoff};
-pub(crate) use expectations::ToleranceDoubt;
 pub use expectations::{ExpectationOutcome, Judgement};
+pub(crate) use expectations::{SeenValue, ToleranceDoubt};
 pub(crate) use explain::DecisionReplay;
 pub use explain::Subject;
 pub use files::{bring_files, missing_files};
@@ -213,6 +213,20 @@ impl Simulation {
         self.history.records_from(first)
     }
 
+    /// Pairs the `latest` records, which end at the current moment, with the events of those that
+    /// are faults.
+    pub(crate) fn with_fault_events<'s>(
+        &'s self,
+        latest: &'s [Record],
+    ) -> impl Iterator<Item = (&'s Record, Option<&'s FaultEvent>)> {
+        let events = &self.swarm().kernel.fault_events;
+        let first_number = (self.record_count() - latest.len()) as u64;
+        latest
+            .iter()
+            .zip(first_number..)
+            .map(|(record, number)| (record, events.get(&number)))
+    }
+
     /// Frees the records so far. [`Self::records`] computes them again.
     pub(crate) fn shed_records(&mut self) {
         self.history.shed_records();
@@ -232,6 +246,12 @@ impl Simulation {
     /// The results of the expectations so far, in scenario order.
     pub fn judgements(&self) -> &[Judgement] {
         self.history.world().judgements()
+    }
+
+    /// The values by which the expectation with this index was decided.
+    pub(crate) fn seen_values(&self, index: usize) -> &[SeenValue] {
+        let expectations = &self.history.world().expectations;
+        expectations.seen_values.get(&index).map_or(&[], |it| it)
     }
 
     /// Returns when the last period ended in which the `always` expectation with this index failed.

@@ -6,6 +6,7 @@
 mod changed;
 mod choices;
 mod event;
+mod fault_events;
 mod gaps;
 mod incidents;
 mod overrides;
@@ -18,6 +19,7 @@ pub use changed::Changed;
 pub(crate) use changed::{ChangedObjects, ContainerNews};
 pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
+pub(crate) use fault_events::FaultEvent;
 pub(crate) use gaps::{GapKind, Gaps, NotedGap};
 pub(crate) use incidents::{Incidents, LeftData};
 pub(crate) use overrides::{
@@ -30,7 +32,7 @@ pub use settings::{Amendment, Components, Settings, Ties};
 use std::sync::Arc;
 
 use crate::base::budget::Meter;
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
 #[doc(hidden)]
 pub use crate::base::kernel::{EventQueue, Timer};
@@ -62,6 +64,8 @@ pub struct Context {
     pub store: Store,
     /// The records of this run and their hash.
     pub trace: Trace,
+    /// The events behind records of faults, by the number of the record.
+    pub(crate) fault_events: Arc<FlatMap<u64, FaultEvent>>,
     /// The settings of this run.
     pub settings: Arc<Settings>,
     /// One random stream per purpose.
@@ -187,6 +191,7 @@ impl Context {
             edit_count: 0,
             gaps: Gaps::default(),
             incidents: Incidents::default(),
+            fault_events: Arc::default(),
             dependencies: Arc::default(),
             observed: Arc::default(),
             meter: Meter::default(),

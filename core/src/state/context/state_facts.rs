@@ -56,6 +56,7 @@ impl HasStateFacts for Context {
             edit_count: _,
             gaps: _,
             incidents: _,
+            fault_events: _,
             dependencies: _,
             meter: _,
             container_news: _,

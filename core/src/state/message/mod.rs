@@ -9,6 +9,9 @@
 //!
 //! A code is never reused for another meaning. To change what a message says, add a new one.
 //! A released message that is no longer written moves to `retired`.
+//!
+//! Messages are not data. The core decides from typed values and makes the words last. Only a
+//! reader of stored results looks at a code or an argument, which a tidy rule checks.
 
 pub(crate) mod answer;
 mod argument;
@@ -68,6 +71,11 @@ struct Wording {
     are_quoted: &'static [bool],
 }
 
+/// The words of a message without its arguments. It does not tell what they mean, and only serves
+/// to fold the lines of a report that would read alike.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Phrasing(&'static str);
+
 impl Message {
     /// The stable code of the message, such as `cluster.node_down`.
     pub const fn code(&self) -> &'static str {
@@ -77,6 +85,18 @@ impl Message {
     /// The arguments by name, in the order of their declaration.
     pub fn args(&self) -> impl Iterator<Item = (&'static str, &Argument)> {
         self.wording.names.iter().copied().zip(&self.args)
+    }
+
+    pub(crate) const fn phrasing(&self) -> Phrasing {
+        Phrasing(self.code())
+    }
+
+    /// Returns the phrasing of the first of several [`joined`] messages, or else of the whole.
+    pub(crate) fn opening_phrasing(&self) -> Phrasing {
+        match self.arg("first") {
+            Some(Argument::Message(first)) => first.phrasing(),
+            _ => self.phrasing(),
+        }
     }
 
     /// Changes all texts among the arguments.

@@ -4,10 +4,9 @@ use serde::Serialize;
 
 use super::Both;
 use crate::base::collections::{FlatSet, StableSort as _};
-use crate::base::units::Duration;
 use crate::docker::cli::print::natural;
-use crate::state::message::{Argument, Message, compare as message};
-use crate::tools::variants::{FactTopic, OutcomeCell, OutcomeGap, OutcomeRow};
+use crate::state::message::{Message, compare as message};
+use crate::tools::variants::{FactTopic, FactValue, OutcomeCell, OutcomeGap, OutcomeRow};
 
 /// A difference between the results of two runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -106,14 +105,26 @@ fn row_name(row: &OutcomeRow) -> Message {
 /// Returns the value of a cell, without the words that would repeat the name of its row.
 fn cell_value(topic: FactTopic, cell: &OutcomeCell) -> Message {
     use FactTopic as Topic;
-    let arguments: Vec<&Argument> = cell.value.args().map(|(_, it)| it).collect();
-    match (topic, &arguments[..], cell.outcomes[0].cause.clone()) {
-        (Topic::Tasks, [Argument::Count(count), _], _) => message::value(&count.to_string()),
-        (Topic::Requests | Topic::Fewest, [Argument::Count(count), Argument::Count(total)], _) => {
-            message::count_of(*count, *total)
+    use FactValue as Value;
+
+    match (topic, &cell.meaning, cell.outcomes[0].cause.clone()) {
+        (
+            Topic::Tasks,
+            Some(
+                Value::Running { running: count, .. }
+                | Value::RunningWithOld { running: count, .. }
+                | Value::Completed {
+                    completed: count, ..
+                },
+            ),
+            _,
+        ) => message::value(&count.to_string()),
+        (_, Some(Value::SomeFail { failed, sent }), _) => message::count_of(*failed, *sent),
+        (_, Some(Value::Available { available, wanted }), _) => {
+            message::count_of(*available, *wanted)
         }
-        (Topic::Update | Topic::Latency, [Argument::Duration(ns)], _) => {
-            message::duration(Duration(*ns))
+        (Topic::Update | Topic::Latency, Some(Value::Takes(time) | Value::Within(time)), _) => {
+            message::duration(*time)
         }
         (Topic::Expectation, _, Some(seen)) => message::fails(seen),
         (

@@ -9,7 +9,7 @@ use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::run::scenario::{LessonObjectKind, Scenario};
 use crate::run::simulation::Simulation;
-use crate::state::context::{Context, RaftStep, RecordKind};
+use crate::state::context::{Context, FaultEvent, RaftStep, RecordKind};
 use crate::state::engine::is_predefined_network;
 use crate::state::message::Message;
 use crate::state::model::{Cluster, Node, NodeState, Service, Task, TaskState, UpdateState};
@@ -18,8 +18,6 @@ use crate::state::store::{Change, Delta};
 /// The maximum number of entries in the list of events for a learner. A longer list keeps its
 /// latest entries.
 const ENTRY_COUNT_MAX: usize = 16;
-const DISK_LOST: &str = "fault.disk_lost";
-const RESTORED: &str = "fault.swarm_state_restored";
 
 /// Something that happens in a learner's swarm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -127,9 +125,12 @@ pub(super) fn summarize(
     writer.into_latest_entries()
 }
 
-/// Returns whether a record says that the swarm's state is lost or restored.
-fn rewrites_store(record: &RecordKind) -> bool {
-    matches!(record, RecordKind::Fault { what, .. } if [DISK_LOST, RESTORED].contains(&what.code()))
+/// Returns whether a fault loses or restores the swarm's state.
+fn rewrites_store(fault: Option<&FaultEvent>) -> bool {
+    matches!(
+        fault,
+        Some(FaultEvent::DiskLost(..) | FaultEvent::BackupRestored(_))
+    )
 }
 
 /// Returns the state to report for a change of a task, if the change is reported at all.
@@ -158,24 +159,27 @@ impl<'r> EventSummaryWriter<'r> {
 
     /// Adds the entries for the records of a run from `begins` on.
     fn add_records(&mut self, run: &'r Simulation, begins: SimTime) {
-        let records = || run.records().iter().filter(|record| record.at >= begins);
-        for record in records() {
+        let records = || {
+            run.with_fault_events(run.records())
+                .filter(|(record, _)| record.at >= begins)
+        };
+        for (record, _) in records() {
             self.note_removal(&record.what);
         }
 
         // Losing or restoring the swarm's state rewrites the whole store, so skip the other records
         // of that moment.
         let rewritten_at: Vec<SimTime> = records()
-            .filter(|record| rewrites_store(&record.what))
-            .map(|record| record.at)
+            .filter(|&(_, fault)| rewrites_store(fault))
+            .map(|(record, _)| record.at)
             .collect();
         let reported = records()
-            .filter(|record| rewrites_store(&record.what) || !rewritten_at.contains(&record.at));
+            .filter(|&(record, fault)| rewrites_store(fault) || !rewritten_at.contains(&record.at));
 
-        for record in reported {
+        for (record, fault) in reported {
             if let RecordKind::Change(Change::Task(Delta::Updated { old, new })) = &record.what {
                 self.note_task(record.at, old, new);
-            } else if let Some(text) = self.sentence(&record.what) {
+            } else if let Some(text) = self.sentence(&record.what, fault) {
                 self.flush_task_changes();
                 self.add(record.at, text);
             }
@@ -286,7 +290,7 @@ impl<'r> EventSummaryWriter<'r> {
         }
     }
 
-    fn sentence(&self, record: &RecordKind) -> Option<String> {
+    fn sentence(&self, record: &RecordKind, fault: Option<&FaultEvent>) -> Option<String> {
         match record {
             RecordKind::Change(change) => self.describe_change(change),
             RecordKind::Raft {
@@ -301,7 +305,7 @@ impl<'r> EventSummaryWriter<'r> {
                     "`{name}` 노드가 리더가 됩니다."
                 ))
             }
-            RecordKind::Fault { what, .. } => Some(describe_fault(what, self.language)),
+            RecordKind::Fault { what, .. } => Some(describe_fault(fault, what, self.language)),
             _ => None,
         }
     }
@@ -501,46 +505,41 @@ fn describe_property(change: &PropertyChange, language: &str) -> String {
 }
 
 /// Describes a failure in the learner's language. Rare kinds keep the English text of the trace.
-fn describe_fault(fault: &Message, language: &str) -> String {
-    // The first argument of each message below is the node or the task that is hit.
-    let name = fault
-        .args()
-        .next()
-        .map(|(_, subject)| subject.to_string())
-        .unwrap_or_default();
-
-    match fault.code() {
-        "fault.power_lost" => say!(
+fn describe_fault(fault: Option<&FaultEvent>, english: &Message, language: &str) -> String {
+    match fault {
+        Some(FaultEvent::PowerLost(name, _)) => say!(
             language,
             "`{name}` loses power.",
             "`{name}`의 전원이 끊깁니다."
         ),
-        "fault.power_restored" => say!(language, "`{name}` boots.", "`{name}` 서버가 부팅합니다."),
-        "fault.engine_stopped" => say!(
+        Some(FaultEvent::PowerRestored(name)) => {
+            say!(language, "`{name}` boots.", "`{name}` 서버가 부팅합니다.")
+        }
+        Some(FaultEvent::EngineStopped(name)) => say!(
             language,
             "Docker stops on `{name}`.",
             "`{name}`의 Docker가 멈춥니다."
         ),
-        "fault.engine_started" => say!(
+        Some(FaultEvent::EngineStarted(name)) => say!(
             language,
             "Docker starts on `{name}`.",
             "`{name}`의 Docker가 시작됩니다."
         ),
-        "fault.container_killed" => say!(
+        Some(FaultEvent::ContainerKilled(name)) => say!(
             language,
             "The process of `{name}` dies.",
             "`{name}`의 프로세스가 죽습니다."
         ),
-        DISK_LOST => say!(
+        Some(FaultEvent::DiskLost(name, _)) => say!(
             language,
             "`{name}` loses all of Docker's data.",
             "`{name}`의 Docker 데이터가 모두 사라집니다."
         ),
-        RESTORED => say!(
+        Some(FaultEvent::BackupRestored(name)) => say!(
             language,
             "Docker starts on `{name}` with the backup.",
             "`{name}`의 Docker가 백업으로 시작됩니다."
         ),
-        _ => format!("{fault}."),
+        _ => format!("{english}."),
     }
 }

@@ -3,51 +3,39 @@
 use super::words::{amount, moment, plural, quote, quotes, say, term};
 use crate::base::time::SimTime;
 use crate::run::scenario::{Claim, Expectation, NodeClaim, ServiceClaim, When};
-use crate::run::simulation::{Judgement, Simulation};
-use crate::state::message::{Argument, Message};
+use crate::run::simulation::{Judgement, SeenValue, Simulation};
 use crate::state::registry::familiar;
 
 /// The values that the run observed, such as task counts, when it evaluated a goal.
-struct SeenValues<'j>(&'j [Message]);
+struct SeenValues<'j>(&'j [SeenValue]);
 
-impl<'j> SeenValues<'j> {
-    fn of(judgement: &'j Judgement) -> Self {
-        Self(match judgement.observed.arg("values") {
-            Some(Argument::Messages(values)) => values,
-            _ => &[],
-        })
-    }
-
+impl SeenValues<'_> {
     fn lacks_service(&self) -> bool {
-        self.has("expect.no_service")
+        self.0
+            .iter()
+            .any(|it| matches!(it, SeenValue::NoService(_)))
     }
 
     fn is_outside_of_swarm(&self) -> bool {
-        self.has("expect.no_node") || self.text("role").as_deref() == Some("none")
+        self.0.iter().any(|it| matches!(it, SeenValue::NoNode(_)))
+            || self.text("role").as_deref() == Some("none")
     }
 
-    fn has(&self, code: &str) -> bool {
-        self.0.iter().any(|it| it.code() == code)
-    }
-
-    /// Returns an argument of the message about the observed property `what`.
-    fn get(&self, what: &str, argument: &str) -> Option<&Argument> {
-        let message = self.0.iter().find(|message| match message.arg("what") {
-            Some(Argument::Text(property)) => property == what,
-            _ => false,
-        })?;
-        message.arg(argument)
-    }
-
-    fn count(&self, what: &str) -> Option<u64> {
-        match self.get(what, "count")? {
-            Argument::Count(count) => Some(*count),
+    fn count(&self, property: &str) -> Option<u64> {
+        self.0.iter().find_map(|value| match *value {
+            SeenValue::Count { what, count } if what == property => Some(count),
             _ => None,
-        }
+        })
     }
 
-    fn text(&self, what: &str) -> Option<String> {
-        self.get(what, "value").map(ToString::to_string)
+    /// Returns the observed text of a property, unless it is empty.
+    fn text(&self, property: &str) -> Option<String> {
+        self.0.iter().find_map(|value| match value {
+            SeenValue::Text { what, text } if *what == property && !text.is_empty() => {
+                Some(text.clone())
+            }
+            _ => None,
+        })
     }
 
     /// Returns a sentence for each property in `wanted` whose observed value is none of the wanted
@@ -83,12 +71,14 @@ impl<'j> SeenValues<'j> {
 /// can still prevent it.
 pub(super) fn describe(
     goal: &Expectation,
-    judgement: &Judgement,
+    goal_index: usize,
     run: &Simulation,
     forecast_from: Option<SimTime>,
     language: &str,
 ) -> Vec<String> {
-    let mut sentences = describe_claim(&goal.claim, judgement, run, language);
+    let judgement = &run.judgements()[goal_index];
+    let seen = SeenValues(run.seen_values(goal_index));
+    let mut sentences = describe_claim(&goal.claim, judgement, &seen, run, language);
     let Some(first) = sentences.first_mut() else {
         return sentences;
     };
@@ -116,10 +106,10 @@ pub(super) fn describe(
 fn describe_claim(
     claim: &Claim,
     judgement: &Judgement,
+    seen: &SeenValues<'_>,
     run: &Simulation,
     language: &str,
 ) -> Vec<String> {
-    let seen = SeenValues::of(judgement);
     // A claim with a tolerance is described as the claim that it wraps.
     let claim = match claim {
         Claim::Tolerant(tolerant) => &tolerant.claim,
@@ -130,8 +120,8 @@ fn describe_claim(
         Claim::Service(claim) if seen.lacks_service() => {
             describe_missing_service(&claim.service, run, language)
         }
-        Claim::Service(claim) => describe_service(claim, &seen, language),
-        Claim::Node(claim) => describe_node(claim, &seen, language),
+        Claim::Service(claim) => describe_service(claim, seen, language),
+        Claim::Node(claim) => describe_node(claim, seen, language),
         Claim::Quorum(true) => vec![say!(
             language,
             "The managers have no quorum.",
@@ -139,12 +129,12 @@ fn describe_claim(
         )],
         Claim::Page(claim) => {
             let line = format!("curl {}", claim.address);
-            vec![describe_output(&line, &seen, language)]
+            vec![describe_output(&line, seen, language)]
         }
         // The output of a shell script would mean nothing to a learner, so show only the goal's
         // `why` text.
         Claim::Output(claim) if claim.line.contains(['|', ';', '$', '{']) => Vec::new(),
-        Claim::Output(claim) => vec![describe_output(&claim.line, &seen, language)],
+        Claim::Output(claim) => vec![describe_output(&claim.line, seen, language)],
         Claim::Traffic(_) if let Some(count @ 1..) = seen.count("failed") => {
             let s = plural(count);
             vec![say!(

@@ -10,7 +10,7 @@ use super::{Goal, GoalState, GoalView, diagnosis, difference};
 use crate::base::time::SimTime;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::run::scenario::{Claim, Expectation, NodeClaim, ParsedScenario, Teaching, When};
-use crate::run::simulation::{Judgement, Simulation};
+use crate::run::simulation::Simulation;
 
 /// The maximum number of differences listed for a goal of `closed` or `stacks`, and of causes
 /// listed for another goal.
@@ -111,7 +111,7 @@ impl PlayedLesson {
                 title: GoalView::of(expectation, language).text,
                 state,
                 why,
-                differences: self.feedback(lesson, expectation, judgement, state, language),
+                differences: self.feedback(lesson, expectation, goals.len(), state, language),
             });
         }
 
@@ -127,7 +127,7 @@ impl PlayedLesson {
         &self,
         lesson: &ParsedScenario,
         goal: &Expectation,
-        judgement: &Judgement,
+        goal_index: usize,
         state: GoalState,
         language: &str,
     ) -> Vec<String> {
@@ -150,7 +150,7 @@ impl PlayedLesson {
         }
 
         let mut sentences =
-            difference::describe(goal, judgement, &self.run, self.forecast_from, language);
+            difference::describe(goal, goal_index, &self.run, self.forecast_from, language);
         sentences.extend(self.causes(&goal.claim, language));
         sentences
     }

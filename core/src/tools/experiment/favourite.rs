@@ -5,7 +5,6 @@ use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::moments::comparison::{RunFates, TaskFate};
 use crate::state::chance::TieRule;
-use crate::state::message::reason;
 use crate::tools::variants::VariantOutcome;
 
 /// Each decision is replayed, so only this many tasks of a service are searched for a tie.
@@ -45,16 +44,12 @@ impl Experiment {
             .collect();
 
         // The last tasks are those that not every node gets.
-        let code = reason::favourite("", 0, 0).code();
-        tasks.iter().rev().take(TASK_COUNT_MAX).find_map(|task| {
-            let (_, decision) = run.decision(task.id)?;
-            let odds = decision
-                .reason
-                .details
-                .iter()
-                .find(|it| it.code() == code)?;
-            Some(odds.arg("node")?.to_string())
-        })
+        tasks
+            .iter()
+            .rev()
+            .take(TASK_COUNT_MAX)
+            .find_map(|task| run.favoured_node(task.id))
+            .map(str::to_owned)
     }
 }
 

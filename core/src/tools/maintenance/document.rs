@@ -1,7 +1,7 @@
 //! Renders the report of a maintenance.
 
 use super::{Maintenance, NodeMaintenance, judge};
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::plural::counted;
 use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::report::document::{
@@ -10,7 +10,6 @@ use crate::run::report::document::{
 use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS, RatedFinding, untested};
 use crate::run::report::routes::RouteResult;
 use crate::state::message::listed;
-use crate::state::model::TaskName;
 use crate::tools::plan::{Interruption, Shortfall};
 
 /// Returns the report of a maintenance, with its shell script. `others` are the other node orders
@@ -372,17 +371,6 @@ fn nonzero(count: usize, singular: &str, plural: &str) -> Option<String> {
     }
 }
 
-/// Returns the services whose tasks the messages on data that is left behind name.
-fn services_without_data(maintenance: &Maintenance) -> FlatSet<String> {
-    maintenance
-        .nodes
-        .iter()
-        .flat_map(|turn| &turn.left_behind)
-        .filter_map(|message| message.arg("task"))
-        .map(|task| TaskName::parse(&task.to_string()).service.to_owned())
-        .collect()
-}
-
 /// Returns a sentence for each kind of problem that a maintenance has.
 fn problem_sentences(maintenance: &Maintenance) -> Vec<String> {
     let turns = || maintenance.nodes.iter();
@@ -391,7 +379,7 @@ fn problem_sentences(maintenance: &Maintenance) -> Vec<String> {
 
     let sentences = [
         nonzero(
-            services_without_data(maintenance).len(),
+            maintenance.services_without_data.len(),
             "service starts without its data",
             "services start without their data",
         ),

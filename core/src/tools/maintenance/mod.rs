@@ -111,6 +111,9 @@ pub struct Maintenance {
     script: String,
     #[serde(skip)]
     has_hidden_values: bool,
+    /// The services with a task that has left its data behind.
+    #[serde(skip)]
+    services_without_data: FlatSet<String>,
 }
 
 /// The maintenance of one node.

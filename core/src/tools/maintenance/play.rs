@@ -16,7 +16,6 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::state::context::{LeftData, RecordKind};
-use crate::state::message::Message;
 use crate::state::model::{Node, NodeRole, Task, TaskState};
 use crate::state::store::Change;
 use crate::tools::plan::{Interruption, Shortfall};
@@ -40,6 +39,10 @@ impl Rehearsal {
         let (problems, events) = self.observe(&run.simulation, &restarting_services);
         let verdict = self.initial_verdict(&run.simulation, &restarting_services);
         let uptime = run.uptime(began_at);
+        let services_without_data = run
+            .left_behind(began_at)
+            .map(|it| it.service.clone())
+            .collect();
         let short: Vec<Shortfall> = problems.iter().filter_map(Shortfall::of).collect();
         let mut services = run.running.services(now);
         services.retain(|it| !self.restarting_services.contains(&it.id));
@@ -64,6 +67,7 @@ impl Rehearsal {
             began_at,
             verdict,
             script,
+            services_without_data,
             has_hidden_values: rehearsed::has_hidden_values(&self.simulation.swarm().kernel),
         };
 
@@ -221,7 +225,10 @@ impl MaintenanceRun<'_> {
             failed_requests: self.failed_requests() - failed_requests_before,
             interruptions,
             unplaced,
-            left_behind: self.left_behind(turn_began_at),
+            left_behind: self
+                .left_behind(turn_began_at)
+                .map(LeftData::message)
+                .collect(),
             managers,
             refusals: refusals
                 .map(|it| it.masked(self.simulation.mask()).to_string())
@@ -271,13 +278,12 @@ impl MaintenanceRun<'_> {
     }
 
     /// The tasks that have moved away from their data since a moment.
-    fn left_behind(&self, since: SimTime) -> Vec<Message> {
+    fn left_behind(&self, since: SimTime) -> impl Iterator<Item = &LeftData> {
         let context = &self.simulation.swarm().kernel;
-        let left = context
+        context
             .incidents
             .left_data(since)
-            .filter(|it| !self.convergence.is_restarting_service(&it.service));
-        left.map(LeftData::message).collect()
+            .filter(|it| !self.convergence.is_restarting_service(&it.service))
     }
 
     /// Waits until the last change has had its effect and the new tasks have warmed up. Returns

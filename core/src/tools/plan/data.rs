@@ -4,8 +4,9 @@ use super::belongs;
 use super::changes::ObjectChange;
 use super::{Risk, RiskKind};
 use crate::base::collections::FlatSet;
+use crate::run::report::finding::FindingDetail;
 use crate::state::context::{Context, LeftData};
-use crate::state::message::risk as message;
+use crate::state::message::{Message, risk as message};
 use crate::state::model::{Mount, MountType, Service, Task, TaskState};
 use crate::state::store::Store;
 use crate::swarm::local_data::is_local_volume;
@@ -125,11 +126,7 @@ fn never_mounted(before: &Store, old: &Service) -> Option<Risk> {
     }
 
     let message = message::anonymous_volume(unsaved.path);
-    Some(Risk::with_full_message(
-        RiskKind::DataLeftBehind,
-        old.name(),
-        message,
-    ))
+    Some(unmounted_data_risk(old, message))
 }
 
 /// Returns a risk for each volume that the old tasks write to, and that the new ones do not mount.
@@ -143,13 +140,14 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
         } else {
             message::volume_replaced(&mount.source, &mount.target)
         };
-        risks.push(Risk::with_full_message(
-            RiskKind::DataLeftBehind,
-            new.name(),
-            message,
-        ));
+        risks.push(unmounted_data_risk(new, message));
     }
     risks
+}
+
+fn unmounted_data_risk(service: &Service, message: Message) -> Risk {
+    Risk::with_full_message(RiskKind::DataLeftBehind, service.name(), message)
+        .about(FindingDetail::UnmountedData)
 }
 
 /// Whether two mounts name one volume, or have the same driver options, which may describe the same

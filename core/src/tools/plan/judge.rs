@@ -4,7 +4,8 @@ use super::{DeploymentPlan, PlanOptions, Risk, RiskKind, Unplaced};
 use crate::base::mask::ValueMask;
 use crate::docker::compose::{self, StackConfig};
 use crate::run::report::finding::{
-    FindingKind, FindingSeverity, RatedFinding, ServiceProblem, SubjectKind, SwarmFinding,
+    FindingDetail, FindingKind, FindingSeverity, RatedFinding, ServiceProblem, SubjectKind,
+    SwarmFinding,
 };
 use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::{Existing, Scenario};
@@ -342,7 +343,7 @@ fn risk_finding(plan: &DeploymentPlan, risk: &Risk) -> RatedFinding {
     if risk.kind == RiskKind::OneNode {
         finding.remedy = None;
     }
-    if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {
+    if risk.finding_detail == Some(FindingDetail::UnmountedData) {
         // The task has not moved, but mounts another volume at the same path. So advise keeping
         // the old volume.
         finding.remedy = Some(finding::keep_volume());

@@ -20,8 +20,8 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::run::view::picture;
-use crate::state::context::{Context, Record, RecordKind};
-use crate::state::model::{Service, TaskName};
+use crate::state::context::{Context, FaultEvent, Record, RecordKind};
+use crate::state::model::Service;
 use crate::state::registry::image_of;
 use crate::state::store::{Change, Store};
 use crate::swarm::ServiceStatus;
@@ -431,8 +431,8 @@ impl DeploymentRun {
     }
 
     /// Whether the deployment may have caused a record.
-    fn may_have_caused(&self, record: &Record) -> bool {
-        let service = service_of(&self.fork.swarm().kernel.store, record);
+    fn may_have_caused(&self, record: &Record, fault: Option<&FaultEvent>) -> bool {
+        let service = service_of(&self.fork.swarm().kernel.store, record, fault);
         match &record.what {
             RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. } => {
                 false
@@ -480,7 +480,10 @@ impl DeploymentRun {
     }
 
     fn caused_records(&self) -> impl Iterator<Item = &Record> {
-        self.records().iter().filter(|it| self.may_have_caused(it))
+        self.fork
+            .with_fault_events(self.records())
+            .filter(|&(record, fault)| self.may_have_caused(record, fault))
+            .map(|(record, _)| record)
     }
 
     /// Runs until the swarm settles, apart from services that keep restarting anyway, and returns
@@ -566,13 +569,12 @@ impl DeploymentRun {
 }
 
 /// The service that a record is about.
-fn service_of(store: &Store, record: &Record) -> Option<ServiceId> {
+fn service_of(store: &Store, record: &Record, fault: Option<&FaultEvent>) -> Option<ServiceId> {
     match &record.what {
         RecordKind::Change(Change::Task(delta)) => delta.object().service_id,
         RecordKind::Change(Change::Service(delta)) => Some(delta.object().id),
-        RecordKind::Fault { what, .. } => {
-            let task = what.arg("task")?.to_string();
-            Some(store.service_by_name(TaskName::parse(&task).service)?.id)
+        RecordKind::Fault { .. } if let Some(FaultEvent::DataLeft(left)) = fault => {
+            Some(store.service_by_name(&left.service)?.id)
         }
         _ => None,
     }

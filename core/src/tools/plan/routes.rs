@@ -58,7 +58,7 @@ pub(super) fn add_broken_routes(plan: &mut DeploymentPlan, before: &Swarm, after
     // Find the routes that labels declare, and that no proxy serves.
     let mut unproxied = Vec::new();
     for route in reported_unserved(before, after, &plan.stack) {
-        match route.why {
+        match route.why.map(|it| it.message) {
             Some(why) => add_cut_route(plan, mask, &route.name, why, worked(&route.name)),
             // No reason is known if a proxy that is not simulated may serve the route.
             None => unproxied.push(route.name),

@@ -9,7 +9,7 @@ use super::{ProjectFile, StackProject, is_stack_file};
 use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::docker::compose::{self, Purpose};
 use crate::run::cause::CauseChain;
-use crate::run::report::finding::RatedFinding;
+use crate::run::report::finding::{FindingDetail, RatedFinding};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
@@ -267,6 +267,10 @@ fn original_of<'f>(finding: &'f RatedFinding, verdict: &'f Verdict) -> &'f Rated
 /// Returns a finding that only says that a requirement is violated, with the failure of the run
 /// that shows it.
 fn with_failure(finding: &RatedFinding, findings: &Findings) -> Option<RatedFinding> {
+    if !finding.has_detail(&FindingDetail::BareViolation) {
+        return None;
+    }
+
     let index = findings.violated_by(finding)?;
     let requirement = &findings.promises[index];
     let counterexample = &requirement.ways[findings.reported_failure_set(index)];
@@ -274,9 +278,6 @@ fn with_failure(finding: &RatedFinding, findings: &Findings) -> Option<RatedFind
         requirement.promise.title(),
         counterexample.cost.message.clone(),
     );
-    if finding.message.code() != violated.code() {
-        return None;
-    }
 
     let failure = joined(
         counterexample.mishaps.iter().map(Mishap::message),

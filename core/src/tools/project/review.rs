@@ -8,7 +8,8 @@ use crate::docker::compose::{self, Purpose, StackOutline};
 use crate::node::proxy::ProxyRoutes;
 use crate::run::report::document::{Document, DocumentPart, FileLocation, ListItem, Rating};
 use crate::run::report::finding::{
-    FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind, SwarmObserver,
+    FindingDetail, FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind,
+    SwarmObserver,
 };
 use crate::run::report::verdict::brief::PartsForm;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
@@ -329,11 +330,15 @@ impl<'p> StackReview<'p> {
                 continue;
             };
 
-            finding.message.edit_texts(&|text| {
+            let restore = |text: &mut String| {
                 if *text == mount.source {
                     written_source.clone_into(text);
                 }
-            });
+            };
+            if let Some(FindingDetail::HostPath { path, .. }) = finding.detail.as_deref_mut() {
+                restore(path);
+            }
+            finding.message.edit_texts(&restore);
             finding.text = finding.message.to_string().replace('\n', " / ");
         }
     }
@@ -584,7 +589,11 @@ impl<'p> StackReview<'p> {
 fn adapt_remedy(finding: &mut RatedFinding, service: &Service) {
     // With several replicas, advise a shared volume instead of pinning, because no single node has
     // all their data.
-    if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1) {
+    let follows_move = matches!(
+        finding.kind,
+        FindingKind::DataLeftBehind | FindingKind::LocalVolume | FindingKind::HostData
+    ) && !finding.has_detail(&FindingDetail::UnmountedData);
+    if follows_move && finding.remedy.is_some() && replicas(service) > Some(1) {
         finding.remedy = Some(message::share_volume());
     }
 

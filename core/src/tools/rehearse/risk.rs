@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::base::mask::ValueMask;
-use crate::run::report::finding::{FindingKind, SwarmFinding};
+use crate::run::report::finding::{FindingDetail, FindingKind, SwarmFinding};
 use crate::state::message::{Message, finding};
 
 /// A kind of risk, the worst first.
@@ -114,6 +114,8 @@ pub struct Risk {
     /// The short text that a report shows below the heading for this kind of risk.
     #[serde(skip)]
     pub(crate) detail: String,
+    #[serde(skip)]
+    pub(crate) finding_detail: Option<FindingDetail>,
 }
 
 impl Risk {
@@ -130,12 +132,20 @@ impl Risk {
             message,
             is_new: true,
             detail: detail.into(),
+            finding_detail: None,
         }
     }
 
     /// Creates a risk that shows its whole message below the heading of its kind.
     pub(crate) fn with_full_message(kind: RiskKind, subject: &str, message: Message) -> Self {
         Self::new(kind, subject, message.to_string(), message)
+    }
+
+    pub(crate) fn about(self, detail: FindingDetail) -> Self {
+        Self {
+            finding_detail: Some(detail),
+            ..self
+        }
     }
 
     /// Returns the risk as a finding about a service, a network or a node.
@@ -163,6 +173,7 @@ impl Risk {
 
         let message = with_subject(&self.subject, self.message.clone());
         SwarmFinding::new(self.kind.finding(), name, message)
+            .with_detail(self.finding_detail.clone())
     }
 
     /// Masks hidden values in the paths that the risk's message quotes.
@@ -170,6 +181,7 @@ impl Risk {
         let message = self.message.masked(mask);
         if message != self.message {
             mask.edit(&mut self.detail);
+            self.finding_detail = self.finding_detail.take().map(|it| it.masked(mask));
             self.text = message.to_string();
             self.message = message;
         }

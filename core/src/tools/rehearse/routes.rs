@@ -2,9 +2,9 @@
 
 use super::belongs;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::node::proxy::{ProxyRoutes, ProxyView, named_routers};
-use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
-use crate::state::message::{Message, finding, proxy as message};
+use crate::node::proxy::{ProxyRoutes, ProxyView, RouteMistake, named_routers};
+use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding, SwarmFinding};
+use crate::state::message::{finding, proxy as message};
 use crate::state::model::{Network, Service};
 use crate::swarm::Swarm;
 
@@ -13,7 +13,7 @@ pub(crate) struct UnservedRoute<'s> {
     pub(crate) name: String,
     pub(crate) service: &'s Service,
     /// Why the route is not served, or `None` if a proxy that is not simulated may serve it.
-    pub(crate) why: Option<Message>,
+    pub(crate) why: Option<RouteMistake>,
     /// Whether `why` holds whatever else the real cluster runs, and whatever its stacks are called.
     pub(crate) is_certain: bool,
 }
@@ -23,8 +23,14 @@ impl UnservedRoute<'_> {
     /// dead.
     pub(crate) fn finding(&self, swarm: &Swarm) -> Option<RatedFinding> {
         let mask = &swarm.kernel.mask;
-        let message = finding::route_cut(&self.name, self.why.clone()?).masked(mask);
-        let finding = SwarmFinding::new(FindingKind::Route, &mask.text(&self.name), message);
+        let why = self.why.clone()?;
+        let message = finding::route_cut(&self.name, why.message).masked(mask);
+        let detail = why
+            .label_part
+            .map(|part| FindingDetail::LabelPart(part).masked(mask));
+
+        let finding = SwarmFinding::new(FindingKind::Route, &mask.text(&self.name), message)
+            .with_detail(detail);
         Some(RatedFinding::from(finding).failing(self.is_certain))
     }
 }
@@ -64,8 +70,8 @@ pub(crate) fn is_self_contained(swarm: &Swarm, service: &Service, stack: Option<
 
 /// Returns why no Traefik serves a router, or `None` if one may. A router that only some tasks of a
 /// Traefik serve counts as not served, because a part of its requests fails.
-fn refusal(traefiks: &[ProxyView], service: &Service, router: &str) -> Option<Message> {
-    let mut why = message::not_read(service.name());
+fn refusal(traefiks: &[ProxyView], service: &Service, router: &str) -> Option<RouteMistake> {
+    let mut why = message::not_read(service.name()).into();
     for tasks in traefiks.chunk_by(|a, b| a.service == b.service) {
         let mut loaded_routers = tasks
             .iter()
@@ -120,9 +126,9 @@ pub(crate) fn unserved<'s>(
         for (router, request) in routers {
             let why = if traefiks.is_empty() {
                 // A Traefik that is not simulated may reach a service on a shared network.
-                is_self_contained(swarm, service, stack).then(message::no_traefik)
+                is_self_contained(swarm, service, stack).then(|| message::no_traefik().into())
             } else if are_misplaced {
-                Some(message::container_labels(service.name()))
+                Some(message::container_labels(service.name()).into())
             } else if let Some(why) = refusal(traefiks, service, router) {
                 Some(why)
             } else {
@@ -169,7 +175,7 @@ pub(crate) fn dead_routes<'s>(swarm: &'s Swarm, traefiks: &[ProxyView]) -> Vec<U
             routes.push(UnservedRoute {
                 name: entrance.unmasked_name,
                 service,
-                why: entrance.refusal,
+                why: entrance.refusal.map(RouteMistake::from),
                 is_certain: true,
             });
         }
@@ -208,7 +214,7 @@ fn route_to_other_network<'s>(
     Some(UnservedRoute {
         name: request.name_in(service.name()),
         service,
-        why: Some(message::other_network(service.name())),
+        why: Some(message::other_network(service.name()).into()),
         is_certain: knows_networks && !may_redirect,
     })
 }

@@ -6,6 +6,7 @@ use crate::base::time::format_duration;
 use crate::base::units::Duration;
 use crate::docker::compose::{self, StackConfig};
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
+use crate::run::report::finding::FindingDetail;
 use crate::run::report::pitfalls;
 use crate::run::report::rooms::NodeCapacity;
 use crate::state::context::Context;
@@ -107,10 +108,18 @@ fn add_storage_risks(risks: &mut Vec<Risk>, service: &Service, possible_node_cou
                 message::local_volume(source, target, possible_node_count)
             };
             let detail = format!("{source} at {target}");
-            risks.push(Risk::new(RiskKind::LocalVolume, name, detail, message));
+            let volume = FindingDetail::Volume {
+                name: source.clone(),
+                target: target.clone(),
+            };
+            risks.push(Risk::new(RiskKind::LocalVolume, name, detail, message).about(volume));
         } else if let Some(path) = host_path(mount) {
             let message = message::bind_mount(path, target, possible_node_count);
-            risks.push(Risk::new(RiskKind::BindMount, name, path, message));
+            let bind = FindingDetail::HostPath {
+                path: path.to_owned(),
+                target: target.clone(),
+            };
+            risks.push(Risk::new(RiskKind::BindMount, name, path, message).about(bind));
         }
     }
 }

@@ -9,7 +9,7 @@ use crate::base::units::Duration;
 use crate::docker::cli::print::binary_size;
 use crate::docker::compose::{self, StackConfig};
 use crate::node::proxy::{ProxyRoutes, needs_manager};
-use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
@@ -132,7 +132,8 @@ fn no_volume(service: &Service) -> Option<SwarmFinding> {
 
 /// Finds a database that keeps its data in a path of the host, and may move to another host.
 fn host_data(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
-    let path = host_path(data_mount(service)?)?;
+    let mount = data_mount(service)?;
+    let path = host_path(mount)?;
     let may_move = replicas(service) == Some(1) && swarm.eligible_nodes(service).nth(1).is_some();
     if !may_move {
         return None;
@@ -140,7 +141,12 @@ fn host_data(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
 
     let name = service.name();
     let message = message::host_data(name, path).masked(&swarm.kernel.mask);
-    Some(SwarmFinding::new(FindingKind::HostData, name, message))
+    let bind = FindingDetail::HostPath {
+        path: path.to_owned(),
+        target: mount.target.clone(),
+    };
+    let finding = SwarmFinding::new(FindingKind::HostData, name, message);
+    Some(finding.with_detail(Some(bind.masked(&swarm.kernel.mask))))
 }
 
 /// Finds a global service that no node may run. Docker shows it as `0/0`, without any error.
@@ -318,11 +324,14 @@ fn shared_data(
         message::services_share_data(name, rival.service.name(), &mount.source)
     };
     message = message.masked(&swarm.kernel.mask);
+
+    let mut detail = None;
     if rival.assumes_shared_path {
         let path = swarm.kernel.mask.text(host_path(mount)?);
         message = message::if_path_is_shared(message, &path);
+        detail = Some(FindingDetail::AssumesSharedPath);
     }
-    Some(SwarmFinding::new(FindingKind::SharedData, name, message))
+    Some(SwarmFinding::new(FindingKind::SharedData, name, message).with_detail(detail))
 }
 
 /// A service with a task that can open the files of a database while that runs.

@@ -7,12 +7,13 @@ use serde::{Deserialize, Serialize};
 
 use super::Summary;
 use super::measure::{Measure, MeasuredValue, Metric};
+use super::stored_value::read_value;
 use super::summary::Took;
 use crate::base::collections::FlatMap;
 use crate::base::time::briefly;
 use crate::base::units::Duration;
-use crate::state::message::{Message, compare, experiment};
-use crate::tools::variants::{FactTopic, OutcomeFact};
+use crate::state::message::{Message, compare};
+use crate::tools::variants::{FactTopic, FactValue, OutcomeFact};
 
 /// A `FactPool` is cleared when it has this many keys, so that lookups stay fast.
 const POOL_COUNT_MAX: usize = 10_000;
@@ -73,6 +74,7 @@ impl From<FactRecord> for KeptFact {
             topic: record.topic,
             subject: record.subject,
             title: record.title,
+            meaning: read_value(&record.value),
             value: record.value,
             amount: record.amount,
             is_bad: record.is_bad,
@@ -100,6 +102,12 @@ pub(super) struct FactPool {
 impl FactPool {
     /// Strips a fact of its cause, and returns a shared copy of it.
     pub(super) fn keep(&mut self, mut fact: OutcomeFact) -> KeptFact {
+        debug_assert_eq!(
+            read_value(&fact.value),
+            fact.meaning,
+            "a resumed sweep would read another value"
+        );
+
         fact.cause = None;
         fact.chain = None;
         fact.harm = None;
@@ -154,13 +162,13 @@ fn facts_of_run(run: &Summary, measures: &[Measure], pool: &mut FactPool) -> Vec
 
 /// Returns the value of the CSV column `key` as a fact.
 fn column_fact(topic: FactTopic, key: &str, value: MeasuredValue) -> OutcomeFact {
-    let (amount, message) = match value {
-        MeasuredValue::Count(count) => (count, experiment::number(count)),
-        MeasuredValue::Took(Took::Ns(ns)) => (ns, compare::duration(Duration(briefly(ns)))),
-        MeasuredValue::Took(Took::Forever) => (0, compare::not_ended()),
+    let (amount, value) = match value {
+        MeasuredValue::Count(count) => (count, FactValue::Number(count)),
+        MeasuredValue::Took(Took::Ns(ns)) => (ns, FactValue::Duration(Duration(briefly(ns)))),
+        MeasuredValue::Took(Took::Forever) => (0, FactValue::NotEnded),
     };
     OutcomeFact {
         amount,
-        ..OutcomeFact::new(topic, key, compare::value(key), message)
+        ..OutcomeFact::new(topic, key, compare::value(key), value)
     }
 }

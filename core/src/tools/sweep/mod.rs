@@ -7,6 +7,7 @@ mod batch;
 mod facts;
 mod measure;
 mod run;
+mod stored_value;
 mod summary;
 mod table;
 #[cfg(test)]

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use super::rows::VariantRuns;
 use super::{CellOutcome, FactTopic, OutcomeGap, OutcomeRow};
 use crate::base::collections::StableSort as _;
-use crate::state::message::{Argument, Message, experiment as message, joined};
+use crate::state::message::{Message, experiment as message, joined};
 
 /// A row gives at most this many causes.
 const CAUSE_COUNT_MAX: usize = 4;
@@ -101,13 +101,11 @@ fn drop_similar_causes(causes: &mut Vec<VariantCause<'_>>) {
     let mut seen = Vec::new();
     causes.retain(|VariantCause { cause, outcome, .. }| {
         let chain_reason = outcome.chain.as_ref().map(|chain| chain.reason.clone());
-        // Of several joined causes, only the first is compared.
-        let cause_code = match cause.arg("first") {
-            Some(Argument::Message(first)) => first.code(),
-            _ => cause.code(),
-        };
-
-        let key = (outcome.value.code(), chain_reason, cause_code);
+        let key = (
+            outcome.value.phrasing(),
+            chain_reason,
+            cause.opening_phrasing(),
+        );
         let is_new = !seen.contains(&key);
         seen.push(key);
         is_new

@@ -4,15 +4,14 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::OutcomeFact;
 use super::facts::rounded_duration;
 use super::sample::{
     FactSample, MaybeFact, OutcomeGap, RunGroup, amount, gap, is_bad, is_same_outcome_kind,
 };
+use super::{FactValue, OutcomeFact};
 use crate::base::collections::FlatMap;
-use crate::base::units::Duration;
 use crate::run::cause::CauseChain;
-use crate::state::message::{Argument, Message, compare, experiment as message};
+use crate::state::message::{Message, compare, experiment as message};
 
 /// An outcome is frequent if at least one in this many runs has it.
 const FREQUENT_PART: usize = 10;
@@ -35,6 +34,9 @@ pub struct OutcomeCell {
     /// The outcomes of the runs with other seeds, the most common first. Without other seeds, the
     /// outcome of the only run.
     pub outcomes: Vec<CellOutcome>,
+    /// The typed form of `value`, if the run has a result for this row.
+    #[serde(skip)]
+    pub(crate) meaning: Option<FactValue>,
 }
 
 /// An outcome that a group of runs of one variant share.
@@ -130,6 +132,7 @@ impl OutcomeCell {
 
         Self {
             value: value(first_fact),
+            meaning: first_fact.map(|it| it.meaning.clone()),
             is_bad: is_bad(first_fact),
             same_runs,
             chance: chance(sample, same_runs),
@@ -213,7 +216,7 @@ fn group_value(group: &RunGroup<'_>) -> Message {
 /// value, their shape, or the range of their durations or counts.
 pub(super) fn range(facts: &[&OutcomeFact]) -> Message {
     let least = facts[0];
-    if facts.iter().all(|it| it.value == least.value) {
+    if facts.iter().all(|it| it.meaning == least.meaning) {
         return least.value.clone();
     }
     if let Some(shape) = &least.shape {
@@ -221,20 +224,18 @@ pub(super) fn range(facts: &[&OutcomeFact]) -> Message {
     }
 
     // Failed requests keep the number of sent ones, if all runs agree on it.
-    if let Some(argument @ Argument::Count(sent)) = least.value.arg("sent")
-        && facts
-            .iter()
-            .all(|it| it.value.arg("sent") == Some(argument))
+    if let Some(sent) = least.meaning.sent_count()
+        && facts.iter().all(|it| it.meaning.sent_count() == Some(sent))
     {
-        return message::fail_span_of(span(facts), *sent);
+        return message::fail_span_of(span(facts), sent);
     }
-    with_span(&least.value, span(facts))
+    least.meaning.message_with_span(span(facts))
 }
 
 /// Returns the range of the durations or counts of `facts`, which are sorted by them.
 pub(super) fn span(facts: &[&OutcomeFact]) -> Message {
     let amount_of = |fact: &OutcomeFact| {
-        if fact.is_time() {
+        if fact.meaning.states_duration() {
             compare::duration(rounded_duration(fact.amount))
         } else {
             message::number(fact.amount)
@@ -248,34 +249,5 @@ pub(super) fn span_of(least: Message, most: Message) -> Message {
         least
     } else {
         message::span(least, most)
-    }
-}
-
-/// Returns the message `value` with the range `span` in place of its single number or duration.
-/// Returns only `span` if the message has no such form.
-fn with_span(value: &Message, span: Message) -> Message {
-    // Only the codes of these messages are compared, so their arguments do not matter.
-    let any = Duration(0);
-    let forms = [
-        (
-            message::lost_for(any),
-            message::lost_span as fn(Message) -> Message,
-        ),
-        (message::down_for(any), message::down_span),
-        (message::down_often(0, any), message::down_often_span),
-        (message::down_in_loop(0, any), message::down_often_span),
-        (message::down_at_end(any), message::down_at_end_span),
-        (message::off_for(any), message::off_span),
-        (message::up_after(any), message::up_after_span),
-        (message::within(any), message::within_span),
-        (message::takes(any), message::takes_span),
-        (message::two_for(any), message::two_span),
-        (message::some_fail(0, 0), message::fail_span),
-        (message::task_count(0), message::task_span),
-    ];
-
-    match forms.iter().find(|(exact, _)| exact.code() == value.code()) {
-        Some((_, say)) => say(span),
-        None => span,
     }
 }

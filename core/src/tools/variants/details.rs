@@ -2,22 +2,22 @@
 //! causes](crate::run::cause).
 
 use crate::base::units::Duration;
-use crate::run::report::finding::RatedFinding;
-use crate::state::message::{Argument, Message, experiment as message};
+use crate::run::report::finding::{FindingDetail, RatedFinding};
+use crate::state::message::{Message, experiment as message};
 use crate::state::model::{Service, TaskSpec, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// Returns only the reason from the message of a finding about a service. The table row that quotes
+/// Returns only the reason of a finding about a service. The table row that quotes
 /// it already shows the service's name and task counts.
 pub(super) fn reason_or_message(finding: &RatedFinding) -> Message {
     reason_of(finding).unwrap_or_else(|| finding.message.clone())
 }
 
-/// Returns the reason from the message of a finding about a service, if it has one.
+/// Returns the reason of a finding about a service, if it has one.
 pub(super) fn reason_of(finding: &RatedFinding) -> Option<Message> {
-    match finding.message.args().last()? {
-        (_, Argument::Message(reason)) => Some(Message::clone(reason)),
+    match finding.detail.as_deref()? {
+        FindingDetail::Reason(reason) => Some(reason.clone()),
         _ => None,
     }
 }

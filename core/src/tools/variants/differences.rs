@@ -7,9 +7,8 @@ use super::cell::is_frequent;
 use super::harms::{FactGrid, FactGroup, RunRows};
 use super::rows::RowFacts;
 use super::sample::{FactSample, MaybeFact, RunGroup, badness, is_bad};
-use super::{FactTopic, OutcomeFact, OutcomeGap, OutcomeRow, VariantOutcome};
+use super::{FactTopic, FactValue, OutcomeFact, OutcomeGap, OutcomeRow, VariantOutcome};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::state::message::experiment as message;
 
 /// The variants of an experiment in groups, within which they do not differ.
 pub(super) struct VariantGroups {
@@ -111,9 +110,9 @@ fn merge_or_push<'f>(
 
 /// Whether two groups have facts of one kind, with one and the same value in all runs.
 fn can_share_sentence(earlier: &FactGroup<'_>, later: &FactGroup<'_>, run_count: usize) -> bool {
-    let value = &later.facts[0].value;
+    let value = &later.facts[0].meaning;
     let is_constant = |group: &FactGroup<'_>| {
-        group.runs.len() == run_count && group.facts.iter().all(|fact| fact.value == *value)
+        group.runs.len() == run_count && group.facts.iter().all(|fact| fact.meaning == *value)
     };
     earlier.facts[0].is_like(later.facts[0]) && is_constant(earlier) && is_constant(later)
 }
@@ -229,7 +228,10 @@ fn always_stated_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec
             Topic::Shortage => !with_outage.contains(subject) && (*is_shown || !has_many_services),
             Topic::Failed => !is_lost(Topic::Tasks),
             // No other sentence covers standalone containers.
-            Topic::Container => row.cells.iter().any(|it| it.value != message::removed()),
+            Topic::Container => row
+                .cells
+                .iter()
+                .any(|it| it.meaning != Some(FactValue::Removed)),
             // Any other row needs a clear difference that people ask about, and that is more than
             // the variants' own changes.
             _ => {
@@ -271,7 +273,7 @@ fn other_drop<'f>(
     }
 
     let is_other_drop =
-        |fact: &&OutcomeFact| fact.is_bad && !is_repetition(fact) && fact.value != usual.value;
+        |fact: &&OutcomeFact| fact.is_bad && !is_repetition(fact) && fact.meaning != usual.meaning;
     let worst = facts
         .iter()
         .flatten()
@@ -279,7 +281,8 @@ fn other_drop<'f>(
         .filter(is_other_drop)
         .max_by_key(|it| badness(Some(it)))?;
 
-    let runs = (0..facts.len()).filter(|&run| facts[run].is_some_and(|it| it.value == worst.value));
+    let runs =
+        (0..facts.len()).filter(|&run| facts[run].is_some_and(|it| it.meaning == worst.meaning));
     Some(FactGroup {
         facts: vec![worst],
         runs: runs.map(|run| RunRows::single(run, row)).collect(),
@@ -292,8 +295,8 @@ fn is_noise(group: &FactGroup<'_>, run_count: usize) -> bool {
     match first.topic {
         FactTopic::Nodes => {
             group.runs.len() < run_count
-                || first.shape.as_ref() == Some(&first.value)
-                || group.facts.iter().any(|it| it.value != first.value)
+                || matches!(first.meaning, FactValue::Counted(_))
+                || group.facts.iter().any(|it| it.meaning != first.meaning)
         }
         FactTopic::Fewest => !first.is_bad && group.runs.len() < run_count,
         FactTopic::Shortage => group.facts.iter().any(|it| it.amount == 0),
@@ -361,12 +364,12 @@ fn distinguishing_outcome<'f>(
 /// Returns a number that grows with how much more frequent the outcome of `group` is among its
 /// `run_count` runs than among the `others`.
 fn frequency_lead(group: &RunGroup<'_>, run_count: usize, others: &[MaybeFact<'_>]) -> usize {
-    let usual = group.fact().map(|it| &it.value);
-    let is_constant = group.facts().all(|it| Some(&it.value) == usual);
+    let usual = group.fact().map(|it| &it.meaning);
+    let is_constant = group.facts().all(|it| Some(&it.meaning) == usual);
     let count_in_others = others
         .iter()
         .filter(|fact| group.covers(**fact))
-        .filter(|fact| !is_constant || fact.map(|it| &it.value) == usual)
+        .filter(|fact| !is_constant || fact.map(|it| &it.meaning) == usual)
         .count();
 
     // This is `1 + share - other share`, multiplied by both totals to keep it a whole number.

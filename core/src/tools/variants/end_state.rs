@@ -6,7 +6,7 @@
 use super::facts::rounded_duration;
 use super::placement::counted;
 use super::readings::{self, RunIds, without_volatile_values};
-use super::{FactTopic, OutcomeFact};
+use super::{FactTopic, FactValue, OutcomeFact};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::cli::print::{
     ManagerStatus, familiar_image, host_ports, ingress_ports, natural,
@@ -130,7 +130,7 @@ impl<'r> FinalNodes<'r> {
         OutcomeFact {
             amount: names.len() as u64,
             is_as_created: self.is_as_declared(&names, &|setup| setup.role == role),
-            ..OutcomeFact::new(topic, "", title, value)
+            ..OutcomeFact::new(topic, "", title, FactValue::Described(value))
         }
     }
 
@@ -155,7 +155,11 @@ impl<'r> FinalNodes<'r> {
             listed(clauses, message::none_marked)
         };
 
-        let value = status_with(stated(&back, message::marked_down_briefly));
+        let value = if down.is_empty() && silent.is_empty() && back.is_empty() {
+            FactValue::NoneMarked
+        } else {
+            FactValue::Described(status_with(stated(&back, message::marked_down_briefly)))
+        };
         // Chance decides which healthy worker misses its heartbeats, so the shape only counts them.
         let back_count = (!back.is_empty()).then(|| message::some_marked_down(back.len() as u64));
         OutcomeFact {
@@ -173,7 +177,7 @@ impl<'r> FinalNodes<'r> {
             stated(&drained, message::drained),
             stated(&paused, message::nodes_paused),
         ];
-        let value = listed(clauses, message::all_active);
+        let value = FactValue::Described(listed(clauses, message::all_active));
 
         OutcomeFact {
             is_as_created: self.is_as_declared(&drained, &|setup| setup.availability == Drain)
@@ -186,10 +190,10 @@ impl<'r> FinalNodes<'r> {
 fn leader_fact(moments: &RunMoments<'_>, leader: &Node) -> OutcomeFact {
     let first_leader = moments.leader_changes().find_map(|(_, node)| node);
 
-    let name = compare::value(leader.hostname());
+    let name = FactValue::Leader(leader.hostname().to_owned());
     // Chance decides who wins an election, so the shape does not name a new leader.
     let shape = if first_leader == Some(leader.id) {
-        name.clone()
+        name.message()
     } else {
         message::other_manager()
     };
@@ -226,8 +230,8 @@ fn listing_facts(
     };
 
     let images = describe_images(swarm, moments, service, &row.image);
-    let ports = describe_ports(&row.ports);
-    let tasks = listed_tasks(swarm, service, ids);
+    let ports = FactValue::Described(describe_ports(&row.ports));
+    let tasks = FactValue::Described(listed_tasks(swarm, service, ids));
     let mut facts = vec![
         fact(FactTopic::Image, message::image_of(name), images),
         fact(FactTopic::Ports, message::ports_of(name), ports),
@@ -251,7 +255,10 @@ fn listing_facts(
             FactTopic::ListedReplicas,
             name,
             message::listed_replicas_of(name),
-            message::running(row.running, row.desired),
+            FactValue::Running {
+                running: row.running,
+                wanted: row.desired,
+            },
         ));
     }
     facts
@@ -263,7 +270,7 @@ fn describe_images(
     moments: &RunMoments<'_>,
     service: &Service,
     listed_image: &str,
-) -> Message {
+) -> FactValue {
     let image = shown_image(swarm, listed_image);
     let old_images: Vec<String> = swarm
         .kernel
@@ -282,7 +289,12 @@ fn describe_images(
     for (old_image, count) in counted(&mut old_images.iter().map(String::as_str)) {
         description = message::with_old_image(description, count, old_image);
     }
-    description
+
+    if old_images.is_empty() {
+        FactValue::Described(description)
+    } else {
+        FactValue::MixedImages(description)
+    }
 }
 
 fn describe_ports(ports: &[PortConfig]) -> Message {
@@ -380,7 +392,7 @@ fn failed_tasks_fact(
 
     let count = failures.len() as u64;
     let name = service.name();
-    let value = message::task_count(count);
+    let value = FactValue::TaskCount(count);
     Some(OutcomeFact {
         amount: count,
         is_bad: true,
@@ -428,12 +440,12 @@ fn task_list_fact(
 ) -> OutcomeFact {
     let amount = tasks.len() as u64;
     let (value, shape) = match tasks.len() {
-        0 => (message::no_task(), None),
-        1..=NAME_COUNT_MAX => {
-            let names: Vec<&str> = tasks.iter().map(String::as_str).collect();
-            (message::names(&names), Some(message::task_count(amount)))
-        }
-        _ => (message::task_count(amount), None),
+        0 => (FactValue::NoTask, None),
+        1..=NAME_COUNT_MAX => (
+            FactValue::NamedTasks(tasks.to_vec()),
+            Some(message::task_count(amount)),
+        ),
+        _ => (FactValue::TaskCount(amount), None),
     };
     OutcomeFact {
         amount,
@@ -451,15 +463,15 @@ fn job_facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
 
     let count = job.iteration.0 + 1; // Iterations count from 0.
     let runs = if count == 1 {
-        message::runs_once()
+        FactValue::RunsOnce
     } else {
-        message::runs_again(count)
+        FactValue::RunsAgain(count)
     };
     let runs_fact = OutcomeFact::new(FactTopic::JobRuns, name, message::runs_of(name), runs);
     let mut facts = vec![runs_fact.with_amount(count)];
 
     if let Some(duration_ns) = last_job_run_ns(swarm, service) {
-        let value = message::takes(rounded_duration(duration_ns));
+        let value = FactValue::Takes(rounded_duration(duration_ns));
         let fact = OutcomeFact::new(FactTopic::JobTime, name, message::job_time_of(name), value);
         facts.push(fact.with_amount(duration_ns));
     }
@@ -489,10 +501,10 @@ fn container_facts(swarm: &Swarm) -> Vec<OutcomeFact> {
     let standalones = swarm.standalones();
     let mut states = FlatMap::new();
     for (_, removed) in standalones.removed() {
-        states.insert((&removed.name, &removed.host), message::removed());
+        states.insert((&removed.name, &removed.host), FactValue::Removed);
     }
     for present in standalones.iter() {
-        let state = describe_standalone(swarm, present);
+        let state = FactValue::Described(describe_standalone(swarm, present));
         states.insert((&present.name, &present.host), state);
     }
 

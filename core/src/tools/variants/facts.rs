@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::harms::FactHarm;
-use super::placement;
+use super::{FactValue, placement};
 use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
@@ -22,7 +22,7 @@ use crate::run::report::traffic::{TrafficView, why_requests_failed};
 use crate::run::scenario::{Action, Scenario};
 use crate::run::simulation::{ExpectationOutcome, FailedLine, Simulation};
 use crate::shell::{Call, Line, Outside, UNKNOWN};
-use crate::state::message::{Argument, Message, compare, experiment as message, finding};
+use crate::state::message::{Message, compare, experiment as message, finding};
 
 /// The topics on which runs are compared: what was measured, the most important first, and then the
 /// state.
@@ -157,6 +157,9 @@ pub struct OutcomeFact {
     /// `cause` in structured form, if it is a chain of events.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chain: Option<Arc<CauseChain>>,
+    /// The typed value from which the words of `value` are made.
+    #[serde(skip)]
+    pub(crate) meaning: FactValue,
     /// Distinguishes facts with the same topic and subject, such as two steps that run the same
     /// command.
     #[serde(skip)]
@@ -184,12 +187,13 @@ pub struct OutcomeFact {
 }
 
 impl OutcomeFact {
-    pub(crate) fn new(topic: FactTopic, subject: &str, title: Message, value: Message) -> Self {
+    pub(crate) fn new(topic: FactTopic, subject: &str, title: Message, value: FactValue) -> Self {
         Self {
             topic,
             subject: subject.to_owned(),
             title,
-            value,
+            value: value.message(),
+            meaning: value,
             amount: 0,
             is_bad: false,
             cause: None,
@@ -204,18 +208,25 @@ impl OutcomeFact {
         }
     }
 
+    pub(super) fn with_value(self, value: FactValue) -> Self {
+        Self {
+            value: value.message(),
+            meaning: value,
+            ..self
+        }
+    }
+
     pub(super) fn with_amount(self, amount: u64) -> Self {
         Self { amount, ..self }
     }
 
     /// Turns the fact into a bad one with another value.
-    pub(super) fn bad(self, value: Message, amount: u64, cause: Option<Message>) -> Self {
+    pub(super) fn bad(self, value: FactValue, amount: u64, cause: Option<Message>) -> Self {
         Self {
-            value,
             amount,
             cause,
             is_bad: true,
-            ..self
+            ..self.with_value(value)
         }
     }
 
@@ -235,19 +246,12 @@ impl OutcomeFact {
 
     /// Whether two facts have the same value, including its hidden parts.
     pub(super) fn has_value_of(&self, other: &Self) -> bool {
-        self.value == other.value && self.unmasked_hash == other.unmasked_hash
-    }
-
-    /// Whether `value` states a duration.
-    pub(super) fn is_time(&self) -> bool {
-        self.value
-            .args()
-            .any(|(_, it)| matches!(it, Argument::Duration(_)))
+        self.meaning == other.meaning && self.unmasked_hash == other.unmasked_hash
     }
 
     /// Returns `amount`, with a duration rounded as it is in `value`.
     pub(crate) fn stated_amount(&self) -> u64 {
-        if self.is_time() {
+        if self.meaning.states_duration() {
             briefly(self.amount)
         } else {
             self.amount
@@ -312,9 +316,10 @@ fn finding_fact(finding: &RatedFinding) -> OutcomeFact {
     let name = finding.subject.name.as_str();
     let title = message::notice_of(name);
     let fact = if finding.kind == FindingKind::Pitfall {
-        OutcomeFact::new(FactTopic::Pitfall, name, title, message::yes())
+        let value = FactValue::Described(message::yes());
+        OutcomeFact::new(FactTopic::Pitfall, name, title, value)
     } else {
-        let value = compare::value(finding.kind.as_str());
+        let value = FactValue::Described(compare::value(finding.kind.as_str()));
         OutcomeFact::new(FactTopic::Notice, name, title, value)
             .with_harm(Some(FactHarm::of(finding)))
     };
@@ -343,12 +348,12 @@ impl<'r> FactSource<'r> {
     }
 
     fn add_quorum(&mut self) {
-        let mut fact = OutcomeFact::new(FactTopic::Quorum, "", message::quorum(), message::kept());
+        let mut fact = OutcomeFact::new(FactTopic::Quorum, "", message::quorum(), FactValue::Kept);
         if let Some(lost) = self.take_finding(&[FindingKind::Quorum], SWARM) {
             let value = if lost.is_over {
-                message::lost_for(rounded_duration(lost.lasting_ns))
+                FactValue::LostFor(rounded_duration(lost.lasting_ns))
             } else {
-                message::lost()
+                FactValue::Lost
             };
             fact = fact
                 .bad(value, lost.lasting_ns, None)
@@ -365,11 +370,11 @@ impl<'r> FactSource<'r> {
             return;
         };
 
-        let mut fact = OutcomeFact::new(FactTopic::Leader, "", message::leader(), message::kept());
+        let mut fact = OutcomeFact::new(FactTopic::Leader, "", message::leader(), FactValue::Kept);
         if leaderless.is_ongoing {
-            fact.value = message::lost();
+            fact = fact.with_value(FactValue::Lost);
         } else if leaderless.ended_ns > 0 {
-            fact.value = message::lost_for(rounded_duration(leaderless.ended_ns));
+            fact = fact.with_value(FactValue::LostFor(rounded_duration(leaderless.ended_ns)));
             fact.amount = leaderless.ended_ns;
             fact.cause = finder.explain_election();
         }
@@ -407,7 +412,7 @@ impl<'r> FactSource<'r> {
             let mut fact = if has_failed {
                 self.refused_command(working, step.at, unexpected)
             } else if waiting.contains(&line) {
-                working.bad(message::hangs(), 0, Some(message::never_converges()))
+                working.bad(FactValue::Hangs, 0, Some(message::never_converges()))
             } else {
                 working
             };
@@ -424,7 +429,7 @@ impl<'r> FactSource<'r> {
         let title = compare::value(&shortened(&masked_line));
         OutcomeFact {
             place: typed_at.as_nanos(),
-            ..OutcomeFact::new(FactTopic::Command, &masked_line, title, message::works())
+            ..OutcomeFact::new(FactTopic::Command, &masked_line, title, FactValue::Works)
         }
     }
 
@@ -442,7 +447,7 @@ impl<'r> FactSource<'r> {
         });
 
         fact.is_as_created = surprise.is_none() && chain.is_none();
-        fact.bad(message::refused(), 0, error).because(chain)
+        fact.bad(FactValue::Refused, 0, error).because(chain)
     }
 
     /// Adds the failed requests of all clients together and of each, and each client's latency.
@@ -468,7 +473,7 @@ impl<'r> FactSource<'r> {
             let p99_ns = client.latency.p99_ns;
             if p99_ns > 0 {
                 let title = message::latency_of(name);
-                let value = message::within(rounded_duration(p99_ns));
+                let value = FactValue::Within(rounded_duration(p99_ns));
                 let fact = OutcomeFact::new(FactTopic::Latency, name, title, value);
                 self.facts.push(fact.with_amount(p99_ns));
             }
@@ -492,7 +497,7 @@ impl<'r> FactSource<'r> {
                 FactTopic::Expectation,
                 &expectation.claim,
                 title,
-                message::holds(),
+                FactValue::Holds,
             );
             let seen_count = seen_counts.entry(&expectation.claim).or_default();
             fact.place = *seen_count;
@@ -503,30 +508,27 @@ impl<'r> FactSource<'r> {
                 ExpectationOutcome::Fails => {
                     // Rank the failure low, so that the answer first names its cause.
                     fact.bad(
-                        message::fails(),
+                        FactValue::Fails,
                         0,
                         Some(expectation.judgement.observed.clone()),
                     )
                     .with_harm(Some(FactHarm::passing(FindingSeverity::Low)))
                 }
-                ExpectationOutcome::Open => OutcomeFact {
-                    value: compare::not_judged(),
-                    ..fact
-                },
+                ExpectationOutcome::Open => fact.with_value(FactValue::NotJudged),
             });
         }
     }
 }
 
 fn requests_fact(subject: &str, title: Message, clients: &[TrafficView]) -> OutcomeFact {
-    let fact = OutcomeFact::new(FactTopic::Requests, subject, title, message::none_fail());
+    let fact = OutcomeFact::new(FactTopic::Requests, subject, title, FactValue::NoneFail);
     let failed: u64 = clients.iter().map(|it| it.counts.failed()).sum();
     if failed == 0 {
         return fact;
     }
 
     let sent = clients.iter().map(|it| it.counts.sent).sum();
-    let value = message::some_fail(failed, sent);
+    let value = FactValue::SomeFail { failed, sent };
     fact.bad(value, failed, why_requests_failed(clients))
 }
 

@@ -1,9 +1,9 @@
 //! The outcomes of variants, side by side: of an experiment, a sweep, a comparison or `--what-if`.
 //!
 //! A [`VariantOutcome`] is one run as a list of `facts`, `service_facts`, its `end_state` and
-//! `readings`, each with its chain of causes or other `details`. `sample` groups the runs of a
-//! variant by one fact, and decides whether variants differ. `cell`, `rows` and `causes` put
-//! variants beside each other.
+//! `readings`, each with a `value` and its chain of causes or other `details`. `sample` groups the
+//! runs of a variant by one fact, and decides whether variants differ. `cell`, `rows` and `causes`
+//! put variants beside each other.
 //!
 //! `harms` counts each run under the worst thing that goes wrong in it. `differences` groups the
 //! variants that do not differ. `answer` puts each `statement` and the `fate_lines` of a group
@@ -33,6 +33,7 @@ mod service_facts;
 mod statement;
 mod strip;
 pub(crate) mod table;
+mod value;
 
 use std::cmp::Reverse;
 
@@ -47,6 +48,7 @@ pub use rows::OutcomeRow;
 pub(crate) use rows::{FactsOfSeed, VariantRuns};
 pub use sample::OutcomeGap;
 pub use strip::RunPeriod;
+pub(crate) use value::FactValue;
 
 use self::answer::AnswerWriter;
 use self::differences::VariantGroups;

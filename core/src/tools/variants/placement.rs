@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::{FactTopic, OutcomeFact};
+use super::{FactTopic, FactValue, OutcomeFact};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::cli::print::natural;
 use crate::run::report::why::PlacementHistory;
@@ -125,16 +125,16 @@ fn placement_fact(
     let amount = counts.len() as u64;
     let shape = unit.shape(&counts);
     let value = match counts.len() {
-        0 => message::nowhere(),
+        0 => FactValue::Described(message::nowhere()),
         1..=NAME_COUNT_MAX => {
             let mut places: Vec<_> = counts.into_iter().collect();
             places.order_by(|(a, _), (b, _)| natural(a, b));
             let clauses = places
                 .into_iter()
                 .map(|(name, count)| unit.count_in(count, name));
-            message::tasks_at(clauses.collect())
+            FactValue::Described(message::tasks_at(clauses.collect()))
         }
-        _ => shape.clone(),
+        _ => FactValue::Counted(shape.clone()),
     };
 
     OutcomeFact {

@@ -3,7 +3,7 @@
 
 use std::cell::OnceCell;
 
-use super::{FactTopic, OutcomeFact};
+use super::{FactTopic, FactValue, OutcomeFact};
 use crate::base::collections::FlatSet;
 use crate::base::ids::{ID_LENGTH, NodeId, TaskId};
 use crate::base::time::SimTime;
@@ -96,7 +96,7 @@ fn output_fact(
     let command = mask.text(command.trim());
     let title = message::output_of(&shortened(&command));
     let shown = mask.text(output);
-    let value = compare::value(&in_one_line(&shown, ids));
+    let value = FactValue::Described(compare::value(&in_one_line(&shown, ids)));
 
     // The hash tells outputs apart that differ only in masked values.
     let is_masked = shown != output;

@@ -8,7 +8,6 @@ use serde::Serialize;
 use super::{FactTopic, OutcomeFact};
 use crate::base::collections::StableSort as _;
 use crate::base::time::SECOND;
-use crate::state::message::Argument;
 
 /// A difference is small if it is at most the smaller amount divided by this. The tolerance is
 /// needed because response times are only accurate to a sixteenth, and chance decides which task
@@ -90,7 +89,8 @@ impl<'f> RunGroup<'f> {
     fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
         let least = self.runs[margin].fact;
         let most = self.runs[self.runs.len() - 1 - margin].fact;
-        let has_value = |run: MaybeFact<'_>| run.map(|it| &it.value) == fact.map(|it| &it.value);
+        let has_value =
+            |run: MaybeFact<'_>| run.map(|it| &it.meaning) == fact.map(|it| &it.meaning);
         is_same_outcome_kind(least, fact)
             && (has_value(least)
                 || has_value(most)
@@ -284,7 +284,7 @@ pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
 
     if !is_same_outcome_kind(a, b) {
         OutcomeGap::Clear
-    } else if least == most || a.map(|it| &it.value) == b.map(|it| &it.value) {
+    } else if least == most || a.map(|it| &it.meaning) == b.map(|it| &it.meaning) {
         OutcomeGap::None
     } else if most - least <= tolerance {
         OutcomeGap::Small
@@ -300,12 +300,7 @@ pub(super) fn is_bad(fact: MaybeFact<'_>) -> bool {
 /// Returns the number or duration that the value of a fact states. Returns 0 if it states none, as
 /// for a service that stays down.
 pub(super) fn amount(fact: MaybeFact<'_>) -> u64 {
-    let states_amount = |fact: &&OutcomeFact| {
-        fact.value
-            .args()
-            .any(|(_, it)| matches!(it, Argument::Count(_) | Argument::Duration(_)))
-    };
-    fact.filter(states_amount)
+    fact.filter(|it| it.meaning.states_amount())
         .map_or(0, OutcomeFact::stated_amount)
 }
 
@@ -337,8 +332,10 @@ fn is_exact(fact: &OutcomeFact) -> bool {
 pub(super) fn is_same_outcome_kind(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
     match (a, b) {
         (Some(a), Some(b)) => {
-            (a.is_bad, a.value.code(), &a.shape) == (b.is_bad, b.value.code(), &b.shape)
-                && (!is_exact(a) || a.value == b.value)
+            a.is_bad == b.is_bad
+                && a.meaning.is_same_kind(&b.meaning)
+                && a.shape == b.shape
+                && (!is_exact(a) || a.meaning == b.meaning)
         }
         (a, b) => a.is_none() && b.is_none(),
     }

@@ -1,11 +1,11 @@
 //! Writes facts of one kind, from any number of runs and services, as one sentence.
 
 use super::cell::{range, span, span_of};
-use super::{FactTopic, OutcomeFact};
+use super::{FactTopic, FactValue, OutcomeFact};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::cause::command_name::shortened;
 use crate::state::message::{
-    AnyOf, Argument, CommandLine, Message, NAME_COUNT_MAX, answer, compare, experiment as message,
+    AnyOf, CommandLine, Message, NAME_COUNT_MAX, answer, compare, experiment as message,
 };
 
 /// Whether a sentence is true of all its subjects at once, or only of one or another.
@@ -58,19 +58,19 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
     let value = range(&facts);
     let subjects = facts.iter().map(|it| it.subject.as_str());
     let SentenceSubject { who, count } = SentenceSubject::new(subjects, scope);
-    let number = |name| count_in(fact, name).unwrap_or(0);
-    // A few tasks are named, which also names their service. Many are only counted.
-    let has_names = value.args().any(|(_, it)| matches!(it, Argument::Names(_)));
+    // A few tasks are named if all facts agree on them, which also names their service.
+    let has_names = matches!(fact.meaning, FactValue::NamedTasks(_))
+        && facts.iter().all(|it| it.meaning == fact.meaning);
 
     match fact.topic {
         Topic::Outage => on_outage(fact, who, count, value),
         Topic::Tasks => on_final_tasks(fact, who, count, value),
-        Topic::Fewest if fact.is_bad => {
-            answer::drop_to(who, count, number("available"), number("wanted"))
+        Topic::Fewest if let FactValue::Available { available, wanted } = fact.meaning => {
+            answer::drop_to(who, count, available, wanted)
         }
         Topic::Fewest => answer::lose_none(who, count),
         Topic::Shortage => answer::lack_replicas(who, count, span(&facts)),
-        Topic::Copies if says(fact, &message::two_at_end()) => answer::end_twice(who, count),
+        Topic::Copies if fact.meaning == FactValue::TwoAtEnd => answer::end_twice(who, count),
         Topic::Copies => answer::run_twice(who, count, span(&facts)),
         Topic::Data => answer::data_is(who, value),
         Topic::Update if fact.is_bad => answer::update_is(who, value),
@@ -79,8 +79,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Nodes => answer::placement_is(who, value),
         Topic::Zones => answer::spread_is(who, value),
         Topic::JobRuns | Topic::JobTime => answer::job_does(who, value),
-        // With the argument `other`, the value names an old image that some tasks still run.
-        Topic::Image if fact.value.arg("other").is_some() => {
+        Topic::Image if matches!(fact.meaning, FactValue::MixedImages(_)) => {
             answer::set_to_image(who, count, value)
         }
         Topic::Image => answer::end_with_image(who, count, value),
@@ -105,7 +104,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Managers => answer::managers_are(value, fact.amount),
         Topic::Workers if fact.amount == 0 => answer::no_workers(),
         Topic::Workers => answer::workers_are(value, fact.amount),
-        Topic::NodeStatus if says(fact, &message::none_marked()) => answer::none_marked(),
+        Topic::NodeStatus if fact.meaning == FactValue::NoneMarked => answer::none_marked(),
         Topic::NodeStatus => value,
         Topic::Availability => answer::at_the_end(value),
         Topic::Container => answer::container_is(who, value),
@@ -126,55 +125,47 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
 }
 
 fn on_outage(fact: &OutcomeFact, who: Message, count: u64, value: Message) -> Message {
-    let stays_up = says(fact, &message::stays_up());
-    let stays_down = says(fact, &message::stays_down());
-
-    if has_finished(fact) && (stays_up || stays_down) {
-        answer::finish(who, count)
-    } else if stays_up {
-        answer::stay_up(who, count)
-    } else if stays_down {
-        answer::stay_down(who, count)
-    } else if says(fact, &message::stays_off()) {
-        answer::stay_off(who, count)
-    } else {
-        answer::are(who, count, value)
+    match fact.meaning {
+        FactValue::StaysUp | FactValue::StaysDown if has_finished(fact) => {
+            answer::finish(who, count)
+        }
+        FactValue::StaysUp => answer::stay_up(who, count),
+        FactValue::StaysDown => answer::stay_down(who, count),
+        FactValue::StaysOff => answer::stay_off(who, count),
+        _ => answer::are(who, count, value),
     }
 }
 
 fn on_final_tasks(fact: &OutcomeFact, who: Message, count: u64, value: Message) -> Message {
-    let number = |name| count_in(fact, name).unwrap_or(0);
-
     if fact.is_loop() && fact.exits_with_zero {
         answer::keep_exiting(who)
     } else if has_finished(fact) && fact.amount == 0 {
         answer::finish(who, count)
     } else if fact.is_loop() {
         answer::keep_failing(who)
-    } else if says(fact, &message::removed()) {
-        answer::are(who, count, value)
-    } else if says(fact, &message::running(0, 0)) {
-        answer::end_with(who, count, number("running"), number("wanted"))
-    } else if says(fact, &compare::count_of(0, 0)) {
-        answer::complete(who, count, number("count"), number("all"))
     } else {
-        answer::end_at(who, count, value)
+        match fact.meaning {
+            FactValue::Removed => answer::are(who, count, value),
+            FactValue::Running { running, wanted } => answer::end_with(who, count, running, wanted),
+            FactValue::Completed { completed, wanted } => {
+                answer::complete(who, count, completed, wanted)
+            }
+            _ => answer::end_at(who, count, value),
+        }
     }
 }
 
 fn on_leading_node(facts: &[&OutcomeFact]) -> Message {
-    let nodes = facts
-        .iter()
-        .filter_map(|fact| match fact.value.arg("value") {
-            Some(Argument::Text(node)) => Some(node.as_str()),
-            _ => None,
-        });
+    let nodes = facts.iter().filter_map(|fact| match &fact.meaning {
+        FactValue::Leader(node) => Some(node.as_str()),
+        _ => None,
+    });
     answer::leads(SentenceSubject::new(nodes, SubjectScope::Any).who)
 }
 
 /// Gives the ranges of the failed and of the sent requests. `facts` are sorted by the former.
 fn on_failed_requests(facts: &[&OutcomeFact]) -> Message {
-    let sent_counts = || facts.iter().filter_map(|fact| count_in(fact, "sent"));
+    let sent_counts = || facts.iter().filter_map(|fact| fact.meaning.sent_count());
     let sent = span_of(
         message::number(sent_counts().min().unwrap_or(0)),
         message::number(sent_counts().max().unwrap_or(0)),
@@ -183,20 +174,7 @@ fn on_failed_requests(facts: &[&OutcomeFact]) -> Message {
     answer::requests_fail(span(facts), failed_max, sent, facts[0].title.clone())
 }
 
-/// Whether the value of a fact is the message `model`, whatever its arguments.
-fn says(fact: &OutcomeFact, model: &Message) -> bool {
-    fact.value.code() == model.code()
-}
-
 /// Whether the program of a service has ended by itself, and left no harm behind.
 fn has_finished(fact: &OutcomeFact) -> bool {
     fact.exits_with_zero && fact.harm.is_none_or(|harm| !harm.is_lasting)
-}
-
-/// Returns the count that the value of a fact has as its argument `name`.
-pub(super) fn count_in(fact: &OutcomeFact, name: &str) -> Option<u64> {
-    match fact.value.arg(name)? {
-        Argument::Count(count) => Some(*count),
-        _ => None,
-    }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::facts::{FactSource, rounded_duration};
 use super::harms::FactHarm;
-use super::{FactTopic, OutcomeFact, details, placement};
+use super::{FactTopic, FactValue, OutcomeFact, details, placement};
 use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::availability::uptime::ServiceUptime;
@@ -13,7 +13,7 @@ use crate::run::moments::RunMoments;
 use crate::run::report::duplicate;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
-use crate::state::message::{Message, compare, experiment as message};
+use crate::state::message::{compare, experiment as message};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
 
@@ -58,7 +58,7 @@ impl<'r> FactSource<'r> {
         for name in uptimes_by_name.keys() {
             if !store.has_service_named(name) {
                 let title = message::tasks_of(name);
-                let fact = OutcomeFact::new(FactTopic::Tasks, name, title, message::removed());
+                let fact = OutcomeFact::new(FactTopic::Tasks, name, title, FactValue::Removed);
                 self.facts.push(fact);
             }
         }
@@ -110,7 +110,7 @@ impl<'r> FactSource<'r> {
             .find_map(|&kind| self.unreported.get(&(kind, name)).copied());
 
         let fact = self.outage_fact(uptime, unavailable_ns);
-        let is_lost = [message::stays_down(), message::never_up()].contains(&fact.value);
+        let is_lost = matches!(fact.meaning, FactValue::StaysDown | FactValue::NeverUp);
         let harm = match (shortage, outage) {
             (Some(finding), _) if is_lost => Some(FactHarm::of(finding)),
             (_, Some(finding)) => Some(FactHarm::of(finding)),
@@ -134,27 +134,27 @@ impl<'r> FactSource<'r> {
     fn outage_fact(&self, uptime: &'r ServiceUptime, unavailable_ns: u64) -> OutcomeFact {
         let name = uptime.service.as_str();
         let title = compare::value(name);
-        let fact = OutcomeFact::new(FactTopic::Outage, name, title, message::stays_up());
+        let fact = OutcomeFact::new(FactTopic::Outage, name, title, FactValue::StaysUp);
 
         let Some(startup_ns) = uptime.startup_ns else {
             let now = self.simulation.moment().time;
             let waited_ns = now.since(uptime.desired_at_ns.unwrap_or_default());
             return fact
-                .bad(message::never_up(), waited_ns, None)
+                .bad(FactValue::NeverUp, waited_ns, None)
                 .because(self.late_start_chain(name));
         };
 
         if !uptime.outages.is_empty() {
             self.with_outages(fact, uptime)
         } else if uptime.has_delayed_start {
-            let value = message::up_after(rounded_duration(startup_ns));
+            let value = FactValue::UpAfter(rounded_duration(startup_ns));
             fact.bad(value, startup_ns, None)
                 .because(self.late_start_chain(name))
         } else if unavailable_ns > 0 {
             let value = if uptime.series.last().is_some_and(|it| it.desired == 0) {
-                message::stays_off()
+                FactValue::StaysOff
             } else {
-                message::off_for(rounded_duration(unavailable_ns))
+                FactValue::OffFor(rounded_duration(unavailable_ns))
             };
             fact.bad(value, unavailable_ns, Some(message::switched_off(name)))
         } else {
@@ -187,11 +187,17 @@ impl<'r> FactSource<'r> {
 
         let downtime = rounded_duration(uptime.down_ns);
         let value = match count {
-            _ if stays_down => message::stays_down(),
-            1 if is_down_at_end => message::down_at_end(downtime),
-            1 => message::down_for(downtime),
-            _ if is_looping => message::down_in_loop(count, downtime),
-            _ => message::down_often(count, downtime),
+            _ if stays_down => FactValue::StaysDown,
+            1 if is_down_at_end => FactValue::DownAtEnd(downtime),
+            1 => FactValue::DownFor(downtime),
+            _ if is_looping => FactValue::DownInLoop {
+                count,
+                total: downtime,
+            },
+            _ => FactValue::DownOften {
+                count,
+                total: downtime,
+            },
         };
 
         // Only the last outage explains why a service stays down.
@@ -209,7 +215,7 @@ impl<'r> FactSource<'r> {
         };
         let name = &uptime.service;
 
-        let start_time = message::takes(rounded_duration(startup_ns));
+        let start_time = FactValue::Takes(rounded_duration(startup_ns));
         let start = OutcomeFact::new(FactTopic::Start, name, message::start_of(name), start_time)
             .with_amount(startup_ns)
             .because(self.late_start_chain(name));
@@ -218,7 +224,7 @@ impl<'r> FactSource<'r> {
             FactTopic::Shortage,
             name,
             message::shortage_of(name),
-            compare::duration(rounded_duration(uptime.short_ns)),
+            FactValue::Duration(rounded_duration(uptime.short_ns)),
         )
         .with_amount(uptime.short_ns);
 
@@ -228,7 +234,7 @@ impl<'r> FactSource<'r> {
     fn fewest_fact(&self, uptime: &ServiceUptime) -> OutcomeFact {
         let name = &uptime.service;
         let title = message::fewest_of(name);
-        let fact = OutcomeFact::new(FactTopic::Fewest, name, title, message::none_lost());
+        let fact = OutcomeFact::new(FactTopic::Fewest, name, title, FactValue::NoneLost);
         let Some(lowest) = uptime.lowest else {
             return fact;
         };
@@ -238,7 +244,10 @@ impl<'r> FactSource<'r> {
             matches!(chain.effect, EffectKind::Outage | EffectKind::Shortfall)
                 && points.any(|it| it.at_ns == chain.from_ns && it.available == lowest.available)
         };
-        let value = message::available(lowest.available, lowest.target());
+        let value = FactValue::Available {
+            available: lowest.available,
+            wanted: lowest.target(),
+        };
         fact.bad(value, lowest.available, None)
             .because(self.chains.longest(name, &begins_at_lowest))
     }
@@ -262,7 +271,7 @@ impl<'r> FactSource<'r> {
             status.present() + placement::unreported_count(swarm, service)
         };
 
-        let value = describe_task_count(swarm, service, &status, count);
+        let value = final_task_count(swarm, service, &status, count);
         let mut fact = OutcomeFact::new(FactTopic::Tasks, name, message::tasks_of(name), value);
         fact.amount = count;
         fact.is_as_created = uptime.is_some_and(|it| has_always_desired(it, count));
@@ -306,7 +315,7 @@ impl<'r> FactSource<'r> {
     fn add_update(&mut self, service: &'r Service) {
         let name = service.name();
         let title = message::update_of(name);
-        let mut fact = OutcomeFact::new(FactTopic::Update, name, title, compare::not_ended());
+        let mut fact = OutcomeFact::new(FactTopic::Update, name, title, FactValue::NotEnded);
         if let Some(finding) = self.take_finding(&UPDATE_FAILURES, name) {
             self.facts.push(failed_update(fact, finding));
             return;
@@ -323,8 +332,10 @@ impl<'r> FactSource<'r> {
             if completed_at <= started_at {
                 return;
             }
-            fact.amount = completed_at.since(started_at);
-            fact.value = message::takes(rounded_duration(fact.amount));
+            let lasting_ns = completed_at.since(started_at);
+            fact = fact
+                .with_value(FactValue::Takes(rounded_duration(lasting_ns)))
+                .with_amount(lasting_ns);
         }
 
         fact.cause = Some(details::update_settings(self.simulation.swarm(), service));
@@ -342,10 +353,10 @@ impl<'r> FactSource<'r> {
         };
 
         let value = match fate {
-            DataFate::Kept => message::kept(),
-            DataFate::Unused => message::unused(),
-            DataFate::LeftBehind => message::left_behind(),
-            DataFate::Destroyed => message::lost(),
+            DataFate::Kept => FactValue::Kept,
+            DataFate::Unused => FactValue::Unused,
+            DataFate::LeftBehind => FactValue::LeftBehind,
+            DataFate::Destroyed => FactValue::Lost,
         };
         let mut fact = OutcomeFact::new(FactTopic::Data, name, message::data_of(name), value);
 
@@ -374,9 +385,9 @@ impl<'r> FactSource<'r> {
         };
 
         let value = if finding.is_over {
-            message::two_for(rounded_duration(finding.lasting_ns))
+            FactValue::TwoFor(rounded_duration(finding.lasting_ns))
         } else {
-            message::two_at_end()
+            FactValue::TwoAtEnd
         };
         let moments = self
             .moments
@@ -397,23 +408,32 @@ impl<'r> FactSource<'r> {
     }
 }
 
-fn describe_task_count(
+fn final_task_count(
     swarm: &Swarm,
     service: &Service,
     status: &ServiceStatus,
     count: u64,
-) -> Message {
+) -> FactValue {
     let has_old_task = || {
         let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
         tasks.any(|task| task.is_wanted() && task.spec != service.spec.task)
     };
 
     if status.is_job {
-        compare::count_of(count, status.wanted)
+        FactValue::Completed {
+            completed: count,
+            wanted: status.wanted,
+        }
     } else if count > status.wanted && has_old_task() {
-        message::running_with_old(count, status.wanted)
+        FactValue::RunningWithOld {
+            running: count,
+            wanted: status.wanted,
+        }
     } else {
-        message::running(count, status.wanted)
+        FactValue::Running {
+            running: count,
+            wanted: status.wanted,
+        }
     }
 }
 
@@ -429,9 +449,9 @@ fn has_always_desired(uptime: &ServiceUptime, count: u64) -> bool {
 /// Puts into the `fact` of an update that it is stuck or paused, or was rolled back.
 fn failed_update(fact: OutcomeFact, finding: &RatedFinding) -> OutcomeFact {
     let value = match finding.kind {
-        FindingKind::UpdateStuck => message::stuck(),
-        FindingKind::UpdatePaused => message::paused(),
-        _ => message::rolled_back(),
+        FindingKind::UpdateStuck => FactValue::Stuck,
+        FindingKind::UpdatePaused => FactValue::Paused,
+        _ => FactValue::RolledBack,
     };
     let reason = details::reason_or_message(finding);
     let mut fact = fact

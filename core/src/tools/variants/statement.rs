@@ -6,7 +6,7 @@ use super::answer::{NAME_COUNT_MAX, in_runs};
 use super::cell::is_frequent;
 use super::harms::{FactGrid, FactGroup, RunRows, group_by_worst_harm};
 use super::label::AnswerLabel;
-use super::{FactTopic, OutcomeFact, sentence};
+use super::{FactTopic, OutcomeFact};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::state::message::{Message, answer};
 
@@ -65,7 +65,9 @@ impl<'f> Statement<'f> {
 }
 
 pub(super) fn counts_few_requests(fact: &OutcomeFact) -> bool {
-    sentence::count_in(fact, "sent").is_some_and(|sent| fact.amount * FEW_REQUESTS_PART < sent)
+    fact.meaning
+        .sent_count()
+        .is_some_and(|sent| fact.amount * FEW_REQUESTS_PART < sent)
 }
 
 /// Returns the statements on the harms, the worst first. Each label counts the runs by itself, so

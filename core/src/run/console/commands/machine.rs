@@ -16,8 +16,8 @@ use crate::run::console::{Console, ConsoleResult};
 use crate::run::scenario::{Action, EngineControl, SshCall};
 use crate::shell::syntax::Script;
 use crate::shell::{BuiltPipeline, Call, Line, OptionTable, WORKING_DIRECTORY, absolute};
-use crate::state::context::RecordKind;
-use crate::state::message::{fault, listed};
+use crate::state::context::FaultEvent;
+use crate::state::message::listed;
 
 const NO_OPTIONS: OptionTable = OptionTable("");
 
@@ -390,14 +390,10 @@ fn apply_engine_actions(
         return Err(refusal.why.clone());
     }
 
-    let unknown_keys_code = fault::engine_config_unknown("", "").code();
     let (records, first) = state.simulation.records_from(first_record);
-    Ok(records[first..]
-        .iter()
-        .find_map(|record| match &record.what {
-            RecordKind::Fault { what, .. } if what.code() == unknown_keys_code => {
-                Some(what.to_string())
-            }
-            _ => None,
-        }))
+    let mut new_records = state.simulation.with_fault_events(&records[first..]);
+    Ok(new_records.find_map(|(_, event)| match event? {
+        FaultEvent::SettingsIgnored(warning) => Some(warning.to_string()),
+        _ => None,
+    }))
 }

@@ -7,6 +7,7 @@
 
 mod advice;
 pub mod causes;
+mod detail;
 mod kind;
 mod network_waits;
 mod observer;
@@ -21,6 +22,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use advice::trial_lines;
 pub use advice::{Advice, StackEdit, untested};
+pub(crate) use detail::FindingDetail;
 pub use kind::{FindingKind, SubjectKind};
 pub(crate) use network_waits::AddedDowntime;
 pub(crate) use observer::{SwarmObserver, outage_remedy, quorum_remedy, worst_first};
@@ -80,6 +82,8 @@ pub struct SwarmFinding {
     /// The number of failed requests, if the finding is about a client.
     #[serde(skip)]
     pub(crate) failed_count: u64,
+    #[serde(skip)]
+    pub(crate) detail: Option<Box<FindingDetail>>,
 }
 
 impl SwarmFinding {
@@ -106,7 +110,13 @@ impl SwarmFinding {
             is_over: false,
             cause: None,
             failed_count: 0,
+            detail: None,
         }
+    }
+
+    pub(crate) fn with_detail(self, detail: Option<FindingDetail>) -> Self {
+        let detail = detail.map(Box::new);
+        Self { detail, ..self }
     }
 
     /// Returns this finding with another severity.
@@ -211,6 +221,8 @@ pub struct RatedFinding {
     /// Why the requests of a client have failed in a search, with one line for each cause.
     #[serde(skip)]
     pub(crate) request_causes: Vec<String>,
+    #[serde(skip)]
+    pub(crate) detail: Option<Box<FindingDetail>>,
 }
 
 impl From<SwarmFinding> for RatedFinding {
@@ -240,6 +252,7 @@ impl From<SwarmFinding> for RatedFinding {
             former: None,
             requirement_word: None,
             request_causes: Vec::new(),
+            detail: finding.detail,
         }
     }
 }
@@ -275,6 +288,10 @@ impl RatedFinding {
     /// Sets whether this finding fails the verdict when `--fail-on` is not given.
     pub(crate) fn failing(self, fails: bool) -> Self {
         Self { fails, ..self }
+    }
+
+    pub(crate) fn has_detail(&self, detail: &FindingDetail) -> bool {
+        self.detail.as_deref() == Some(detail)
     }
 
     pub(crate) fn at(self, place: Option<FileLocation>) -> Self {

@@ -1,6 +1,6 @@
 //! What is wrong with a service now, and will not end by itself.
 
-use super::{FindingKind, FindingSeverity, SwarmFinding, SwarmObserver};
+use super::{FindingDetail, FindingKind, FindingSeverity, SwarmFinding, SwarmObserver};
 use crate::base::units::Duration;
 use crate::node::proxy_config;
 use crate::run::report::pitfalls;
@@ -39,7 +39,8 @@ impl ServiceProblem {
             None => counts(),
         };
 
-        let mut finding = SwarmFinding::new(self.kind, service, message);
+        let mut finding = SwarmFinding::new(self.kind, service, message)
+            .with_detail(self.why.clone().map(FindingDetail::Reason));
         finding.remedy = self.remedy.clone().or(finding.remedy);
         if self.kind.is_shortage() {
             finding.severity = FindingSeverity::of_shortfall(self.running);

@@ -81,7 +81,8 @@ impl RatedFinding {
             FindingKind::Expected | FindingKind::Exits => false,
             // Findings about under-replicated services are only grouped if they share a remedy.
             kind if kind.is_shortage() => {
-                self.remedy.as_ref().map(Message::code) == other.remedy.as_ref().map(Message::code)
+                self.remedy.as_ref().map(Message::phrasing)
+                    == other.remedy.as_ref().map(Message::phrasing)
             }
             _ => true,
         }

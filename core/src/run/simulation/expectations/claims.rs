@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::seen::{self, SeenValue};
 use super::serving::ServingCount;
 use super::tally::PlacementTally;
 use crate::base::collections::{BTreeSet, CollectTree as _};
@@ -29,10 +30,10 @@ pub(in crate::run::simulation) fn holds(stage: &Stage, claim: &Claim) -> bool {
 }
 
 /// Whether a claim holds now, and the observed values.
-pub(super) fn observe(stage: &Stage, claim: &Claim) -> (bool, Message) {
+pub(super) fn observe(stage: &Stage, claim: &Claim) -> (bool, Vec<SeenValue>) {
     let mut report = ClaimReport::with_values();
     compare(stage, claim, &mut report);
-    (report.holds, report.into_message())
+    (report.holds, report.seen.unwrap_or_default())
 }
 
 fn evaluate_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
@@ -107,7 +108,7 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
 
 fn evaluate_task(store: &Store, claim: &TaskClaim, report: &mut ClaimReport) {
     let Some(task) = newest_task(store, &claim.task) else {
-        return report.missing(|| message::no_task(&claim.task));
+        return report.value(false, || message::no_task(&claim.task));
     };
 
     report.word("state", claim.state, &task.status.state);
@@ -123,7 +124,7 @@ fn evaluate_task(store: &Store, claim: &TaskClaim, report: &mut ClaimReport) {
 
 fn evaluate_output(stage: &Stage, claim: &OutputClaim, report: &mut ClaimReport) {
     let Some(AskedOutput { output, error }) = stage.ask(&claim.on, &claim.line) else {
-        return report.missing(|| message::no_node(&claim.on));
+        return report.missing_node(&claim.on);
     };
 
     // What a command lacks says nothing if it could not run, unless the claim is about its error.
@@ -168,7 +169,9 @@ fn evaluate_service(stage: &Stage, claim: &ServiceClaim, report: &mut ClaimRepor
     let store = &stage.swarm.kernel.store;
     let Some(service) = store.service_by_name(&claim.service) else {
         let expects_absence = claim.exists == Some(false);
-        return report.value(expects_absence, || message::no_service(&claim.service));
+        return report.add(expects_absence, || {
+            SeenValue::NoService(claim.service.clone())
+        });
     };
 
     let node = claim.node.as_deref();
@@ -274,7 +277,7 @@ fn evaluate_node(store: &Store, claim: &NodeClaim, report: &mut ClaimReport) {
     }
 
     let Some(node) = newest else {
-        return report.missing(|| message::no_node(&claim.node));
+        return report.missing_node(&claim.node);
     };
     report.count("tasks", claim.tasks, || {
         let tasks = store.tasks_of_node(node.id);
@@ -296,7 +299,7 @@ fn evaluate_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
 
     let line = format!("curl --silent --show-error --fail {}", quoted(&address));
     let Some(AskedOutput { output, .. }) = stage.ask(&claim.on, &line) else {
-        return report.missing(|| message::no_node(&claim.on));
+        return report.missing_node(&claim.on);
     };
     if output.exit_code != 0 {
         return report.text("error", false, output.stderr.trim_end());
@@ -393,7 +396,7 @@ pub(in crate::run::simulation) fn newest_task<'s>(
 /// `running 2, pending 1`.
 pub(super) struct ClaimReport {
     pub(super) holds: bool,
-    seen: Option<Vec<Message>>,
+    seen: Option<Vec<SeenValue>>,
 }
 
 impl Default for ClaimReport {
@@ -414,7 +417,7 @@ impl ClaimReport {
     }
 
     pub(super) fn into_message(self) -> Message {
-        message::seen(self.seen.unwrap_or_default())
+        seen::describe(&self.seen.unwrap_or_default())
     }
 
     /// Whether this report collects the observed values.
@@ -424,31 +427,46 @@ impl ClaimReport {
 
     pub(super) fn serving(&mut self, wanted: Count, count: ServingCount) {
         let seen = count.seen_by(wanted);
-        self.value(count.meets(wanted), || match count.healthy - seen {
-            0 => message::exactly("serving", seen),
-            others => message::with_unavailable(message::exactly("serving", seen), others),
+        let what = "serving";
+        self.add(count.meets(wanted), || match count.healthy - seen {
+            0 => SeenValue::Count { what, count: seen },
+            others => SeenValue::Described(message::with_unavailable(
+                message::exactly(what, seen),
+                others,
+            )),
         });
     }
 
-    fn missing(&mut self, what: impl FnOnce() -> Message) {
-        self.value(false, what);
+    fn missing_node(&mut self, name: &str) {
+        self.add(false, || SeenValue::NoNode(name.to_owned()));
     }
 
-    pub(super) fn count(&mut self, what: &str, wanted: Option<Count>, count: impl FnOnce() -> u64) {
+    pub(super) fn count(
+        &mut self,
+        what: &'static str,
+        wanted: Option<Count>,
+        count: impl FnOnce() -> u64,
+    ) {
         if let Some(wanted) = wanted {
             let seen = count();
-            self.value(wanted.holds(seen), || message::exactly(what, seen));
+            self.add(wanted.holds(seen), || SeenValue::Count {
+                what,
+                count: seen,
+            });
         }
     }
 
     pub(super) fn word<T: PartialEq + std::fmt::Display>(
         &mut self,
-        what: &str,
+        what: &'static str,
         wanted: Option<T>,
         seen: &T,
     ) {
         if let Some(wanted) = wanted {
-            self.value(wanted == *seen, || message::value(what, &seen.to_string()));
+            self.add(wanted == *seen, || SeenValue::Text {
+                what,
+                text: seen.to_string(),
+            });
         }
     }
 
@@ -472,15 +490,20 @@ impl ClaimReport {
         }
     }
 
-    fn text(&mut self, what: &str, holds: bool, seen: &str) {
-        self.value(holds, || match seen {
-            "" => message::nothing(what),
-            seen => message::value(what, seen),
+    fn text(&mut self, what: &'static str, holds: bool, seen: &str) {
+        self.add(holds, || SeenValue::Text {
+            what,
+            text: seen.to_owned(),
         });
     }
 
-    /// Adds one part of the claim: whether it holds, and what was observed.
+    /// Adds a part of the claim whose observed value is only quoted.
     pub(super) fn value(&mut self, holds: bool, seen: impl FnOnce() -> Message) {
+        self.add(holds, || SeenValue::Described(seen()));
+    }
+
+    /// Adds one part of the claim: whether it holds, and what was observed.
+    fn add(&mut self, holds: bool, seen: impl FnOnce() -> SeenValue) {
         self.holds &= holds;
         if let Some(values) = &mut self.seen {
             values.push(seen());

@@ -5,6 +5,7 @@ mod follower;
 mod homes;
 mod load;
 mod placement;
+mod seen;
 mod selection;
 mod serving;
 mod sums;
@@ -18,6 +19,7 @@ use claims::observe;
 pub(super) use claims::{holds, newest_task};
 use follower::PlacementFollower;
 pub(super) use homes::InitialPlacements;
+pub(crate) use seen::SeenValue;
 pub(super) use serving::ServingRule;
 
 use super::stage::{Stage, earlier};
@@ -88,6 +90,8 @@ enum WatchPhase {
 pub(super) struct Expectations {
     list: Arc<[Expectation]>,
     judgements: CopyOnWrite<Vec<Judgement>>,
+    /// The values behind the words of each judgement, by index.
+    pub(super) seen_values: CopyOnWrite<FlatMap<usize, Arc<[SeenValue]>>>,
     /// Times at which expectations are evaluated, with their index; the next one is last.
     due: Vec<(SimTime, usize)>,
     /// The state in which watched expectations were last evaluated. None requests an evaluation.
@@ -325,6 +329,7 @@ impl Expectations {
 
         Self {
             judgements: vec![open; expectations.len()].into(),
+            seen_values: CopyOnWrite::default(),
             list: expectations.into(),
             due: evaluation_times(expectations),
             evaluated: None,
@@ -680,7 +685,12 @@ impl Expectations {
             // A run that was stopped for exceeding its budget has not shown that anything holds.
             Some((_, why)) => (false, why),
             None if !is_traced && holds(stage, claim) => return self.pass_unrecorded(stage, index),
-            None => observe(stage, claim),
+            None => {
+                let (claim_holds, values) = observe(stage, claim);
+                let words = seen::describe(&values);
+                self.seen_values.insert(index, values.into());
+                (claim_holds, words)
+            }
         };
 
         // A tolerance that outlasts the period must not hide a misspelt selector.

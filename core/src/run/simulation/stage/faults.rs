@@ -7,6 +7,7 @@ use crate::base::units::Duration;
 use crate::node::agent::EngineEnd;
 use crate::run::scenario::{Action, has_label};
 use crate::run::simulation::machines::SwarmMembership;
+use crate::state::context::FaultEvent;
 use crate::state::message::{Message, fault};
 use crate::state::model::{TaskName, TaskState};
 use crate::state::network::Partition;
@@ -167,7 +168,7 @@ impl Stage {
         for node in nodes {
             let name = self.hostname(node, operand);
             if self.swarm.crash(node) {
-                self.note_loss(fault::power_lost(&name), Some(node));
+                self.note_fault_event(FaultEvent::PowerLost(name, node));
                 self.abort_commands_on(node);
             } else {
                 self.note_idle_fault(fault::no_power(&name));
@@ -205,7 +206,7 @@ impl Stage {
         if let Some((node, task)) = self.running_task(name)
             && self.swarm.kill(node, task)
         {
-            self.note_fault(fault::container_killed(name));
+            self.note_fault_event(FaultEvent::ContainerKilled(name.to_owned()));
         } else {
             self.note_idle_fault(fault::no_container(name));
         }
@@ -222,10 +223,10 @@ impl Stage {
         if let Some(machine) = self.machines.find(name) {
             self.write_swarm_directory(machine);
         }
-        self.note_fault(match how {
-            EngineEnd::Killed => fault::engine_killed(name),
-            EngineEnd::Stopped => fault::engine_stopped(name),
-        });
+        match how {
+            EngineEnd::Killed => self.note_fault(fault::engine_killed(name)),
+            EngineEnd::Stopped => self.note_fault_event(FaultEvent::EngineStopped(name.to_owned())),
+        }
         self.abort_commands_on(node);
     }
 
@@ -252,7 +253,7 @@ impl Stage {
             && !self.has_engine(machine)
         {
             if let Some(ignored_settings) = self.configure_engine(machine)? {
-                self.note_fault(ignored_settings);
+                self.note_fault_event(FaultEvent::SettingsIgnored(ignored_settings));
             }
             if self.has_changed_swarm_directory(machine) {
                 return self.start_with_swarm_directory(machine);
@@ -262,9 +263,9 @@ impl Stage {
         if !self.swarm.recover(node) {
             self.note_idle_fault(fault::not_crashed(name));
         } else if has_power {
-            self.note_fault(fault::engine_started(name));
+            self.note_fault_event(FaultEvent::EngineStarted(name.to_owned()));
         } else {
-            self.note_fault(fault::power_restored(name));
+            self.note_fault_event(FaultEvent::PowerRestored(name.to_owned()));
         }
         Ok(())
     }
@@ -404,7 +405,7 @@ impl Stage {
             return self.note_fault(fault::disk_empty(name));
         };
 
-        self.note_loss(fault::disk_lost(name), Some(node));
+        self.note_fault_event(FaultEvent::DiskLost(name.to_owned(), node));
         self.abort_commands_on(node);
         self.swarm.wipe(node);
         self.remove_from_swarm(machine);

@@ -35,7 +35,7 @@ use crate::docker::http::{Request, Response};
 use crate::node::traffic::Traffic;
 use crate::run::scenario::{Scenario, Step};
 use crate::shell::Line;
-use crate::state::context::{Event, Record, RecordKind};
+use crate::state::context::{Event, FaultEvent, Record, RecordKind};
 use crate::state::message::Message;
 use crate::swarm::Swarm;
 pub(super) use account::BudgetUsage;
@@ -270,9 +270,12 @@ impl Stage {
         }
     }
 
-    /// Records a fault.
+    /// Records a fault that reports only quote.
     fn note_fault(&mut self, what: Message) {
-        self.note_loss(what, None);
+        let now = self.swarm.kernel.now;
+        let fault = RecordKind::Fault { what, lost: None };
+        self.swarm.kernel.trace.record(now, fault);
+        self.evaluate_after_fault();
     }
 
     /// Records a fault that had no effect, with the reason.
@@ -286,11 +289,13 @@ impl Stage {
         self.note_fault(what);
     }
 
-    /// Records a fault, with the node that lost power through it.
-    fn note_loss(&mut self, what: Message, lost: Option<NodeId>) {
-        let now = self.swarm.kernel.now;
-        let fault = RecordKind::Fault { what, lost };
-        self.swarm.kernel.trace.record(now, fault);
+    /// Records a fault that readers of the trace tell from others.
+    fn note_fault_event(&mut self, event: FaultEvent) {
+        self.swarm.kernel.record_fault(event);
+        self.evaluate_after_fault();
+    }
+
+    fn evaluate_after_fault(&mut self) {
         // The services that the fault changes have been noted before. This only requests the
         // evaluation.
         self.expectations.invalidate_services(std::iter::empty());

@@ -13,7 +13,7 @@ use crate::base::collections::FlatMap;
 use crate::base::kernel::World as _;
 use crate::run::simulation::machines::{Machine, SwarmMembership};
 use crate::shell::{Files, HostShells, below};
-use crate::state::context::GapKind;
+use crate::state::context::{FaultEvent, GapKind};
 use crate::state::message::{Message, fault};
 use crate::swarm::NodeBackup;
 
@@ -258,7 +258,7 @@ impl Stage {
         self.expectations.invalidate_all();
 
         if let Some(backup) = backup {
-            self.note_fault(fault::swarm_state_restored(&name));
+            self.note_fault_event(FaultEvent::BackupRestored(name));
             self.restore_node(machine, &backup);
         } else {
             self.note_fault(fault::swarm_state_gone(&name));

@@ -5,7 +5,7 @@ use super::requirement::{Cost, MonitoredRequirement, Requirement};
 use super::slow_nodes;
 use crate::base::collections::FlatMap;
 use crate::run::report::finding::{
-    FindingKind, FindingSeverity, RatedFinding, SwarmFinding, worst_first,
+    FindingDetail, FindingKind, FindingSeverity, RatedFinding, SwarmFinding, worst_first,
 };
 use crate::run::report::verdict::Verdict;
 use crate::state::message::finding;
@@ -97,7 +97,7 @@ fn rate_violation(
         let kind = requirement.finding_kinds()[0];
         let mut created = SwarmFinding::new(kind, requirement.subject(), message).rated(former);
         created.remedy.clone_from(&cost.remedy);
-        created
+        created.with_detail(Some(FindingDetail::BareViolation))
     });
 
     std::iter::once(RatedFinding::from(main_finding).of_requirement(word))

@@ -5,7 +5,7 @@ use super::deploy::LoneStack;
 use crate::docker::compose::{self, Purpose};
 use crate::manager::scheduler::tree::SpreadPreference;
 use crate::node::proxy::lacks_socket;
-use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding, SwarmFinding};
 use crate::state::context::Context;
 use crate::state::engine::{WellKnownImage, tag_version};
 use crate::state::message::{Message, finding as message};
@@ -66,7 +66,8 @@ fn warnings_of_docker(stack: &LoneStack) -> Vec<SwarmFinding> {
         }
         for key in &service.ignored_keys {
             let what = message::ignored_key(&name, key);
-            findings.push(SwarmFinding::new(FindingKind::IgnoredKey, &name, what));
+            let finding = SwarmFinding::new(FindingKind::IgnoredKey, &name, what);
+            findings.push(finding.with_detail(Some(FindingDetail::IgnoredKey(key))));
         }
     }
     findings

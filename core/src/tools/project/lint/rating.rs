@@ -10,7 +10,7 @@ use crate::docker::compose::StackText;
 use crate::node::proxy::{has_unread_providers, needs_manager};
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{
-    FindingKind, RatedFinding, ServiceProblem, SwarmFinding, SwarmObserver,
+    FindingDetail, FindingKind, RatedFinding, ServiceProblem, SwarmFinding, SwarmObserver,
 };
 use crate::run::report::problems::loops_of;
 use crate::run::report::routes::route_assumptions;
@@ -18,7 +18,7 @@ use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::simulation::Simulation;
 use crate::state::constraint::{Constraint, Operator};
 use crate::state::context::GapKind;
-use crate::state::message::{Argument, Message, finding as message, risk};
+use crate::state::message::{finding as message, risk};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::Swarm;
 use crate::swarm::local_data::has_local_data;
@@ -315,9 +315,7 @@ impl StackRating<'_> {
 
         let store = &self.swarm().kernel.store;
         let service = store.service_by_name(&finding.subject.name)?;
-        if finding.kind == Kind::BindMount
-            && text_argument(&finding.message, "path").is_some_and(|it| seems_shared(&it))
-        {
+        if finding.kind == Kind::BindMount && host_path_of(&finding).is_some_and(seems_shared) {
             return None;
         }
 
@@ -325,7 +323,7 @@ impl StackRating<'_> {
 
         self.restate(&mut finding, service);
         if finding.kind == Kind::IgnoredKey {
-            finding.place = self.place_of_ignored_key(service, &finding.message);
+            finding.place = self.place_of_ignored_key(service, &finding);
         }
 
         if finding.fails {
@@ -369,56 +367,61 @@ impl StackRating<'_> {
         use FindingKind as Kind;
 
         let name = service.name();
-        let old = &finding.message;
-        let restated = match finding.kind {
-            Kind::LocalVolume if let Some(volume) = text_argument(old, "volume") => {
-                if replicas(service) > Some(1) {
-                    message::splits_volume(name, &volume)
+        let place = match (finding.kind, finding.detail.as_deref()) {
+            (
+                Kind::LocalVolume,
+                Some(FindingDetail::Volume {
+                    name: volume,
+                    target,
+                }),
+            ) => {
+                finding.message = if replicas(service) > Some(1) {
+                    message::splits_volume(name, volume)
                 } else {
-                    message::leaves_volume(name, &volume)
-                }
+                    message::leaves_volume(name, volume)
+                };
+                self.place_of_mount(service, target)
             }
-            Kind::BindMount if let Some(path) = text_argument(old, "path") => {
-                message::needs_path(name, &path)
+            (Kind::BindMount, Some(FindingDetail::HostPath { path, target })) => {
+                finding.message = message::needs_path(name, path);
+                self.place_of_mount(service, target)
             }
-            Kind::Route => message::within(name, old.clone()),
-            _ => return,
-        };
-        let place = match finding.kind {
-            Kind::Route => self.place_of_label(service, old),
-            _ => self.place_of_mount(service, old),
+            (Kind::Route, _) => {
+                finding.message = message::within(name, finding.message.clone());
+                self.place_of_label(service, finding)
+            }
+            _ => None,
         };
 
-        finding.message = restated;
         if place.is_some() {
             finding.place = place;
         }
     }
 
-    /// Returns the line of the key that a message names, or else that of the placement preferences.
-    fn place_of_ignored_key(&self, service: &Service, message: &Message) -> Option<FileLocation> {
-        match text_argument(message, "key") {
-            Some(key) => self.review.place(service.name(), &[&key]),
-            None => self
+    /// Returns the line of the key that a finding names, or else that of the placement preferences.
+    fn place_of_ignored_key(
+        &self,
+        service: &Service,
+        finding: &RatedFinding,
+    ) -> Option<FileLocation> {
+        match finding.detail.as_deref() {
+            Some(FindingDetail::IgnoredKey(key)) => self.review.place(service.name(), &[key]),
+            _ => self
                 .review
                 .place(service.name(), &["deploy", "placement", "preferences"]),
         }
     }
 
-    /// Returns the line of the label that a message is about.
-    fn place_of_label(&self, service: &Service, message: &Message) -> Option<FileLocation> {
-        let label = ["label", "name", "router"]
-            .iter()
-            .find_map(|name| text_argument(message, name))?;
-        self.place_of_item(service, &["deploy", "labels"], &|item| {
-            item.contains(&label)
-        })
+    /// Returns the line of the label that a finding is about.
+    fn place_of_label(&self, service: &Service, finding: &RatedFinding) -> Option<FileLocation> {
+        let FindingDetail::LabelPart(part) = finding.detail.as_deref()? else {
+            return None;
+        };
+        self.place_of_item(service, &["deploy", "labels"], &|item| item.contains(part))
     }
 
-    /// Returns the line of the mount that a message is about.
-    fn place_of_mount(&self, service: &Service, message: &Message) -> Option<FileLocation> {
-        let target = text_argument(message, "target")?;
-        self.place_of_item(service, &["volumes"], &|item| mounts_at(item, &target))
+    fn place_of_mount(&self, service: &Service, target: &str) -> Option<FileLocation> {
+        self.place_of_item(service, &["volumes"], &|item| mounts_at(item, target))
     }
 
     /// Returns the line of the first matching item under `keys`, in the last file that has one.
@@ -443,7 +446,7 @@ impl StackRating<'_> {
         match finding.kind {
             FindingKind::NeverRestarts => may_be_one_off(service),
             FindingKind::NoNode => names_machine(service),
-            FindingKind::SharedData => finding.message.arg("shared_path").is_some(),
+            FindingKind::SharedData => finding.has_detail(&FindingDetail::AssumesSharedPath),
             // The missing file may have a variable that moves the data into a mount.
             FindingKind::NoVolume => {
                 has_local_data(&service.spec.task) && self.review.lacks_env_file(service.name())
@@ -456,11 +459,10 @@ impl StackRating<'_> {
                 // The members of a cluster, such as etcd's, each have their own copy of the data.
                 let has_copy_per_node =
                     replicas(service) > Some(1) && service.spec.task.placement.max_replicas == 1;
-                let target = text_argument(&finding.message, "target").unwrap_or_default();
-                has_copy_per_node || target.split('/').any(|it| SCRATCH_FOLDERS.contains(&it))
+                has_copy_per_node || is_about_scratch_volume(finding)
             }
-            FindingKind::HostData => text_argument(&finding.message, "path")
-                .is_some_and(|path| seems_shared(&path) || self.stack.lone.has_placeholder(&path)),
+            FindingKind::HostData => host_path_of(finding)
+                .is_some_and(|path| seems_shared(path) || self.stack.lone.has_placeholder(path)),
             _ => false,
         }
     }
@@ -582,11 +584,16 @@ fn names_machine(service: &Service) -> bool {
     selects(service, &["node.id", "node.ip"])
 }
 
-/// Returns an argument of a message, or of one of its parts.
-fn text_argument(message: &Message, name: &str) -> Option<String> {
-    message.args().find_map(|(key, value)| match value {
-        Argument::Text(text) if key == name => Some(text.clone()),
-        Argument::Message(part) => text_argument(part, name),
+fn host_path_of(finding: &RatedFinding) -> Option<&str> {
+    match finding.detail.as_deref()? {
+        FindingDetail::HostPath { path, .. } => Some(path),
         _ => None,
-    })
+    }
+}
+
+fn is_about_scratch_volume(finding: &RatedFinding) -> bool {
+    let Some(FindingDetail::Volume { target, .. }) = finding.detail.as_deref() else {
+        return false;
+    };
+    target.split('/').any(|it| SCRATCH_FOLDERS.contains(&it))
 }

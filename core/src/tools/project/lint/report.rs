@@ -11,9 +11,9 @@ use crate::docker::compose;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
 };
-use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SubjectKind};
+use crate::run::report::finding::{Advice, FindingDetail, FindingKind, RatedFinding, SubjectKind};
 use crate::run::report::verdict::AssumptionKind;
-use crate::state::message::listed;
+use crate::state::message::{Phrasing, listed};
 use crate::tools::plan::Deployment;
 
 /// From this many on, warnings of one kind share an entry of the text.
@@ -85,10 +85,12 @@ fn advice(finding: &RatedFinding) -> Option<String> {
 
 /// Returns what warnings have in common if one can stand for the others. An ignored `restart` must
 /// not hide an ignored `devices`.
-fn topic(finding: &RatedFinding) -> (FindingKind, String, Option<String>) {
-    let message = &finding.message;
-    let key = message.arg("key").map(ToString::to_string);
-    (finding.kind, message.code().to_owned(), key)
+fn topic(finding: &RatedFinding) -> (FindingKind, Phrasing, Option<&str>) {
+    let key = match finding.detail.as_deref() {
+        Some(FindingDetail::IgnoredKey(key)) => Some(*key),
+        _ => None,
+    };
+    (finding.kind, finding.message.phrasing(), key)
 }
 
 fn file_and_line(finding: &RatedFinding) -> Option<String> {

@@ -83,7 +83,7 @@ impl StackRoutes {
         let why = route
             .why
             .as_ref()
-            .map(ToString::to_string)
+            .map(|it| it.message.to_string())
             .unwrap_or_default();
         if stack.has_placeholder(&why) {
             return;

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use super::findings::Findings;
 use super::odds::FailureSetIndex;
 use crate::base::collections::StableSort as _;
-use crate::run::report::finding::RatedFinding;
+use crate::run::report::finding::{FindingDetail, RatedFinding};
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::state::message::Message;
 use crate::state::message::finding::violated;
@@ -220,6 +220,7 @@ impl Findings {
         let expectation = &self.promises[requirement].promise;
         for finding in &mut self.verdict.findings {
             if expectation.is_violated_by(finding) {
+                finding.detail = Some(Box::new(FindingDetail::BareViolation));
                 finding.message = violated(expectation.title(), effect.clone());
                 finding.text = finding.message.to_string().replace('\n', " / ");
             }
