@@ -29,3 +29,11 @@ type AllStayUp = Extract<Json.Message, { code: "answer.all_stay_up" }>;
 const allStayUp: AllStayUp = { code: "answer.all_stay_up", args: {}, text: "all services stay up" };
 const withAllStayUp = (messages: Json.Message[]) => [...messages, allStayUp];
 assert.deepEqual(withAllStayUp([]), [allStayUp]);
+
+// A retired code still narrows `args`, as it did in the last release that wrote it: here 0.5 and 0.3.
+function retiredArgument(message: Json.Message): string | number | undefined {
+  if (message.code === "experiment.node_is_paused") return message.args.node;
+  return message.code === "experiment.on_nodes" ? message.args.count : undefined;
+}
+const paused: Json.MessageArgs["experiment.node_is_paused"] = { node: "worker1" };
+assert.equal(retiredArgument({ code: "experiment.node_is_paused", args: paused, text: "" }), "worker1");

@@ -70,7 +70,10 @@ fn definitions() -> Map<String, Value> {
 }
 
 fn messages() -> Value {
-    let messages = message::catalog().map(|entry| {
+    let current = message::catalog().map(|entry| (entry, false));
+    let retired = message::retired_catalog().map(|entry| (entry, true));
+
+    let messages = current.chain(retired).map(|(entry, is_retired)| {
         let parameters = entry
             .parameters
             .iter()
@@ -80,6 +83,7 @@ fn messages() -> Value {
             "about": entry.about.trim(),
             "english": entry.english,
             "parameters": parameters.collect::<Value>(),
+            "is_retired": is_retired,
         })
     });
     messages.collect()

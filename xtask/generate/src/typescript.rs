@@ -55,7 +55,7 @@ fn write_constants(text: &mut String, schema: &Value) {
 fn write_messages(text: &mut String, definition: &Value, messages: &Value) {
     text.push_str(
         "\n/** What each message is given, by its code. \
-         A translation has a text for every one. */\n\
+         A translation has a text for every one that is not retired. */\n\
          export interface MessageArgs {\n",
     );
     for message in messages.as_array().into_iter().flatten() {
@@ -65,14 +65,32 @@ fn write_messages(text: &mut String, definition: &Value, messages: &Value) {
 
     write_comment(text, "", definition);
     text.push_str(MESSAGE_TYPE);
-    write_later_codes(text, messages);
+
+    text.push_str(LATER_CODES);
+    write_codes(text, messages, |message| {
+        !CODES_WITH_MEMBER
+            .lines()
+            .any(|code| message["code"] == code)
+    });
+
+    text.push_str(RETIRED_CODES);
+    write_codes(text, messages, is_retired);
+}
+
+fn is_retired(message: &Value) -> bool {
+    message["is_retired"] == true
 }
 
 /// Writes the member of `MessageArgs` for one message.
 fn write_message_args(text: &mut String, message: &Value) {
     let about = string(&message["about"]);
     let english = string(&message["english"]);
-    let _ = writeln!(text, "  /** {about}\n   * @example {english} */");
+    let tag = if is_retired(message) {
+        "@deprecated Only results of earlier versions have it.".to_owned()
+    } else {
+        format!("@example {english}")
+    };
+    let _ = writeln!(text, "  /** {about}\n   * {tag} */");
 
     let mut fields = Vec::new();
     for parameter in message["parameters"].as_array().into_iter().flatten() {
@@ -91,7 +109,8 @@ fn string(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// The codes that have a member of their own in the union `Message`: those of version 0.5.
+/// The codes that have a member of their own in the union `Message`: those of all versions up to
+/// 0.5, retired or not.
 ///
 /// TypeScript refuses ordinary expressions on a union of more than 1,000 object types, so this list
 /// cannot grow. All later messages share one member.
@@ -105,16 +124,19 @@ export type Message =
   | { code: LaterMessageCode; args: MessageArgs[LaterMessageCode]; text: string };
 ";
 
-fn write_later_codes(text: &mut String, messages: &Value) {
-    text.push_str(
-        "\n/** The codes since 0.6. \
-         They do not narrow `args`, whose type is `MessageArgs[CODE]`. */\n\
-         type LaterMessageCode =",
-    );
+const LATER_CODES: &str = "
+/** The codes since 0.6. They do not narrow `args`, whose type is `MessageArgs[CODE]`. */
+type LaterMessageCode =";
+
+const RETIRED_CODES: &str = "
+/** The codes that only earlier versions write. Programs and stored results may still have them. */
+export type RetiredMessageCode =";
+
+/// Writes the union of the codes of the selected messages.
+fn write_codes(text: &mut String, messages: &Value, is_selected: fn(&Value) -> bool) {
     for message in messages.as_array().into_iter().flatten() {
-        let code = &message["code"];
-        if !CODES_WITH_MEMBER.lines().any(|line| code == line) {
-            let _ = write!(text, "\n  | {code}");
+        if is_selected(message) {
+            let _ = write!(text, "\n  | {}", message["code"]);
         }
     }
     text.push_str(";\n");

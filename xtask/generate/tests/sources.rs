@@ -10,6 +10,27 @@ fn generated_files_are_current() {
     }
 }
 
+/// A program that names a code has to compile, also after that code is retired.
+#[test]
+fn every_released_message_code_is_in_the_typescript_types() {
+    let types = include_str!("../../../wasm/playground/src/core.ts");
+    let (_, rest) = types
+        .split_once("type RetiredMessageCode =")
+        .expect("the type");
+    let (retired_codes, _) = rest.split_once(';').expect("its end");
+
+    for line in include_str!("../../released-api/message-codes.list").lines() {
+        let code = line.split(' ').next().expect("a code");
+        let literal = format!("\"{code}\"");
+        assert!(types.contains(&format!("\n  {literal}: ")), "{line}");
+        assert_eq!(
+            retired_codes.contains(&literal),
+            line.ends_with("(retired)"),
+            "{line}"
+        );
+    }
+}
+
 /// The first scenario of the guide is valid, and its expectations hold.
 #[test]
 fn the_scenario_of_the_guide_holds() {

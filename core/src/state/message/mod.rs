@@ -255,6 +255,11 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
     parts.into_iter().flatten()
 }
 
+/// The messages that only earlier releases write.
+pub(crate) fn retired_catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
+    retired::CATALOG.iter()
+}
+
 pub use crate::compat::in_state_message::*;
 
 #[cfg(test)]
@@ -287,7 +292,7 @@ mod tests {
     #[test]
     fn codes_are_unique() {
         let mut codes: Vec<&str> = catalog()
-            .chain(retired::CATALOG)
+            .chain(retired_catalog())
             .map(|entry| entry.code)
             .collect();
         let count = codes.len();

@@ -4,7 +4,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
-use super::{Argument, Message, catalog, retired};
+use super::{Argument, Message, catalog, retired_catalog};
 
 /// The variant of [`Argument`] that a parameter has. Its JSON alone does not tell.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +52,7 @@ impl<'de> Deserialize<'de> for Message {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let StoredMessage { code, args } = StoredMessage::deserialize(deserializer)?;
         let entry = catalog()
-            .chain(retired::CATALOG)
+            .chain(retired_catalog())
             .find(|entry| entry.code == code)
             .ok_or_else(|| D::Error::custom(format!("unknown message `{code}`")))?;
 

@@ -4,11 +4,12 @@
  *
  * The page waits for this file before anything else runs, so it imports no file that needs the texts.
  */
-import type { Message, MessageArgs } from "../core";
+import type { Message, MessageArgs, RetiredMessageCode } from "../core";
 import { notes } from "./notes.ko";
 import { variants as variantNames } from "./variants.ko";
 
-export type Wording = { [Code in keyof MessageArgs]: (args: MessageArgs[Code]) => string };
+type CurrentCode = Exclude<keyof MessageArgs, RetiredMessageCode>;
+export type Wording = { [Code in CurrentCode]: (args: MessageArgs[Code]) => string };
 
 /** A length of time as docker writes it: `1m30s`, `250ms`. */
 function duration(ns: number): string {
@@ -114,14 +115,14 @@ const VALUES: Record<string, string> = {
 /** A text of a scenario: those of the project are translated. */
 export const note = (text: string) => notes[text] ?? text;
 
-/** A message in Korean. */
+/** A message in Korean. One with a retired code keeps its English text. */
 export function say(message: Message): string {
-  const word = ko[message.code] as (args: Message["args"]) => string;
-  return word(message.args);
+  const word = ko[message.code as CurrentCode] as ((args: Message["args"]) => string) | undefined;
+  return word ? word(message.args) : message.text;
 }
 
 /** Triggers are noun phrases in a list of causes. The narrator says the common ones as whole sentences. */
-const HAPPENED: Partial<Wording> = {
+const HAPPENED: { [Code in keyof MessageArgs]?: (args: MessageArgs[Code]) => string } = {
   "cause.power_lost": ({ nodes }) => `${list(nodes)}의 전원이 꺼졌습니다`,
   "cause.disk_lost": ({ nodes }) => `${list(nodes)}의 디스크가 손실되었습니다`,
   "cause.engine_killed": ({ nodes }) => `${list(nodes)}의 엔진이 강제 종료되었습니다`,
@@ -1046,6 +1047,7 @@ export const ko: Wording = {
   "experiment.paused": () => "일시 중지됨",
   "experiment.rolled_back": () => "롤백됨",
   "experiment.left_behind": () => "이전 노드에 남음",
+  "experiment.cache_lost": () => "상실 (캐시일 수 있음)",
   "experiment.two_for": ({ lasting_ns }) => `${duration(lasting_ns)} 동안 두 개`,
   "experiment.two_at_end": () => "끝까지 두 개",
   "experiment.yes": () => "있음",
@@ -1367,6 +1369,10 @@ export const ko: Wording = {
   "cause.data_unmounted": ({ task, storage }) =>
     `${josa(task, "이/가")} 더 이상 ${josa(storage, "을/를")} 마운트하지 않습니다`,
   "cause.data_destroyed": ({ node, storage, task }) => `${node}의 "${storage}"에 있던 ${task}의 데이터가 사라졌습니다`,
+  "cause.data_lost_with_task": ({ task, path }) =>
+    `이름 있는 볼륨이 없어 "${path}"의 데이터가 ${josa(task, "과/와")} 함께 사라졌습니다`,
+  "cause.cache_lost_with_task": ({ task, path }) =>
+    `"${path}"의 데이터(캐시일 수 있음)가 ${josa(task, "과/와")} 함께 사라졌습니다`,
   "cause.command_lost": ({ at_ns, node, command }) =>
     `${duration(at_ns)}에 ${node}에서 입력한 ${code(command)} 명령이 실패했습니다`,
   "cause.command_without_leader": ({ at_ns, node, command }) =>
