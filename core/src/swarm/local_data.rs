@@ -60,7 +60,8 @@ fn is_everywhere(path: &str) -> bool {
             .any(|common| format!("{common}/").starts_with(&path))
 }
 
-/// Whether tasks write to the disk of their node.
+/// Whether tasks can write to the disk of their node. Advice does not move such tasks, even if the
+/// files are only settings, which another node may lack. `container_data` says which are data.
 pub(crate) fn has_local_data(spec: &TaskSpec) -> bool {
     spec.container.mounts.iter().any(is_local_data)
 }

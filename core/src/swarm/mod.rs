@@ -24,6 +24,7 @@ mod availability_history;
 mod backup;
 pub(crate) mod cause_log;
 mod certificates;
+pub(crate) mod container_data;
 mod containers;
 mod degraded_periods;
 mod entrances;

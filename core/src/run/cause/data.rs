@@ -1,4 +1,5 @@
-//! Whether the tasks of a service still have what they wrote to the disks of their nodes.
+//! Whether the tasks of a service still have what they wrote to their containers, or to the disks of
+//! their nodes.
 
 use super::index::{SwarmCauseIndex, TaskLifecycle};
 use super::triggers::Trigger;
@@ -7,8 +8,9 @@ use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::state::message::{Message, cause as message};
 use crate::state::model::Mount;
-use crate::swarm::cause_log::{NodeSetback, ShutdownReason};
-use crate::swarm::local_data::{is_local_data, is_local_volume};
+use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
+use crate::swarm::container_data::{ContainerData, DataKind, DataPlace, container_data};
+use crate::swarm::local_data::is_local_volume;
 
 /// What has become of a service's data on the disks of nodes. The variants are ordered from
 /// harmless to worst.
@@ -18,9 +20,20 @@ pub(crate) enum DataFate {
     Kept,
     /// The data is still on its node, but its replica does not run.
     Unused,
+    /// What may be only a cache has gone with its task.
+    CacheLost,
     /// A replica has started without its data.
     LeftBehind,
+    /// The data of a database has gone with its task.
+    DatabaseLost,
+    /// The volume or the disk with the data is gone.
     Destroyed,
+}
+
+impl DataFate {
+    pub(super) const fn is_lost_with_task(self) -> bool {
+        matches!(self, Self::CacheLost | Self::DatabaseLost)
+    }
 }
 
 /// The moment at which a replica has lost its data.
@@ -47,7 +60,7 @@ impl<'s> SwarmCauseIndex<'s> {
     fn intact_data_fate(&self, tasks: &[TaskLifecycle<'s>]) -> Option<DataFate> {
         let last = tasks
             .iter()
-            .rfind(|life| life.ran_at().is_some() && local_mounts(life).next().is_some())?;
+            .rfind(|life| life.ran_at().is_some() && local_data(life).next().is_some())?;
         match self.swarm.kernel.store.task(last.task.id) {
             Some(task) if self.swarm.is_alive(task) => Some(DataFate::Kept),
             _ => Some(DataFate::Unused),
@@ -60,10 +73,19 @@ impl<'s> SwarmCauseIndex<'s> {
         let mut losses = Vec::new();
         for tasks in self.runs_by_slot(service).values() {
             for (index, life) in tasks.iter().enumerate() {
-                let successor = tasks.get(index + 1);
-                for mount in local_mounts(life) {
-                    losses.extend(self.destroyed_data(life, mount));
-                    losses.extend(successor.and_then(|it| self.data_left_behind(life, it, mount)));
+                let successor = tasks.get(index + 1).copied();
+                for data in local_data(life) {
+                    match data.place {
+                        DataPlace::Mount(mount) => {
+                            losses.extend(self.destroyed_data(life, mount));
+                            losses.extend(
+                                successor.and_then(|it| self.data_left_behind(life, it, mount)),
+                            );
+                        }
+                        DataPlace::Task { path, .. } => {
+                            losses.extend(self.lost_with_task(life, successor, data.kind, path));
+                        }
+                    }
                 }
             }
         }
@@ -72,6 +94,38 @@ impl<'s> SwarmCauseIndex<'s> {
         losses.order_by_key(|it| (std::cmp::Reverse(it.fate), it.at));
         losses.dedup_by_key(|it| (it.fate, it.at));
         losses
+    }
+
+    /// Returns the loss of the data at `path` in a task, once that has ended or its successor runs.
+    fn lost_with_task(
+        &self,
+        life: &TaskLifecycle<'s>,
+        successor: Option<&TaskLifecycle<'s>>,
+        kind: DataKind,
+        path: &str,
+    ) -> Option<DataLoss<'s>> {
+        let ended_at = life.time_of(|it| matches!(it, TaskEvent::Ended(..)));
+        let replaced_at = successor.and_then(TaskLifecycle::ran_at);
+        let at = ended_at.into_iter().chain(replaced_at).min()?;
+
+        let name = &self.task_name(life);
+        let (fate, message) = if kind == DataKind::Database {
+            (
+                DataFate::DatabaseLost,
+                message::data_lost_with_task(name, path),
+            )
+        } else {
+            (
+                DataFate::CacheLost,
+                message::cache_lost_with_task(name, path),
+            )
+        };
+        Some(DataLoss {
+            fate,
+            at,
+            message,
+            triggers: self.why_terminated(life),
+        })
     }
 
     /// Returns the loss of a mount that has been wiped or removed since a task ran with it.
@@ -158,11 +212,12 @@ impl<'s> SwarmCauseIndex<'s> {
     }
 }
 
-fn local_mounts<'s>(life: &TaskLifecycle<'s>) -> impl Iterator<Item = &'s Mount> {
-    life.task
-        .spec
-        .container
-        .mounts
-        .iter()
-        .filter(|it| is_local_data(it))
+/// Returns the data that a task has had on its node.
+fn local_data<'s>(life: &TaskLifecycle<'s>) -> impl Iterator<Item = ContainerData<'s>> {
+    // A task that has never served has stored nothing, but its mounts may hold earlier data.
+    let has_served = life
+        .time_of(|it| matches!(it, TaskEvent::Available { .. }))
+        .is_some();
+    container_data(&life.task.spec.container)
+        .filter(move |data| data.is_local() && (has_served || data.mount().is_some()))
 }

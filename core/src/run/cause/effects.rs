@@ -16,7 +16,7 @@ use crate::run::cause::command_name::within_sentence;
 use crate::state::message::{CommandLine, Message, cause as message, service as advice};
 use crate::state::model::Service;
 use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent, StepOrigin};
-use crate::swarm::local_data::has_local_data;
+use crate::swarm::container_data::container_data;
 use crate::swarm::{Degradation, DegradedPeriod, Swarm};
 
 /// Per service, only this many of the worst past outages, and of the worst data losses, get a chain
@@ -159,9 +159,9 @@ impl<'s> CauseFinder<'s> {
     }
 
     fn cause_index_for_data(&self, service: &Service) -> Option<&SwarmCauseIndex<'s>> {
-        let mut specs = service.previous_spec.iter().chain([&service.spec]);
-        let has_data = !service.spec.mode.is_job() && specs.any(|it| has_local_data(&it.task));
-        if !has_data {
+        let specs = service.previous_spec.iter().chain([&service.spec]);
+        let mut data = specs.flat_map(|spec| container_data(&spec.task.container));
+        if service.spec.mode.is_job() || !data.any(|it| it.is_local()) {
             return None;
         }
         self.complete_cause_index()
@@ -173,7 +173,10 @@ impl<'s> CauseFinder<'s> {
             return Vec::new();
         };
 
-        let losses = past.data_losses(service.id, self.since);
+        // Every task of such a service loses its data in the same way, so the first stands for all.
+        let mut losses = past.data_losses(service.id, self.since);
+        losses.dedup_by(|later, first| later.fate == first.fate && first.fate.is_lost_with_task());
+
         let chains = losses.into_iter().map(|loss| {
             self.chain(
                 EffectKind::Data,

@@ -68,6 +68,10 @@ messages! {
     data_unmounted(task: &str, #[quoted] storage: &str) = "{task} no longer mounts \"{storage}\"";
     /// The volume or path of a task no longer exists.
     data_destroyed(task: &str, #[quoted] storage: &str, node: &str) = "the data of {task} in \"{storage}\" on {node} is gone";
+    /// The data of a database was in its container or in an anonymous volume.
+    data_lost_with_task(task: &str, #[quoted] path: &str) = "{task} lost its data in \"{path}\" (no named volume holds it)";
+    /// Other data was in a container or in an anonymous volume.
+    cache_lost_with_task(task: &str, #[quoted] path: &str) = "{task} lost its data in \"{path}\" (perhaps only a cache)";
     /// A command was typed on a node whose engine did not answer.
     command_lost(command: CommandLine, node: &str, at_ns: Duration) = "{command}, typed on {node} at {at_ns}, failed";
     /// A command needed the leader of the managers.

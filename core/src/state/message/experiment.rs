@@ -89,6 +89,8 @@ messages! {
     rolled_back() = "rolled back";
     /// A task has started without its data.
     left_behind() = "left behind";
+    /// Data that is no database has gone with its task.
+    cache_lost() = "lost, but may be only a cache";
     /// One replica had two containers.
     two_for(lasting_ns: Duration) = "two for {lasting_ns}";
     /// One replica still has two containers when the run ends.
@@ -124,7 +126,7 @@ messages! {
     /// Another one.
     with_slow_image(cause: Message, delay_ns: Duration) = "{cause}, with {delay_ns} more for each start";
     /// Why the tasks of a service are spread unevenly.
-    not_rebalanced(nodes: u64) = "{nodes} nodes could take its tasks now, but Swarm does not move a running task to even out the load";
+    not_rebalanced(nodes: u64) = "{nodes} {nodes?node|nodes} could take its tasks now, but Swarm does not move a running task to even out the load";
     /// A difference that other seeds do not show.
     only_chance(runs: u64) = "the difference is due to chance. In {runs} runs of each, the variants behave alike";
 

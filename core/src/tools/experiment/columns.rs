@@ -16,7 +16,7 @@ use crate::run::simulation::{Budget, RunOptions, Simulation};
 use crate::state::context::{Amendment, OverrideEffect};
 use crate::swarm::Swarm;
 use crate::swarm::cause_log::CauseEntry;
-use crate::swarm::local_data::has_local_data;
+use crate::swarm::container_data::leaves_data_behind;
 use crate::tools::batch::{BatchInput, Invalid};
 use crate::tools::sweep::Variation;
 
@@ -86,11 +86,9 @@ impl ExperimentColumn {
     pub(super) fn note_lost_data(&mut self, imported: &[ExistingTask], swarm: &Swarm) {
         let nodes: FlatSet<&String> = self.scenario.nodes.iter().map(|it| &it.name).collect();
         let has_data = |name: &str| {
-            swarm
-                .kernel
-                .store
-                .service_by_name(name)
-                .is_some_and(|it| !it.spec.mode.is_of_nodes() && has_local_data(&it.spec.task))
+            swarm.kernel.store.service_by_name(name).is_some_and(|it| {
+                !it.spec.mode.is_of_nodes() && leaves_data_behind(&it.spec.task.container)
+            })
         };
 
         let lost: FlatSet<String> = imported

@@ -31,7 +31,7 @@ use crate::state::message::{Message, compare, experiment as message, finding};
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum FactTopic {
-    /// Whether the tasks of a service have kept their volumes.
+    /// Whether the tasks of a service have kept their data.
     Data,
     /// For how many nanoseconds the managers had no majority, at a stretch.
     Quorum,

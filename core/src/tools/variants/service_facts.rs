@@ -355,20 +355,25 @@ impl<'r> FactSource<'r> {
         let value = match fate {
             DataFate::Kept => FactValue::Kept,
             DataFate::Unused => FactValue::Unused,
+            DataFate::CacheLost => FactValue::CacheLost,
             DataFate::LeftBehind => FactValue::LeftBehind,
-            DataFate::Destroyed => FactValue::Lost,
+            DataFate::DatabaseLost | DataFate::Destroyed => FactValue::Lost,
         };
         let mut fact = OutcomeFact::new(FactTopic::Data, name, message::data_of(name), value);
 
         if fate == DataFate::LeftBehind {
             fact.cause = finding.map(|it| it.message.clone());
         }
-        if matches!(fate, DataFate::LeftBehind | DataFate::Destroyed) {
+        if fate >= DataFate::CacheLost {
             fact.is_bad = true;
-            fact.harm = Some(FactHarm {
-                severity: FindingSeverity::Critical,
-                is_lasting: true,
-                is_loop: false,
+            fact.harm = Some(match fate {
+                // A cache fills again.
+                DataFate::CacheLost => FactHarm::passing(FindingSeverity::Low),
+                _ => FactHarm {
+                    severity: FindingSeverity::Critical,
+                    is_lasting: true,
+                    is_loop: false,
+                },
             });
             let worst_loss = finder.explain_data_losses(service).into_iter().next();
             fact = fact.because(worst_loss.map(Arc::new));

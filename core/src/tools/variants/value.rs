@@ -15,6 +15,7 @@ pub(crate) enum FactValue {
     Lost,
     LostFor(Duration),
     Unused,
+    CacheLost,
     LeftBehind,
 
     // The outages of a service.
@@ -110,6 +111,7 @@ impl FactValue {
             Self::Lost => message::lost(),
             Self::LostFor(time) => message::lost_for(time),
             Self::Unused => message::unused(),
+            Self::CacheLost => message::cache_lost(),
             Self::LeftBehind => message::left_behind(),
 
             Self::StaysUp => message::stays_up(),

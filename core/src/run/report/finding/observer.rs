@@ -11,7 +11,7 @@ use crate::run::cause::SWARM;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause, check, cluster, finding as message};
 use crate::state::model::{Service, UpdateOrder};
-use crate::swarm::local_data::has_local_data;
+use crate::swarm::container_data::leaves_data_behind;
 use crate::swarm::{Degradation, DegradedPeriod, ServiceHistory, Swarm};
 
 /// Returns all that has gone wrong in a run so far, and all that is wrong now and will not end by
@@ -426,7 +426,7 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
     let is_spread = nodes.windows(2).any(|pair| pair[0] != pair[1]);
     if is_spread {
         None
-    } else if has_local_data(&service.spec.task) {
+    } else if leaves_data_behind(&service.spec.task.container) {
         Some(check::share_data())
     } else if let [node, _, ..] = nodes[..] {
         // Suggest allowing more nodes only if the tasks share a real node, not if they are all
