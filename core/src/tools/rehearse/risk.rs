@@ -36,7 +36,7 @@ pub enum RiskKind {
     OneNode,
     /// A service whose tasks are never started again.
     NeverRestarts,
-    /// All tasks of a service run on one node, though others could take them.
+    /// All tasks of a service run on one node, though it may use others.
     SameNode,
     /// A local volume of a task that may move to another node.
     LocalVolume,

@@ -130,7 +130,7 @@ findings! {
     NodeLoss "node-loss", Node, Medium..=Medium;
     /// The tasks of a service are never started again.
     NeverRestarts "never-restarts" or &["restarts-used-up", "recovers"], Service, Medium..=Medium, finding::restart_always;
-    /// All tasks of a service run on one node, though others could take them.
+    /// All tasks of a service run on one node, though it may use others.
     SameNode "same-node" or DOWN, Service, Medium..=Medium;
     /// A task with a local volume may move to another node.
     LocalVolume "local-volume" or &["data-left-behind"], Service, Medium..=Medium, finding::keep_with_data;

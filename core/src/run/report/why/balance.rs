@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::docker::cli::print::natural;
 use crate::manager::scheduler::tree::SpreadPreference;
-use crate::state::model::Node;
+use crate::state::model::{Node, Task};
 
 /// The tasks of a service on one node.
 #[derive(Clone)]
@@ -39,9 +39,16 @@ pub(super) struct Imbalance<'d> {
     pub(super) level: usize,
     pub(super) fullest: LoadGroup<'d>,
     pub(super) emptiest: LoadGroup<'d>,
+    /// All groups that should be level with these two, and the two themselves.
+    pub(super) peers: Vec<LoadGroup<'d>>,
 }
 
 impl LoadGroup<'_> {
+    /// Whether a task was assigned to a node of this group.
+    pub(super) fn has_node_of(&self, task: &Task) -> bool {
+        self.loads.iter().any(|it| Some(it.node.id) == task.node_id)
+    }
+
     pub(super) fn task_count(&self) -> usize {
         self.loads.iter().map(|it| it.task_count).sum()
     }
@@ -78,6 +85,7 @@ impl Distribution {
                         level,
                         fullest: fullest.clone(),
                         emptiest: emptiest.clone(),
+                        peers: groups,
                     });
                 }
                 parents.extend(groups.into_iter().map(|it| it.loads));

@@ -2,11 +2,12 @@
 //!
 //! For a service, `history` reads the events from the trace, `balance` judges each placement, and
 //! `summary` has the words. `absence` says why a node has no task. The reason for a single decision
-//! always comes from `scheduler::explain`.
+//! always comes from `scheduler::explain`, and `decisions` picks the ones to quote.
 
 mod absence;
 mod balance;
 mod caveats;
+mod decisions;
 mod history;
 mod names;
 mod node;

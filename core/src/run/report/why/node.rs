@@ -11,7 +11,7 @@ use super::history::counted_node;
 use super::summary::PlacementHistory;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::plural::counted;
-use crate::base::time::{SimTime, format_briefly};
+use crate::base::time::SimTime;
 use crate::manager::scheduler::filters::host_port::port_text;
 use crate::manager::scheduler::filters::resource::{bytes, cpus};
 use crate::manager::scheduler::view::host_ports;
@@ -216,50 +216,19 @@ fn services_without(run: &Simulation, node: &Node) -> Vec<TaskAbsence> {
     absences
 }
 
-/// Says why a node that could take a task has lost its last one, or why the newest went elsewhere.
+/// Says why a node that could take a task has lost its last one, or why a task went elsewhere.
 fn why_elsewhere(
     run: &Simulation,
     service: &Service,
     node: &Node,
     replay: &mut DecisionReplay,
 ) -> String {
-    let history = PlacementHistory::new(run, service, run.moment().time);
-    if let Some(departure) = history.and_then(|it| it.last_departure(node.id)) {
-        return departure;
-    }
-
-    let store = &run.swarm().kernel.store;
-    let placed = store
-        .tasks_of_service(service.id)
-        .filter(|it| counted_node(it).is_some());
-    match placed.max_by_key(|it| it.id) {
-        Some(newest) => why_placed_elsewhere(run, newest, node, replay),
-        None => "the service has no task on any node".to_owned(),
-    }
-}
-
-/// Replays the scheduler's decision about a placed task, and says why `node` did not get it.
-fn why_placed_elsewhere(
-    run: &Simulation,
-    task: &Task,
-    node: &Node,
-    replay: &mut DecisionReplay,
-) -> String {
-    let Some(at) = run.assigned_at(task.id) else {
-        return "the tasks were imported on other nodes, and their history is not known".to_owned();
+    let Some(history) = PlacementHistory::new(run, service, run.moment().time) else {
+        return "other nodes were chosen, and this run has no record of why".to_owned();
     };
-    let Some(decision) = replay.placement(task.id, at) else {
-        return "tasks stay where they were placed, and the reason for that placement is not known"
-            .to_owned();
-    };
-
-    let why_not_here = decision.against(node.hostname());
-    format!(
-        "tasks stay where they were placed. At {}, {} goes to {}, because {why_not_here}",
-        format_briefly(at.0),
-        run.swarm().kernel.store.task_name(task),
-        decision.explanation.hostname().unwrap_or_default(),
-    )
+    history
+        .last_departure(node.id)
+        .unwrap_or_else(|| history.passed_over(replay).reason_for(node))
 }
 
 impl fmt::Display for NodeExplanation {

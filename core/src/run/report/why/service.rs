@@ -1,5 +1,6 @@
 //! Explains the placement of a whole service.
 
+use std::cell::LazyCell;
 use std::fmt;
 
 use serde::Serialize;
@@ -315,7 +316,7 @@ fn events(run: &Simulation, history: &PlacementHistory<'_>) -> Vec<PlacementEven
         if chunk.len() == 1 {
             event.is_deciding = index == deciding;
             if event.is_deciding || !episodes[index].is_routine() {
-                event.why = history.note(&episodes[index], &mut replay);
+                event.why = history.note(index, &mut replay);
             }
         } else {
             let first = &episodes[chunk[0]];
@@ -341,7 +342,8 @@ fn nodes_without(
     nodes.retain(|it| !used.contains(&it.id));
     nodes.order_by(|a, b| natural(a.hostname(), b.hostname()));
 
-    let why_unused = why_never_used(service, history);
+    // This takes a replay, which most services do not need.
+    let passed_over = LazyCell::new(|| history.passed_over(&mut history.run.replay()));
     let finder = AbsenceFinder::new(swarm);
     let mut absences = Vec::new();
     for node in nodes {
@@ -352,27 +354,13 @@ fn nodes_without(
             None if service.spec.mode.is_of_nodes() => finder.why_no_global_task(service, node),
             None => history
                 .last_departure(node.id)
-                .unwrap_or_else(|| why_unused.to_owned()),
+                .unwrap_or_else(|| passed_over.reason_for(node)),
         };
         TaskAbsence::add(&mut absences, node.hostname(), can_take_task, why);
     }
 
     absences.order_by_key(|it| it.can_take_task);
     absences
-}
-
-/// Says why a node that could take a task of the service has never had one.
-fn why_never_used(service: &Service, history: &PlacementHistory<'_>) -> &'static str {
-    let placement = &history.last().after;
-    if service.spec.mode.is_job() {
-        "no task of the job was placed there"
-    } else if !history.is_even() {
-        "all tasks were placed elsewhere, and stay there until they are replaced"
-    } else if placement.task_count() < placement.loads.len() {
-        "there are fewer tasks than eligible nodes"
-    } else {
-        "the node's group has fewer tasks than nodes"
-    }
 }
 
 impl fmt::Display for ServiceExplanation {

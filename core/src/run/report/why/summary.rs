@@ -2,8 +2,9 @@
 
 use std::fmt::Write as _;
 
-use super::balance::{Distribution, Imbalance, LoadGroup, NodeLoad};
-use super::history::{self, AssignedTask, Episode, PlacementEventKind as Kind};
+use super::absence::AbsenceFinder;
+use super::balance::{Distribution, Imbalance, NodeLoad};
+use super::history::{self, Episode, PlacementEventKind as Kind};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{IdTexts, NodeId};
 use crate::base::plural::counted;
@@ -15,12 +16,9 @@ use crate::state::constraint::{NodeProperties, Operator};
 use crate::state::message::{Message, NAME_COUNT_MAX, compare, experiment, listed};
 use crate::state::model::{Service, ServiceMode, TaskState, UpdateOrder};
 
-const NO_REBALANCING: &str = "Swarm does not move running tasks to even out a service.";
-const UNKNOWN_REASON: &str = "The reason is not known, because the decision could not be replayed.";
-
 /// The events that have placed the tasks of a service.
 pub(crate) struct PlacementHistory<'r> {
-    run: &'r Simulation,
+    pub(super) run: &'r Simulation,
     /// The events in order. The list is never empty, because it begins with the service's creation.
     pub(super) episodes: Vec<Episode>,
 }
@@ -42,9 +40,8 @@ impl<'r> PlacementHistory<'r> {
 
     /// Returns where the tasks are and which event made it so, and then why it had that effect.
     pub(crate) fn summary(&self) -> Vec<String> {
-        let deciding = &self.episodes[self.deciding_index()];
         let mut lines = vec![self.first_sentence()];
-        lines.extend(self.note(deciding, &mut self.run.replay()));
+        lines.extend(self.note(self.deciding_index(), &mut self.run.replay()));
         lines
     }
 
@@ -56,13 +53,36 @@ impl<'r> PlacementHistory<'r> {
         }
 
         // A node has become available, and nothing else has happened.
-        if !deciding.moves_tasks() && deciding.kind != Kind::Imported {
-            let eligible = self.last().after.loads.iter().filter(|it| it.is_eligible);
-            return Some(experiment::not_rebalanced(eligible.count() as u64));
+        if !deciding.moves_tasks()
+            && deciding.kind != Kind::Imported
+            && let Some(unused_room) = self.unused_room()
+        {
+            return Some(unused_room);
         }
 
-        let note = self.note(deciding, &mut self.run.replay())?;
+        let note = self.note(self.deciding_index(), &mut self.run.replay())?;
         Some(compare::value(note.trim_end_matches('.')))
+    }
+
+    /// Says how many nodes pass the filters now, if one of the emptiest group is among them.
+    fn unused_room(&self) -> Option<Message> {
+        let last = self.last();
+        let swarm = self.run.swarm();
+        let service = swarm.kernel.store.service(last.service.id)?;
+        let finder = AbsenceFinder::new(swarm);
+        let can_take_task = |load: &NodeLoad| finder.obstacle(service, &load.node).is_none();
+
+        if !last
+            .imbalance()?
+            .emptiest
+            .loads
+            .into_iter()
+            .any(can_take_task)
+        {
+            return None;
+        }
+        let loads = last.after.loads.iter().filter(|it| can_take_task(it));
+        Some(experiment::not_rebalanced(loads.count() as u64))
     }
 
     /// Returns the index of the event since which the service is uneven or lacks tasks, or else
@@ -151,8 +171,9 @@ impl<'r> PlacementHistory<'r> {
             .count()
     }
 
-    /// Says why an event had the effect that it had.
-    pub(super) fn note(&self, episode: &Episode, replay: &mut DecisionReplay) -> Option<String> {
+    /// Says why the event with this index had the effect that it had.
+    pub(super) fn note(&self, index: usize, replay: &mut DecisionReplay) -> Option<String> {
+        let episode = &self.episodes[index];
         if episode.kind == Kind::Imported {
             return Some("The history of the imported tasks is not known.".to_owned());
         }
@@ -167,11 +188,11 @@ impl<'r> PlacementHistory<'r> {
         }
 
         if episode.scales_down() && episode.after.task_count() > 0 {
-            sentences.push(why_removed(episode));
+            sentences.extend(self.why_removed(episode));
         } else if let Some(imbalance) = episode.imbalance() {
-            sentences.extend(why_uneven(episode, &imbalance, replay));
+            sentences.extend(self.why_uneven(index, &imbalance, replay));
         } else if !episode.assigned.is_empty() {
-            sentences.extend(why_there(episode, replay));
+            sentences.extend(self.why_there(episode, replay));
             sentences.extend(unexpected_rules(episode, &self.run.swarm().kernel.ids));
         }
 
@@ -212,113 +233,6 @@ impl<'r> PlacementHistory<'r> {
             task.shown_error(self.run.mask())
         ))
     }
-}
-
-/// Explains which tasks scaling down has taken.
-fn why_removed(episode: &Episode) -> String {
-    let spread_note = if episode.after.spreads.is_empty() {
-        ""
-    } else {
-        ", and ignores spread preferences"
-    };
-    let removed: Vec<_> = episode
-        .departed
-        .iter()
-        .map(|task| task.name_in(Some(&episode.service), None))
-        .collect();
-
-    format!(
-        "Scaling down takes from the fullest nodes{spread_note}. It removed {}.",
-        listed(&removed)
-    )
-}
-
-/// Explains an imbalance by the last task that went to the fullest group instead of the emptiest.
-/// If the episode has placed none there, says why nothing has evened the groups out.
-fn why_uneven(
-    episode: &Episode,
-    imbalance: &Imbalance<'_>,
-    replay: &mut DecisionReplay,
-) -> Option<String> {
-    let Some(assigned) = episode.last_assigned_to(&imbalance.fullest) else {
-        let has_lost_tasks = episode.departed.len() > episode.assigned.len();
-        let why = if has_lost_tasks {
-            "Not every task was replaced."
-        } else {
-            NO_REBALANCING
-        };
-        return Some(why.to_owned());
-    };
-
-    why_not_placed_in(&imbalance.emptiest, assigned, episode, replay)
-}
-
-/// Replays the scheduler's decision about a task, and says why no node of `group` got it. Returns
-/// `None` if the group has no eligible node, or if the replay has chosen no node.
-fn why_not_placed_in(
-    group: &LoadGroup<'_>,
-    assigned: &AssignedTask,
-    episode: &Episode,
-    replay: &mut DecisionReplay,
-) -> Option<String> {
-    let Some(decision) = replay.placement(assigned.task.id, assigned.at) else {
-        return Some(UNKNOWN_REASON.to_owned());
-    };
-
-    // Prefer a node for which the decision has recorded why it lost.
-    let mut hostnames = group
-        .loads
-        .iter()
-        .filter(|load| load.is_eligible)
-        .map(|load| load.node.hostname());
-    let rival = hostnames
-        .clone()
-        .find(|hostname| decision.rival(hostname).is_some())
-        .or_else(|| hostnames.next())?;
-    let why_not_rival = decision.against(rival);
-
-    let mut note = format!(
-        "{} goes to {}, because {why_not_rival}.",
-        assigned.task.name_in(Some(&episode.service), None),
-        decision.explanation.hostname()?,
-    );
-    if let Some(remedy) = &decision.reason.remedy {
-        let _ = write!(note, " To prevent that, {remedy}.");
-    }
-    if episode.starts_first() {
-        note += " With start-first, the task that is being replaced still counts on its node.";
-    }
-    Some(note)
-}
-
-/// Explains an even placement by its rule, or by its last task if some nodes had to go without.
-fn why_there(episode: &Episode, replay: &mut DecisionReplay) -> Option<String> {
-    let groups = episode.after.top_groups();
-    if episode.fills_all_groups() {
-        return match episode.after.spreads.first() {
-            _ if groups.len() == 1 => None,
-            Some(spread) => Some(format!(
-                "Each value of {} gets the same share, however many nodes have it.",
-                spread.label()
-            )),
-            None => Some(
-                "The scheduler evens out the tasks of the service, not the load or the free \
-                 resources of the nodes."
-                    .to_owned(),
-            ),
-        };
-    }
-
-    let assigned = episode.assigned.last()?;
-    let Some(decision) = replay.placement(assigned.task.id, assigned.at) else {
-        return Some(UNKNOWN_REASON.to_owned());
-    };
-    Some(format!(
-        "{} goes to {}, because {}.",
-        assigned.task.name_in(Some(&episode.service), None),
-        decision.explanation.hostname()?,
-        decision.reason.message
-    ))
 }
 
 /// Names the rules by which a setting of the service does less than it seems to.
@@ -428,14 +342,6 @@ impl Episode {
         }
     }
 
-    /// Returns the last task that this episode has placed on a node of `group`.
-    fn last_assigned_to(&self, group: &LoadGroup<'_>) -> Option<&AssignedTask> {
-        self.assigned.iter().rfind(|assigned| {
-            let node = assigned.task.node_id;
-            group.loads.iter().any(|load| Some(load.node.id) == node)
-        })
-    }
-
     fn lacks_tasks(&self) -> bool {
         if self.after.pending_count > 0 {
             return true;
@@ -467,7 +373,7 @@ impl Episode {
             && self.assigned.len() >= self.after.task_count()
     }
 
-    fn starts_first(&self) -> bool {
+    pub(super) fn starts_first(&self) -> bool {
         let order = self.service.spec.update.unwrap_or_default().order;
         self.kind == Kind::Updated && order == UpdateOrder::StartFirst
     }
@@ -479,6 +385,7 @@ fn extremes(placement: &Distribution, imbalance: &Imbalance<'_>) -> String {
         level,
         fullest,
         emptiest,
+        ..
     } = imbalance;
     // Each spread preference is a level of groups, and the level below the last has the nodes.
     let preposition = if *level < placement.spreads.len() {
