@@ -14,7 +14,8 @@
 //! task can answer, and `availability_history` how many could. `degraded_periods` notes a lost
 //! `quorum` and duplicate tasks, `cause_log` what has set each change off, `log_details` what was
 //! listed and what ran, and `state_facts` tells a search what the state is. `network_joins` has the
-//! race of a node that joins several networks.
+//! race of a node that joins several networks. `task_ends` remembers how the tasks of each slot
+//! have ended, whatever the history limit.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -48,6 +49,7 @@ mod sessions;
 mod split;
 mod state_facts;
 mod stored_managers;
+mod task_ends;
 mod write_lock;
 
 pub(crate) use adoption::OldTask;
@@ -62,6 +64,8 @@ pub use leader::Leader;
 pub(crate) use quorum::Quorum;
 pub(crate) use service_status::ServiceStatus;
 use sessions::{Direction, Sessions};
+use task_ends::TaskEnds;
+pub(crate) use task_ends::may_overlap_successor;
 use write_lock::WriteLock;
 
 use std::convert::Infallible;
@@ -118,6 +122,7 @@ pub struct Swarm {
     signer: Signer,
     /// When nodes received certificates during a root rotation.
     signed_at: FlatMap<NodeId, SimTime>,
+    pub(crate) task_ends: TaskEnds,
     /// The other swarms on the same machines.
     planes: planes::Planes,
     degraded_periods: degraded_periods::DegradedPeriods,
@@ -148,6 +153,7 @@ impl Swarm {
             certificate_check: None,
             signer: Signer::default(),
             signed_at: FlatMap::new(),
+            task_ends: TaskEnds::default(),
             planes: planes::Planes::default(),
             degraded_periods: degraded_periods::DegradedPeriods::default(),
         }

@@ -12,7 +12,7 @@ use std::mem::swap;
 use std::net::Ipv4Addr;
 
 use super::membership::successor;
-use super::{Leader, Sessions, Swarm, WriteLock};
+use super::{Leader, Sessions, Swarm, TaskEnds, WriteLock};
 use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
@@ -70,6 +70,7 @@ pub(super) struct Plane {
     joining: BTreeSet<NodeId>,
     certificate_check: Option<Timer>,
     signer: Signer,
+    task_ends: TaskEnds,
 }
 
 impl Swarm {
@@ -179,6 +180,7 @@ impl Swarm {
         swap(&mut self.joining, &mut plane.joining);
         swap(&mut self.certificate_check, &mut plane.certificate_check);
         swap(&mut self.signer, &mut plane.signer);
+        swap(&mut self.task_ends, &mut plane.task_ends);
     }
 
     /// Does something in every plane, then returns to the entered one.
@@ -209,6 +211,8 @@ impl Swarm {
             joining: BTreeSet::new(),
             certificate_check: None,
             signer,
+            // The half of a split swarm shares its past. A new swarm has other service IDs.
+            task_ends: self.task_ends.clone(),
         });
 
         self.enter(id);
@@ -254,6 +258,7 @@ impl Swarm {
 
     /// Records a commit of the entered plane.
     pub(super) fn note_commit(&mut self, commit: &Commit) {
+        self.note_task_ends(commit);
         if self.is_followed() {
             self.kernel.note_commit(commit);
             for change in &commit.changes {

@@ -11,7 +11,7 @@ use crate::base::time::MINUTE;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::task::{is_invalid_node, node_meets, parse_constraints};
 use crate::manager::orchestrator::update::UpdateSupervisor;
-use crate::node::agent::{Container, HealthState};
+use crate::node::agent::HealthState;
 use crate::state::constraint::Constraint;
 use crate::state::model::{
     Availability, Node, RestartCondition, Service, ServiceMode, SlotKey, Task, TaskState,
@@ -213,20 +213,9 @@ impl Swarm {
             return false;
         }
 
-        let tasks = self.kernel.store.tasks_of_service(service.id);
-        let ended = tasks.filter(|task| {
-            matches!(
-                task.status.state,
-                TaskState::Complete | TaskState::Failed | TaskState::Rejected
-            )
-        });
-        let Some(last_ended) = ended.max_by_key(|task| task.id) else {
-            return false;
-        };
-
-        let container = self.cluster().container_of(last_ended);
-        last_ended.status.state == TaskState::Complete
-            && !container.is_some_and(Container::is_signalled)
+        let last_end = self.task_ends.newest(service.id);
+        last_end
+            .is_some_and(|end| end.task.status.state == TaskState::Complete && !end.is_signalled)
     }
 
     /// The nodes that are up, active, and within the constraints of a service.

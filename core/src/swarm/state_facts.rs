@@ -132,6 +132,7 @@ impl HasStateFacts for Swarm {
             signed_at: _,
             planes,
             // These logs are about the past, and a finding has the worst of all runs.
+            task_ends: _,
             degraded_periods: _,
             causes: _,
             logged_lifetimes: _,

@@ -1,22 +1,21 @@
 //! Behaviour of a service that surprises its operator although swarm works as designed.
 //!
 //! Each such pitfall has a cause that docker does not report. This module finds a pitfall after it
-//! has happened, from the service, its tasks within the history limit, and their containers.
+//! has happened, from the service, its tasks and their containers, and the ends of earlier tasks.
 //! `spec_risks` warns of some pitfalls before they happen.
 //!
 //! Left out: what docker itself explains, such as a refused update of a config.
 
 use super::stalls::{Stall, StallKind, node_reference, restart_supervisor};
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
-use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
 use crate::node::agent::{Container, EarlyStop, HealthState};
 use crate::shell::quoted;
 use crate::state::message::{CommandLine, Message, service as message};
 use crate::state::model::{
-    Node, NodeRole, NodeState, RestartPolicy, Service, ServiceMode, Task, TaskSpec, TaskState,
-    UpdateOrder, UpdateState,
+    Node, NodeRole, NodeState, RestartPolicy, Service, ServiceMode, Task, TaskState, UpdateOrder,
+    UpdateState,
 };
 use crate::swarm::Swarm;
 
@@ -61,12 +60,13 @@ fn has_begun_rollback(service: &Service) -> bool {
 /// Whether the tasks of a service's current spec fail. That is not so if each slot has failed at
 /// most once and runs again, as after a loss of power.
 pub(super) fn keeps_failing(swarm: &Swarm, service: &Service) -> bool {
-    let tasks = || swarm.kernel.store.tasks_of_service(service.id);
-    let running = tasks().filter(|it| it.status.state == TaskState::Running);
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let running = tasks.filter(|it| it.status.state == TaskState::Running);
     let mut running_slots: FlatSet<_> = running.map(|it| it.slot_key()).collect();
 
     let should_exit = service.spec.mode.is_job() || swarm.runs_now_and_then(service);
-    let mut failed = tasks().filter(|task| {
+    let ends = swarm.task_ends.of_service(service.id);
+    let mut failed = ends.map(|end| &end.task).filter(|task| {
         task.spec == service.spec.task
             && match task.status.state {
                 TaskState::Complete => !should_exit,
@@ -90,12 +90,6 @@ pub(crate) fn never_reaches_max_attempts(policy: &RestartPolicy) -> bool {
     max_attempts > 0 && window_ns > 0 && window_ns < delay_ns.saturating_mul(max_attempts)
 }
 
-/// Whether the next task of a slot can start while the old one is still stopping.
-pub(crate) fn may_overlap_successor(spec: &TaskSpec) -> bool {
-    let grace_ns = spec.container.stop_grace_period_ns;
-    grace_ns.is_some_and(|grace_ns| grace_ns > OLD_TASK_TIMEOUT_NS)
-}
-
 struct PitfallFinder<'s> {
     swarm: &'s Swarm,
     service: &'s Service,
@@ -108,9 +102,12 @@ struct Pitfall {
 }
 
 impl<'s> PitfallFinder<'s> {
+    /// Returns the tasks that have not stopped, which no history limit deletes.
     fn tasks(&self) -> impl Iterator<Item = &'s Task> {
         let tasks = self.swarm.kernel.store.tasks_of_service(self.service.id);
-        tasks.map(|task| &**task)
+        tasks
+            .map(|task| &**task)
+            .filter(|task| task.status.state <= TaskState::Running)
     }
 
     fn name(&self, task: &Task) -> String {
@@ -131,14 +128,19 @@ impl<'s> PitfallFinder<'s> {
     /// with 0, so docker shows no error.
     fn find_failed_health_check(&self) -> Option<Pitfall> {
         let spec = &self.service.spec.task;
-        let stopped: Vec<&Task> = self
+        let ends = self.swarm.task_ends.of_service(self.service.id);
+        let ended = ends.filter_map(|end| Some((&*end.task, end.unhealthy_container.as_deref()?)));
+        let stopping = self
             .tasks()
-            .filter(|task| self.container(task).is_some_and(Container::is_unhealthy))
-            .filter(|task| task.spec == *spec && !self.has_healthy_successor(task))
+            .filter_map(|task| Some((task, self.container(task)?)))
+            .filter(|(_, container)| container.is_unhealthy());
+        let stopped: Vec<(&Task, &Container)> = ended
+            .chain(stopping)
+            .filter(|(task, _)| task.spec == *spec && !self.has_healthy_successor(task))
             .collect();
-        let last_container = self.container(stopped.last()?)?;
+        let (_, last_container) = stopped.last()?;
 
-        let mut names: Vec<String> = stopped.iter().map(|task| self.name(task)).collect();
+        let mut names: Vec<String> = stopped.iter().map(|(task, _)| self.name(task)).collect();
         names.order();
         names.dedup();
 
@@ -192,43 +194,19 @@ impl<'s> PitfallFinder<'s> {
     fn two_in_slot(&self) -> Option<Pitfall> {
         let spec = &self.service.spec;
         let starts_first = spec.update.unwrap_or_default().order == UpdateOrder::StartFirst;
-        let is_replaced = |task: &Task| task.desired_state > TaskState::Running;
-        if starts_first || spec.mode.is_of_nodes() || !self.tasks().any(is_replaced) {
+        if starts_first || spec.mode.is_of_nodes() {
             return None;
         }
 
-        let mut last_of_slot: FlatMap<u64, &Task> = FlatMap::new();
-        for task in self.tasks() {
-            let Some(previous) = last_of_slot.insert(task.slot, task) else {
-                continue;
-            };
-            if self.have_overlapped(previous, task)
-                && is_replaced(previous)
-                && may_overlap_successor(&previous.spec)
-            {
-                let grace_ns = previous.spec.container.stop_grace_period_ns.unwrap_or(0);
-                return Some(Pitfall {
-                    message: message::two_in_slot(&self.name(task), Duration(grace_ns)),
-                    remedy: message::shorter_grace(self.update_command("--stop-grace-period 1m")),
-                });
-            }
-        }
-        None
-    }
-
-    /// Whether the container of `new` has started before that of `old` ended.
-    fn have_overlapped(&self, old: &Task, new: &Task) -> bool {
-        let Some(old_container) = self.container(old) else {
-            return false;
-        };
-        let Some(started_at) = self.container(new).and_then(|it| it.started_at) else {
-            return false;
-        };
-
-        started_at <= self.swarm.kernel.now
-            && old_container
-                .end
-                .is_none_or(|(ended_at, _)| started_at < ended_at)
+        let stopping = self
+            .tasks()
+            .find(|task| self.swarm.overlaps_successor(task));
+        let old = stopping.or_else(|| self.swarm.task_ends.overlapped(self.service.id))?;
+        let grace_ns = old.spec.container.stop_grace_period_ns?;
+        Some(Pitfall {
+            message: message::two_in_slot(&self.name(old), Duration(grace_ns)),
+            remedy: message::shorter_grace(self.update_command("--stop-grace-period 1m")),
+        })
     }
 
     /// Detects tasks that restart more often than `max_attempts`, because the restart window is too
@@ -281,10 +259,11 @@ impl<'s> PitfallFinder<'s> {
     /// Advises going back to the last other image that a task of the service has had, if any.
     fn restore_image_remedy(&self) -> Message {
         let image = &self.service.spec.task.container.image;
-        let last_other_image = self
-            .tasks()
-            .map(|task| &task.spec.container.image)
-            .filter(|other| *other != image)
+        let earlier_image = self.swarm.task_ends.earlier_image(self.service.id);
+        let last_other_image = earlier_image
+            .into_iter()
+            .chain(self.tasks().map(|task| task.spec.container.image.as_str()))
+            .filter(|other| other != image)
             .last();
         match last_other_image {
             Some(other) => message::set_image(self.update_command(&format!("--image {other}"))),

@@ -11,16 +11,15 @@ use serde::{Serialize, Serializer};
 use super::finding::{FindingKind, RatedFinding, SwarmFinding};
 use super::outcome::Expected;
 use super::stalls;
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::ids::ServiceId;
 use crate::base::mask::ValueMask;
 use crate::base::time::MILLISECOND;
 use crate::base::units::Duration;
 use crate::docker::cli::Failure;
 use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
 use crate::run::scenario::{Claim, Expectation, When};
-use crate::run::simulation::{
-    ExpectationOutcome, FailedLine, IdleFault, Judgement, LOOP_COUNT_MIN, Simulation,
-};
+use crate::run::simulation::{ExpectationOutcome, FailedLine, IdleFault, Judgement, Simulation};
 use crate::state::context::{GapKind, NotedGap};
 use crate::state::message::{
     CommandLine, Message, finding, listed, problem as message, service as advice,
@@ -352,6 +351,22 @@ pub(crate) fn loops_of(simulation: &Simulation, service: &Service) -> Vec<Restar
     ProblemFinder::new(simulation.swarm(), service, is_expected).restart_loops()
 }
 
+/// The slots of all services that are in the restart loops of [`loops_of`].
+pub(crate) fn looping_slots(simulation: &Simulation) -> FlatSet<(ServiceId, SlotKey)> {
+    let mut slots = FlatSet::new();
+    if simulation.is_settled() {
+        return slots;
+    }
+
+    let swarm = simulation.swarm();
+    for service in swarm.kernel.store.services() {
+        for slot in LoopingSlot::find_all(swarm, service) {
+            slots.insert((service.id, slot.newest.slot_key()));
+        }
+    }
+    slots
+}
+
 /// The commands that have failed, or should have.
 pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
     simulation
@@ -463,37 +478,68 @@ struct LoopingSlot<'s> {
     interval_ns: u64,
 }
 
+impl<'s> LoopingSlot<'s> {
+    /// Returns the looping slots of a service. A job has none, because its tasks are meant to end.
+    fn find_all(swarm: &'s Swarm, service: &Service) -> Vec<Self> {
+        if service.spec.mode.is_job() {
+            return Vec::new();
+        }
+        let slots = swarm.task_ends.slots(service.id);
+        slots
+            .filter_map(|slot| Self::find(swarm, service.id, slot))
+            .collect()
+    }
+
+    fn find(swarm: &'s Swarm, service: ServiceId, slot: SlotKey) -> Option<Self> {
+        // A slot without a wanted task was given up.
+        let slot_tasks = swarm.kernel.store.tasks_of_slot(service, slot);
+        let newest = slot_tasks
+            .filter(|it| it.is_wanted())
+            .max_by_key(|it| it.id)?;
+        let attempts = swarm.task_ends.repeated_attempts(newest)?;
+
+        let last_ended = *attempts.last()?;
+        let first_end_at = attempts.first()?.status.timestamp;
+        let last_end_at = last_ended.status.timestamp;
+        let interval_ns = last_end_at.since(first_end_at) / (attempts.len() as u64 - 1);
+
+        // The restart loop is over if no task has ended for more than twice the average interval.
+        let is_ongoing = swarm.kernel.now.since(last_end_at) <= interval_ns.saturating_mul(2);
+        is_ongoing.then_some(Self {
+            newest,
+            last_ended,
+            interval_ns,
+        })
+    }
+}
+
 /// Finds the problems of a service.
 struct ProblemFinder<'s> {
     swarm: &'s Swarm,
     service: &'s Service,
-    tasks: Vec<&'s Task>,
     is_expected: bool,
 }
 
 impl<'s> ProblemFinder<'s> {
-    fn new(swarm: &'s Swarm, service: &'s Service, is_expected: bool) -> Self {
-        let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    const fn new(swarm: &'s Swarm, service: &'s Service, is_expected: bool) -> Self {
         Self {
             swarm,
             service,
-            tasks: tasks.map(|task| &**task).collect(),
             is_expected,
         }
     }
 
-    /// The tasks of each slot, or of each node for a global service, the newest first.
-    fn slots(&self) -> Vec<Vec<&'s Task>> {
-        let mut slots: FlatMap<SlotKey, Vec<&Task>> = FlatMap::new();
-        for task in &self.tasks {
-            slots.entry(task.slot_key()).or_default().push(task);
-        }
+    /// The newest task of each slot, or of each node for a global service.
+    fn newest_tasks(&self) -> impl Iterator<Item = &'s Task> {
+        let stored = self.swarm.kernel.store.tasks_of_service(self.service.id);
+        let reaped = self.swarm.last_tasks_of_empty_slots(self.service);
 
-        let mut slots: Vec<Vec<&Task>> = slots.into_values().collect();
-        for slot_tasks in &mut slots {
-            slot_tasks.order_by(|a, b| b.id.cmp(&a.id));
+        // The store lists the tasks of a slot by age.
+        let mut newest: FlatMap<SlotKey, &Task> = FlatMap::new();
+        for task in stored.map(|task| &**task).chain(reaped) {
+            newest.insert(task.slot_key(), task);
         }
-        slots
+        newest.into_values()
     }
 
     fn name(&self, task: &Task) -> String {
@@ -523,11 +569,7 @@ impl<'s> ProblemFinder<'s> {
     /// Returns each reason once, after the names of its tasks: `web.2, web.3: no suitable node`.
     fn reasons_for_missing_tasks(&self, loops: &[RestartLoop]) -> Vec<String> {
         let mut names_by_reason: FlatMap<String, Vec<String>> = FlatMap::new();
-        for slot_tasks in self.slots() {
-            let Some(newest) = slot_tasks.first() else {
-                continue;
-            };
-
+        for newest in self.newest_tasks() {
             let name = self.name(newest);
             let reason = match newest.status.state {
                 TaskState::Running if !self.swarm.is_alive(newest) => CONTAINER_GONE.to_owned(),
@@ -535,7 +577,7 @@ impl<'s> ProblemFinder<'s> {
                 _ if loops.iter().any(|it| it.tasks.contains(&name)) => continue,
                 // A task that has not started yet has no error, but its predecessor may.
                 state => self
-                    .newest_error(&slot_tasks)
+                    .newest_error(newest)
                     .unwrap_or_else(|| state.to_string()),
             };
             names_by_reason.entry(reason).or_default().push(name);
@@ -547,26 +589,22 @@ impl<'s> ProblemFinder<'s> {
             .collect()
     }
 
-    fn newest_error(&self, slot_tasks: &[&Task]) -> Option<String> {
-        slot_tasks
-            .iter()
+    fn newest_error(&self, newest: &Task) -> Option<String> {
+        let ends = self
+            .swarm
+            .task_ends
+            .of_slot(self.service.id, newest.slot_key());
+        std::iter::once(newest)
+            .chain(ends.iter().rev().map(|end| &*end.task))
             .map(|task| task.shown_error(&self.swarm.kernel.mask))
             .find(|error| !error.is_empty())
             .map(String::from)
     }
 
-    /// The restart loops, grouped by final state and error. A job has none, because its tasks are
-    /// meant to end.
+    /// The restart loops, grouped by final state and error.
     fn restart_loops(&self) -> Vec<RestartLoop> {
         let mut loops: Vec<RestartLoop> = Vec::new();
-        if self.service.spec.mode.is_job() {
-            return loops;
-        }
-
-        for slot_tasks in self.slots() {
-            let Some(slot) = self.looping_slot(&slot_tasks) else {
-                continue;
-            };
+        for slot in LoopingSlot::find_all(self.swarm, self.service) {
             let name = self.name(slot.newest);
             let state = slot.last_ended.status.state;
             let error = &*slot.last_ended.shown_error(&self.swarm.kernel.mask);
@@ -598,41 +636,6 @@ impl<'s> ProblemFinder<'s> {
         }
         let list = CommandLine::with("docker service ps --no-trunc", self.service.name());
         advice::list_attempts(list)
-    }
-
-    /// Detects a restart loop from the tasks of a slot, which must have the newest first.
-    fn looping_slot(&self, slot_tasks: &[&'s Task]) -> Option<LoopingSlot<'s>> {
-        let newest = *slot_tasks.first()?;
-        let ended: Vec<&Task> = slot_tasks
-            .iter()
-            .copied()
-            .filter(|task| {
-                let has_ended = matches!(
-                    task.status.state,
-                    TaskState::Complete | TaskState::Failed | TaskState::Rejected
-                );
-                has_ended && task.spec_version == newest.spec_version
-            })
-            .collect();
-
-        let last_ended = *ended.first()?;
-        let is_given_up = last_ended.id == newest.id && !newest.is_wanted();
-        if ended.len() < LOOP_COUNT_MIN || is_given_up {
-            return None;
-        }
-
-        let first_end_at = ended.last()?.status.timestamp;
-        let last_end_at = last_ended.status.timestamp;
-        const { assert!(LOOP_COUNT_MIN >= 2, "an interval needs two ends") };
-        let interval_ns = last_end_at.since(first_end_at) / (ended.len() as u64 - 1);
-
-        // The restart loop is over if no task has ended for more than twice the average interval.
-        let is_ongoing = self.swarm.kernel.now.since(last_end_at) <= interval_ns.saturating_mul(2);
-        is_ongoing.then_some(LoopingSlot {
-            newest,
-            last_ended,
-            interval_ns,
-        })
     }
 }
 

@@ -224,10 +224,11 @@ struct StallFinder<'s> {
 impl<'s> StallFinder<'s> {
     fn new(swarm: &'s Swarm, service: &'s Service) -> Self {
         let store = &swarm.kernel.store;
-        let tasks: Vec<&Task> = store
+        let mut tasks: Vec<&Task> = store
             .tasks_of_service(service.id)
             .map(|task| &**task)
             .collect();
+        tasks.extend(swarm.last_tasks_of_empty_slots(service));
 
         let needs_address = tasks.iter().any(|task| task.status.state == TaskState::New);
         let full_network = match &swarm.leader.allocator {

@@ -392,7 +392,10 @@ pub(crate) fn is_updated(swarm: &Swarm, setup: &ClientSetup) -> bool {
 
     service.is_some_and(|service| {
         let mut tasks = store.tasks_of_service(service.id);
-        tasks.any(|task| task.desired_state > TaskState::Running && task.spec != service.spec.task)
+        swarm.task_ends.was_updated(service.id)
+            || tasks.any(|task| {
+                task.desired_state > TaskState::Running && task.spec != service.spec.task
+            })
     })
 }
 

@@ -5,15 +5,12 @@
 //! has the image. So the cause has to hold on every node, and any other loop is played in full.
 
 use super::{End, HaltReason, Simulation};
-use crate::base::collections::StableSort as _;
-use crate::base::ids::{ServiceId, TaskId};
+use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
 use crate::node::agent::{exits_everywhere, lacks_image_everywhere};
 use crate::state::context::{Context, Event};
-use crate::state::model::{Task, TaskSpec, TaskState};
-
-/// A slot is in a restart loop once this many of its tasks have ended by themselves.
-pub(crate) const LOOP_COUNT_MIN: usize = 3;
+use crate::state::model::{Task, TaskSpec};
+use crate::swarm::Swarm;
 
 impl Simulation {
     /// Whether all that is left to happen are restarts of tasks that are certain to end again. This
@@ -42,14 +39,15 @@ impl Simulation {
             && !self.has_tolerated_violation()
             && !self.has_dependent_containers()
             && swarm.warming_tasks().next().is_none()
-            && delayed_tasks().flatten().all(|it| restarts_forever(context, it))
+            && delayed_tasks().flatten().all(|it| restarts_forever(swarm, it))
             // A loop that moves on to another node may make room for a pending task.
             && !context.store.tasks().any(|it| it.is_wanted() && it.node_id.is_none())
     }
 }
 
 /// Whether a task is in a restart loop that cannot end, and whose later rounds show nothing new.
-fn restarts_forever(context: &Context, task: TaskId) -> bool {
+fn restarts_forever(swarm: &Swarm, task: TaskId) -> bool {
+    let context = &swarm.kernel;
     let store = &context.store;
     let Some(task) = store.task(task) else {
         return false;
@@ -63,27 +61,20 @@ fn restarts_forever(context: &Context, task: TaskId) -> bool {
 
     has_unlimited_restarts
         && *spec == service.spec.task
-        && is_in_steady_loop(context, service.id, task)
+        && is_in_steady_loop(swarm, task)
         && ends_alike_everywhere(context, spec)
 }
 
 /// Whether enough earlier attempts of a task have ended, with the restart delay between them.
-fn is_in_steady_loop(context: &Context, service: ServiceId, task: &Task) -> bool {
-    use TaskState::{Complete, Failed, Rejected};
+fn is_in_steady_loop(swarm: &Swarm, task: &Task) -> bool {
+    let Some(attempts) = swarm.task_ends.repeated_attempts(task) else {
+        return false;
+    };
 
-    let mut created_at: Vec<SimTime> = context
-        .store
-        .tasks_of_slot(service, task.slot_key())
-        .filter(|other| other.spec_version == task.spec_version)
-        .filter(|other| matches!(other.status.state, Complete | Failed | Rejected))
-        .map(|other| other.meta.created_at)
-        .collect();
-    created_at.order();
-
-    // The first attempt had no delay, and falsifies the reported interval until it is reaped.
+    // The first attempt had no delay, and falsifies the reported interval until it is forgotten.
     let delay_ns = task.spec.restart.unwrap_or_default().delay_ns;
-    created_at.len() >= LOOP_COUNT_MIN
-        && created_at.is_sorted_by(|earlier, later| later.since(*earlier) >= delay_ns)
+    let created_at = attempts.iter().map(|attempt| attempt.meta.created_at);
+    created_at.is_sorted_by(|earlier, later| later.since(*earlier) >= delay_ns)
 }
 
 /// Whether a task ends on every node, and moving to another one shows nothing new.

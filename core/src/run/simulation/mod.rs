@@ -68,7 +68,7 @@ use crate::swarm::Swarm;
 pub use crate::base::budget::Budget;
 pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
-pub(crate) use endless::{LOOP_COUNT_MIN, LoopCutoff};
+pub(crate) use endless::LoopCutoff;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub(crate) use expectations::{SeenValue, ToleranceDoubt};
 pub(crate) use explain::DecisionReplay;

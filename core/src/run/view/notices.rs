@@ -14,7 +14,6 @@ use crate::run::report::stalls::{self, Stall};
 use crate::run::simulation::Simulation;
 use crate::state::message::{self, CommandLine, Message, cluster};
 use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, Task, TaskState};
-use crate::state::store::Store;
 use crate::swarm::{Quorum, Swarm};
 
 /// The maximum number of notices about workers. More would be repetitive.
@@ -133,7 +132,7 @@ fn failure_notices(swarm: &Swarm, service: &Service) -> Vec<Notice> {
         if !task.is_wanted() || task.status.state == TaskState::Pending {
             continue;
         }
-        let Some(error) = slot_error(store, service, task) else {
+        let Some(error) = slot_error(swarm, task) else {
             continue;
         };
 
@@ -154,12 +153,9 @@ fn failure_notices(swarm: &Swarm, service: &Service) -> Vec<Notice> {
 
 /// Returns the last error of the tasks that have the slot and the spec of `task`. A slot that runs
 /// again after a single failure does not count.
-fn slot_error<'s>(store: &'s Store, service: &Service, task: &Task) -> Option<&'s str> {
-    let failed: Vec<_> = store
-        .tasks_of_slot(service.id, task.slot_key())
-        .filter(|other| other.spec_version == task.spec_version)
-        .filter(|other| other.status.state >= TaskState::Failed && !other.status.err.is_empty())
-        .collect();
+fn slot_error<'s>(swarm: &'s Swarm, task: &Task) -> Option<&'s str> {
+    let mut failed = swarm.task_ends.attempts(task);
+    failed.retain(|it| it.status.state >= TaskState::Failed && !it.status.err.is_empty());
 
     let has_recovered = task.status.state == TaskState::Running && failed.len() <= 1;
     if has_recovered {

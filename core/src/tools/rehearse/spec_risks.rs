@@ -16,6 +16,7 @@ use crate::state::model::{
     ServiceMode, UpdateOrder,
 };
 use crate::swarm::local_data::{host_path, is_local_volume};
+use crate::swarm::may_overlap_successor;
 
 /// Returns the weaknesses in a service's mounts, update settings, restart policy, host ports and
 /// health check.
@@ -232,7 +233,7 @@ fn add_restart_risks(risks: &mut Vec<Risk>, service: &Service) {
     }
 
     if let Some(grace_ns) = task.container.stop_grace_period_ns
-        && pitfalls::may_overlap_successor(task)
+        && may_overlap_successor(task)
         && !service.spec.mode.is_of_nodes()
     {
         let detail = format!("stops for up to {}", format_duration(grace_ns));

@@ -28,6 +28,7 @@ fn values_with(arguments: &[&Argument]) -> Vec<FactValue> {
             Value::Kept,
             Value::Lost,
             Value::Unused,
+            Value::CacheLost,
             Value::LeftBehind,
             Value::StaysUp,
             Value::StaysDown,

@@ -475,16 +475,11 @@ fn failed_update(fact: OutcomeFact, finding: &RatedFinding) -> OutcomeFact {
 
 /// Whether the program of a service ends by itself with the exit code 0, once or in a loop.
 fn exits_with_zero(swarm: &Swarm, service: &Service, is_looping: bool) -> bool {
-    use TaskState::{Complete, Failed, Rejected};
-
     if !is_looping {
         return swarm.runs_now_and_then(service);
     }
-    let tasks = swarm.kernel.store.tasks_of_service(service.id);
-    tasks
-        .filter(|it| matches!(it.status.state, Complete | Failed | Rejected))
-        .max_by_key(|it| it.id)
-        .is_some_and(|it| it.status.state == Complete)
+    let last_end = swarm.task_ends.newest(service.id);
+    last_end.is_some_and(|end| end.task.status.state == TaskState::Complete)
 }
 
 /// Returns how long no task was available under one service name, counted from the first available

@@ -6,6 +6,7 @@ mod comparisons;
 mod drawings;
 pub(crate) mod experiments;
 mod findings;
+mod history_limit;
 mod moments;
 mod selectors;
 mod task_line;

@@ -164,13 +164,17 @@ fn may_depend_on(swarm: &Swarm, service: ServiceId, other: ServiceId) -> bool {
         .flat_map(|task| task.networks_to_join())
         .collect();
 
-    service != other
-        && store.tasks_of_service(service).any(|task| {
-            swarm
-                .container(task.id)
-                .is_some_and(Container::needs_runner)
-                && task.networks_to_join().any(|it| networks.contains(&it))
-        })
+    let present = store.tasks_of_service(service).filter(|task| {
+        let container = swarm.container(task.id);
+        container.is_some_and(Container::needs_runner)
+    });
+    let ended = swarm
+        .task_ends
+        .of_service(service)
+        .filter(|end| end.needed_runner);
+    let mut callers = present.chain(ended.map(|end| &end.task));
+
+    service != other && callers.any(|task| task.networks_to_join().any(|it| networks.contains(&it)))
 }
 
 impl Problem {

@@ -298,10 +298,12 @@ impl SwarmObserver<'_> {
     /// Returns the error of the service's most recently failed task, with any known mistake in its
     /// image or proxy config.
     fn last_error(&self, service: &Service) -> Option<Message> {
-        let context = &self.simulation.swarm().kernel;
-        let last_failed = context
-            .store
-            .tasks_of_service(service.id)
+        let swarm = self.simulation.swarm();
+        let context = &swarm.kernel;
+        let last_failed = swarm
+            .task_ends
+            .of_service(service.id)
+            .map(|end| &end.task)
             .filter(|task| task.status.state > TaskState::Complete && !task.status.err.is_empty())
             .max_by_key(|task| task.status.timestamp)?;
 
@@ -347,5 +349,6 @@ fn is_untouched(swarm: &Swarm, service: &Service) -> bool {
     let was_updated = service.update_status.is_some() || service.previous_spec.is_some();
     has_desired_tasks
         && !was_updated
+        && !swarm.task_ends.has_any(service.id)
         && !pitfalls::never_reaches_max_attempts(&service.spec.task.restart.unwrap_or_default())
 }

@@ -54,7 +54,10 @@ pub(crate) fn was_placed(run: &Simulation, name: &str) -> bool {
         return true;
     }
 
-    // Scaling down deletes tasks, so the store alone cannot tell.
+    // The reaper and scaling down delete tasks, so the store alone cannot tell.
+    if swarm.task_ends.newest(service.id).is_some() {
+        return true;
+    }
     let periods = swarm.degraded_periods();
     let history = periods.availability.of(service.id);
     history.is_some_and(|history| history.has_started)

@@ -246,8 +246,8 @@ impl StackRating<'_> {
         }
 
         // A process on a shared network may only fail for lack of another stack.
-        let mut tasks = self.swarm().kernel.store.tasks_of_service(service.id);
-        tasks.any(|task| task.status.state == TaskState::Rejected)
+        let mut ends = self.swarm().task_ends.of_service(service.id);
+        ends.any(|end| end.task.status.state == TaskState::Rejected)
             || is_self_contained(self.swarm(), service, None)
     }
 
@@ -291,7 +291,12 @@ impl StackRating<'_> {
             return false;
         }
 
-        let mut tasks = context.store.tasks_of_service(service.id);
+        let ended = self
+            .swarm()
+            .task_ends
+            .of_service(service.id)
+            .map(|end| &end.task);
+        let mut tasks = context.store.tasks_of_service(service.id).chain(ended);
         problem.kind == FindingKind::Loop || tasks.any(|task| !task.status.err.is_empty())
     }
 
