@@ -2,6 +2,7 @@
 
 use super::Swarm;
 use crate::base::ids::NodeId;
+use crate::state::context::Event;
 use crate::state::raft::ProcessState;
 
 /// The managers as they really are, whatever the store says about them.
@@ -58,5 +59,25 @@ impl Quorum {
     /// The number of managers that have to agree.
     pub(crate) const fn majority(&self) -> usize {
         self.total / 2 + 1
+    }
+}
+
+impl Swarm {
+    /// Whether managers have lost their quorum, and all that is left to happen are their futile
+    /// elections and the calls of their agents.
+    pub(crate) fn only_awaits_quorum(&self) -> bool {
+        let mut events = self.kernel.queue.foreground();
+        events.all(|event| matches!(event, Event::Raft(_) | Event::AgentRegisters { .. }))
+            && self.warming_tasks().next().is_none()
+            && self.lacks_quorum_in_any_plane()
+    }
+
+    /// The managers that `--force-new-cluster` leaves behind go on campaigning in their own plane.
+    fn lacks_quorum_in_any_plane(&self) -> bool {
+        let mut copy = self.clone();
+        self.plane_ids().any(|plane| {
+            copy.enter(plane);
+            Quorum::lost(&copy).is_some()
+        })
     }
 }

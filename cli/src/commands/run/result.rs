@@ -290,6 +290,9 @@ impl Played<'_> {
         let why = match self.outcome.end {
             End::Until => "as asked",
             End::Quiet => "the swarm is idle",
+            End::Overtime if self.simulation.only_awaits_quorum() => {
+                "managers wait for a quorum that nothing brings back"
+            }
             End::Overtime => "still busy long after the last step; --until runs longer",
             End::TooManyEvents => "over its budget",
         };

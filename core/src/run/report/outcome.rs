@@ -329,7 +329,7 @@ fn verdict_of_run(
 
     let ended_at = simulation.moment().time;
     let is_overtime = end == End::Overtime;
-    if is_overtime {
+    if is_overtime && !simulation.only_awaits_quorum() {
         verdict.cut_short.push(format!(
             "what happens after {ended_at}, when the swarm is still busy. Set `until` to run longer"
         ));

@@ -188,6 +188,13 @@ impl Simulation {
         self.history.world().is_settled()
     }
 
+    /// Whether the swarm only waits for a quorum that nothing brings back. It never becomes idle,
+    /// but a longer run would show nothing new.
+    #[doc(hidden)]
+    pub fn only_awaits_quorum(&self) -> bool {
+        self.swarm().only_awaits_quorum()
+    }
+
     /// Whether a container can fail because another one has gone.
     pub(crate) fn has_dependent_containers(&self) -> bool {
         self.history.world().supervisor.has_dependents()

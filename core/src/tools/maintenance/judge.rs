@@ -9,11 +9,12 @@ use crate::state::message::finding;
 
 /// Adds the findings of a maintenance to its verdict: the `problems` at its end, the `events`
 /// during it, and failed reboots and requests. Also records refused commands and waits that timed
-/// out.
+/// out. `awaiting_quorum` has the nodes after whose turns the swarm only waited for its quorum.
 pub(super) fn judge(
     maintenance: &mut Maintenance,
     problems: &[ServiceProblem],
     events: Vec<SwarmFinding>,
+    awaiting_quorum: &[String],
 ) {
     let findings = rated_findings(maintenance, problems, events);
     let findings = findings.into_iter().map(|finding| {
@@ -25,7 +26,9 @@ pub(super) fn judge(
     let Maintenance { nodes, verdict, .. } = maintenance;
     verdict.fail(nodes.iter().flat_map(|turn| turn.refusals.clone()));
     verdict.set_findings("maintain", findings);
-    verdict.cut_short.extend(unknown_duration(nodes));
+    verdict
+        .cut_short
+        .extend(unknown_durations(nodes, awaiting_quorum));
 }
 
 /// Rates the `problems`, the `events`, the failed reboots and the failed requests, in this order.
@@ -48,21 +51,29 @@ fn rated_findings(
     findings
 }
 
-/// Says for which nodes the duration is unknown because a wait timed out, if there are any.
-fn unknown_duration(turns: &[NodeMaintenance]) -> Option<String> {
-    let busy: Vec<&str> = turns
+/// Says for which nodes the duration is unknown because a wait timed out, and why it did.
+fn unknown_durations(turns: &[NodeMaintenance], awaiting_quorum: &[String]) -> Vec<String> {
+    let (blocked, busy): (Vec<String>, Vec<String>) = turns
         .iter()
         .filter(|it| it.is_cut_short)
-        .map(|it| it.node.as_str())
-        .collect();
-    if busy.is_empty() {
-        return None;
-    }
-    Some(format!(
-        "how long the maintenance of {} takes, because the cluster was still busy when the \
-         rehearsal went on",
-        busy.join(", ")
-    ))
+        .map(|it| it.node.clone())
+        .partition(|node| awaiting_quorum.contains(node));
+    let reasons = [
+        (
+            busy,
+            "the cluster was still busy when the rehearsal went on",
+        ),
+        (blocked, "the managers have lost their quorum"),
+    ];
+
+    reasons
+        .into_iter()
+        .filter(|(nodes, _)| !nodes.is_empty())
+        .map(|(nodes, reason)| {
+            let nodes = nodes.join(", ");
+            format!("how long the maintenance of {nodes} takes, because {reason}")
+        })
+        .collect()
 }
 
 /// Rates the problems that services are left with. The first of each service is called `short`.

@@ -72,7 +72,7 @@ impl Rehearsal {
         };
 
         // Turn these effects into the findings of the verdict, and then look for their causes.
-        judge::judge(&mut maintenance, &problems, events);
+        judge::judge(&mut maintenance, &problems, events, &run.awaiting_quorum);
         maintenance
             .verdict
             .note_causes(run.simulation.swarm(), began_at, uptime);
@@ -150,6 +150,7 @@ impl Rehearsal {
             running: self.watch.clone(),
             reboot_ns: self.reboot_ns,
             convergence: &self.convergence,
+            awaiting_quorum: Vec::new(),
             waited_before: rehearse::unplaced(self.simulation.swarm(), None),
         }
     }
@@ -179,6 +180,8 @@ struct MaintenanceRun<'r> {
     convergence: &'r ConvergenceRule,
     /// The tasks that waited for a node before the maintenance.
     waited_before: Vec<Unplaced>,
+    /// The nodes after whose turns the swarm only waited for its quorum.
+    awaiting_quorum: Vec<String>,
 }
 
 impl MaintenanceRun<'_> {
@@ -206,6 +209,10 @@ impl MaintenanceRun<'_> {
         let reboot = turn.reboot(self, reboot_ns);
         turn.restore(self, turn_began_at);
         let has_recovered = self.settle();
+        let is_cut_short = !has_drained || !has_recovered;
+        if is_cut_short && self.simulation.only_awaits_quorum() {
+            self.awaiting_quorum.push(name.to_owned());
+        }
 
         let now = self.now();
         let interruptions = self
@@ -235,7 +242,7 @@ impl MaintenanceRun<'_> {
                 .collect(),
             is_back: reboot.is_back,
             is_locked: reboot.was_locked,
-            is_cut_short: !has_drained || !has_recovered,
+            is_cut_short,
         })
     }
 

@@ -364,7 +364,7 @@ impl StackPlanner<'_> {
         let mut unknown = self.losses.unknown_of(stack).to_vec();
         unknown.extend(rehearse::unfinished_jobs(run.fork.swarm(), Some(stack)));
 
-        if settled_at.is_none() && short.is_empty() {
+        if settled_at.is_none() && short.is_empty() && !run.fork.only_awaits_quorum() {
             unknown.push(format!(
                 "what happens after {}, when the cluster is still busy",
                 format_duration(WATCH_NS)
