@@ -11,7 +11,7 @@ fn scaling_down_takes_from_the_fullest_nodes() {
             "✓*Nothing changes.",
             "✓*3 tasks of web are kept. 2 tasks of web*are removed.",
         ],
-        "Scaling down takes from the fullest nodes. It removed web.",
+        "because the fullest nodes lose tasks first",
     );
 }
 

@@ -37,7 +37,7 @@ steps:
         &expect![[r#"
             $ explain web
             web is uneven since it was scaled to 4 at 20s: it has 3 of its 4 tasks in zone=west and 1 in zone=east.
-            Scaling down takes from the fullest nodes, and ignores spread preferences. It removed web.2, web.8, web.3, web.4.
+            Scaling down stops web.2, web.8, web.3, web.4. It picks web.2, because the fullest nodes lose tasks first: lone has 4 of the service, and no node keeps more than 1. Scaling down ignores spread preferences.
 
                                        lone  w1  w2  w3
                0s  it was created         4   2   1   1
@@ -119,7 +119,7 @@ steps:
         &expect![[r#"
             $ explain web
             web is uneven since worker1 became active at 40s: it has 3 of its 6 tasks on manager1 and 0 on worker1.
-            Swarm does not move running tasks to even out a service.
+            Swarm does not move running tasks to even out a service. At 20s, web.2 goes to manager1, because worker1 cannot take it: the node's state is ready and its availability is drain; it has to be ready and active.
             web has no task on worker1, because the last task there left when worker1 was drained at 20s, and none has come since.
 
                                           manager1  worker1  worker2
@@ -155,12 +155,14 @@ steps:
         &expect![[r#"
             $ explain web
             web is uneven since worker1, worker2 became active at 40s: it has 6 of its 12 tasks on manager1 and 1 on worker1.
-            Swarm does not move running tasks to even out a service.
+            Swarm does not move running tasks to even out a service. At 20s, web.6 goes to manager1, because worker1 cannot take it: the node's state is ready and its availability is pause; it has to be ready and active.
 
                                                     manager1  worker1  worker2
                20s  it was created                         6        -        -
                40s  worker1, worker2 became active         6        0        0
               1m0s  it was scaled to 12                    6        1        5
+                        web.12 goes to worker2, because it is next in turn: the scheduler deals out 6 tasks at once, without
+                        comparing all nodes again. It has 4 of the service, and worker1 has 1.
 
             $ explain web.12
             At 60.050s:
@@ -189,7 +191,7 @@ steps:
             web has 1 task on east since it was created at 0s.
             web.1 goes to east, because it is in a tie with west; a real swarm picks either.
             web has no task on boss, because the node is drained.
-            web has no task on west, because there are fewer tasks than eligible nodes.
+            web has no task on west, because at 50ms web.1 went to east, which won a tie.
 
                                   east  west
               0s  it was created     1     0
@@ -328,7 +330,7 @@ steps:
         &expect![[r#"
             $ explain web
             web is uneven since worker1 became active at 2m40s: it has 4 of its 90 tasks on manager1 and 0 on worker1.
-            Swarm does not move running tasks to even out a service.
+            Swarm does not move running tasks to even out a service. At 40s, web.13 goes to manager1, because worker1 cannot take it: the node's state is ready and its availability is drain; it has to be ready and active.
             web has no task on worker2, worker3, worker4 and 3 more, because the node is drained.
             web has no task on worker1, because the last task there left when worker1 was drained at 20s, and none has come since.
 
@@ -358,7 +360,7 @@ steps:
 
             $ explain node:worker1
             worker1 has no task.
-            worker1 has no task of worker1, because tasks stay where they were placed. At 50ms, worker1.1 goes to manager1, because it is as good as worker1, and the tie is broken by name.
+            worker1 has no task of worker1, because at 50ms worker1.1 went to manager1, which won a tie.
 
             $ explain service:worker2
             there is no service worker2 at 1.350s; did you mean worker1?
@@ -398,6 +400,80 @@ steps:
             $ explain web.1
             At 50.150s:
             web.1 goes to west, because it has fewer recent failures of the service (0) than east (5).
+        "#]],
+    );
+}
+
+#[test]
+fn a_replacement_goes_to_the_second_of_two_fullest_groups() {
+    check(
+        "
+cluster: {managers: [{name: top, labels: {rack: r1}}], workers: [{name: mid, labels: {rack: r2}}, {name: low, count: 2, labels: {rack: r3}}]}
+steps:
+- run: docker service create -d --name api --replicas 7 --placement-pref spread=node.labels.rack nginx
+- {at: 20s, crash: low1}
+",
+        &["api"],
+        &expect![[r#"
+            $ explain api
+            api is uneven since low1 was marked as down at 29.9s: it has 3 of its 7 tasks in rack=r1 and 1 in rack=r3.
+            api.6 goes to mid, because the scheduler fills the groups one at a time, and not the emptiest first. So rack=r2 gets more although it has 2, and rack=r3 stays at 1.
+            api has no task on low1, because the node is down.
+
+                                              low1  low2  mid  top
+                 0s  it was created              1     1    2    3
+              29.9s  low1 was marked as down     -     1    3    3
+        "#]],
+    );
+}
+
+#[test]
+fn a_node_is_empty_because_of_the_share_of_its_group() {
+    check(
+        "
+cluster: {managers: [{name: top, labels: {rack: r1}}], workers: [{name: low, count: 5, labels: {rack: r2}}]}
+steps:
+- run: docker service create -d --name api --replicas 6 --placement-pref spread=node.labels.rack nginx
+",
+        &["api", "low5"],
+        &expect![[r#"
+            $ explain api
+            api is spread evenly over rack since it was created at 0s: it has 3 tasks in rack=r1, 3 in rack=r2.
+            api.6 goes to low3, because the service is spread over rack, and rack=r2 has fewer of its tasks (2) than rack=r1 (3).
+            api has no task on low4, low5, because at 50ms api.3 went to top (the service is spread over rack, and rack=r1 has only 2 of its tasks so far, and rack=r2 will end up with 3).
+
+                                  low1  low2  low3  low4  low5  top
+              0s  it was created     1     1     1     0     0    3
+
+            $ explain low5
+            low5 has no task.
+            low5 has no task of api, because at 50ms api.3 went to top (the service is spread over rack, and rack=r1 has only 2 of its tasks so far, and rack=r2 will end up with 3).
+        "#]],
+    );
+}
+
+#[test]
+fn empty_nodes_are_grouped_by_the_rule_that_passed_them_over() {
+    check(
+        "
+cluster: {managers: 1, workers: 5}
+steps:
+- run: docker service create -d --name old -p mode=host,published=80,target=80 nginx
+- {at: 10s, run: docker service create -d --name busy --replicas 2 nginx}
+- {at: 20s, run: 'docker service create -d --name web -p mode=host,published=80,target=80 nginx'}
+- {at: 30s, run: docker service rm old}
+",
+        &["web"],
+        &expect![[r#"
+            $ explain web
+            web has 1 task on worker3 since it was created at 20s.
+            web.1 goes to worker3, because it is in a tie with worker4, worker5; a real swarm picks any of them.
+            web has no task on manager1, because at 20s web.1 went to worker3 (manager1 cannot take it: port 80/tcp is taken).
+            web has no task on worker1, worker2, because at 20s web.1 went to worker3, which had fewer tasks in all.
+            web has no task on worker4, worker5, because at 20s web.1 went to worker3, which won a tie.
+
+                                   manager1  worker1  worker2  worker3  worker4  worker5
+              20s  it was created         0        0        0        1        0        0
         "#]],
     );
 }

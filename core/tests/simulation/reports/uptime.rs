@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use swarmlab_core::cause::EffectKind;
 use swarmlab_core::experiment::{Experiment, FactTopic};
 use swarmlab_core::lab::{Lab, SequenceSearch};
 use swarmlab_core::report::finding::FindingKind;
@@ -115,6 +116,79 @@ fn data_is_kept_only_if_the_task_has_it() {
     }
 }
 
+const DRAIN: &str = "\n- {at: 30s, run: docker node update --availability drain worker1}";
+
+fn data_losses(rest: &str) -> Vec<String> {
+    let causes = play(rest).verdict.causes;
+    let losses = causes.iter().filter(|it| it.effect == EffectKind::Data);
+    losses.map(|it| it.message.to_string()).collect()
+}
+
+#[test]
+fn data_that_no_mount_holds_is_lost_with_its_task() {
+    let cache_lost = "lost, but may be only a cache";
+    for (service, expected) in [
+        ("postgres:16", "lost"),
+        (
+            "--mount src=data,dst=/var/lib/postgresql postgres:16",
+            "lost",
+        ),
+        (
+            "--mount src=data,dst=/var/lib/postgresql/data postgres:16",
+            "kept",
+        ),
+        ("--mount dst=/var/lib/mysql app", "lost"),
+        ("--mount dst=/uploads app", cache_lost),
+        ("redis", cache_lost),
+        (
+            "--mount type=bind,src=/srv/redis.conf,dst=/redis.conf redis",
+            cache_lost,
+        ),
+    ] {
+        assert_eq!(cell(FactTopic::Data, service), "kept", "{service}");
+        let rest = format!("{service}\n- {{at: 30s, kill: web.1}}");
+        assert_eq!(cell(FactTopic::Data, &rest), expected, "{service}");
+    }
+}
+
+#[test]
+fn a_loss_with_the_task_is_told_once_and_fails_no_gate() {
+    let rest = "--replicas 3 mongo\n- {at: 30s, run: docker service update --force web}";
+    assert_eq!(
+        data_losses(rest),
+        [
+            "web.1 lost its data in \"/data/db\" (no named volume holds it) because web was updated at 30s"
+        ]
+    );
+    assert!(play(rest).succeeds(true));
+}
+
+#[test]
+fn a_task_that_has_stored_nothing_loses_nothing() {
+    for rest in [
+        format!("redis sleep 1d{DRAIN}"),
+        format!("--mount type=tmpfs,dst=/data redis{DRAIN}"),
+        "postgres:16\nwell_known_images: true\nuntil: 1m".to_owned(),
+    ] {
+        assert!(data_losses(&rest).is_empty(), "{rest}");
+    }
+}
+
+#[test]
+fn mounted_settings_are_not_left_behind() {
+    for (target_and_image, loss_count) in [
+        ("/etc/nginx nginx", 0),
+        ("/app/app.yml app", 0),
+        ("/app/config.json app", 0),
+        ("/etc/letsencrypt nginx", 1),
+        ("/etc/todos app", 1),
+        ("/app/store.db app", 1),
+    ] {
+        let rest = format!("--mount type=bind,src=/srv/web,dst={target_and_image}{DRAIN}");
+        assert_eq!(data_losses(&rest).len(), loss_count, "{target_and_image}");
+    }
+}
+
 #[test]
 fn only_upper_bounds_count_a_task_that_does_not_listen() {
     for (claim, holds) in [
@@ -186,4 +260,24 @@ fn a_search_waits_until_the_new_tasks_listen() {
         matches!(failing[..], [only] if only.kind == FindingKind::Outage && only.text.ends_with("down for 14.4s")),
         "{failing:?}"
     );
+}
+
+#[test]
+fn only_nodes_with_room_are_said_to_be_able_to_take_tasks() {
+    let cause = |other_memory: &str| {
+        let rest = format!(
+            "--replicas 4 --reserve-memory 3G nginx{DRAIN}
+- {{at: 40s, run: docker node update --availability active worker1}}
+- {{at: 50s, run: docker service create -d --name other --reserve-memory {other_memory} nginx}}"
+        );
+        let experiment = Experiment::of(&parse(&rest), &RunOptions::default());
+        let outcome = experiment.expect("it is simulated").play(0);
+        let fact = outcome
+            .fact(FactTopic::Nodes, "web")
+            .expect("it has the fact");
+        fact.cause.as_ref().expect("it is uneven").to_string()
+    };
+
+    assert!(cause("1G").starts_with("1 node could take its tasks now"));
+    assert!(!cause("7G").contains("could take"));
 }
