@@ -128,6 +128,8 @@ messages! {
         "{failed} of {sent} {requests} {most?fails|fail}";
     /// All requests are answered.
     no_requests_fail(requests: Message) = "No {requests} fail";
+    /// The added clients have sent nothing during an outage.
+    outage_without_requests(requests: Message) = "The {requests} were not tested during an outage";
     /// The response times of a client.
     answers_within(client: Message, latency: Message) = "99% of the answers to {client} take at most {latency}";
     /// A command works, fails, or does not return.

@@ -73,6 +73,8 @@ messages! {
     unused() = "on disk, not in use";
     /// All requests were answered.
     none_fail() = "none fail";
+    /// The added clients have sent nothing during an outage.
+    outage_not_tested() = "not tested during an outage";
     /// Some were not.
     some_fail(failed: u64, sent: u64) = "{failed} of {sent} {failed?fails|fail}";
     /// The time within which 99 of 100 requests were answered.

@@ -1,33 +1,39 @@
-//! Adds clients to an experiment whose scenario has none: one for each working published port and
-//! proxy route, up to a limit.
+//! Adds clients to an experiment whose scenario has none, for each published port and proxy route
+//! that answers.
+//!
+//! The clients of a variant depend on that variant alone. They send at the start of the run and
+//! around each later step, because requests for days would exhaust the budget of the run.
+
+use std::ops::Range;
 
 use super::columns::ExperimentColumn;
-use crate::base::collections::{FlatMap, FlatSet};
+use super::coverage::EntranceCoverage;
+use super::first_answers::{self, DeployedEntrance};
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
-use crate::base::time::{MINUTE, SECOND, SimTime, format_duration};
+use crate::base::time::{HOUR, MINUTE, SECOND, SimTime, format_duration};
 use crate::node::proxy::ProxyRoutes;
-use crate::run::scenario::CLIENT_COUNT_MAX;
+use crate::run::scenario::{CLIENT_COUNT_MAX, ParsedScenario};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::message::listed;
 use crate::state::registry::image_of;
-use crate::swarm::{Entrance, Swarm};
+use crate::swarm::Swarm;
 use crate::tools::batch::Invalid;
-use crate::tools::rehearse::{ClientProfile, complete_entrances, open_entrances};
+use crate::tools::rehearse::ClientProfile;
 
-/// The maximum number of times that a run is sampled to find when a published port or route starts
-/// to work.
-const POLL_COUNT_MAX: u64 = 300;
+/// Clients send without a pause for this long after the start of the run.
+const FIRST_PERIOD_NS: u64 = 30 * MINUTE;
+/// Clients resume this long before a step, so that it finds requests in flight.
+const LEAD_NS: u64 = 10 * SECOND;
 /// The minimum time for which clients continue after the last step.
 const RUN_EXTENSION_MIN_NS: u64 = MINUTE;
-/// The maximum time for which clients continue after the last step. They stop earlier when all
-/// variants are idle, apart from endless restart loops.
+/// The time for which clients continue after a step. After the last one, they stop earlier if the
+/// variant is idle, apart from endless restart loops.
 const RUN_EXTENSION_MAX_NS: u64 = 5 * MINUTE;
-/// Once a published port or route has worked for this long, it gets its client, even if its service
-/// still lacks tasks.
-const DEPLOYMENT_MAX_NS: u64 = 30 * SECOND;
-/// The maximum duration of an added client. Clients that ran for days would exhaust the budget of
-/// the run.
-const CLIENT_DURATION_MAX_NS: u64 = 30 * MINUTE;
+/// A port that first answers at the very end of a run still gets requests for this long.
+const SENDING_MIN_NS: u64 = 10 * SECOND;
+/// The maximum time for which a port gets requests, in all periods together.
+const SENDING_MAX_NS: u64 = 2 * HOUR;
 
 /// Adds clients if no variant has any, and then applies the edits that need clients.
 pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
@@ -46,29 +52,88 @@ pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<()
     Ok(())
 }
 
-/// Adds clients to each variant. They stop at the same time, unless a variant ends earlier.
+/// Adds clients to each variant, and notes where they stop long before the run does.
 fn add_to_all(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
-    let starts: Vec<Simulation> = columns
-        .iter()
-        .map(|column| start(column, budget).map_err(|errors| column.invalid(errors)))
-        .collect::<Result<_, _>>()?;
-    let common_end = columns
-        .iter()
-        .zip(&starts)
-        .map(|(column, start)| needed_end(column, start))
-        .max()
-        .unwrap_or_default();
+    for column in columns.iter_mut() {
+        let run = start(column, budget).map_err(|errors| column.invalid(errors))?;
+        add_to(column, run);
+    }
 
-    for (column, mut run) in columns.iter_mut().zip(starts) {
-        let until = column.scenario.until.unwrap_or(common_end).min(common_end);
-        let from = SimTime(until.0.saturating_sub(CLIENT_DURATION_MAX_NS));
-        let served = add_to(column, &mut run, from, until);
-        note_unserved_entrances(column, run.swarm(), &served);
-        if !served.is_empty() {
-            note_times_without_clients(column, from, until);
+    let stop_of =
+        |column: &ExperimentColumn| column.scenario.traffic.iter().map(|it| it.until).max();
+    let stops: FlatSet<SimTime> = columns.iter().filter_map(stop_of).collect();
+    for column in columns {
+        if let Some(stop) = stop_of(column)
+            && column.scenario.until.is_some_and(|it| it > stop + MINUTE)
+        {
+            let mut note = format!("the added clients stop at {}", format_duration(stop.0));
+            if stops.len() > 1 {
+                note = format!("{}: {note}", column.name);
+            }
+            column.notes.push(note);
         }
     }
     Ok(())
+}
+
+/// Adds clients to one variant, given the start of its run.
+fn add_to(column: &mut ExperimentColumn, mut run: Simulation) {
+    let run_end = column.scenario.until.unwrap_or(SimTime::MAX);
+    let idle_at = needed_end(column, &run);
+    let latest = run_end.min(column.scenario.last_step_at() + RUN_EXTENSION_MAX_NS);
+    let periods = clipped(&sending_periods(&column.scenario), SimTime::ZERO..latest);
+
+    let answered = first_answers::find(&mut run, &periods);
+    let until = answered
+        .iter()
+        .map(|entrance| entrance.ready_at + SENDING_MIN_NS)
+        .fold(idle_at, SimTime::max)
+        .min(latest);
+    for deployed in answered {
+        let entrance_periods = clipped(&periods, deployed.ready_at..until);
+        add_for_entrance(column, deployed, entrance_periods);
+    }
+
+    if !column.coverage.is_empty() {
+        note_pauses(column, &periods, until);
+    }
+    note_untested_entrances(column, run.swarm());
+}
+
+/// Returns the periods in which clients may send, in order. The first begins with the run.
+fn sending_periods(scenario: &ParsedScenario) -> Vec<Range<SimTime>> {
+    let mut step_times: Vec<SimTime> = scenario.steps.iter().map(|step| step.at).collect();
+    step_times.order();
+
+    let mut periods = Vec::new();
+    let mut current = SimTime::ZERO..SimTime(FIRST_PERIOD_NS);
+    let mut total_ns = FIRST_PERIOD_NS;
+    for at in step_times {
+        let from = SimTime(at.0.saturating_sub(LEAD_NS) / SECOND * SECOND);
+        let until = current.end.max(at + RUN_EXTENSION_MAX_NS);
+        total_ns += until.since(from.max(current.end));
+        if total_ns > SENDING_MAX_NS {
+            break;
+        }
+
+        if from > current.end {
+            periods.push(current);
+            current = from..until;
+        } else {
+            current.end = until;
+        }
+    }
+    periods.push(current);
+    periods
+}
+
+/// Returns the parts of `periods` that lie within `limits`.
+fn clipped(periods: &[Range<SimTime>], limits: Range<SimTime>) -> Vec<Range<SimTime>> {
+    periods
+        .iter()
+        .map(|period| period.start.max(limits.start)..period.end.min(limits.end))
+        .filter(|period| !period.is_empty())
+        .collect()
 }
 
 /// Returns the whole second until which a variant needs clients.
@@ -97,113 +162,80 @@ fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagno
     Simulation::start(&column.scenario, &options)
 }
 
-/// Adds clients to one variant. Each starts once its services are deployed, so that the deployment
-/// causes no failed requests. Returns the names of the ports and routes that got a client.
-fn add_to(
+/// Gives an entrance a client for each period, unless the scenario would have too many clients.
+fn add_for_entrance(
     column: &mut ExperimentColumn,
-    run: &mut Simulation,
-    from: SimTime,
-    until: SimTime,
-) -> FlatSet<String> {
-    // Poll at whole seconds, and at most once a second.
-    let poll_interval_ns = (until.since(from) / POLL_COUNT_MAX)
-        .max(1)
-        .next_multiple_of(SECOND);
-    let mut with_client = FlatSet::new();
-    let mut first_open_at = FlatMap::new();
-    let mut last_event_count = None;
-
-    // Poll the run for entrances that have opened, as long as a client could still start a second
-    // later. Nothing changes without a new event.
-    let mut now = from;
-    while now + poll_interval_ns + SECOND < until {
-        now = now + poll_interval_ns;
-        run.run_until(now);
-        let event_count = Some(run.moment().events);
-        if event_count == last_event_count {
-            continue;
-        }
-        last_event_count = event_count;
-
-        for entrance in deployed_entrances(run, now, &mut first_open_at) {
-            if with_client.len() >= CLIENT_COUNT_MAX || with_client.contains(&entrance.name) {
-                continue;
-            }
-
-            let starts_at = (now + SECOND + warm_up_ns(run, &entrance)).min(until);
-            let client = ClientProfile::STRICT.client(&entrance, starts_at, until);
-            column.scenario.traffic.push(client);
-            column.added_clients.push(entrance.name.clone());
-            with_client.insert(entrance.name);
-        }
+    deployed: DeployedEntrance,
+    periods: Vec<Range<SimTime>>,
+) {
+    if periods.is_empty() || column.scenario.traffic.len() + periods.len() > CLIENT_COUNT_MAX {
+        return;
     }
-    with_client
-}
 
-/// Returns the open entrances whose deployment is over, or has taken `DEPLOYMENT_MAX_NS`. Adds
-/// those that are open for the first time to `first_open_at`.
-fn deployed_entrances(
-    run: &Simulation,
-    now: SimTime,
-    first_open_at: &mut FlatMap<String, SimTime>,
-) -> Vec<Entrance> {
-    let complete: FlatSet<String> = complete_entrances(run.swarm())
-        .into_iter()
-        .map(|it| it.name)
-        .collect();
-
-    let mut entrances = open_entrances(run.swarm(), ProxyRoutes::InUse).open;
-    entrances.retain(|entrance| {
-        let opened_at = *first_open_at.entry(entrance.name.clone()).or_insert(now);
-        complete.contains(&entrance.name)
-            || run.is_settled()
-            || now.since(opened_at) >= DEPLOYMENT_MAX_NS
+    for (index, period) in periods.iter().enumerate() {
+        let mut client = ClientProfile::STRICT.client(&deployed.entrance, period.start, period.end);
+        // A scenario that is saved for a replay needs a different name for each client.
+        if index > 0 {
+            client.name = format!("{} from {}", client.name, format_duration(period.start.0));
+        }
+        column.scenario.traffic.push(client);
+    }
+    column.coverage.push(EntranceCoverage {
+        name: deployed.entrance.name,
+        services: deployed.services,
+        periods,
     });
-    entrances
 }
 
-fn note_unserved_entrances(column: &mut ExperimentColumn, swarm: &Swarm, served: &FlatSet<String>) {
-    let unserved: Vec<String> = swarm
-        .entrances(ProxyRoutes::Reloaded)
-        .into_iter()
-        .map(|entrance| entrance.name)
-        .filter(|name| !served.contains(name))
+/// Names the entrances that got no client, and adds them to the coverage without any period.
+fn note_untested_entrances(column: &mut ExperimentColumn, swarm: &Swarm) {
+    let tested: FlatSet<&String> = column.tested_entrances().collect();
+    let mut untested = swarm.entrances(ProxyRoutes::Reloaded);
+    untested.retain(|entrance| !tested.contains(&&entrance.name));
+    if untested.is_empty() {
+        return;
+    }
+
+    let names: Vec<&String> = untested.iter().map(|entrance| &entrance.name).collect();
+    let verb = if names.len() == 1 { "was" } else { "were" };
+    column.unknown.push(format!(
+        "no requests were sent to {}, which {verb} not tested. A port gets a client once it \
+         answers; add one under `traffic` to test it anyway",
+        listed(&names)
+    ));
+
+    for entrance in untested {
+        let services = first_answers::services_of(swarm, &entrance);
+        column.coverage.push(EntranceCoverage {
+            services: services.iter().map(|it| it.name().to_owned()).collect(),
+            name: entrance.name,
+            periods: Vec::new(),
+        });
+    }
+}
+
+/// Names the times before `until` that lie outside of `periods`.
+fn note_pauses(column: &mut ExperimentColumn, periods: &[Range<SimTime>], until: SimTime) {
+    let resumptions = periods.iter().skip(1).map(|it| it.start).chain([until]);
+    let pauses: Vec<String> = periods
+        .iter()
+        .map(|period| period.end)
+        .zip(resumptions)
+        .filter(|(from, to)| from < to)
+        .map(|(from, to)| {
+            format!(
+                "from {} to {}",
+                format_duration(from.0),
+                format_duration(to.0)
+            )
+        })
         .collect();
-    if !unserved.is_empty() {
-        let names = listed(&unserved);
-        column.unknown.push(format!(
-            "no requests were sent to {names}. Add a client under `traffic` to test that"
-        ));
-    }
-}
 
-/// Adds notes if the run lasts longer than its clients, which send between `from` and `until`.
-fn note_times_without_clients(column: &mut ExperimentColumn, from: SimTime, until: SimTime) {
-    if column.scenario.until.is_some_and(|it| it > until + MINUTE) {
-        column.notes.push(format!(
-            "the added clients stop at {}",
-            format_duration(until.0)
-        ));
+    if !pauses.is_empty() {
+        column
+            .unknown
+            .push(format!("no requests were sent {}", listed(&pauses)));
     }
-    if from > SimTime::ZERO {
-        column.unknown.push(format!(
-            "no requests were sent before {from}, when the added clients start"
-        ));
-    }
-}
-
-/// Returns the longest time that the tasks behind a published port or route run before they listen.
-fn warm_up_ns(run: &Simulation, entrance: &Entrance) -> u64 {
-    let context = &run.swarm().kernel;
-    let names = [&*entrance.service]
-        .into_iter()
-        .chain(entrance.upstream.as_deref());
-    let services = names.filter_map(|it| context.store.service_by_name(it));
-    let images = services.filter_map(|it| image_of(&context.settings, &it.spec.task));
-    images
-        .filter_map(|it| Some(it.serving.warm_up?.0))
-        .max()
-        .unwrap_or(0)
 }
 
 /// Returns the images that serve a published port or route and have no limit on their capacity.

@@ -1,5 +1,6 @@
 //! Lists the variants of an experiment: those of its file, of `--vary`, or of `--what-if`.
 
+use super::coverage::EntranceCoverage;
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::mask::ValueMask;
@@ -44,7 +45,8 @@ pub(super) struct ExperimentColumn {
     pub(super) settings: Vec<Setting>,
     /// The values of `--set` that the variant's own changes replace.
     replaced: Vec<Setting>,
-    pub(super) added_clients: Vec<String>,
+    /// When each published port or route gets requests. Empty if the scenario has its own clients.
+    pub(super) coverage: Vec<EntranceCoverage>,
     /// Questions that the runs of this variant leave open, such as what happens at a port without a
     /// client.
     pub(super) unknown: Vec<String>,
@@ -79,6 +81,12 @@ impl ExperimentColumn {
             traffic_edits: traffic_edits.map(|it| (it.clone(), variant.span)).collect(),
             ..Self::default()
         })
+    }
+
+    /// Returns the names of the published ports and routes that have an added client.
+    pub(super) fn tested_entrances(&self) -> impl Iterator<Item = &String> {
+        let tested = self.coverage.iter().filter(|it| !it.periods.is_empty());
+        tested.map(|entrance| &entrance.name)
     }
 
     /// Adds the local data on the nodes that this variant removes to `unknown`. `imported` has the

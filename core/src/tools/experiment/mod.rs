@@ -18,7 +18,8 @@
 //! ```
 //!
 //! `columns` lists the variants, `labels` shortens their names, and `story` tells what they share.
-//! `clients` adds requests to a scenario that has none, `dependencies` says where those would not
+//! `clients` adds requests to a scenario that has none, from the `first_answers` of its ports on.
+//! `coverage` has the times at which they are sent, `dependencies` says where they would not
 //! show an outage, and `editor` changes the file for the playground. `numbers` has the numbers of a
 //! variant that can be dragged there. `loops` says when runs with a restart loop end. `premises`
 //! finds the first event of each variant and what it leaves `untried`, and `favourite` says where
@@ -26,9 +27,11 @@
 
 mod clients;
 mod columns;
+mod coverage;
 mod dependencies;
 mod editor;
 mod favourite;
+mod first_answers;
 mod labels;
 mod loops;
 mod numbers;
@@ -88,8 +91,13 @@ impl PreparedColumn {
     }
 
     fn run(&self, options: &RunOptions) -> Result<ExperimentRun, Diagnostics> {
-        let (outcome, simulation) =
+        let (mut outcome, simulation) =
             Outcome::with_simulation(&self.column.scenario, &self.prepared, options)?;
+
+        let entrances = &self.column.coverage;
+        if entrances.iter().any(|it| it.periods.len() > 1) {
+            outcome.traffic = coverage::traffic_by_entrance(entrances, simulation.swarm());
+        }
         Ok(ExperimentRun {
             outcome,
             simulation,
@@ -352,7 +360,7 @@ impl Experiment {
             .zip(runs)
             .map(|((change, _), (column, run))| WhatIfCase {
                 change,
-                traffic: if column.added_clients.is_empty() {
+                traffic: if column.coverage.is_empty() {
                     run.outcome.traffic.clone()
                 } else {
                     Vec::new()
@@ -407,7 +415,7 @@ impl Experiment {
         let mut untried = premises.untried.clone();
         untried.extend(untried::idle_steps(simulation));
 
-        VariantOutcome {
+        let mut variant = VariantOutcome {
             untried,
             changes: column.changes.clone(),
             machines: column.machines_beside(&self.variants[0].column),
@@ -415,8 +423,9 @@ impl Experiment {
             is_baseline: [columns::UNCHANGED, columns::WITHOUT_LINE]
                 .contains(&column.name.as_str()),
             ..VariantOutcome::of(&column.name, scenario, simulation, outcome, &verdict)
-        }
-        .with_end_state(scenario, simulation, &premises.event_times)
+        };
+        coverage::note_missed_outages(&column.coverage, &outcome.verdict.uptime, &mut variant);
+        variant.with_end_state(scenario, simulation, &premises.event_times)
     }
 
     /// Decides whether a run of a variant passes.
@@ -458,10 +467,7 @@ impl Experiment {
         swarm: &Swarm,
     ) {
         let column = &self.variants[index].column;
-        verdict.assume(
-            AssumptionKind::Clients,
-            column.added_clients.iter().cloned(),
-        );
+        verdict.assume(AssumptionKind::Clients, column.tested_entrances().cloned());
         if !column.traffic_edits.is_empty() {
             verdict.assume(AssumptionKind::Capacity, clients::unlimited_images(swarm));
         }

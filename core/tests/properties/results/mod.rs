@@ -1,5 +1,6 @@
 //! Laws of what is reported about runs.
 
+mod added_clients;
 mod answers;
 mod availability;
 mod comparisons;

@@ -1,8 +1,10 @@
 //! Experiments, comparisons, plans and maintenance.
 
+mod added_clients;
 mod compared_keys;
 pub(crate) mod comparisons;
 mod experiments;
+mod lost_quorum;
 mod maintenance;
 mod plans;
 mod rehearsals;
