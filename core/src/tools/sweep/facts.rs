@@ -85,7 +85,6 @@ impl From<FactRecord> for KeptFact {
             place: record.place,
             shape: record.shape,
             exits_with_zero: false,
-            misses_outage: false,
             unmasked_hash: None,
             is_as_created: record.is_as_created,
         }))

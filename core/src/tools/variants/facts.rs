@@ -181,9 +181,6 @@ pub struct OutcomeFact {
     /// Whether the fact is about a service whose program ends by itself with the exit code 0.
     #[serde(skip)]
     pub(crate) exits_with_zero: bool,
-    /// Whether the fact is about requests, of which none were sent during an outage.
-    #[serde(skip)]
-    pub(crate) misses_outage: bool,
     /// A hash of the whole output, if `value` hides a part of it.
     #[serde(skip)]
     pub(crate) unmasked_hash: Option<Box<blake3::Hash>>,
@@ -207,7 +204,6 @@ impl OutcomeFact {
             shape: None,
             is_as_created: false,
             exits_with_zero: false,
-            misses_outage: false,
             unmasked_hash: None,
         }
     }
@@ -250,11 +246,12 @@ impl OutcomeFact {
 
     /// Replaces the claim that no request fails, because none was sent during an outage.
     pub(crate) fn mark_outage_as_missed(&mut self) {
-        let value = message::outage_not_tested();
-        *self = Self {
-            misses_outage: true,
-            ..Self::new(self.topic, &self.subject, self.title.clone(), value)
-        };
+        *self = Self::new(
+            self.topic,
+            &self.subject,
+            self.title.clone(),
+            FactValue::OutageNotTested,
+        );
     }
 
     /// Whether two facts have the same value, including its hidden parts.

@@ -110,7 +110,11 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Container => answer::container_is(who, value),
 
         Topic::Requests if fact.is_bad => on_failed_requests(&facts),
-        Topic::Requests if facts.iter().any(|it| it.misses_outage) => {
+        Topic::Requests
+            if facts
+                .iter()
+                .any(|it| it.meaning == FactValue::OutageNotTested) =>
+        {
             answer::outage_without_requests(fact.title.clone())
         }
         Topic::Requests => answer::no_requests_fail(fact.title.clone()),

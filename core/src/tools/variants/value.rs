@@ -71,6 +71,8 @@ pub(crate) enum FactValue {
 
     // Requests.
     NoneFail,
+    /// None has failed, but none was sent during an outage.
+    OutageNotTested,
     SomeFail {
         failed: u64,
         sent: u64,
@@ -145,6 +147,7 @@ impl FactValue {
             Self::RunsAgain(count) => message::runs_again(count),
 
             Self::NoneFail => message::none_fail(),
+            Self::OutageNotTested => message::outage_not_tested(),
             Self::SomeFail { failed, sent } => message::some_fail(failed, sent),
             Self::Within(time) => message::within(time),
 
