@@ -19,7 +19,7 @@ images:
   brief: {exits: {code: 1, after: 1s}}
   late: {exits: {code: 2, after: 20s}}
   done: {exits: {code: 0, after: 3s}}
-  sick: {health: never}
+  sick: {health: {never_passes: true}}
 steps:
 ";
 const PROGRAMS: [&str; 8] = [

@@ -124,7 +124,7 @@ fn a_rollback_that_leads_back_to_the_broken_version() {
             ! web: its update is paused, though no old task is left
               → update the service to the settings that worked
             ! web: a rollback would lead to fails:latest again, which fails. An update without changes, such as the one that resumes a paused update, makes the present version the previous one
-              → update the service to the settings that worked
+              → `docker service update --image app:1 web` returns to the version before
         "#]],
     );
     let rollback = format!("{steps}\n- {{at: 70s, run: docker service rollback -d web}}");
@@ -133,7 +133,7 @@ fn a_rollback_that_leads_back_to_the_broken_version() {
         &rollback,
         &expect![[r#"
             ! web: its rollback led to fails:latest again, because an update without changes, such as the one that resumes a paused update, had made it the previous version
-              → update the service to the settings that worked
+              → `docker service update --image app:1 web` returns to the version before
         "#]],
     );
 }
