@@ -131,7 +131,11 @@ impl Swarm {
         let context = &mut self.kernel;
         context.hosts.networks.remove(host);
         context.hosts.endpoints.retain(|it| it.host != host);
-        context.volumes.remove(host);
+        for name in context.volumes.remove(host).unwrap_or_default().keys() {
+            context
+                .incidents
+                .note_removed_volume(context.now, host, name);
+        }
         context.client.files_at_mut(host).remove("/var/lib/docker");
     }
 }

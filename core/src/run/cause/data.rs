@@ -137,11 +137,20 @@ impl<'s> SwarmCauseIndex<'s> {
             .setbacks(life.node)
             .iter()
             .find(|it| it.kind == NodeSetback::DiskLost && it.time.start >= ran_at);
-        let at = match disk_loss {
-            Some(disk_loss) => disk_loss.time.start,
-            None if is_local_volume(mount) => self.volume_removed_by(node, mount, ran_at)?,
-            None => return None,
+        let removed_at = if is_local_volume(mount) {
+            self.swarm
+                .kernel
+                .incidents
+                .volume_removal(node, &mount.source, ran_at)
+        } else {
+            None
         };
+        let at = disk_loss
+            .map(|it| it.time.start)
+            .into_iter()
+            .chain(removed_at)
+            .min()?;
+        let disk_loss = disk_loss.filter(|it| it.time.start == at);
 
         Some(DataLoss {
             fate: DataFate::Destroyed,
@@ -149,17 +158,6 @@ impl<'s> SwarmCauseIndex<'s> {
             message: message::data_destroyed(&self.task_name(life), &mount.source, node),
             triggers: Vec::from_iter(disk_loss.map(Trigger::from)),
         })
-    }
-
-    /// Returns by when a volume that a task used at `used_at` was removed: now if it is missing, or
-    /// when it was created anew. Returns `None` if it is still the same volume.
-    fn volume_removed_by(&self, node: &str, mount: &Mount, used_at: SimTime) -> Option<SimTime> {
-        let context = &self.swarm.kernel;
-        let volumes = context.volumes.get(node);
-        match volumes.and_then(|it| it.get(&mount.source)) {
-            None => Some(context.now),
-            Some(volume) => (volume.created_at > used_at).then_some(volume.created_at),
-        }
     }
 
     /// Returns a data loss if the `successor` of a task has run without `mount`, or on another

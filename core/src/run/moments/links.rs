@@ -379,7 +379,7 @@ impl<'s> MomentLinker<'s> {
         match turn {
             TaskTurn::Unplaced(_) => task.unplaced = task.unplaced.or(Some(id)),
             TaskTurn::GivenUp(reason) => {
-                task.shutdown_reason = task.shutdown_reason.or(Some(reason))
+                task.shutdown_reason = task.shutdown_reason.or(Some(reason));
             }
             TaskTurn::Ended(_) => task.ended = task.ended.or(Some(id)),
             _ => {}

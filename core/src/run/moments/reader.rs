@@ -117,7 +117,7 @@ impl<'s> CauseLogReader<'s> {
         let on_machine = |turn| MomentEvent::Container(task, turn);
         match *event {
             TaskEvent::Unplaced(ref error) => {
-                self.task_turns.push(TaskTurn::Unplaced(error.as_str()))
+                self.task_turns.push(TaskTurn::Unplaced(error.as_str()));
             }
             TaskEvent::Assigned(_) => self.task_turns.push(TaskTurn::Assigned),
             TaskEvent::Running => self.task_turns.push(TaskTurn::Running),
@@ -127,10 +127,10 @@ impl<'s> CauseLogReader<'s> {
             // A fault can strike a task of another swarm than the one that reports follow.
             _ if !self.tasks.contains_key(&task) => {}
             TaskEvent::Available { after, .. } => {
-                self.add(on_machine(ContainerTurn::Serves(after)))
+                self.add(on_machine(ContainerTurn::Serves(after)));
             }
             TaskEvent::Unavailable(obstacle) => {
-                self.add(on_machine(ContainerTurn::CeasesToServe(obstacle)))
+                self.add(on_machine(ContainerTurn::CeasesToServe(obstacle)));
             }
             TaskEvent::Unhealthy => self.add(on_machine(ContainerTurn::Unhealthy)),
             TaskEvent::Struck(kind, _) => self.add(on_machine(ContainerTurn::Struck(kind))),

@@ -70,11 +70,34 @@ pub(crate) struct Incidents {
     /// the name of that job.
     displaced: Arc<FlatMap<TaskId, (SimTime, String)>>,
     network_waits: Arc<FlatMap<TaskId, NetworkWait>>,
+    /// Each time at which a local volume was removed, by the hostname and the volume's name.
+    removed_volumes: Arc<FlatMap<(String, String), Vec<SimTime>>>,
 }
 
 impl Incidents {
     pub(crate) fn note_left_data(&mut self, now: SimTime, what: LeftData) {
         Arc::make_mut(&mut self.left_data).insert(what, now);
+    }
+
+    pub(crate) fn note_removed_volume(&mut self, now: SimTime, host: &str, volume: &str) {
+        let key = (host.to_owned(), volume.to_owned());
+        Arc::make_mut(&mut self.removed_volumes)
+            .entry(key)
+            .or_default()
+            .push(now);
+    }
+
+    /// Returns when a local volume was first removed after a moment.
+    pub(crate) fn volume_removal(
+        &self,
+        host: &str,
+        volume: &str,
+        since: SimTime,
+    ) -> Option<SimTime> {
+        let times = self
+            .removed_volumes
+            .get(&(host.to_owned(), volume.to_owned()))?;
+        times.iter().copied().find(|&at| at > since)
     }
 
     /// Notes that the `failure_action` of a service takes its update back.

@@ -181,10 +181,11 @@ messages! {
     /// The tasks in one zone.
     count_in(count: u64, place: &str) = "{count} in {place}";
     /// Why one replica had two containers.
-    ran_on(task: &str, node: &str, reason: Message) = "the managers gave up {task} because {reason}, but could not stop its container on {node}";
+    ran_on(task: &str, node: &str, reason: Message) =
+        "{task} was replaced because {reason}, but kept running, since the managers could not stop its container on {node}";
     /// A replacement did not wait for the end of the old container.
     stopped_late(task: &str, node: &str, reason: Message) =
-        "the managers gave up {task} because {reason}, and started its replacement before its container on {node} had stopped";
+        "{task} was replaced because {reason}, and the new container started before the old one on {node} had stopped";
     /// An update gave one replica two containers.
     started_first(task: &str, update: Message) =
         "{task} ran twice because {update}, and start-first stops the old container only after the new one runs";

@@ -43,7 +43,7 @@ const PLAIN_CONTAINERS: [&str; 4] = [
 ];
 
 /// Each is the keys of a step, and perhaps those of the step that undoes it.
-const EVENTS: [&[&str]; 22] = [
+const EVENTS: [&[&str]; 23] = [
     &["crash: w1", "recover: w1"],
     &["crash: m1", "recover: m1"],
     &["stop_engine: w1", "recover: w1"],
@@ -69,6 +69,10 @@ const EVENTS: [&[&str]; 22] = [
     ],
     &["run: docker service scale -d web=1"],
     &["run: docker service rm api"],
+    &[
+        "run: docker service rm web",
+        "on: w1, run: docker volume rm files",
+    ],
     &[
         "on: w1, run: docker stop plain",
         "on: w1, run: docker start plain",

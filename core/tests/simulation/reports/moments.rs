@@ -1,7 +1,10 @@
 //! What reports say from the moments of a run.
 
 use expect_test::expect;
+use swarmlab_core::cause::EffectKind;
+use swarmlab_core::report::finding::causes;
 use swarmlab_core::simulation::Options;
+use swarmlab_core::time::SimTime;
 use swarmlab_core::view::narration::narration;
 
 use crate::simulation;
@@ -37,4 +40,23 @@ fn a_run_that_forgets_its_past_is_played_again_for_its_moments() {
     });
     assert!(!kept.stops.is_empty());
     assert_eq!(kept, forgotten);
+}
+
+#[test]
+fn data_is_lost_when_its_volume_is_removed_and_not_when_the_run_ends() {
+    let text = "
+cluster: {managers: 1}
+until: 5m
+steps:
+- {at: 0s, run: 'docker service create -d --name web --mount src=files,dst=/data nginx'}
+- {at: 10s, run: docker service scale -d web=0}
+- {at: 1m, run: docker volume rm files}
+";
+    let (_, mut run) = simulation(text, Options::default());
+    run.run_to_end();
+
+    let loss = causes::of(&run)
+        .into_iter()
+        .find(|it| it.effect == EffectKind::Data);
+    assert_eq!(loss.unwrap().from_ns, SimTime::from_secs(60));
 }

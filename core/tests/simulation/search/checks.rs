@@ -536,12 +536,9 @@ expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]
     let report = check.expect("a valid scenario").run().to_string();
 
     let report = report.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(report.contains("cron.1 was replaced because"), "{report}");
     assert!(
-        report.contains("the managers gave up cron.1 because"),
-        "{report}"
-    );
-    assert!(
-        report.contains("but could not stop its container on a"),
+        report.contains("could not stop its container on a"),
         "{report}"
     );
 }

@@ -332,6 +332,9 @@ pub(super) fn remove_anonymous(swarm: &mut Swarm, host: &str, name: &str) {
 fn delete(context: &mut Context, host: &str, name: &str) {
     if let Some(volumes) = context.volumes.get_mut(host) {
         volumes.remove(name);
+        context
+            .incidents
+            .note_removed_volume(context.now, host, name);
     }
     context
         .client

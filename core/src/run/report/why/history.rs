@@ -180,7 +180,7 @@ impl<'m> EpisodeReader<'m> {
             _ if self.moments.is_superseded(id) => {}
             MomentEvent::Node(node, turn) => self.read_node(node, turn),
             MomentEvent::Service(service, turn) if service.id == self.service.id => {
-                self.read_service(service, turn)
+                self.read_service(service, turn);
             }
             MomentEvent::Task(ref task, turn) if self.is_own(task) => self.read_task(task, turn),
             _ => {}
