@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::Swarm;
 use crate::base::collections::{BTreeMap, CopyOnWrite, FlatMap};
 use crate::base::ids::{NodeId, ServiceId};
+use crate::base::time::SimTime;
 use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
 use crate::node::agent::Container;
 use crate::state::model::{Service, SlotKey, Task, TaskSpec, TaskState};
@@ -22,6 +23,8 @@ const END_COUNT_MAX: usize = 4;
 #[derive(Clone, Debug)]
 pub(crate) struct TaskEnd {
     pub(crate) task: Arc<Task>,
+    /// When its process started, if it did.
+    started_at: Option<SimTime>,
     /// Whether its process was told to end.
     pub(crate) is_signalled: bool,
     /// Whether its command or its health check ran step by step, and so could call other services.
@@ -235,6 +238,7 @@ impl Swarm {
             let unhealthy = container.filter(|it| it.is_unhealthy());
             let end = TaskEnd {
                 task: Arc::clone(task),
+                started_at: container.and_then(|it| it.started_at),
                 is_signalled: container.is_some_and(Container::is_signalled),
                 needed_runner: container.is_some_and(Container::needs_runner),
                 unhealthy_container: unhealthy.cloned().map(Arc::new),
@@ -267,10 +271,16 @@ impl Swarm {
             return false;
         };
 
+        let ends = self.task_ends.of_slot(service, old.slot_key()).iter();
+        let starts_of_ended = ends
+            .filter(|end| end.task.id > old.id)
+            .filter_map(|end| end.started_at);
+
         let slot_tasks = self.kernel.store.tasks_of_slot(service, old.slot_key());
         slot_tasks
             .filter(|task| task.id > old.id)
             .filter_map(|task| self.cluster().container_of(task)?.started_at)
+            .chain(starts_of_ended)
             .filter(|started_at| *started_at <= self.kernel.now)
             .any(|started_at| {
                 container

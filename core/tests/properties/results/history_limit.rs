@@ -81,10 +81,30 @@ fn run(steps: &str, limit: i32) -> Outcome {
     Outcome::of_run(&scenario, &RunOptions::default()).expect("a valid scenario")
 }
 
+/// The deletion of a task delays the other assignments of its node by up to 100 ms, as it does in
+/// SwarmKit. So durations really differ a little.
+fn without_durations(text: &str) -> String {
+    let is_duration = |word: &str| {
+        word.starts_with(|it: char| it.is_ascii_digit())
+            && word
+                .trim_end_matches([',', ';', ':', '.'])
+                .ends_with(['s', 'm'])
+    };
+    let words: Vec<&str> = text.split(' ').filter(|word| !is_duration(word)).collect();
+    words.join(" ")
+}
+
 fn findings(outcome: &Outcome) -> Vec<String> {
     let findings = outcome.verdict.findings.iter();
     findings
-        .map(|it| format!("{:?} {:?}: {}", it.kind, it.severity, it.message))
+        .map(|it| {
+            format!(
+                "{:?} {:?}: {}",
+                it.kind,
+                it.severity,
+                without_durations(&it.message.to_string())
+            )
+        })
         .collect()
 }
 
@@ -132,4 +152,17 @@ fn a_task_that_is_given_up_is_reported_although_it_is_deleted_at_once() {
         FindingKind::RestartsUsedUp
     );
     assert_eq!(findings(&outcome), findings(&run(steps, 5)));
+}
+
+#[test]
+fn an_overlap_is_reported_although_the_successor_is_deleted_first() {
+    let steps = "\
+- {at: 2s, run: docker service create -d --name s0 --restart-delay 70s --stop-grace-period 90s alpine sleep 1000}
+- {at: 40s, run: docker service update -d --image brief s0}";
+
+    assert!(
+        findings(&run(steps, 1))
+            .concat()
+            .contains("s0.1 ran twice at once")
+    );
 }
