@@ -1,8 +1,9 @@
 //! Adds clients to an experiment whose scenario has none, for each published port and proxy route
 //! that answers.
 //!
-//! The clients of a variant depend on that variant alone. They send at the start of the run and
-//! around each later step, because requests for days would exhaust the budget of the run.
+//! Clients send at the start of the run and around each later step of their own variant, because
+//! requests for days would exhaust the budget of the run. Another variant can only postpone their
+//! end: a lasting outage must not fail fewer requests just because its variant is over sooner.
 
 use std::ops::Range;
 
@@ -27,8 +28,8 @@ const FIRST_PERIOD_NS: u64 = 30 * MINUTE;
 const LEAD_NS: u64 = 10 * SECOND;
 /// The minimum time for which clients continue after the last step.
 const RUN_EXTENSION_MIN_NS: u64 = MINUTE;
-/// The time for which clients continue after a step. After the last one, they stop earlier if the
-/// variant is idle, apart from endless restart loops.
+/// The time for which clients continue after a step. After the last one, they stop earlier if all
+/// variants are idle, apart from endless restart loops.
 const RUN_EXTENSION_MAX_NS: u64 = 5 * MINUTE;
 /// A port that first answers at the very end of a run still gets requests for this long.
 const SENDING_MIN_NS: u64 = 10 * SECOND;
@@ -52,13 +53,54 @@ pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<()
     Ok(())
 }
 
-/// Adds clients to each variant, and notes where they stop long before the run does.
-fn add_to_all(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
-    for column in columns.iter_mut() {
-        let run = start(column, budget).map_err(|errors| column.invalid(errors))?;
-        add_to(column, run);
-    }
+/// What a run of a variant without clients shows about the ones that it needs.
+struct ClientNeeds {
+    answered: Vec<DeployedEntrance>,
+    /// The earliest time at which the clients may stop.
+    until: SimTime,
+    /// The run in which the entrances were probed.
+    run: Simulation,
+}
 
+impl ClientNeeds {
+    fn find(column: &ExperimentColumn, budget: Budget) -> Result<Self, Invalid> {
+        let mut run = start(column, budget).map_err(|errors| column.invalid(errors))?;
+        let idle_at = needed_end(column, &run);
+
+        let latest = column.scenario.last_step_at() + RUN_EXTENSION_MAX_NS;
+        let periods = clipped(&sending_periods(&column.scenario), SimTime::ZERO..latest);
+        let answered = first_answers::find(&mut run, &periods);
+
+        let until = answered
+            .iter()
+            .map(|entrance| entrance.ready_at + SENDING_MIN_NS)
+            .fold(idle_at, SimTime::max);
+        Ok(Self {
+            answered,
+            until,
+            run,
+        })
+    }
+}
+
+/// Adds clients to each variant.
+fn add_to_all(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
+    let needs_by_variant: Vec<ClientNeeds> = columns
+        .iter()
+        .map(|column| ClientNeeds::find(column, budget))
+        .collect::<Result<_, _>>()?;
+    let ends = needs_by_variant.iter().map(|needs| needs.until);
+    let common_end = ends.max().unwrap_or_default();
+
+    for (column, needs) in columns.iter_mut().zip(needs_by_variant) {
+        add_to(column, needs, common_end);
+    }
+    note_early_stops(columns);
+    Ok(())
+}
+
+/// Adds a note where the clients stop long before the run does.
+fn note_early_stops(columns: &mut [ExperimentColumn]) {
     let stop_of =
         |column: &ExperimentColumn| column.scenario.traffic.iter().map(|it| it.until).max();
     let stops: FlatSet<SimTime> = columns.iter().filter_map(stop_of).collect();
@@ -73,31 +115,21 @@ fn add_to_all(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), In
             column.notes.push(note);
         }
     }
-    Ok(())
 }
 
-/// Adds clients to one variant, given the start of its run.
-fn add_to(column: &mut ExperimentColumn, mut run: Simulation) {
-    let run_end = column.scenario.until.unwrap_or(SimTime::MAX);
-    let idle_at = needed_end(column, &run);
-    let latest = run_end.min(column.scenario.last_step_at() + RUN_EXTENSION_MAX_NS);
-    let periods = clipped(&sending_periods(&column.scenario), SimTime::ZERO..latest);
-
-    let answered = first_answers::find(&mut run, &periods);
-    let until = answered
-        .iter()
-        .map(|entrance| entrance.ready_at + SENDING_MIN_NS)
-        .fold(idle_at, SimTime::max)
-        .min(latest);
-    for deployed in answered {
-        let entrance_periods = clipped(&periods, deployed.ready_at..until);
+/// Adds clients to one variant, which stop by `common_end`.
+fn add_to(column: &mut ExperimentColumn, needs: ClientNeeds, common_end: SimTime) {
+    let periods = sending_periods(&column.scenario);
+    for deployed in needs.answered {
+        let entrance_periods = clipped(&periods, deployed.ready_at..common_end);
         add_for_entrance(column, deployed, entrance_periods);
     }
 
     if !column.coverage.is_empty() {
-        note_pauses(column, &periods, until);
+        let run_end = column.scenario.until.unwrap_or(SimTime::MAX);
+        note_pauses(column, &periods, needs.until.min(run_end));
     }
-    note_untested_entrances(column, run.swarm());
+    note_untested_entrances(column, needs.run.swarm());
 }
 
 /// Returns the periods in which clients may send, in order. The first begins with the run.
@@ -110,7 +142,8 @@ fn sending_periods(scenario: &ParsedScenario) -> Vec<Range<SimTime>> {
     let mut total_ns = FIRST_PERIOD_NS;
     for at in step_times {
         let from = SimTime(at.0.saturating_sub(LEAD_NS) / SECOND * SECOND);
-        let until = current.end.max(at + RUN_EXTENSION_MAX_NS);
+        let watched_until = SimTime((at + RUN_EXTENSION_MAX_NS).0.next_multiple_of(SECOND));
+        let until = current.end.max(watched_until);
         total_ns += until.since(from.max(current.end));
         if total_ns > SENDING_MAX_NS {
             break;
@@ -124,7 +157,9 @@ fn sending_periods(scenario: &ParsedScenario) -> Vec<Range<SimTime>> {
         }
     }
     periods.push(current);
-    periods
+
+    let run_end = scenario.until.unwrap_or(SimTime::MAX);
+    clipped(&periods, SimTime::ZERO..run_end)
 }
 
 /// Returns the parts of `periods` that lie within `limits`.

@@ -56,7 +56,7 @@ pub(super) fn traffic_by_entrance(
     views.collect()
 }
 
-/// Names the entrances whose outages no client has seen, and takes back that their requests succeed.
+/// Names the entrances whose outages no client has seen, and takes back that no request fails.
 pub(super) fn note_missed_outages(
     coverage: &[EntranceCoverage],
     uptimes: &[ServiceUptime],

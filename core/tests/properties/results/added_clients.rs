@@ -75,14 +75,17 @@ proptest! {
     #![proptest_config(crate::cases(40))]
 
     #[test]
-    fn another_variant_changes_no_request(
+    fn another_variant_changes_no_earlier_request(
         service in select(&SERVICES[..]),
         events in vec(event(), 1..3),
         other in vec(event(), 1..3),
     ) {
-        let alone = experiment(service, &[&events]);
-        let beside = experiment(service, &[&events, &other]);
-        prop_assert_eq!(seconds(&alone, u64::MAX), seconds(&beside, u64::MAX));
+        let alone = seconds(&experiment(service, &[&events]), u64::MAX);
+        let beside = seconds(&experiment(service, &[&events, &other]), u64::MAX);
+
+        // Clients go on while the other variant is busy, so that the counts can be compared.
+        prop_assert_eq!(beside.get(..alone.len()), Some(&alone[..]));
+        prop_assert_eq!(beside.first(), alone.first());
     }
 
     #[test]

@@ -66,3 +66,13 @@ fn a_port_that_never_answers_is_named_as_not_tested() {
     assert!(requests(&outcome).is_empty());
     assert!(outcome.cut_short[0].contains("web:80, which was not tested"));
 }
+
+#[test]
+fn a_lasting_outage_fails_as_many_requests_in_a_variant_that_is_over_sooner() {
+    let experiment = experiment(
+        "- {at: 10s, run: docker service scale -d web=0}\n\
+         variants: [{name: a}, {name: b, steps: [{at: 3m, run: docker node ls}]}]",
+    );
+
+    assert_eq!(requests(&experiment.play(0)), requests(&experiment.play(1)));
+}
