@@ -24,7 +24,7 @@ pub(crate) enum LogDetail {
     TaskListed(TaskId, TaskListing),
     TaskDeleted(TaskId),
     /// The latest that is known about a process. It replaces what was planned for it before.
-    Process(Arc<ContainerProcess>),
+    Process(Arc<LoggedProcess>),
     /// The container has no process any more, or is gone.
     NoProcess(ContainerKey),
 }
@@ -101,7 +101,7 @@ impl ContainerKey {
 
 /// One run of the main process of a container.
 #[derive(Clone, Debug)]
-pub(crate) struct ContainerProcess {
+pub(crate) struct LoggedProcess {
     pub(crate) key: ContainerKey,
     pub(crate) host: String,
     /// The node of the machine, if it has one.
@@ -206,10 +206,10 @@ impl Swarm {
         self.causes.note_detail(self.kernel.now, detail);
     }
 
-    fn process_of(&self, key: ContainerKey) -> Option<ContainerProcess> {
+    fn process_of(&self, key: ContainerKey) -> Option<LoggedProcess> {
         if let Some(node) = key.agent {
             let agent = self.agent(node)?;
-            return Some(ContainerProcess {
+            return Some(LoggedProcess {
                 key,
                 lifetime: ProcessLifetime::new(agent.container(key.id)?)?,
                 host: agent.host_of(key.id)?.to_owned(),
@@ -218,7 +218,7 @@ impl Swarm {
         }
 
         let standalone = self.standalones().get(key.id)?;
-        Some(ContainerProcess {
+        Some(LoggedProcess {
             key,
             lifetime: ProcessLifetime::new(&standalone.container)?,
             host: standalone.host.clone(),

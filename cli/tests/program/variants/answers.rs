@@ -250,6 +250,31 @@ fn tasks_run_on_whichever_side_of_a_partition_is_named() {
 }
 
 #[test]
+fn a_drain_does_not_stop_a_task_that_is_cut_off() {
+    ask(
+        "--if 'partition worker1; drain worker1; tick 1m; heal'",
+        &["on worker1 keeps running until the partition ends"],
+        "",
+    );
+}
+
+#[test]
+fn a_task_that_moves_away_and_back_is_not_said_to_stay_on_its_node() {
+    ask(
+        "--nodes 1+1 --if 'drain manager1; activate manager1; drain worker1' --set web.replicas=1 --set ties=by-name",
+        &["is back on its first node"],
+        "",
+    );
+}
+
+#[test]
+fn a_reboot_is_not_blamed_on_a_loss_of_power() {
+    let report = report("--nodes 1+0 --if 'reboot manager1' --seeds 2");
+    assert!(report.contains("the engine of manager1"), "{report}");
+    assert!(!report.contains("lost power"), "{report}");
+}
+
+#[test]
 fn a_task_outlives_its_killed_engine() {
     ask(
         "--if 'kill-engine worker1; tick 2m; recover worker1'",

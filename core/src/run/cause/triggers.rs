@@ -111,7 +111,8 @@ impl<'s> SwarmCauseIndex<'s> {
         };
 
         match obstacle {
-            TaskObstacle::NodeOff => node_setback(&[Kind::PowerLost]),
+            // In a reboot, the engine has ended its containers before the power goes.
+            TaskObstacle::NodeOff => node_setback(&[Kind::EngineStopped, Kind::PowerLost]),
             TaskObstacle::CutOff => node_setback(&[Kind::CutOff]),
             // The other nodes cannot reach the task, or have dropped it from their load balancers.
             TaskObstacle::OffMesh => node_setback(&[

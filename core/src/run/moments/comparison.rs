@@ -1,7 +1,7 @@
 //! Compares two times: what has become of each task and each node between the first event of a run
 //! and its end.
 
-use super::{MomentEvent, MomentId, NodeTurn, RunMoments, RunState, TaskMoments};
+use super::{MomentEvent, MomentId, RunMoments, RunState, TaskMoments};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
@@ -48,6 +48,8 @@ pub(crate) struct SlotFate {
     pub(crate) old_node: Option<String>,
     pub(crate) was_on_manager: bool,
     pub(crate) new_node: Option<String>,
+    /// Whether a later task has run on another node than the old one, if only for a while.
+    pub(crate) has_moved: bool,
 }
 
 /// What has happened to a node.
@@ -117,15 +119,6 @@ impl RunMoments<'_> {
         Some(RunFates { slots, nodes })
     }
 
-    /// Returns the nodes that the managers have marked as down at any time.
-    pub(crate) fn nodes_marked_down(&self) -> FlatSet<NodeId> {
-        let marked = self.list.iter().filter_map(|moment| match moment.event {
-            MomentEvent::Node(node, NodeTurn::MarkedDown) => Some(node.id),
-            _ => None,
-        });
-        marked.collect()
-    }
-
     /// Returns the first moment of the first event for the tasks of a service. If an event has
     /// created the service and others follow, the question is about those.
     fn first_event_of(&self, service: ServiceId, events: &[SimTime]) -> Option<MomentId> {
@@ -149,7 +142,6 @@ struct EndComparison<'m> {
     moments: &'m RunMoments<'m>,
     end: RunState<'m>,
     looping: &'m FlatSet<(ServiceId, SlotKey)>,
-    marked_down: FlatSet<NodeId>,
     /// The leader at each time at which the network was healed, and at [`SimTime::MAX`].
     leaders: FlatMap<SimTime, Option<NodeId>>,
 }
@@ -182,7 +174,6 @@ impl<'m> EndComparison<'m> {
             moments,
             end,
             looping,
-            marked_down: moments.nodes_marked_down(),
             leaders,
         }
     }
@@ -215,6 +206,14 @@ impl<'m> EndComparison<'m> {
 
         let node_of = |task: &TaskMoments<'_>| self.moments.nodes.get(&task.last.listing.node?);
         let old_node = old.and_then(node_of);
+        let has_moved = old.is_some_and(|old| {
+            tasks.iter().any(|task| {
+                task.created > old.created
+                    && task.process_started.is_some()
+                    && task.last.listing.node != old.last.listing.node
+            })
+        });
+
         Some(SlotFate {
             service: self.moments.past.service_name(Some(service)).to_owned(),
             fate: self.task_fate(&slot),
@@ -222,6 +221,7 @@ impl<'m> EndComparison<'m> {
             old_node: old_node.map(|it| it.hostname().to_owned()),
             was_on_manager: old_node.is_some_and(|it| it.role == NodeRole::Manager),
             new_node: current.and_then(node_of).map(|it| it.hostname().to_owned()),
+            has_moved,
         })
     }
 
@@ -287,15 +287,12 @@ impl<'m> EndComparison<'m> {
     /// Classifies a replaced task whose container ran on although its node was marked as down.
     /// Returns `None` for any other task.
     fn fate_out_of_reach(&self, old: &TaskMoments<'_>) -> Option<TaskFate> {
-        let given_up = old.departed?;
+        let marked_down = self.moments.lost_sight_of(old)?;
         let stopped = old.process_ended?;
-        if old.shutdown_reason != Some(ShutdownReason::NodeDown) || stopped < given_up {
-            return None;
-        }
 
         let has_outlasted_partition =
             self.moments
-                .blamed_setback(given_up)
+                .blamed_setback(marked_down)
                 .is_some_and(|setback| {
                     setback.kind == NodeSetback::CutOff
                         && setback.time.end <= self.moments[stopped].at
@@ -357,7 +354,7 @@ impl<'m> EndComparison<'m> {
     /// `None` if there is nothing of that kind to report.
     fn status_fate(&self, node: &Node) -> Option<NodeFate> {
         let setbacks = self.moments.past.setbacks(Some(node.id));
-        let was_marked_down = self.marked_down.contains(&node.id);
+        let was_marked_down = self.moments.down_marks.contains_key(&node.id);
         if setbacks.is_empty() && !was_marked_down {
             return None;
         }

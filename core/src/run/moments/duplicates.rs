@@ -5,7 +5,6 @@ use std::ops::Range;
 use super::{MomentId, RunMoments, TaskMoments};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
-use crate::swarm::cause_log::ShutdownReason;
 
 /// A task whose container still ran when that of a later task in its slot started.
 pub(crate) struct DuplicateTask<'m> {
@@ -13,13 +12,8 @@ pub(crate) struct DuplicateTask<'m> {
     pub(crate) new: &'m TaskMoments<'m>,
     /// When both ran. The range ends at [`SimTime::MAX`] if they still do.
     pub(crate) time: Range<SimTime>,
-}
-
-impl DuplicateTask<'_> {
-    /// Whether the managers have replaced the old task because they marked its node as down.
-    pub(crate) fn is_out_of_reach(&self) -> bool {
-        self.old.shutdown_reason == Some(ShutdownReason::NodeDown)
-    }
+    /// When the managers marked the old task's node as down, if that came before the new container.
+    pub(crate) marked_down: Option<MomentId>,
 }
 
 impl RunMoments<'_> {
@@ -38,7 +32,15 @@ impl RunMoments<'_> {
                 for (old, old_time) in &running {
                     let time = old_time.start.max(new_time.start)..old_time.end.min(new_time.end);
                     if !time.is_empty() {
-                        duplicates.push(DuplicateTask { old, new, time });
+                        let marked_down = self
+                            .lost_sight_of(old)
+                            .filter(|&mark| Some(mark) < new.process_started);
+                        duplicates.push(DuplicateTask {
+                            old,
+                            new,
+                            time,
+                            marked_down,
+                        });
                     }
                 }
                 running.push((new, new_time));

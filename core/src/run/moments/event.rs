@@ -55,7 +55,7 @@ pub(crate) enum MomentEvent<'s> {
         /// Whether the process was told to end, or was removed with its container.
         is_ordered: bool,
     },
-    Container(TaskId, ContainerTurn),
+    Container(TaskId, ContainerTransition),
     /// A replica of the service has lost its data, or has started without it.
     DataLost(ServiceId),
     /// The requests of the client with this name have begun to fail.
@@ -64,9 +64,9 @@ pub(crate) enum MomentEvent<'s> {
     RequestsRecover(&'s str),
 
     // What the managers see and decide. Each object is as the event has left it.
-    Node(&'s Arc<Node>, NodeTurn),
-    Service(&'s Arc<Service>, ServiceTurn),
-    Task(TaskVersion<'s>, TaskTurn<'s>),
+    Node(&'s Arc<Node>, NodeTransition),
+    Service(&'s Arc<Service>, ServiceTransition),
+    Task(TaskSnapshot<'s>, TaskTransition<'s>),
     /// The node of the leader, if there is one that can write.
     Leader(Option<NodeId>),
     /// No majority of the managers on these nodes can agree.
@@ -88,7 +88,7 @@ pub(crate) enum MomentEvent<'s> {
 
 /// What happens to the running container of a task, whether or not the managers hear of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ContainerTurn {
+pub(crate) enum ContainerTransition {
     /// Clients can connect. It has the obstacle that has just ended by itself.
     Serves(Option<TaskObstacle>),
     CeasesToServe(TaskObstacle),
@@ -98,7 +98,7 @@ pub(crate) enum ContainerTurn {
 
 /// A change of a node in the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NodeTurn {
+pub(crate) enum NodeTransition {
     Joined,
     Drained,
     Paused,
@@ -118,7 +118,7 @@ pub(crate) enum NodeTurn {
 
 /// A change of a service in the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ServiceTurn {
+pub(crate) enum ServiceTransition {
     Created,
     Spec(SpecEvent),
     /// Only the settings for updates have changed, which can let a stuck update go on.
@@ -132,7 +132,7 @@ pub(crate) enum ServiceTurn {
 
 /// A change of a task in the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum TaskTurn<'s> {
+pub(crate) enum TaskTransition<'s> {
     Created,
     /// The scheduler has found no node, and gives this error.
     Unplaced(&'s str),
@@ -149,13 +149,13 @@ pub(crate) enum TaskTurn<'s> {
 
 /// A task as the managers list it at one moment.
 #[derive(Clone, Debug)]
-pub(crate) struct TaskVersion<'s> {
+pub(crate) struct TaskSnapshot<'s> {
     /// The task as it was created, which has its ID, slot and spec.
     pub(crate) created: &'s Task,
     pub(crate) listing: TaskListing,
 }
 
-impl TaskVersion<'_> {
+impl TaskSnapshot<'_> {
     pub(crate) const fn id(&self) -> TaskId {
         self.created.id
     }

@@ -6,8 +6,8 @@
 
 use super::event::TimedEvent;
 use super::{
-    ContainerTurn, MomentEvent, MomentId, NodeTurn, RunMoment, RunMoments, ServiceTurn, TaskTurn,
-    TaskVersion,
+    ContainerTransition, MomentEvent, MomentId, NodeTransition, RunMoment, RunMoments,
+    ServiceTransition, TaskSnapshot, TaskTransition,
 };
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -23,7 +23,7 @@ const SCHEDULER_LATENCY_NS: u64 = SECOND;
 /// The main moments of one task.
 pub(crate) struct TaskMoments<'s> {
     /// The task as it was last listed.
-    pub(crate) last: TaskVersion<'s>,
+    pub(crate) last: TaskSnapshot<'s>,
     /// The task before this one in its slot.
     pub(crate) predecessor: Option<TaskId>,
     pub(crate) created: MomentId,
@@ -98,6 +98,7 @@ pub(super) fn link<'s>(events: Vec<TimedEvent<'s>>, past: SwarmCauseIndex<'s>) -
             tasks: FlatMap::new(),
             slots: BTreeMap::new(),
             nodes: FlatMap::new(),
+            down_marks: FlatMap::new(),
             past,
         },
         now: SimTime::ZERO,
@@ -144,13 +145,15 @@ impl<'s> MomentLinker<'s> {
                     .max(task.and_then(|it| it.harmed))
                     .or(order)
             }
-            MomentEvent::Container(task, turn) => {
-                self.cause_on_machine(self.moments.task(task), turn)
+            MomentEvent::Container(task, transition) => {
+                self.cause_on_machine(self.moments.task(task), transition)
             }
 
-            MomentEvent::Node(node, turn) => self.cause_for_node(node.id, turn),
-            MomentEvent::Service(service, turn) => self.cause_for_service(service.id, turn),
-            MomentEvent::Task(ref task, turn) => self.cause_for_task(task, turn),
+            MomentEvent::Node(node, transition) => self.cause_for_node(node.id, transition),
+            MomentEvent::Service(service, transition) => {
+                self.cause_for_service(service.id, transition)
+            }
+            MomentEvent::Task(ref task, transition) => self.cause_for_task(task, transition),
 
             MomentEvent::Leader(None) => self.silence_of(self.leader, self.now),
             MomentEvent::Leader(Some(_)) | MomentEvent::Campaign { .. } => self.leader_lost,
@@ -167,32 +170,38 @@ impl<'s> MomentLinker<'s> {
         }
     }
 
-    fn cause_on_machine(&self, task: &TaskMoments<'s>, turn: ContainerTurn) -> Option<MomentId> {
+    fn cause_on_machine(
+        &self,
+        task: &TaskMoments<'s>,
+        transition: ContainerTransition,
+    ) -> Option<MomentId> {
         let node = self.node(task.last.listing.node);
-        match turn {
+        match transition {
             // Only the end of a health check or a warm-up follows from the start alone.
-            ContainerTurn::Serves(Some(_)) => task.process_started,
-            ContainerTurn::Serves(None) => node.repair.max(self.healed).max(task.process_started),
-            ContainerTurn::CeasesToServe(
+            ContainerTransition::Serves(Some(_)) => task.process_started,
+            ContainerTransition::Serves(None) => {
+                node.repair.max(self.healed).max(task.process_started)
+            }
+            ContainerTransition::CeasesToServe(
                 TaskObstacle::NodeOff | TaskObstacle::CutOff | TaskObstacle::OffMesh,
             ) => node.failure,
-            ContainerTurn::CeasesToServe(_) => {
+            ContainerTransition::CeasesToServe(_) => {
                 task.process_ended.max(task.harmed).max(task.departed)
             }
-            ContainerTurn::Unhealthy => task.harmed,
-            ContainerTurn::Struck(_) => None,
+            ContainerTransition::Unhealthy => task.harmed,
+            ContainerTransition::Struck(_) => None,
         }
     }
 
-    fn cause_for_node(&self, id: NodeId, turn: NodeTurn) -> Option<MomentId> {
+    fn cause_for_node(&self, id: NodeId, transition: NodeTransition) -> Option<MomentId> {
         let node = self.node(Some(id));
-        match turn {
-            NodeTurn::MarkedDown => self.cause_of_missed_heartbeats(id),
-            NodeTurn::Back => node
+        match transition {
+            NodeTransition::MarkedDown => self.cause_of_missed_heartbeats(id),
+            NodeTransition::Back => node
                 .repair
                 .max(self.healed)
                 .filter(|&repair| Some(repair) > node.change),
-            NodeTurn::Joined | NodeTurn::Changed | NodeTurn::Touched => None,
+            NodeTransition::Joined | NodeTransition::Changed | NodeTransition::Touched => None,
             _ => node
                 .command
                 .filter(|&command| self.moments[command].at == self.now),
@@ -212,19 +221,23 @@ impl<'s> MomentLinker<'s> {
             .or_else(|| self.silence_of(Some(manager), lost_at))
     }
 
-    fn cause_for_service(&self, id: ServiceId, turn: ServiceTurn) -> Option<MomentId> {
+    fn cause_for_service(&self, id: ServiceId, transition: ServiceTransition) -> Option<MomentId> {
         let service = self.service(Some(id));
-        match turn {
-            ServiceTurn::Spec(SpecEvent::RolledBackItself)
-            | ServiceTurn::Update(UpdateState::Paused | UpdateState::RollbackPaused) => {
+        match transition {
+            ServiceTransition::Spec(SpecEvent::RolledBackItself)
+            | ServiceTransition::Update(UpdateState::Paused | UpdateState::RollbackPaused) => {
                 service.failure.max(service.change)
             }
-            ServiceTurn::Update(_) => service.change,
+            ServiceTransition::Update(_) => service.change,
             _ => None,
         }
     }
 
-    fn cause_for_task(&self, version: &TaskVersion<'s>, turn: TaskTurn<'s>) -> Option<MomentId> {
+    fn cause_for_task(
+        &self,
+        version: &TaskSnapshot<'s>,
+        transition: TaskTransition<'s>,
+    ) -> Option<MomentId> {
         use ShutdownReason::{NodeDown, NodeDrained, Unsuited};
 
         let service_id = version.created.service_id;
@@ -238,23 +251,25 @@ impl<'s> MomentLinker<'s> {
             return departure.copied().max(node.change).max(service.change);
         };
 
-        match turn {
-            TaskTurn::Assigned if task.unplaced.is_some() => self.end_of_wait(task, version),
-            TaskTurn::Created | TaskTurn::Unplaced(_) | TaskTurn::Assigned => Some(task.created),
-            TaskTurn::Progressed => task.departed.or(task.placed).or(Some(task.created)),
-            TaskTurn::Running => task.process_started.or(task.placed),
+        match transition {
+            TaskTransition::Assigned if task.unplaced.is_some() => self.end_of_wait(task, version),
+            TaskTransition::Created | TaskTransition::Unplaced(_) | TaskTransition::Assigned => {
+                Some(task.created)
+            }
+            TaskTransition::Progressed => task.departed.or(task.placed).or(Some(task.created)),
+            TaskTransition::Running => task.process_started.or(task.placed),
 
             _ if node.is_deleted && task.departed.is_none() => node.change,
-            TaskTurn::GivenUp(NodeDown | NodeDrained) => node.change,
-            TaskTurn::GivenUp(Unsuited) => node.change.max(service.change),
-            TaskTurn::GivenUp(_) => service.change,
-            TaskTurn::Ended(_) => task.process_ended.or(task.departed),
-            TaskTurn::Deleted => task.departed.or(node.change.max(service.change)),
+            TaskTransition::GivenUp(NodeDown | NodeDrained) => node.change,
+            TaskTransition::GivenUp(Unsuited) => node.change.max(service.change),
+            TaskTransition::GivenUp(_) => service.change,
+            TaskTransition::Ended(_) => task.process_ended.or(task.departed),
+            TaskTransition::Deleted => task.departed.or(node.change.max(service.change)),
         }
     }
 
     /// Returns the moment that has let a task onto its node after no node had fitted it.
-    fn end_of_wait(&self, task: &TaskMoments<'s>, assigned: &TaskVersion<'s>) -> Option<MomentId> {
+    fn end_of_wait(&self, task: &TaskMoments<'s>, assigned: &TaskSnapshot<'s>) -> Option<MomentId> {
         let node = self.node(assigned.listing.node);
         let service = self.service(assigned.created.service_id);
 
@@ -324,21 +339,27 @@ impl<'s> MomentLinker<'s> {
                     task.process_ended = moment;
                 }
             }
-            MomentEvent::Container(task, ContainerTurn::Unhealthy | ContainerTurn::Struck(_)) => {
+            MomentEvent::Container(
+                task,
+                ContainerTransition::Unhealthy | ContainerTransition::Struck(_),
+            ) => {
                 if let Some(task) = self.task_mut(Some(task)) {
                     task.harmed = moment;
                 }
             }
 
-            MomentEvent::Node(node, turn) => {
+            MomentEvent::Node(node, transition) => {
                 self.moments.nodes.insert(node.id, node);
-                if turn != NodeTurn::Touched {
+                if transition == NodeTransition::MarkedDown {
+                    self.moments.down_marks.entry(node.id).or_default().push(id);
+                }
+                if transition != NodeTransition::Touched {
                     let latest = self.nodes.entry(node.id).or_default();
                     latest.change = moment;
-                    latest.is_deleted = turn == NodeTurn::Deleted;
+                    latest.is_deleted = transition == NodeTransition::Deleted;
                 }
             }
-            MomentEvent::Service(_, ServiceTurn::Update(_) | ServiceTurn::Touched) => {}
+            MomentEvent::Service(_, ServiceTransition::Update(_) | ServiceTransition::Touched) => {}
             MomentEvent::Service(service, _) => {
                 self.services.entry(service.id).or_default().change = moment;
                 // The chains of causes name only services that can have an outage, and so no jobs.
@@ -347,7 +368,7 @@ impl<'s> MomentLinker<'s> {
                     .entry(service.id)
                     .or_insert_with(|| service.name().into());
             }
-            MomentEvent::Task(ref task, turn) => self.remember_task(id, task, turn),
+            MomentEvent::Task(ref task, transition) => self.remember_task(id, task, transition),
 
             MomentEvent::Leader(None) => self.leader_lost = moment,
             MomentEvent::Leader(node) => {
@@ -369,23 +390,28 @@ impl<'s> MomentLinker<'s> {
         }
     }
 
-    fn remember_task(&mut self, id: MomentId, version: &TaskVersion<'s>, turn: TaskTurn<'s>) {
+    fn remember_task(
+        &mut self,
+        id: MomentId,
+        version: &TaskSnapshot<'s>,
+        transition: TaskTransition<'s>,
+    ) {
         let service = version.created.service_id;
         let slot = version.created.slot_key();
         let listing = &version.listing;
 
         let task = self.moments.task_or_new(id, version);
         task.last = version.clone();
-        match turn {
-            TaskTurn::Unplaced(_) => task.unplaced = task.unplaced.or(Some(id)),
-            TaskTurn::GivenUp(reason) => {
+        match transition {
+            TaskTransition::Unplaced(_) => task.unplaced = task.unplaced.or(Some(id)),
+            TaskTransition::GivenUp(reason) => {
                 task.shutdown_reason = task.shutdown_reason.or(Some(reason));
             }
-            TaskTurn::Ended(_) => task.ended = task.ended.or(Some(id)),
+            TaskTransition::Ended(_) => task.ended = task.ended.or(Some(id)),
             _ => {}
         }
 
-        if listing.is_counted() && turn != TaskTurn::Deleted {
+        if listing.is_counted() && transition != TaskTransition::Deleted {
             // A backup can bring a task back.
             task.departed = None;
             if listing.state >= TaskState::Assigned {
@@ -420,7 +446,7 @@ impl<'s> MomentLinker<'s> {
 
 impl<'s> RunMoments<'s> {
     /// Returns the moments of a task. If `id` is its first, the task is added to its slot.
-    fn task_or_new(&mut self, id: MomentId, version: &TaskVersion<'s>) -> &mut TaskMoments<'s> {
+    fn task_or_new(&mut self, id: MomentId, version: &TaskSnapshot<'s>) -> &mut TaskMoments<'s> {
         let task = version.created;
         self.tasks.entry(task.id).or_insert_with(|| {
             let mut predecessor = None;

@@ -20,7 +20,8 @@ use std::ops::Index;
 use std::sync::Arc;
 
 pub(crate) use event::{
-    ContainerTurn, MomentEvent, MomentId, NodeTurn, ServiceTurn, TaskTurn, TaskVersion,
+    ContainerTransition, MomentEvent, MomentId, NodeTransition, ServiceTransition, TaskSnapshot,
+    TaskTransition,
 };
 pub(crate) use links::TaskMoments;
 pub use state::RunState;
@@ -53,6 +54,8 @@ pub struct RunMoments<'s> {
     slots: BTreeMap<(ServiceId, SlotKey), Vec<TaskId>>,
     /// The last version of each node, also of a removed one.
     nodes: FlatMap<NodeId, &'s Node>,
+    /// Each moment at which the managers have marked a node as down, by node.
+    pub(crate) down_marks: FlatMap<NodeId, Vec<MomentId>>,
     /// The same log as the chains of causes read it, so that both blame the same steps.
     pub(crate) past: SwarmCauseIndex<'s>,
 }
@@ -107,7 +110,7 @@ impl<'s> RunMoments<'s> {
             }
             (
                 MomentEvent::Service(service, _),
-                Some(MomentEvent::Service(next, ServiceTurn::Spec(_))),
+                Some(MomentEvent::Service(next, ServiceTransition::Spec(_))),
             ) => Arc::ptr_eq(service, next),
             _ => false,
         }
@@ -127,6 +130,15 @@ impl<'s> RunMoments<'s> {
             let mut setbacks = self.past.setbacks(Some(node.id)).iter();
             setbacks.find(|it| it.kind == kind && it.time.start == cause.at)
         })
+    }
+
+    /// Returns when the managers marked the node of a task as down although its container ran, if
+    /// they did. No order reaches that container until the node is back.
+    pub(crate) fn lost_sight_of(&self, task: &TaskMoments<'_>) -> Option<MomentId> {
+        let started = task.process_started?;
+        let marks = self.down_marks.get(&task.last.listing.node?)?;
+        let mark = marks.iter().copied().find(|&mark| mark > started)?;
+        (task.still_runs() || Some(mark) < task.process_ended).then_some(mark)
     }
 
     /// Returns the main moments of a task that the list has.

@@ -6,14 +6,14 @@
 use super::event::{MomentEvent, TimedEvent};
 use crate::base::collections::BTreeMap;
 use crate::base::time::SimTime;
-use crate::swarm::log_details::{ContainerKey, ContainerProcess};
+use crate::swarm::log_details::{ContainerKey, LoggedProcess};
 
 /// Events in the order of the log. One that was planned and did not happen is `None`.
 pub(super) type PlannedEvents<'s> = Vec<Option<TimedEvent<'s>>>;
 
 /// The latest plan for a process, with the positions of its two events.
 struct ProcessPlan<'s> {
-    process: &'s ContainerProcess,
+    process: &'s LoggedProcess,
     start_index: usize,
     end_index: usize,
 }
@@ -28,7 +28,7 @@ impl<'s> ProcessPlans<'s> {
     pub(super) fn plan(
         &mut self,
         now: SimTime,
-        process: &'s ContainerProcess,
+        process: &'s LoggedProcess,
         events: &mut PlannedEvents<'s>,
     ) {
         let container = process.key;
@@ -89,7 +89,7 @@ impl<'s> ProcessPlans<'s> {
     }
 }
 
-const fn end_of(process: &ContainerProcess, is_ordered: bool) -> MomentEvent<'static> {
+const fn end_of(process: &LoggedProcess, is_ordered: bool) -> MomentEvent<'static> {
     MomentEvent::ProcessEnded {
         container: process.key,
         node: process.node,

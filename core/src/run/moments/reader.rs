@@ -4,7 +4,10 @@ use std::mem::take;
 
 use super::event::TimedEvent;
 use super::processes::{PlannedEvents, ProcessPlans};
-use super::{ContainerTurn, MomentEvent, NodeTurn, ServiceTurn, TaskTurn, TaskVersion};
+use super::{
+    ContainerTransition, MomentEvent, NodeTransition, ServiceTransition, TaskSnapshot,
+    TaskTransition,
+};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
@@ -41,10 +44,10 @@ struct CauseLogReader<'s> {
     now: SimTime,
     events: PlannedEvents<'s>,
     processes: ProcessPlans<'s>,
-    tasks: FlatMap<TaskId, TaskVersion<'s>>,
+    tasks: FlatMap<TaskId, TaskSnapshot<'s>>,
     /// What the log has said about a change of a task or a service. The new version follows.
-    task_turns: Vec<TaskTurn<'s>>,
-    service_turns: Vec<ServiceTurn>,
+    task_transitions: Vec<TaskTransition<'s>>,
+    service_transitions: Vec<ServiceTransition>,
 }
 
 impl<'s> CauseLogReader<'s> {
@@ -56,7 +59,9 @@ impl<'s> CauseLogReader<'s> {
         match *entry {
             CauseEntry::Detail(ref detail) => self.read_detail(detail),
             CauseEntry::Task(task, ref event) => self.read_task_event(task, event),
-            CauseEntry::Spec { event, .. } => self.service_turns.push(ServiceTurn::Spec(event)),
+            CauseEntry::Spec { event, .. } => self
+                .service_transitions
+                .push(ServiceTransition::Spec(event)),
             // The details have the first two as well. A lost session only matters as a cause.
             CauseEntry::TaskCreated(_)
             | CauseEntry::Marked { .. }
@@ -114,26 +119,31 @@ impl<'s> CauseLogReader<'s> {
     }
 
     fn read_task_event(&mut self, task: TaskId, event: &'s TaskEvent) {
-        let on_machine = |turn| MomentEvent::Container(task, turn);
+        let on_machine = |transition| MomentEvent::Container(task, transition);
         match *event {
             TaskEvent::Unplaced(ref error) => {
-                self.task_turns.push(TaskTurn::Unplaced(error.as_str()));
+                self.task_transitions
+                    .push(TaskTransition::Unplaced(error.as_str()));
             }
-            TaskEvent::Assigned(_) => self.task_turns.push(TaskTurn::Assigned),
-            TaskEvent::Running => self.task_turns.push(TaskTurn::Running),
-            TaskEvent::Unwanted(reason) => self.task_turns.push(TaskTurn::GivenUp(reason)),
-            TaskEvent::Ended(_, ref error) => self.task_turns.push(TaskTurn::Ended(error.as_str())),
+            TaskEvent::Assigned(_) => self.task_transitions.push(TaskTransition::Assigned),
+            TaskEvent::Running => self.task_transitions.push(TaskTransition::Running),
+            TaskEvent::Unwanted(reason) => {
+                self.task_transitions.push(TaskTransition::GivenUp(reason))
+            }
+            TaskEvent::Ended(_, ref error) => self
+                .task_transitions
+                .push(TaskTransition::Ended(error.as_str())),
 
             // A fault can strike a task of another swarm than the one that reports follow.
             _ if !self.tasks.contains_key(&task) => {}
             TaskEvent::Available { after, .. } => {
-                self.add(on_machine(ContainerTurn::Serves(after)));
+                self.add(on_machine(ContainerTransition::Serves(after)));
             }
             TaskEvent::Unavailable(obstacle) => {
-                self.add(on_machine(ContainerTurn::CeasesToServe(obstacle)));
+                self.add(on_machine(ContainerTransition::CeasesToServe(obstacle)));
             }
-            TaskEvent::Unhealthy => self.add(on_machine(ContainerTurn::Unhealthy)),
-            TaskEvent::Struck(kind, _) => self.add(on_machine(ContainerTurn::Struck(kind))),
+            TaskEvent::Unhealthy => self.add(on_machine(ContainerTransition::Unhealthy)),
+            TaskEvent::Struck(kind, _) => self.add(on_machine(ContainerTransition::Struck(kind))),
 
             // These only divide the time for which a task was awaited.
             TaskEvent::Prepared
@@ -148,24 +158,24 @@ impl<'s> CauseLogReader<'s> {
         match detail {
             LogDetail::Began => self.add(MomentEvent::Began),
             LogDetail::Node(delta) => {
-                for turn in node_turns(delta) {
-                    self.add(MomentEvent::Node(delta.object(), turn));
+                for transition in node_transitions(delta) {
+                    self.add(MomentEvent::Node(delta.object(), transition));
                 }
             }
             LogDetail::Service(delta) => {
-                for turn in service_turns(delta, take(&mut self.service_turns)) {
-                    self.add(MomentEvent::Service(delta.object(), turn));
+                for transition in service_transitions(delta, take(&mut self.service_transitions)) {
+                    self.add(MomentEvent::Service(delta.object(), transition));
                 }
             }
 
             LogDetail::TaskCreated(created) => {
                 let listing = TaskListing::new(created);
                 self.tasks
-                    .insert(created.id, TaskVersion { created, listing });
-                self.add_task_turn(created.id, TaskTurn::Created);
+                    .insert(created.id, TaskSnapshot { created, listing });
+                self.add_task_transition(created.id, TaskTransition::Created);
             }
             LogDetail::TaskListed(id, listing) => self.read_listing(*id, listing),
-            LogDetail::TaskDeleted(id) => self.add_task_turn(*id, TaskTurn::Deleted),
+            LogDetail::TaskDeleted(id) => self.add_task_transition(*id, TaskTransition::Deleted),
 
             LogDetail::Process(process) => self.processes.plan(self.now, process, &mut self.events),
             LogDetail::NoProcess(key) => self.processes.withdraw(self.now, *key, &mut self.events),
@@ -177,89 +187,92 @@ impl<'s> CauseLogReader<'s> {
             task.listing = listing.clone();
         }
 
-        if self.task_turns.is_empty() {
-            self.add_task_turn(id, TaskTurn::Progressed);
+        if self.task_transitions.is_empty() {
+            self.add_task_transition(id, TaskTransition::Progressed);
         }
-        for turn in take(&mut self.task_turns) {
-            self.add_task_turn(id, turn);
+        for transition in take(&mut self.task_transitions) {
+            self.add_task_transition(id, transition);
         }
     }
 
-    fn add_task_turn(&mut self, id: TaskId, turn: TaskTurn<'s>) {
+    fn add_task_transition(&mut self, id: TaskId, transition: TaskTransition<'s>) {
         if let Some(task) = self.tasks.get(&id) {
-            self.add(MomentEvent::Task(task.clone(), turn));
+            self.add(MomentEvent::Task(task.clone(), transition));
         }
     }
 }
 
-/// Returns what a write has changed about a node. There is at least one turn.
-fn node_turns(delta: &Delta<Node>) -> Vec<NodeTurn> {
+/// Returns what a write has changed about a node. There is at least one transition.
+fn node_transitions(delta: &Delta<Node>) -> Vec<NodeTransition> {
     let Some(new) = delta.present() else {
-        return vec![NodeTurn::Deleted];
+        return vec![NodeTransition::Deleted];
     };
 
     // A new node has no hostname until its agent has described it.
     let old = match delta.before() {
         Some(old) if old.description.is_some() => old,
-        _ if new.description.is_some() => return vec![NodeTurn::Joined],
-        _ => return vec![NodeTurn::Touched],
+        _ if new.description.is_some() => return vec![NodeTransition::Joined],
+        _ => return vec![NodeTransition::Touched],
     };
 
-    let mut turns = Vec::new();
+    let mut transitions = Vec::new();
     if old.spec.annotations.labels != new.spec.annotations.labels {
-        turns.push(NodeTurn::Relabelled);
+        transitions.push(NodeTransition::Relabelled);
     }
     if old.spec.desired_role != new.spec.desired_role {
-        turns.push(match new.spec.desired_role {
-            NodeRole::Manager => NodeTurn::Promoted,
-            NodeRole::Worker => NodeTurn::Demoted,
+        transitions.push(match new.spec.desired_role {
+            NodeRole::Manager => NodeTransition::Promoted,
+            NodeRole::Worker => NodeTransition::Demoted,
         });
     }
     match (old.status.state, new.status.state) {
         (NodeState::Down, NodeState::Down) => {}
-        (_, NodeState::Down) => turns.push(NodeTurn::MarkedDown),
-        (NodeState::Down, _) => turns.push(NodeTurn::Back),
+        (_, NodeState::Down) => transitions.push(NodeTransition::MarkedDown),
+        (NodeState::Down, _) => transitions.push(NodeTransition::Back),
         _ => {}
     }
-    // The last turn of a write is blamed for what follows, and this one matters most.
+    // The last transition of a write is blamed for what follows, and this one matters most.
     if old.spec.availability != new.spec.availability {
-        turns.push(match new.spec.availability {
-            Availability::Active => NodeTurn::Activated,
-            Availability::Pause => NodeTurn::Paused,
-            Availability::Drain => NodeTurn::Drained,
+        transitions.push(match new.spec.availability {
+            Availability::Active => NodeTransition::Activated,
+            Availability::Pause => NodeTransition::Paused,
+            Availability::Drain => NodeTransition::Drained,
         });
     }
 
-    if !turns.is_empty() {
-        turns
+    if !transitions.is_empty() {
+        transitions
     } else if old.spec != new.spec || old.role != new.role || old.description != new.description {
-        vec![NodeTurn::Changed]
+        vec![NodeTransition::Changed]
     } else {
-        vec![NodeTurn::Touched]
+        vec![NodeTransition::Touched]
     }
 }
 
 /// Adds to the logged changes of a service's spec what else the write has changed. The result has
-/// at least one turn.
-fn service_turns(delta: &Delta<Service>, mut turns: Vec<ServiceTurn>) -> Vec<ServiceTurn> {
+/// at least one transition.
+fn service_transitions(
+    delta: &Delta<Service>,
+    mut transitions: Vec<ServiceTransition>,
+) -> Vec<ServiceTransition> {
     let (old, new) = match delta {
-        Delta::Created(_) => return vec![ServiceTurn::Created],
-        Delta::Deleted(_) => return vec![ServiceTurn::Deleted],
+        Delta::Created(_) => return vec![ServiceTransition::Created],
+        Delta::Deleted(_) => return vec![ServiceTransition::Deleted],
         Delta::Updated { old, new } => (old, new),
     };
 
-    if turns.is_empty() && old.spec.update != new.spec.update {
-        turns.push(ServiceTurn::UpdateConfig);
+    if transitions.is_empty() && old.spec.update != new.spec.update {
+        transitions.push(ServiceTransition::UpdateConfig);
     }
     let update_state = |service: &Service| service.update_status.as_ref().map(|it| it.state);
     if update_state(old) != update_state(new) {
-        turns.extend(update_state(new).map(ServiceTurn::Update));
+        transitions.extend(update_state(new).map(ServiceTransition::Update));
     }
 
-    if turns.is_empty() {
-        turns.push(ServiceTurn::Touched);
+    if transitions.is_empty() {
+        transitions.push(ServiceTransition::Touched);
     }
-    turns
+    transitions
 }
 
 fn data_losses<'s>(past: &SwarmCauseIndex<'s>) -> Vec<TimedEvent<'s>> {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{MomentEvent, NodeTurn, ServiceTurn, TaskTurn, TaskVersion};
+use super::{MomentEvent, NodeTransition, ServiceTransition, TaskSnapshot, TaskTransition};
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::state::model::{Node, Service, Task};
@@ -13,7 +13,7 @@ use crate::swarm::log_details::ContainerKey;
 pub struct RunState<'m> {
     /// The running containers, each with the hostname of its machine.
     containers: BTreeMap<ContainerKey, &'m str>,
-    tasks: BTreeMap<TaskId, &'m TaskVersion<'m>>,
+    tasks: BTreeMap<TaskId, &'m TaskSnapshot<'m>>,
     pub(crate) nodes: FlatMap<NodeId, &'m Arc<Node>>,
     pub(crate) services: FlatMap<ServiceId, &'m Arc<Service>>,
     pub(crate) leader: Option<NodeId>,
@@ -38,19 +38,19 @@ impl<'m> RunState<'m> {
             MomentEvent::ProcessEnded { container, .. } => {
                 self.containers.remove(&container);
             }
-            MomentEvent::Task(ref task, TaskTurn::Deleted) => {
+            MomentEvent::Task(ref task, TaskTransition::Deleted) => {
                 self.tasks.remove(&task.id());
             }
             MomentEvent::Task(ref task, _) => {
                 self.tasks.insert(task.id(), task);
             }
-            MomentEvent::Node(node, NodeTurn::Deleted) => {
+            MomentEvent::Node(node, NodeTransition::Deleted) => {
                 self.nodes.remove(&node.id);
             }
             MomentEvent::Node(node, _) => {
                 self.nodes.insert(node.id, node);
             }
-            MomentEvent::Service(service, ServiceTurn::Deleted) => {
+            MomentEvent::Service(service, ServiceTransition::Deleted) => {
                 self.services.remove(&service.id);
             }
             MomentEvent::Service(service, _) => {

@@ -1,7 +1,7 @@
 //! Says why a replica ran twice.
 
 use crate::run::cause::reason;
-use crate::run::cause::triggers::merged;
+use crate::run::cause::triggers::{Trigger, merged};
 use crate::run::moments::RunMoments;
 use crate::run::moments::duplicates::DuplicateTask;
 use crate::state::message::{Message, experiment as message};
@@ -16,11 +16,17 @@ pub(crate) fn explain(moments: &RunMoments<'_>, duplicate: &DuplicateTask<'_>) -
 
     let sentence = match old.departed {
         Some(given_up) if Some(given_up) < new.process_started => {
-            let triggers = match moments.blamed_setback(given_up) {
+            let mut triggers = match moments.blamed_setback(given_up) {
                 Some(setback) => vec![setback.into()],
                 None => past.why_terminated(life),
             };
-            let say = if duplicate.is_out_of_reach() {
+            // The node may have failed only after an update or a drain had begun to move the task.
+            let failure = duplicate
+                .marked_down
+                .and_then(|mark| moments.blamed_setback(mark));
+            triggers.extend(failure.map(Trigger::from));
+
+            let say = if duplicate.marked_down.is_some() {
                 message::ran_on
             } else {
                 message::stopped_late

@@ -188,6 +188,9 @@ messages! {
     on_managers(tasks: Message) = "{tasks} on managers";
     /// Each new task is on the node of its predecessor.
     on_same_nodes(sentence: Message, most: u64) = "{sentence} on the same {most?node|nodes}";
+    /// Each slot ends on its first node, but some have been on others.
+    back_on_same_nodes(sentence: Message, most: u64) =
+        "{sentence}, and in the end {most?is back on its first node|are back on their first nodes}";
     /// No new task is on the node of its predecessor.
     on_other_nodes(sentence: Message, most: u64) = "{sentence} on {most?another node|other nodes}";
     /// Tasks are neither restarted nor moved.

@@ -178,7 +178,7 @@ messages! {
     /// A wait for the orchestrator.
     until_created(task: &str) = "until the managers created a new task for {task}";
     /// The time of replacements that ended without an error before they became available.
-    until_failed(task: &str, count: u64) = "until {count} {count?attempt|attempts} to start {task} had failed";
+    until_failed(task: &str, count: u64) = "until {count} new {count?task|tasks} for {task} had ended without serving";
     /// The time of one replacement that did not become available, with docker's error.
     until_start_failed(task: &str, #[quoted] error: &str) = "until an attempt to start {task} had failed with \"{error}\"";
     /// The time of a restart loop, with docker's error for the last attempt.

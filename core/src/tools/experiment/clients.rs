@@ -54,7 +54,7 @@ pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<()
 }
 
 /// What a run of a variant without clients shows about the ones that it needs.
-struct ClientNeeds {
+struct AddedClientNeeds {
     answered: Vec<DeployedEntrance>,
     /// The earliest time at which the clients may stop.
     until: SimTime,
@@ -62,7 +62,7 @@ struct ClientNeeds {
     run: Simulation,
 }
 
-impl ClientNeeds {
+impl AddedClientNeeds {
     fn find(column: &ExperimentColumn, budget: Budget) -> Result<Self, Invalid> {
         let mut run = start(column, budget).map_err(|errors| column.invalid(errors))?;
         let idle_at = needed_end(column, &run);
@@ -85,9 +85,9 @@ impl ClientNeeds {
 
 /// Adds clients to each variant.
 fn add_to_all(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
-    let needs_by_variant: Vec<ClientNeeds> = columns
+    let needs_by_variant: Vec<AddedClientNeeds> = columns
         .iter()
-        .map(|column| ClientNeeds::find(column, budget))
+        .map(|column| AddedClientNeeds::find(column, budget))
         .collect::<Result<_, _>>()?;
     let ends = needs_by_variant.iter().map(|needs| needs.until);
     let common_end = ends.max().unwrap_or_default();
@@ -118,7 +118,7 @@ fn note_early_stops(columns: &mut [ExperimentColumn]) {
 }
 
 /// Adds clients to one variant, which stop by `common_end`.
-fn add_to(column: &mut ExperimentColumn, needs: ClientNeeds, common_end: SimTime) {
+fn add_to(column: &mut ExperimentColumn, needs: AddedClientNeeds, common_end: SimTime) {
     let periods = sending_periods(&column.scenario);
     for deployed in needs.answered {
         let entrance_periods = clipped(&periods, deployed.ready_at..common_end);

@@ -14,7 +14,7 @@ use crate::docker::cli::print::{
 use crate::docker::daemon::{container_state, manager_status, service_row};
 use crate::node::agent::Standalone;
 use crate::run::cause::triggers::TriggerKind;
-use crate::run::moments::{ContainerTurn, MomentEvent, RunMoments, TaskMoments};
+use crate::run::moments::{ContainerTransition, MomentEvent, RunMoments, TaskMoments};
 use crate::run::scenario::{NodeSetup, Scenario};
 use crate::state::message::{Message, compare, experiment as message};
 use crate::state::model::{
@@ -60,7 +60,7 @@ pub(super) fn has_failing_requests(swarm: &Swarm, moments: &RunMoments<'_>) -> b
             MomentEvent::RequestsRecover(client) => {
                 failing_clients.remove(client);
             }
-            MomentEvent::Container(_, ContainerTurn::Serves(_))
+            MomentEvent::Container(_, ContainerTransition::Serves(_))
             | MomentEvent::Repair(..)
             | MomentEvent::Healed => last_recovery = Some(moment.at),
             _ => {}
@@ -141,11 +141,11 @@ impl<'r> FinalNodes<'r> {
             node.status.state != NodeState::Ready
                 || manager_status(&self.swarm.kernel, node) == Some(ManagerStatus::Unreachable)
         };
-        let ever_down = moments.nodes_marked_down();
+        let ever_down = &moments.down_marks;
 
         let down = self.hostnames(&is_down);
         let silent = self.hostnames(&|node| is_silent(node) && !is_down(node));
-        let back = self.hostnames(&|node| ever_down.contains(&node.id) && !is_down(node));
+        let back = self.hostnames(&|node| ever_down.contains_key(&node.id) && !is_down(node));
         let status_with = |back_clause| {
             let clauses = [
                 stated(&down, message::marked_down),

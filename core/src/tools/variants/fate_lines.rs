@@ -148,7 +148,11 @@ impl SlotGroup<'_> {
     /// Appends where the new tasks are, as far as all runs agree on that.
     fn with_destination(&self, sentence: Message, most: u64) -> Message {
         if self.all(|slot| slot.new_node == slot.old_node) {
-            answer::on_same_nodes(sentence, most)
+            if self.all(|slot| !slot.has_moved) {
+                answer::on_same_nodes(sentence, most)
+            } else {
+                answer::back_on_same_nodes(sentence, most)
+            }
         } else if let Some(nodes) = self.common_nodes(|slot| slot.new_node.as_deref()) {
             answer::on_nodes(sentence, nodes)
         } else if self.all(|slot| slot.old_node.is_some() && slot.new_node != slot.old_node) {

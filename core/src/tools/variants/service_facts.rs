@@ -400,7 +400,7 @@ impl<'r> FactSource<'r> {
         let cause = moments
             .duplicates(service.id)
             .iter()
-            .find(|it| it.time.contains(&finding.from) && it.is_out_of_reach())
+            .find(|it| it.time.contains(&finding.from) && it.marked_down.is_some())
             .and_then(|it| duplicate::explain(moments, it))
             .unwrap_or_else(|| finding.message.clone());
         self.facts.push(OutcomeFact {

@@ -56,7 +56,10 @@ impl QuotedDecision {
             ),
             Some(PlacementRule::Tie) => format!("{placed}, which won a tie"),
             Some(PlacementRule::FewerTasks) => format!("{placed}, which had fewer tasks in all"),
-            _ => format!("{placed} ({})", decision.against(node.hostname())),
+            _ => format!(
+                "{placed} (the reason then: {})",
+                decision.against(node.hostname())
+            ),
         }
     }
 }

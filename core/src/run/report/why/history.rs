@@ -12,7 +12,8 @@ use crate::base::time::{SECOND, SimTime};
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::manager::scheduler::tree::SpreadPreference;
 use crate::run::moments::{
-    MomentEvent, MomentId, NodeTurn, RunMoments, ServiceTurn, TaskTurn, TaskVersion,
+    MomentEvent, MomentId, NodeTransition, RunMoments, ServiceTransition, TaskSnapshot,
+    TaskTransition,
 };
 use crate::run::simulation::Simulation;
 use crate::state::constraint::Constraint;
@@ -110,7 +111,7 @@ pub(super) fn episodes(run: &Simulation, service: ServiceId, until: SimTime) -> 
             return Vec::new();
         };
         match moment.event {
-            MomentEvent::Node(node, turn) => set_node(&mut nodes, node, turn),
+            MomentEvent::Node(node, transition) => set_node(&mut nodes, node, transition),
             MomentEvent::Service(created, _) if created.id == service => {
                 break EpisodeReader::new(&moments, id, created, nodes);
             }
@@ -178,21 +179,23 @@ impl<'m> EpisodeReader<'m> {
         self.current = id;
         match self.moments[id].event {
             _ if self.moments.is_superseded(id) => {}
-            MomentEvent::Node(node, turn) => self.read_node(node, turn),
-            MomentEvent::Service(service, turn) if service.id == self.service.id => {
-                self.read_service(service, turn);
+            MomentEvent::Node(node, transition) => self.read_node(node, transition),
+            MomentEvent::Service(service, transition) if service.id == self.service.id => {
+                self.read_service(service, transition);
             }
-            MomentEvent::Task(ref task, turn) if self.is_own(task) => self.read_task(task, turn),
+            MomentEvent::Task(ref task, transition) if self.is_own(task) => {
+                self.read_task(task, transition)
+            }
             _ => {}
         }
     }
 
-    fn is_own(&self, task: &TaskVersion<'_>) -> bool {
+    fn is_own(&self, task: &TaskSnapshot<'_>) -> bool {
         task.created.service_id == Some(self.service.id)
     }
 
-    fn read_service(&mut self, new: &Arc<Service>, turn: ServiceTurn) {
-        if let ServiceTurn::Spec(_) = turn {
+    fn read_service(&mut self, new: &Arc<Service>, transition: ServiceTransition) {
+        if let ServiceTransition::Spec(_) = transition {
             self.last_of_service = self.occasion();
             self.ensure_episode(self.last_of_service).service = Arc::clone(new);
         }
@@ -200,15 +203,15 @@ impl<'m> EpisodeReader<'m> {
         self.service = Arc::clone(new);
     }
 
-    fn read_node(&mut self, node: &Arc<Node>, turn: NodeTurn) {
+    fn read_node(&mut self, node: &Arc<Node>, transition: NodeTransition) {
         // The event matters without moving a task, if it changes what an even spread would be.
-        let present = (turn != NodeTurn::Deleted).then_some(node);
+        let present = (transition != NodeTransition::Deleted).then_some(node);
         if self.place_in_tree(self.nodes.get(&node.id)) != self.place_in_tree(present) {
             self.ensure_episode(self.occasion())
                 .nodes
                 .insert(node.hostname().to_owned());
         }
-        set_node(&mut self.nodes, node, turn);
+        set_node(&mut self.nodes, node, transition);
     }
 
     /// Returns the values of the spread labels of a node, if it is eligible.
@@ -225,8 +228,8 @@ impl<'m> EpisodeReader<'m> {
             && node_meets(&self.constraints, node, &self.moments.past.swarm.kernel.ids)
     }
 
-    fn read_task(&mut self, task: &TaskVersion<'_>, turn: TaskTurn<'_>) {
-        let is_counted = turn != TaskTurn::Deleted && task.listing.is_counted();
+    fn read_task(&mut self, task: &TaskSnapshot<'_>, transition: TaskTransition<'_>) {
+        let is_counted = transition != TaskTransition::Deleted && task.listing.is_counted();
         let node = if is_counted {
             task.listing.counted_node()
         } else {
@@ -240,13 +243,13 @@ impl<'m> EpisodeReader<'m> {
 
         if !is_counted || node.is_some() {
             self.pending.remove(&task.id());
-        } else if turn == TaskTurn::Created {
+        } else if transition == TaskTransition::Created {
             self.ensure_episode(self.occasion());
             self.pending.insert(task.id());
         }
     }
 
-    fn add_task(&mut self, task: &TaskVersion<'_>, node: NodeId) {
+    fn add_task(&mut self, task: &TaskSnapshot<'_>, node: NodeId) {
         if self.current < self.moments.began {
             self.episodes[0].kind = PlacementEventKind::Imported;
         } else {
@@ -261,7 +264,7 @@ impl<'m> EpisodeReader<'m> {
         *self.task_counts.entry(node).or_default() += 1;
     }
 
-    fn remove_task(&mut self, task: &TaskVersion<'_>, node: NodeId) {
+    fn remove_task(&mut self, task: &TaskSnapshot<'_>, node: NodeId) {
         self.ensure_episode(self.occasion())
             .departed
             .push(Arc::new(task.to_task()));
@@ -283,14 +286,16 @@ impl<'m> EpisodeReader<'m> {
             };
 
             next = match moment.event {
-                MomentEvent::Node(node, turn) => return occasion(node_event(turn), Some(node.id)),
-                MomentEvent::Service(service, turn) => {
-                    return occasion(service_event(service, turn), None);
+                MomentEvent::Node(node, transition) => {
+                    return occasion(node_event(transition), Some(node.id));
+                }
+                MomentEvent::Service(service, transition) => {
+                    return occasion(service_event(service, transition), None);
                 }
                 MomentEvent::Task(ref task, _) if !self.is_own(task) => {
                     return occasion(PlacementEventKind::RoomFreed, task.listing.node);
                 }
-                MomentEvent::Task(ref task, TaskTurn::Ended(_)) => {
+                MomentEvent::Task(ref task, TaskTransition::Ended(_)) => {
                     let departed = self.moments.task(task.id()).departed;
                     if departed < Some(id) {
                         // The task has ended because it was given up.
@@ -373,37 +378,38 @@ pub(super) fn counted_node(task: &Task) -> Option<NodeId> {
     TaskListing::new(task).counted_node()
 }
 
-fn set_node(nodes: &mut BTreeMap<NodeId, Arc<Node>>, node: &Arc<Node>, turn: NodeTurn) {
-    match turn {
-        NodeTurn::Deleted => nodes.remove(&node.id),
+fn set_node(nodes: &mut BTreeMap<NodeId, Arc<Node>>, node: &Arc<Node>, transition: NodeTransition) {
+    match transition {
+        NodeTransition::Deleted => nodes.remove(&node.id),
         _ => nodes.insert(node.id, Arc::clone(node)),
     };
 }
 
-const fn node_event(turn: NodeTurn) -> PlacementEventKind {
+const fn node_event(transition: NodeTransition) -> PlacementEventKind {
     use PlacementEventKind as Kind;
 
-    match turn {
-        NodeTurn::Joined => Kind::NodeJoined,
-        NodeTurn::Drained => Kind::NodeDrained,
-        NodeTurn::Paused => Kind::NodePaused,
-        NodeTurn::Activated => Kind::NodeActivated,
-        NodeTurn::MarkedDown => Kind::NodeDown,
-        NodeTurn::Back => Kind::NodeBack,
-        NodeTurn::Relabelled => Kind::NodeRelabelled,
-        NodeTurn::Deleted => Kind::NodeRemoved,
-        NodeTurn::Promoted | NodeTurn::Demoted | NodeTurn::Changed | NodeTurn::Touched => {
-            Kind::NodeChanged
-        }
+    match transition {
+        NodeTransition::Joined => Kind::NodeJoined,
+        NodeTransition::Drained => Kind::NodeDrained,
+        NodeTransition::Paused => Kind::NodePaused,
+        NodeTransition::Activated => Kind::NodeActivated,
+        NodeTransition::MarkedDown => Kind::NodeDown,
+        NodeTransition::Back => Kind::NodeBack,
+        NodeTransition::Relabelled => Kind::NodeRelabelled,
+        NodeTransition::Deleted => Kind::NodeRemoved,
+        NodeTransition::Promoted
+        | NodeTransition::Demoted
+        | NodeTransition::Changed
+        | NodeTransition::Touched => Kind::NodeChanged,
     }
 }
 
-fn service_event(service: &Service, turn: ServiceTurn) -> PlacementEventKind {
+fn service_event(service: &Service, transition: ServiceTransition) -> PlacementEventKind {
     let update_state = service.update_status.as_ref().map(|it| it.state);
-    match turn {
-        ServiceTurn::Created => PlacementEventKind::Created,
+    match transition {
+        ServiceTransition::Created => PlacementEventKind::Created,
         _ if update_state == Some(UpdateState::RollbackStarted) => PlacementEventKind::RolledBack,
-        ServiceTurn::Spec(SpecEvent::Scaled) => PlacementEventKind::Scaled,
+        ServiceTransition::Spec(SpecEvent::Scaled) => PlacementEventKind::Scaled,
         _ => PlacementEventKind::Updated,
     }
 }

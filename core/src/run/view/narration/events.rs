@@ -9,8 +9,8 @@ use crate::run::cause::command_name::within_sentence;
 use crate::run::cause::triggers::{Trigger, TriggerKind};
 use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::moments::{
-    ContainerTurn, MomentEvent, MomentId, NodeTurn, RunMoments, ServiceTurn, TaskMoments, TaskTurn,
-    TaskVersion,
+    ContainerTransition, MomentEvent, MomentId, NodeTransition, RunMoments, ServiceTransition,
+    TaskMoments, TaskSnapshot, TaskTransition,
 };
 use crate::state::model::{TaskState, UpdateState};
 use crate::swarm::TaskObstacle;
@@ -155,18 +155,22 @@ impl<'m, 's> MomentPicker<'m, 's> {
         let at = moment.at;
         let event = |kind, node| Some(self.node_event(at, kind, node));
         match moment.event {
-            MomentEvent::Task(ref task, TaskTurn::Created) => {
+            MomentEvent::Task(ref task, TaskTransition::Created) => {
                 self.count_round(task.id());
                 None
             }
-            MomentEvent::Task(ref task, turn) => {
-                let kind = self.task_kind(id, task, turn)?;
+            MomentEvent::Task(ref task, transition) => {
+                let kind = self.task_kind(id, task, transition)?;
                 self.task_event(at, kind, task.id())
             }
-            MomentEvent::Container(task, turn) => self.task_event(at, container_kind(turn)?, task),
-            MomentEvent::Service(service, turn) => {
-                Some(NarratedEvent::new(at, service_kind(turn)?, service.name()))
+            MomentEvent::Container(task, transition) => {
+                self.task_event(at, container_kind(transition)?, task)
             }
+            MomentEvent::Service(service, transition) => Some(NarratedEvent::new(
+                at,
+                service_kind(transition)?,
+                service.name(),
+            )),
             MomentEvent::DataLost(service) => self.data_event(at, service),
 
             // The moment of the node says what about it has changed.
@@ -174,9 +178,13 @@ impl<'m, 's> MomentPicker<'m, 's> {
             MomentEvent::Setback(node, kind) => {
                 event(Kind::Trigger(TriggerKind::Node(kind)), Some(node.id))
             }
-            MomentEvent::Node(node, NodeTurn::Promoted) => event(Kind::Promoted, Some(node.id)),
-            MomentEvent::Node(node, NodeTurn::Demoted) => event(Kind::Demoted, Some(node.id)),
-            MomentEvent::Node(node, NodeTurn::Relabelled) => event(Kind::Relabelled, Some(node.id)),
+            MomentEvent::Node(node, NodeTransition::Promoted) => {
+                event(Kind::Promoted, Some(node.id))
+            }
+            MomentEvent::Node(node, NodeTransition::Demoted) => event(Kind::Demoted, Some(node.id)),
+            MomentEvent::Node(node, NodeTransition::Relabelled) => {
+                event(Kind::Relabelled, Some(node.id))
+            }
 
             // At time zero, the other moments only set up the initial swarm.
             _ if at == SimTime::ZERO => None,
@@ -186,9 +194,11 @@ impl<'m, 's> MomentPicker<'m, 's> {
             MomentEvent::Repair(node, NodeRepair::Thawed) => event(Kind::Thawed, Some(node)),
             MomentEvent::Repair(node, NodeRepair::Activated) => event(Kind::Activated, Some(node)),
             MomentEvent::Healed => event(Kind::Healed, None),
-            MomentEvent::Node(node, NodeTurn::Joined) => event(Kind::Joined, Some(node.id)),
-            MomentEvent::Node(node, NodeTurn::Back) => event(Kind::MarkedReady, Some(node.id)),
-            MomentEvent::Node(node, NodeTurn::MarkedDown) => Some(NarratedEvent {
+            MomentEvent::Node(node, NodeTransition::Joined) => event(Kind::Joined, Some(node.id)),
+            MomentEvent::Node(node, NodeTransition::Back) => {
+                event(Kind::MarkedReady, Some(node.id))
+            }
+            MomentEvent::Node(node, NodeTransition::MarkedDown) => Some(NarratedEvent {
                 causes: Vec::from_iter(self.moments.blamed_setback(id).map(Trigger::from)),
                 ..self.node_event(at, Kind::Trigger(TriggerKind::MarkedDown), Some(node.id))
             }),
@@ -288,8 +298,8 @@ impl<'m, 's> MomentPicker<'m, 's> {
     fn task_kind(
         &self,
         id: MomentId,
-        task: &TaskVersion<'s>,
-        turn: TaskTurn<'s>,
+        task: &TaskSnapshot<'s>,
+        transition: TaskTransition<'s>,
     ) -> Option<NarratedKind<'s>> {
         use NarratedKind as Kind;
 
@@ -299,16 +309,16 @@ impl<'m, 's> MomentPicker<'m, 's> {
         } = *moments.task(task.id());
         let was_already_shut_down = departed.is_some_and(|it| moments[it].at < moments[id].at);
 
-        Some(match turn {
-            TaskTurn::Assigned => Kind::Assigned,
-            TaskTurn::Running if self.replaced_by(task.id()).is_some() => Kind::Replaced,
-            TaskTurn::Running => Kind::Started,
-            TaskTurn::Unplaced(error) if unplaced == Some(id) => {
+        Some(match transition {
+            TaskTransition::Assigned => Kind::Assigned,
+            TaskTransition::Running if self.replaced_by(task.id()).is_some() => Kind::Replaced,
+            TaskTransition::Running => Kind::Started,
+            TaskTransition::Unplaced(error) if unplaced == Some(id) => {
                 Kind::Trigger(TriggerKind::Unplaced(error))
             }
-            TaskTurn::GivenUp(ShutdownReason::NodeDown) => Kind::GivenUp,
-            TaskTurn::GivenUp(_) => Kind::ToldToStop,
-            TaskTurn::Ended(error) => match task.listing.state {
+            TaskTransition::GivenUp(ShutdownReason::NodeDown) => Kind::GivenUp,
+            TaskTransition::GivenUp(_) => Kind::ToldToStop,
+            TaskTransition::Ended(error) => match task.listing.state {
                 TaskState::Failed if was_already_shut_down => Kind::ReportedLate,
                 TaskState::Failed | TaskState::Rejected => {
                     Kind::Trigger(TriggerKind::Failed(error))
@@ -382,29 +392,33 @@ impl<'m, 's> MomentPicker<'m, 's> {
     }
 }
 
-const fn container_kind(turn: ContainerTurn) -> Option<NarratedKind<'static>> {
-    Some(match turn {
-        ContainerTurn::Serves(Some(TaskObstacle::WarmingUp)) => NarratedKind::Listening,
-        ContainerTurn::Unhealthy => NarratedKind::Trigger(TriggerKind::Unhealthy),
-        ContainerTurn::Struck(kind) => NarratedKind::Trigger(TriggerKind::Container(kind)),
-        ContainerTurn::Serves(_) | ContainerTurn::CeasesToServe(_) => return None,
+const fn container_kind(transition: ContainerTransition) -> Option<NarratedKind<'static>> {
+    Some(match transition {
+        ContainerTransition::Serves(Some(TaskObstacle::WarmingUp)) => NarratedKind::Listening,
+        ContainerTransition::Unhealthy => NarratedKind::Trigger(TriggerKind::Unhealthy),
+        ContainerTransition::Struck(kind) => NarratedKind::Trigger(TriggerKind::Container(kind)),
+        ContainerTransition::Serves(_) | ContainerTransition::CeasesToServe(_) => return None,
     })
 }
 
-const fn service_kind(turn: ServiceTurn) -> Option<NarratedKind<'static>> {
+const fn service_kind(transition: ServiceTransition) -> Option<NarratedKind<'static>> {
     use NarratedKind as Kind;
 
-    Some(match turn {
-        ServiceTurn::Created => Kind::Created,
-        ServiceTurn::Deleted => Kind::Removed,
-        ServiceTurn::Spec(SpecEvent::Scaled) => Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled)),
-        ServiceTurn::Update(UpdateState::Updating) => Kind::UpdateBegan,
-        ServiceTurn::Update(UpdateState::RollbackStarted) => Kind::RollbackBegan,
-        ServiceTurn::Update(UpdateState::Paused | UpdateState::RollbackPaused) => {
+    Some(match transition {
+        ServiceTransition::Created => Kind::Created,
+        ServiceTransition::Deleted => Kind::Removed,
+        ServiceTransition::Spec(SpecEvent::Scaled) => {
+            Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled))
+        }
+        ServiceTransition::Update(UpdateState::Updating) => Kind::UpdateBegan,
+        ServiceTransition::Update(UpdateState::RollbackStarted) => Kind::RollbackBegan,
+        ServiceTransition::Update(UpdateState::Paused | UpdateState::RollbackPaused) => {
             Kind::UpdatePaused
         }
-        ServiceTurn::Update(UpdateState::Completed) => Kind::UpdateCompleted,
-        ServiceTurn::Update(UpdateState::RollbackCompleted) => Kind::RollbackCompleted,
-        ServiceTurn::Spec(_) | ServiceTurn::UpdateConfig | ServiceTurn::Touched => return None,
+        ServiceTransition::Update(UpdateState::Completed) => Kind::UpdateCompleted,
+        ServiceTransition::Update(UpdateState::RollbackCompleted) => Kind::RollbackCompleted,
+        ServiceTransition::Spec(_)
+        | ServiceTransition::UpdateConfig
+        | ServiceTransition::Touched => return None,
     })
 }

@@ -6,7 +6,7 @@ use super::elections::PastCampaign;
 use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::run::moments::{MomentEvent, RunMoments, TaskTurn};
+use crate::run::moments::{MomentEvent, RunMoments, TaskTransition};
 
 /// Something that a manager has sent to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -93,7 +93,7 @@ fn assignments(moments: &RunMoments<'_>) -> Vec<WireMessage> {
     let mut messages = Vec::new();
     for moment in moments.list() {
         let at = moment.at;
-        if let MomentEvent::Task(ref task, TaskTurn::Assigned) = moment.event
+        if let MomentEvent::Task(ref task, TaskTransition::Assigned) = moment.event
             && let Some(node) = task.listing.node
             && let Some(leader) = leader_at(at)
         {

@@ -6,7 +6,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::{SimTime, briefly, format_duration};
 use crate::manager::scheduler::tree::SpreadPreference;
 use crate::run::cause::{CauseChain, EffectKind};
-use crate::run::moments::{MomentEvent, RunMoments, ServiceTurn};
+use crate::run::moments::{MomentEvent, RunMoments, ServiceTransition};
 use crate::run::report::duplicate;
 use crate::run::report::finding::causes;
 use crate::run::report::problems::{self, Problem};
@@ -201,7 +201,7 @@ fn describe_duplicates(
         .iter()
         .flat_map(|service| moments.duplicates(service.id))
         .filter(|it| it.time.contains(&breach.broken_at))
-        .filter(|it| chains.is_empty() || it.is_out_of_reach())
+        .filter(|it| chains.is_empty() || it.marked_down.is_some())
         .filter_map(|it| duplicate::explain(moments, &it))
         .take(REASON_COUNT_MAX)
         .map(|cause| format!("{cause}."))
@@ -418,7 +418,12 @@ fn describe_steps(
     let creation_times: Vec<SimTime> = moments
         .list()
         .iter()
-        .filter(|moment| matches!(moment.event, MomentEvent::Service(_, ServiceTurn::Created)))
+        .filter(|moment| {
+            matches!(
+                moment.event,
+                MomentEvent::Service(_, ServiceTransition::Created)
+            )
+        })
         .map(|moment| moment.at)
         .collect();
     let steps: Vec<&Step> = steps
