@@ -10,11 +10,12 @@ use std::ops::Range;
 use super::columns::ExperimentColumn;
 use super::coverage::EntranceCoverage;
 use super::first_answers::{self, DeployedEntrance};
+use super::story::is_from_change;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{HOUR, MINUTE, SECOND, SimTime, format_duration};
 use crate::node::proxy::ProxyRoutes;
-use crate::run::scenario::{CLIENT_COUNT_MAX, ParsedScenario};
+use crate::run::scenario::{Action, CLIENT_COUNT_MAX, ParsedScenario};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::message::listed;
 use crate::state::registry::image_of;
@@ -194,7 +195,13 @@ fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagno
         untraced: true,
         ..column.options(budget)
     };
-    Simulation::start(&column.scenario, &options)
+
+    // The user asks what a call that a change declares does to requests, so no client waits for it.
+    let mut scenario = column.scenario.clone();
+    scenario
+        .steps
+        .retain(|step| !(is_from_change(step) && matches!(step.action, Action::Calls { .. })));
+    Simulation::start(&scenario, &options)
 }
 
 /// Gives an entrance a client for each period, unless the scenario would have too many clients.

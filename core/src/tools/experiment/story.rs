@@ -177,7 +177,7 @@ fn reading_steps(run: &ExperimentRun) -> FlatSet<(SimTime, u32)> {
 }
 
 /// Whether a change such as `--set` has added the step, which then has no line in the file.
-const fn is_from_change(step: &Step) -> bool {
+pub(super) const fn is_from_change(step: &Step) -> bool {
     step.span.line == 0
 }
 
