@@ -792,7 +792,7 @@ export interface Mechanism {
   volumes: VolumeSight[];
 }
 
-/** What each message is given, by its code. A translation has a text for every one. */
+/** What each message is given, by its code. A translation has a text for every one that is not retired. */
 export interface MessageArgs {
   /** An expectation of the scenario.
    * @example line {line}: {claim} */
@@ -1404,6 +1404,9 @@ export interface MessageArgs {
   /** All requests were answered.
    * @example none fail */
   "experiment.none_fail": Record<never, never>;
+  /** The added clients have sent nothing during an outage.
+   * @example not tested during an outage */
+  "experiment.outage_not_tested": Record<never, never>;
   /** Some were not.
    * @example {failed} of {sent} {failed?fails|fail} */
   "experiment.some_fail": { failed: number; sent: number };
@@ -1428,6 +1431,9 @@ export interface MessageArgs {
   /** A task has started without its data.
    * @example left behind */
   "experiment.left_behind": Record<never, never>;
+  /** Data that is no database has gone with its task.
+   * @example lost, but may be only a cache */
+  "experiment.cache_lost": Record<never, never>;
   /** One replica had two containers.
    * @example two for {lasting_ns} */
   "experiment.two_for": { lasting_ns: number };
@@ -1474,7 +1480,7 @@ export interface MessageArgs {
    * @example {cause}, with {delay_ns} more for each start */
   "experiment.with_slow_image": { cause: Message; delay_ns: number };
   /** Why the tasks of a service are spread unevenly.
-   * @example {nodes} nodes could take its tasks now, but Swarm does not move a running task to even out the load */
+   * @example {nodes} {nodes?node|nodes} could take its tasks now, but Swarm does not move a running task to even out the load */
   "experiment.not_rebalanced": { nodes: number };
   /** A difference that other seeds do not show.
    * @example the difference is due to chance. In {runs} runs of each, the variants behave alike */
@@ -1552,8 +1558,14 @@ export interface MessageArgs {
    * @example {count} in {place} */
   "experiment.count_in": { count: number; place: string };
   /** Why one replica had two containers.
-   * @example the managers gave up {task} because {reason}, but could not stop its container on {node} */
+   * @example {task} was replaced because {reason}, but kept running, since the managers could not stop its container on {node} */
   "experiment.ran_on": { task: string; node: string; reason: Message };
+  /** A replacement did not wait for the end of the old container.
+   * @example {task} was replaced because {reason}, and the new container started before the old one on {node} had stopped */
+  "experiment.stopped_late": { task: string; node: string; reason: Message };
+  /** An update gave one replica two containers.
+   * @example {task} ran twice because {update}, and start-first stops the old container only after the new one runs */
+  "experiment.started_first": { task: string; update: Message };
   /** A service no longer exists at the end.
    * @example removed */
   "experiment.removed": Record<never, never>;
@@ -3075,6 +3087,12 @@ export interface MessageArgs {
   /** The volume or path of a task no longer exists.
    * @example the data of {task} in "{storage}" on {node} is gone */
   "cause.data_destroyed": { task: string; storage: string; node: string };
+  /** The data of a database was in its container or in an anonymous volume.
+   * @example {task} lost its data in "{path}" (no named volume holds it) */
+  "cause.data_lost_with_task": { task: string; path: string };
+  /** Other data was in a container or in an anonymous volume.
+   * @example {task} lost its data in "{path}" (perhaps only a cache) */
+  "cause.cache_lost_with_task": { task: string; path: string };
   /** A command was typed on a node whose engine did not answer.
    * @example {command}, typed on {node} at {at_ns}, failed */
   "cause.command_lost": { command: string; node: string; at_ns: number };
@@ -3226,7 +3244,7 @@ export interface MessageArgs {
    * @example until the managers created a new task for {task} */
   "cause.until_created": { task: string };
   /** The time of replacements that ended without an error before they became available.
-   * @example until {count} {count?attempt|attempts} to start {task} had failed */
+   * @example until {count} new {count?task|tasks} for {task} had ended without serving */
   "cause.until_failed": { task: string; count: number };
   /** The time of one replacement that did not become available, with docker's error.
    * @example until an attempt to start {task} had failed with "{error}" */
@@ -3624,6 +3642,9 @@ export interface MessageArgs {
   /** All requests are answered.
    * @example No {requests} fail */
   "answer.no_requests_fail": { requests: Message };
+  /** The added clients have sent nothing during an outage.
+   * @example The {requests} were not tested during an outage */
+  "answer.outage_without_requests": { requests: Message };
   /** The response times of a client.
    * @example 99% of the answers to {client} take at most {latency} */
   "answer.answers_within": { client: Message; latency: Message };
@@ -3699,6 +3720,9 @@ export interface MessageArgs {
   /** Each new task is on the node of its predecessor.
    * @example {sentence} on the same {most?node|nodes} */
   "answer.on_same_nodes": { sentence: Message; most: number };
+  /** Each slot ends on its first node, but some have been on others.
+   * @example {sentence}, and in the end {most?is back on its first node|are back on their first nodes} */
+  "answer.back_on_same_nodes": { sentence: Message; most: number };
   /** No new task is on the node of its predecessor.
    * @example {sentence} on {most?another node|other nodes} */
   "answer.on_other_nodes": { sentence: Message; most: number };
@@ -3717,6 +3741,12 @@ export interface MessageArgs {
   /** Tasks got successors during a partition, which has ended.
    * @example {tasks} {most?keeps|keep} running until the partition ends, but {most?is|are} replaced */
   "answer.run_while_cut_off": { tasks: Message; most: number };
+  /** Tasks got successors while their nodes were out of reach, and have stopped since.
+   * @example {tasks} {most?keeps|keep} running for a while, but {most?is|are} replaced */
+  "answer.run_while_out_of_reach": { tasks: Message; most: number };
+  /** The managers have given tasks up, and their containers run at the end.
+   * @example {sentence}, but the old {most?container still runs|containers still run} */
+  "answer.but_still_run": { sentence: Message; most: number };
   /** New slots are in a restart loop.
    * @example {tasks} {most?fails|fail} again and again */
   "answer.fail_from_start": { tasks: Message; most: number };
@@ -3939,6 +3969,63 @@ export interface MessageArgs {
   /** Remedies that each place a task.
    * @example {first}, or {others} */
   "reason.either": { first: Message; others: Message };
+  /** A service always had its tasks.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.all_run": Record<never, never>;
+  /** The number of nodes that have tasks of a service.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.on_nodes": { count: number };
+  /** A row with one of its cells, as the answer of a variant.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.answer": { what: Message; value: Message };
+  /** An answer that is good news, with bad news that lasts.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.but": { answer: Message; other: Message };
+  /** The usual outcome, and a frequent bad one of the same row.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.or": { answer: Message; other: Message };
+  /** The answer of a variant without any finding.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.nothing_wrong": Record<never, never>;
+  /** An answer that depends on chance.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.by_chance": { answer: Message; count: number; runs: number };
+  /** Why the quorum is lost.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.no_majority": { left: number; total: number; needed: number };
+  /** Why a command is refused.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.needs_quorum": Record<never, never>;
+  /** Why tasks are missing after a step.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.after_step": { step: string; lost: number; wanted: number };
+  /** Why tasks are missing during an update.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.stops_first": { lost: number; wanted: number };
+  /** Why tasks are missing after a fault during an update.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.struck_during_update": { step: string; lost: number; wanted: number };
+  /** How an outage has ended.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.until_runs_on": { cause: Message; node: string };
+  /** Why tasks are missing for good.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.not_replaced": Record<never, never>;
+  /** Why a service has so many tasks.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.wanted": { count: number };
+  /** Why the tasks of a service are on so many nodes.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.eligible": { tasks: number; nodes: number };
+  /** A node has fewer tasks than others, with docker's error.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.failed_to_start": { node: string; error: string };
+  /** A node has fewer tasks than others because of its availability.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.node_is_paused": { node: string };
+  /** No more is known of a difference.
+   * @deprecated Only results of earlier versions have it. */
+  "experiment.follows_from": { changes: string[] };
 }
 
 /** Something to tell a user: in English, and as data for other languages. */
@@ -3952,6 +4039,10 @@ export type Message =
 type LaterMessageCode =
   | "check.seen_to_end"
   | "check.nobody_serves_to_end"
+  | "experiment.outage_not_tested"
+  | "experiment.cache_lost"
+  | "experiment.stopped_late"
+  | "experiment.started_first"
   | "fault.no_node_matches"
   | "fault.nothing_struck"
   | "fault.managers_gone"
@@ -3976,8 +4067,11 @@ type LaterMessageCode =
   | "finding.keep_swarm_labels"
   | "finding.mount_socket"
   | "finding.write_version"
+  | "cause.data_lost_with_task"
+  | "cause.cache_lost_with_task"
   | "cause.stranded"
   | "cause.until_network_joined"
+  | "answer.outage_without_requests"
   | "answer.nothing_changes"
   | "answer.cannot_tell"
   | "answer.change_is_idle"
@@ -3999,12 +4093,15 @@ type LaterMessageCode =
   | "answer.on_workers"
   | "answer.on_managers"
   | "answer.on_same_nodes"
+  | "answer.back_on_same_nodes"
   | "answer.on_other_nodes"
   | "answer.are_kept"
   | "answer.stop_unnoticed"
   | "answer.are_replaced"
   | "answer.are_duplicated"
   | "answer.run_while_cut_off"
+  | "answer.run_while_out_of_reach"
+  | "answer.but_still_run"
   | "answer.fail_from_start"
   | "answer.stay_new"
   | "answer.await_replacement"
@@ -4064,6 +4161,28 @@ type LaterMessageCode =
   | "reason.stop_first"
   | "reason.first_then"
   | "reason.either";
+
+/** The codes that only earlier versions write. Programs and stored results may still have them. */
+export type RetiredMessageCode =
+  | "experiment.all_run"
+  | "experiment.on_nodes"
+  | "experiment.answer"
+  | "experiment.but"
+  | "experiment.or"
+  | "experiment.nothing_wrong"
+  | "experiment.by_chance"
+  | "experiment.no_majority"
+  | "experiment.needs_quorum"
+  | "experiment.after_step"
+  | "experiment.stops_first"
+  | "experiment.struck_during_update"
+  | "experiment.until_runs_on"
+  | "experiment.not_replaced"
+  | "experiment.wanted"
+  | "experiment.eligible"
+  | "experiment.failed_to_start"
+  | "experiment.node_is_paused"
+  | "experiment.follows_from";
 
 /** What the playground says and draws about a run. */
 export interface Narration {

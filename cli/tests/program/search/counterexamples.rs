@@ -93,7 +93,8 @@ expect: [{always: {from: 1m}, service: web, per: node, serving: {at_most: 1}}]";
         then web on w2 w3
         1. maintain w2, then web on w3×2
         during step 1: web w3×2, for at least 59.1s (until the run ended)
-        web is on its only eligible node since w1, w2 were drained at 1m40s: it has 2 tasks on w3."#]]
+        web is on its only eligible node since w1, w2 were drained at 1m40s: it has 2 tasks on w3.
+          web.2 goes to w3, because it is the only node that passes the filters."#]]
     .assert_eq(&counterexample(3, scenario, SEQUENCES));
 }
 

@@ -270,8 +270,7 @@ fn an_update_that_does_not_finish_fails_the_test_and_its_file() -> Result<(), Er
           web has the update order start-first, so an old task keeps running, with all that it holds, until the new one runs.
           What would help web: use the update order stop-first, so that the old task makes room.
         a property is broken:
-          at 0s, `service create … nginx` runs
-          then web on manager1
+          at first web on manager1
           1. update web, then web on manager1, 1 pending
           2. run docker service rm web
           at 2.250s: web has a problem: its update waits for web.1: no suitable node (insufficient resources on 1 node)

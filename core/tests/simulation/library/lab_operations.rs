@@ -269,6 +269,6 @@ fn a_failed_story_has_the_commands_of_its_test_without_their_secrets() -> Result
           shop_web was down for 2.6s because w1 was drained at 15s (which moved shop_web.1) and w2 was drained at 1m15s.
            2.1s  until the old container of shop_web.1 had stopped
           500ms  until shop_web.1 had started on w1
-          shop_web is on its only eligible node since w2 was drained at 1m15s: it has 2 tasks on w1."#]].assert_eq(&error.to_string());
+          shop_web is on its only eligible node since w2 was drained at 1m15s: it has 2 tasks on w1. shop_web.2 goes to w1, because it is the only node that passes the filters."#]].assert_eq(&error.to_string());
     Ok(())
 }

@@ -280,7 +280,7 @@ fn the_loss_of_a_starting_task_is_only_blamed_if_no_update_was_going_to_replace_
         killed,
         &expect![[r#"
             lines [6]: web took 45.8s to become available because a command stopped web.1 at 10s.
-              10.3s  until 1 attempt to start web.1 had failed
+              10.3s  until 1 new task for web.1 had ended without serving
                  5s  until the restart delay was over
               500ms  until web.1 had started on worker1
                 30s  until web.1 had passed its health check
@@ -290,7 +290,7 @@ fn the_loss_of_a_starting_task_is_only_blamed_if_no_update_was_going_to_replace_
         &format!("{killed}\n- {{at: 11s, run: docker service update -d --image slow web}}"),
         &expect![[r#"
             lines []: web took 21.1s to become available.
-              10.3s  until 1 attempt to start web.1 had failed
+              10.3s  until 1 new task for web.1 had ended without serving
               700ms  until an update or rollback replaced web.1
                1.8s  until worker1 had prepared the image, the networks and the container of web.1
               300ms  until web.1 had started on worker1

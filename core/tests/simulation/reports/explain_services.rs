@@ -68,7 +68,15 @@ steps:
 - {at: 1m, run: docker service update -d --update-parallelism 2 --image nginx:2 web}
 ",
         &["web"],
-        &expect![[""]],
+        &expect![[r#"
+            $ explain web
+            web is uneven since it was updated at 1m0s: it has 3 of its 4 tasks on big and 1 on small.
+            web.4 goes to big, because small cannot take it: needs 2 GiB of memory, 0 B free.
+
+                                    big  small
+                0s  it was created    3      1
+              1m0s  it was updated    3      1
+        "#]],
     );
 }
 
@@ -440,14 +448,14 @@ steps:
             $ explain api
             api is spread evenly over rack since it was created at 0s: it has 3 tasks in rack=r1, 3 in rack=r2.
             api.6 goes to low3, because the service is spread over rack, and rack=r2 has fewer of its tasks (2) than rack=r1 (3).
-            api has no task on low4, low5, because at 50ms api.3 went to top (the service is spread over rack, and rack=r1 has only 2 of its tasks so far, and rack=r2 will end up with 3).
+            api has no task on low4, low5, because at 50ms api.3 went to top (the reason then: the service is spread over rack, and rack=r1 has only 2 of its tasks so far, and rack=r2 will end up with 3).
 
                                   low1  low2  low3  low4  low5  top
               0s  it was created     1     1     1     0     0    3
 
             $ explain low5
             low5 has no task.
-            low5 has no task of api, because at 50ms api.3 went to top (the service is spread over rack, and rack=r1 has only 2 of its tasks so far, and rack=r2 will end up with 3).
+            low5 has no task of api, because at 50ms api.3 went to top (the reason then: the service is spread over rack, and rack=r1 has only 2 of its tasks so far, and rack=r2 will end up with 3).
         "#]],
     );
 }
@@ -468,7 +476,7 @@ steps:
             $ explain web
             web has 1 task on worker3 since it was created at 20s.
             web.1 goes to worker3, because it is in a tie with worker4, worker5; a real swarm picks any of them.
-            web has no task on manager1, because at 20s web.1 went to worker3 (manager1 cannot take it: port 80/tcp is taken).
+            web has no task on manager1, because at 20s web.1 went to worker3 (the reason then: manager1 cannot take it: port 80/tcp is taken).
             web has no task on worker1, worker2, because at 20s web.1 went to worker3, which had fewer tasks in all.
             web has no task on worker4, worker5, because at 20s web.1 went to worker3, which won a tie.
 
