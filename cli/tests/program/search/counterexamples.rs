@@ -49,6 +49,25 @@ expect: [{always: {from: 1m}, service: db, serving: {at_least: 1}, tolerate: 10s
 }
 
 #[test]
+fn a_singleton_that_runs_twice_behind_a_partition_has_its_cause() {
+    let scenario = "\
+steps: [{at: 1s, run: docker service create -d --name cron nginx}]
+expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]";
+
+    expect![[""]].assert_eq(&counterexample(2, scenario, "--kind network"));
+}
+
+#[test]
+fn a_singleton_that_runs_twice_in_an_update_has_its_cause() {
+    let scenario = "\
+operations: {only: [update]}
+steps: [{at: 1s, run: docker service create -d --name cron --update-order start-first nginx}]
+expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]";
+
+    expect![[""]].assert_eq(&counterexample(2, scenario, SEQUENCES));
+}
+
+#[test]
 fn a_wait_that_has_not_ended_says_so() {
     let scenario = "\
 operations: {only: [update]}

@@ -268,6 +268,15 @@ fn a_task_that_moves_away_and_back_is_not_said_to_stay_on_its_node() {
 }
 
 #[test]
+fn an_event_before_the_first_answer_is_not_said_to_fail_no_request() {
+    ask(
+        "--if 'docker service update -d --force --update-parallelism 0 web' --set images.nginx.warm_up=30s",
+        &["were not tested during an outage"],
+        "",
+    );
+}
+
+#[test]
 fn a_reboot_is_not_blamed_on_a_loss_of_power() {
     let report = report("--nodes 1+0 --if 'reboot manager1' --seeds 2");
     assert!(report.contains("the engine of manager1"), "{report}");

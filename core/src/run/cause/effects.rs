@@ -177,8 +177,9 @@ impl<'s> CauseFinder<'s> {
         let mut losses = past.data_losses(service.id, self.since);
         losses.dedup_by(|later, first| later.fate == first.fate && first.fate.is_lost_with_task());
 
-        let chains = losses.into_iter().map(|loss| {
-            self.chain(
+        let chains = losses.into_iter().map(|loss| CauseChain {
+            is_loss_with_task: loss.fate.is_lost_with_task(),
+            ..self.chain(
                 EffectKind::Data,
                 service.name(),
                 loss.at,
@@ -458,6 +459,7 @@ impl<'s> CauseFinder<'s> {
             blames_node,
             blames_update,
             blames_one_node,
+            is_loss_with_task: false,
             remedy,
             triggers,
             parts: Vec::new(),

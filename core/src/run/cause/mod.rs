@@ -97,6 +97,9 @@ pub struct CauseChain {
     /// been spared.
     #[serde(skip)]
     pub(crate) blames_one_node: bool,
+    /// Whether the problem is data that has gone with its task, which no finding is about.
+    #[serde(skip)]
+    pub(crate) is_loss_with_task: bool,
     /// What helps against a cause that has its own remedy, such as an engine bug.
     #[serde(skip)]
     pub(crate) remedy: Option<Message>,

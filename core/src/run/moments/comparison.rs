@@ -18,7 +18,7 @@ pub(crate) enum TaskFate {
     Replaced,
     /// The task got a successor during a partition, and ran until that had ended.
     ReplacedWhileCutOff,
-    /// The managers marked the task's node as down, while its container ran on for some time.
+    /// The managers marked the task's node as down, and its container ran beside its successor.
     ReplacedWhileOutOfReach,
     /// The task has a successor, but its own container still runs.
     Duplicated,
@@ -262,7 +262,7 @@ impl<'m> EndComparison<'m> {
         }
 
         if let Some(current) = slot.current {
-            return self.fate_with_new_task(slot.old, current);
+            return self.fate_with_new_task(slot, current);
         }
         match newest.and_then(|it| it.exit_state()) {
             Some(TaskState::Complete) => TaskFate::Completed,
@@ -271,22 +271,28 @@ impl<'m> EndComparison<'m> {
     }
 
     /// Classifies a slot in which the managers count on a `new` task: its first one, or the
-    /// replacement of `old`.
-    fn fate_with_new_task(&self, old: Option<&TaskMoments<'_>>, new: &TaskMoments<'_>) -> TaskFate {
+    /// replacement of its old one.
+    fn fate_with_new_task(&self, slot: &ComparedSlot<'_>, new: &TaskMoments<'_>) -> TaskFate {
         let is_placed = new.placed.is_some();
-        match old {
+        match slot.old {
             None if is_placed => TaskFate::Added,
             None if new.last.listing.state == TaskState::New => TaskFate::Unallocated,
             None => TaskFate::Pending,
             Some(_) if !is_placed => TaskFate::AwaitsReplacement,
             Some(old) if old.still_runs() => TaskFate::Duplicated,
-            Some(old) => self.fate_out_of_reach(old).unwrap_or(TaskFate::Replaced),
+            Some(old) => self
+                .fate_out_of_reach(old, slot)
+                .unwrap_or(TaskFate::Replaced),
         }
     }
 
     /// Classifies a replaced task whose container ran on although its node was marked as down.
     /// Returns `None` for any other task.
-    fn fate_out_of_reach(&self, old: &TaskMoments<'_>) -> Option<TaskFate> {
+    fn fate_out_of_reach(
+        &self,
+        old: &TaskMoments<'_>,
+        slot: &ComparedSlot<'_>,
+    ) -> Option<TaskFate> {
         let marked_down = self.moments.lost_sight_of(old)?;
         let stopped = old.process_ended?;
 
@@ -297,11 +303,13 @@ impl<'m> EndComparison<'m> {
                     setback.kind == NodeSetback::CutOff
                         && setback.time.end <= self.moments[stopped].at
                 });
-        Some(if has_outlasted_partition {
-            TaskFate::ReplacedWhileCutOff
-        } else {
-            TaskFate::ReplacedWhileOutOfReach
-        })
+        if has_outlasted_partition {
+            return Some(TaskFate::ReplacedWhileCutOff);
+        }
+
+        let mut starts = slot.tasks.iter().filter_map(|task| task.process_started);
+        let has_run_twice = starts.any(|start| marked_down < start && start < stopped);
+        has_run_twice.then_some(TaskFate::ReplacedWhileOutOfReach)
     }
 
     /// Returns up to two fates of a node: one for its status, such as down, and one for its

@@ -27,7 +27,9 @@ impl EntranceCoverage {
             .filter(|it| self.services.contains(&it.service));
         uptimes.any(|uptime| {
             let never_starts = uptime.desired_at_ns.is_some() && uptime.startup_ns.is_none();
+            // Clients wait for the first answer, so they miss whatever holds that up.
             (never_starts && self.periods.is_empty())
+                || uptime.has_delayed_start
                 || !uptime.outages.iter().all(|outage| self.watches(outage))
         })
     }

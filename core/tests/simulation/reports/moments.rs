@@ -24,7 +24,8 @@ fn a_worker_is_marked_as_down_because_its_manager_is_cut_off() {
 
     let details = narration(&run).stops.into_iter().flat_map(|it| it.details);
     let mut sentences = details.map(|it| it.to_string());
-    expect!["the managers marked worker1 as down because manager1 was cut off at 10s"].assert_eq(&sentences.find(|it| it.contains("down")).unwrap());
+    expect!["the managers marked worker1 as down because manager1 was cut off at 10s"]
+        .assert_eq(&sentences.find(|it| it.contains("down")).unwrap());
 }
 
 #[test]

@@ -523,22 +523,3 @@ expect: [{{always: {{{period}}}, service: web, desired: 1}}]"
         line 3: web: desired 1: no run has a failure while it applies, because there were too few runs, so raise `--runs` to try more
         line 3: web: desired 1: no run has a failure while it applies, because a command runs on each node that could fail before it would be back"#]].assert_eq(&told.join("\n"));
 }
-
-#[test]
-fn a_singleton_that_runs_twice_has_its_cause() {
-    let text = "
-cluster: {managers: [{name: m, availability: drain}], workers: [{name: a}, {name: b}]}
-steps: [{run: docker service create -d --name cron nginx}]
-expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]
-";
-    let (scenario, _) = ParsedScenario::parse(text).expect("a valid scenario");
-    let check = Check::prepare(&scenario, &RunOptions::default(), &Search::default());
-    let report = check.expect("a valid scenario").run().to_string();
-
-    let report = report.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(report.contains("cron.1 was replaced because"), "{report}");
-    assert!(
-        report.contains("could not stop its container on a"),
-        "{report}"
-    );
-}

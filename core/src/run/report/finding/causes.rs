@@ -71,7 +71,7 @@ pub(crate) struct ChainIndex<'v> {
 impl<'v> ChainIndex<'v> {
     pub(crate) fn new(chains: &'v [Arc<CauseChain>]) -> Self {
         let mut by_subject = FlatMap::<_, Vec<_>>::new();
-        for chain in chains {
+        for chain in chains.iter().filter(|it| !it.is_loss_with_task) {
             by_subject
                 .entry(chain.subject.as_str())
                 .or_default()

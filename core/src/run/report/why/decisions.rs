@@ -158,7 +158,7 @@ impl PlacementHistory<'_> {
 
         (!names.is_empty()).then(|| {
             format!(
-                "{} left {}, and no replacement was placed.",
+                "{} left {}, and no replacement had been placed by then.",
                 listed(&names),
                 group.name
             )

@@ -95,8 +95,8 @@ impl<'r> Breach<'r> {
         match chain.effect {
             EffectKind::Command => false,
             EffectKind::Quorum => has_begun && !has_ended,
-            // A count of tasks or requests does not depend on what the tasks have stored.
-            EffectKind::Data if self.effects.is_empty() && !may_be_about_placement(self) => false,
+            // No requirement is about the data in a container.
+            EffectKind::Data if chain.is_loss_with_task => false,
             // These two have no duration: what they leave behind stays.
             EffectKind::Update | EffectKind::Data => has_begun && self.concerns(&chain.subject),
             EffectKind::Outage | EffectKind::LateStart | EffectKind::Shortfall => {

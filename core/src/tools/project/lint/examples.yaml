@@ -158,7 +158,7 @@
         image: example/web:1
         ports: ["80:80"]
         deploy: {update_config: {order: start-first}}
-  command: run shop.yml --vary update=shop_web --set images.example/web:1.warm_up=20s
+  command: run shop.yml --vary update=shop_web@1m --set images.example/web:1.warm_up=20s
   shows: ran but did not listen yet
 - kind: late-health-check
   stack: |
