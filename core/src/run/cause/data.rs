@@ -1,5 +1,5 @@
-//! Whether the tasks of a service still have what they wrote to their containers, or to the disks of
-//! their nodes.
+//! Whether the tasks of a service still have what they wrote to their containers, or to the disks
+//! of their nodes.
 
 use super::index::{SwarmCauseIndex, TaskLifecycle};
 use super::triggers::Trigger;

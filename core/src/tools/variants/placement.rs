@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use super::{FactTopic, FactValue, OutcomeFact};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::cli::print::natural;
+use crate::run::moments::RunMoments;
 use crate::run::report::why::PlacementHistory;
 use crate::run::scenario::is_zone_name;
 use crate::run::simulation::Simulation;
@@ -168,8 +169,10 @@ pub(super) fn add_causes(
     if !services.is_empty()
         && let Some(run) = replay()
     {
+        let logged_run = run.with_whole_log();
+        let moments = RunMoments::new(&logged_run);
         for (service, index) in services {
-            let history = PlacementHistory::new(&run, service, run.moment().time);
+            let history = PlacementHistory::new(&run, &moments, service, run.moment().time);
             facts[index].cause = history.and_then(|it| it.surprise());
         }
     }

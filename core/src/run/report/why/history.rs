@@ -15,7 +15,6 @@ use crate::run::moments::{
     MomentEvent, MomentId, NodeTransition, RunMoments, ServiceTransition, TaskSnapshot,
     TaskTransition,
 };
-use crate::run::simulation::Simulation;
 use crate::state::constraint::Constraint;
 use crate::state::model::{Availability, Node, NodeState, Service, Task, TaskState, UpdateState};
 use crate::swarm::cause_log::SpecEvent;
@@ -99,9 +98,11 @@ pub(super) struct Episode {
 }
 
 /// Returns the events of a service up to a moment. The last one has the placement at that moment.
-pub(super) fn episodes(run: &Simulation, service: ServiceId, until: SimTime) -> Vec<Episode> {
-    let run = run.with_whole_log();
-    let moments = RunMoments::new(&run);
+pub(super) fn episodes(
+    moments: &RunMoments<'_>,
+    service: ServiceId,
+    until: SimTime,
+) -> Vec<Episode> {
     let mut remaining = moments.numbered().take_while(|(_, it)| it.at <= until);
 
     // Until the service is created, only the nodes matter.
@@ -113,7 +114,7 @@ pub(super) fn episodes(run: &Simulation, service: ServiceId, until: SimTime) -> 
         match moment.event {
             MomentEvent::Node(node, transition) => set_node(&mut nodes, node, transition),
             MomentEvent::Service(created, _) if created.id == service => {
-                break EpisodeReader::new(&moments, id, created, nodes);
+                break EpisodeReader::new(moments, id, created, nodes);
             }
             _ => {}
         }

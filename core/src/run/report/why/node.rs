@@ -15,6 +15,7 @@ use crate::base::time::SimTime;
 use crate::manager::scheduler::filters::host_port::port_text;
 use crate::manager::scheduler::filters::resource::{bytes, cpus};
 use crate::manager::scheduler::view::host_ports;
+use crate::run::moments::RunMoments;
 use crate::run::report::document::{Table, aligned};
 use crate::run::simulation::{DecisionReplay, Simulation};
 use crate::state::message::listed;
@@ -191,6 +192,8 @@ fn write_reservations(summary: &mut String, node: &Node, tenants: &[NodeTenant])
 fn services_without(run: &Simulation, node: &Node) -> Vec<TaskAbsence> {
     let store = &run.swarm().kernel.store;
     let finder = AbsenceFinder::new(run.swarm());
+    let logged_run = run.with_whole_log();
+    let moments = RunMoments::new(&logged_run);
     let mut replay = run.replay();
 
     let mut absences = Vec::new();
@@ -209,7 +212,7 @@ fn services_without(run: &Simulation, node: &Node) -> Vec<TaskAbsence> {
             None if absences.len() >= ABSENCE_COUNT_MAX => {
                 "no task was placed here, or none has stayed".to_owned()
             }
-            None => why_elsewhere(run, service, node, &mut replay),
+            None => why_elsewhere(run, &moments, service, node, &mut replay),
         };
         TaskAbsence::add(&mut absences, service.name(), can_take_task, why);
     }
@@ -219,11 +222,12 @@ fn services_without(run: &Simulation, node: &Node) -> Vec<TaskAbsence> {
 /// Says why a node that could take a task has lost its last one, or why a task went elsewhere.
 fn why_elsewhere(
     run: &Simulation,
+    moments: &RunMoments<'_>,
     service: &Service,
     node: &Node,
     replay: &mut DecisionReplay,
 ) -> String {
-    let Some(history) = PlacementHistory::new(run, service, run.moment().time) else {
+    let Some(history) = PlacementHistory::new(run, moments, service, run.moment().time) else {
         return "other nodes were chosen, and this run has no record of why".to_owned();
     };
     history

@@ -13,6 +13,7 @@ use super::summary::PlacementHistory;
 use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::time::{SimTime, format_briefly};
 use crate::docker::cli::print::natural;
+use crate::run::moments::RunMoments;
 use crate::run::report::document::{Table, aligned, wrapped};
 use crate::run::report::stalls::{self, Stall, StallKind};
 use crate::run::simulation::Simulation;
@@ -88,11 +89,13 @@ pub struct NodeTaskCount {
 }
 
 impl ServiceExplanation {
-    /// Explains the current placement of a service. Fails if the run keeps no records.
+    /// Explains the current placement of a service. Fails if the run is untraced.
     pub(super) fn new(run: &Simulation, service: &Service) -> Result<Self, String> {
         let swarm = run.swarm();
         let now = run.moment().time;
-        let history = PlacementHistory::new(run, service, now).ok_or_else(|| {
+        let logged_run = run.with_whole_log();
+        let moments = RunMoments::new(&logged_run);
+        let history = PlacementHistory::new(run, &moments, service, now).ok_or_else(|| {
             format!(
                 "this run has no record of how {} was placed",
                 service.name()

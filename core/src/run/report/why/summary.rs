@@ -11,6 +11,7 @@ use crate::base::plural::counted;
 use crate::base::time::{SimTime, format_briefly};
 use crate::docker::cli::print::natural;
 use crate::manager::orchestrator::task::parse_constraints;
+use crate::run::moments::RunMoments;
 use crate::run::simulation::{DecisionReplay, Simulation};
 use crate::state::constraint::{NodeProperties, Operator};
 use crate::state::message::{Message, NAME_COUNT_MAX, compare, experiment, listed};
@@ -24,9 +25,14 @@ pub(crate) struct PlacementHistory<'r> {
 }
 
 impl<'r> PlacementHistory<'r> {
-    /// Returns `None` if the service did not exist by then, or if the run keeps no records.
-    pub(crate) fn new(run: &'r Simulation, service: &Service, until: SimTime) -> Option<Self> {
-        let episodes = history::episodes(run, service.id, until);
+    /// Returns `None` if the service did not exist by then, or if the run is untraced.
+    pub(crate) fn new(
+        run: &'r Simulation,
+        moments: &RunMoments<'_>,
+        service: &Service,
+        until: SimTime,
+    ) -> Option<Self> {
+        let episodes = history::episodes(moments, service.id, until);
         (!episodes.is_empty()).then_some(Self { run, episodes })
     }
 

@@ -133,8 +133,8 @@ impl RunAccount {
         other_steps: &[Step],
         breach: &Breach<'_>,
     ) -> Self {
-        let whole_run = run.with_whole_log();
-        let moments = RunMoments::new(&whole_run);
+        let logged_run = run.with_whole_log();
+        let moments = RunMoments::new(&logged_run);
         let services = concerned_services(&moments, breach);
         let chains = find_chains(run, breach);
 
@@ -151,7 +151,7 @@ impl RunAccount {
             ]
             .concat(),
             settings: describe_settings(run, &services, &chains),
-            placements: describe_placements(run, &services, &chains, breach),
+            placements: describe_placements(run, &moments, &services, &chains, breach),
             chains,
         }
     }
@@ -353,6 +353,7 @@ fn may_be_about_placement(breach: &Breach<'_>) -> bool {
 /// about placement, only services that were unevenly spread before the harm are included.
 fn describe_placements(
     run: &Simulation,
+    moments: &RunMoments<'_>,
     services: &[&Service],
     chains: &[CauseChain],
     breach: &Breach<'_>,
@@ -373,7 +374,7 @@ fn describe_placements(
 
     let mut lines: Vec<String> = services
         .iter()
-        .filter_map(|service| PlacementHistory::new(run, service, moment))
+        .filter_map(|service| PlacementHistory::new(run, moments, service, moment))
         .filter(|history| is_about_placement || !history.is_even())
         .take(REASON_COUNT_MAX)
         .map(|history| history.summary().join(" "))
