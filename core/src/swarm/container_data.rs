@@ -102,7 +102,8 @@ fn image_data(container: &ContainerSpec) -> Option<ContainerData<'_>> {
     }
 
     let holder = holding_mount(image, container).filter(|it| !is_anonymous(it));
-    // A database without a volume fails `lint`, so the name of a mount is not enough to rule it out.
+    // A database without a volume fails `lint`, so the name of a mount is not enough to rule it
+    // out.
     let mut other_places = container.mounts.iter().filter(|mount| {
         may_hold_data(mount) && (database.is_some() || !is_configuration(mount, container))
     });

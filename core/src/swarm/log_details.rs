@@ -83,8 +83,8 @@ impl TaskListing {
     }
 }
 
-/// Identifies a container. That of a task keeps its ID if a command starts it again, but then has no
-/// agent.
+/// Identifies a container. That of a task keeps its ID if a command starts it again, but then has
+/// no agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ContainerKey {
     /// The node whose agent manages the container. None for a plain container.

@@ -3745,7 +3745,7 @@ export interface MessageArgs {
    * @example {tasks} {most?keeps|keep} running for a while, but {most?is|are} replaced */
   "answer.run_while_out_of_reach": { tasks: Message; most: number };
   /** The managers have given tasks up, and their containers run at the end.
-   * @example {sentence}, but the old {most?container still runs|containers still run} */
+   * @example {sentence}, but the old {most?container keeps|containers keep} running */
   "answer.but_still_run": { sentence: Message; most: number };
   /** New slots are in a restart loop.
    * @example {tasks} {most?fails|fail} again and again */

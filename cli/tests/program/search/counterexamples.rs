@@ -54,7 +54,16 @@ fn a_singleton_that_runs_twice_behind_a_partition_has_its_cause() {
 steps: [{at: 1s, run: docker service create -d --name cron nginx}]
 expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]";
 
-    expect![[""]].assert_eq(&counterexample(2, scenario, "--kind network"));
+    expect![[r#"
+        The shortest counterexample:
+        at first cron on w1
+        1. w1 is cut off at 12.1s
+        at 1m12.1s, the network is repaired
+        in the end cron on w2
+        during step 1: serving 2 for 54.7s
+        cron.1 was replaced because w1 was cut off at 12.1s, but kept running, since the managers
+          could not stop its container on w1."#]]
+    .assert_eq(&counterexample(2, scenario, "--kind network"));
 }
 
 #[test]
@@ -64,7 +73,13 @@ operations: {only: [update]}
 steps: [{at: 1s, run: docker service create -d --name cron --update-order start-first nginx}]
 expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]";
 
-    expect![[""]].assert_eq(&counterexample(2, scenario, SEQUENCES));
+    expect![[r#"
+        The shortest counterexample:
+        at first cron on w1
+        1. update cron, then cron on w2
+        during step 1: serving 2 for 1.4s
+        cron.1 ran twice because cron was updated at 11s, and start-first stops the old container only
+          after the new one runs."#]].assert_eq(&counterexample(2, scenario, SEQUENCES));
 }
 
 #[test]

@@ -296,7 +296,7 @@ fn a_task_outlives_its_killed_engine() {
 fn removing_a_service_does_not_stop_a_container_that_is_cut_off() {
     ask(
         "--if 'partition worker1; docker service rm web'",
-        &["on worker1 is removed, but the old container still runs"],
+        &["on worker1 is removed, but the old container keeps running"],
         "",
     );
 }

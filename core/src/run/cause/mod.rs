@@ -7,8 +7,8 @@
 //! `index` sorts the log by task and by node, `triggers` follows a lost task back to a step, and
 //! `waits` divides the time. `replicas` applies both to the missing tasks of a service, `data`
 //! compares the mounts of each task with those of its successor, and `effects` builds the chain of
-//! each effect. `life` has the history of one task. `report::finding::causes` gives each finding its
-//! chain.
+//! each effect. `life` has the history of one task. `report::finding::causes` gives each finding
+//! its chain.
 
 pub(crate) mod command_name;
 mod data;

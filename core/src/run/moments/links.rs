@@ -282,7 +282,8 @@ impl<'s> MomentLinker<'s> {
             .filter(|&end| self.now.since(self.moments[end].at) <= SCHEDULER_LATENCY_NS);
         let room_freed = predecessor_end.or(node.room_freed);
 
-        // A node that comes back also reports the end of its old tasks, but its return matters more.
+        // A node that comes back also reports the end of its old tasks, but its return matters
+        // more.
         let node_change = node.change.filter(|&change| change > task.created);
         let is_recent =
             |&change: &MomentId| self.now.since(self.moments[change].at) <= SCHEDULER_LATENCY_NS;

@@ -2,9 +2,10 @@
 //! view, each with its cause. It holds no words.
 //!
 //! `event` has the types. `reader` makes the list from the cause log, with the `processes` of the
-//! containers, and `links` gives each moment its cause. `state` adds moments up to what Docker would
-//! list. The other modules answer questions about the list: `comparison` what has become of each
-//! slot and node, `departures` which tasks have gone, and `duplicates` which replicas ran twice.
+//! containers, and `links` gives each moment its cause. `state` adds moments up to what Docker
+//! would list. The other modules answer questions about the list: `comparison` what has become of
+//! each slot and node, `departures` which tasks have gone, and `duplicates` which replicas ran
+//! twice.
 
 pub(crate) mod comparison;
 pub(crate) mod departures;
@@ -101,8 +102,8 @@ impl<'s> RunMoments<'s> {
         })
     }
 
-    /// Whether the same write has made a further change of a node or of a service's spec, as a drain
-    /// with a new label does. Only its last moment is then the cause of others.
+    /// Whether the same write has made a further change of a node or of a service's spec, as a
+    /// drain with a new label does. Only its last moment is then the cause of others.
     pub(crate) fn is_superseded(&self, id: MomentId) -> bool {
         match (&self[id].event, self.list.get(id.0 + 1).map(|it| &it.event)) {
             (MomentEvent::Node(node, _), Some(MomentEvent::Node(next, _))) => {

@@ -212,7 +212,7 @@ messages! {
         "{tasks} {most?keeps|keep} running for a while, but {most?is|are} replaced";
     /// The managers have given tasks up, and their containers run at the end.
     but_still_run(sentence: Message, most: u64) =
-        "{sentence}, but the old {most?container still runs|containers still run}";
+        "{sentence}, but the old {most?container keeps|containers keep} running";
     /// New slots are in a restart loop.
     fail_from_start(tasks: Message, most: u64) = "{tasks} {most?fails|fail} again and again";
     /// Tasks never reach the scheduler.

@@ -326,7 +326,6 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               at first db on worker1
               1. maintain worker1, then db on worker2
               during step 1: db.1 finds an empty volume rows on worker2, while its data is on worker1
-              db.1 lost its data in "/data" (perhaps only a cache) because worker1 was drained at 3s.
               db.1 started on worker2 and left the data in "rows" on worker1 because worker1 was drained at
                 3s.
               → Fix, tested with every placement in 63 runs: pin db to the node that has its data.

@@ -1,5 +1,6 @@
 //! Picks from the run of a counterexample what has led to its violation: steps, chains of causes,
-//! duplicates, failed requests, stalls and placements. Services are taken as they were at that time.
+//! duplicates, failed requests, stalls and placements. Services are taken as they were at that
+//! time.
 
 use super::chains::request_causes;
 use crate::base::collections::StableSort as _;
