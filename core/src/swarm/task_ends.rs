@@ -8,7 +8,6 @@ use std::sync::Arc;
 use super::Swarm;
 use crate::base::collections::{BTreeMap, CopyOnWrite, FlatMap};
 use crate::base::ids::{NodeId, ServiceId};
-use crate::base::time::SimTime;
 use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
 use crate::node::agent::Container;
 use crate::state::model::{Service, SlotKey, Task, TaskSpec, TaskState};
@@ -23,8 +22,6 @@ const END_COUNT_MAX: usize = 4;
 #[derive(Clone, Debug)]
 pub(crate) struct TaskEnd {
     pub(crate) task: Arc<Task>,
-    /// When its process started, if it did.
-    started_at: Option<SimTime>,
     /// Whether its process was told to end.
     pub(crate) is_signalled: bool,
     /// Whether its command or its health check ran step by step, and so could call other services.
@@ -37,7 +34,7 @@ pub(crate) struct TaskEnd {
 struct ServiceEnds {
     /// The last ends of each slot, the oldest task first.
     slots: BTreeMap<SlotKey, CopyOnWrite<Vec<TaskEnd>>>,
-    /// The last task that took so long to stop that its successor ran beside it.
+    /// The oldest task that took so long to stop that its successor ran beside it.
     overlapped: Option<Arc<Task>>,
     /// Whether a task has stopped with another spec than its service had by then.
     was_updated: bool,
@@ -103,7 +100,7 @@ impl TaskEnds {
         (attempts.len() >= LOOP_COUNT_MIN).then_some(attempts)
     }
 
-    /// Returns the last task of a service that has stopped only after its successor had started.
+    /// Returns the oldest task of a service that has stopped only after its successor had started.
     pub(crate) fn overlapped(&self, service: ServiceId) -> Option<&Task> {
         self.services.get(&service)?.overlapped.as_deref()
     }
@@ -207,6 +204,7 @@ impl Swarm {
             self.task_ends.update(service, task);
         } else {
             self.note_stopped_task(service, task);
+            self.note_overlap(service, task);
         }
     }
 
@@ -224,9 +222,6 @@ impl Swarm {
         {
             self.task_ends.service_mut(id).earlier_image = Some(image.clone());
         }
-        if self.overlaps_successor(task) {
-            self.task_ends.service_mut(id).overlapped = Some(Arc::clone(task));
-        }
 
         let is_attempt = match task.status.state {
             TaskState::Complete => !service.spec.mode.is_job(),
@@ -238,12 +233,29 @@ impl Swarm {
             let unhealthy = container.filter(|it| it.is_unhealthy());
             let end = TaskEnd {
                 task: Arc::clone(task),
-                started_at: container.and_then(|it| it.started_at),
                 is_signalled: container.is_some_and(Container::is_signalled),
                 needed_runner: container.is_some_and(Container::needs_runner),
                 unhealthy_container: unhealthy.cloned().map(Arc::new),
             };
             self.task_ends.add(id, end);
+        }
+    }
+
+    /// Notes an overlap in the slot of a task that has just stopped. That may be either of the two
+    /// tasks, and the reaper can delete it before the other one ends.
+    fn note_overlap(&mut self, service: ServiceId, stopped: &Task) {
+        let slot_tasks = self.kernel.store.tasks_of_slot(service, stopped.slot_key());
+        let overlapped = slot_tasks
+            .filter(|task| task.id == stopped.id || task.status.state <= TaskState::Running)
+            .find(|task| self.overlaps_successor(task));
+
+        if let Some(old) = overlapped
+            && self
+                .task_ends
+                .overlapped(service)
+                .is_none_or(|other| old.id < other.id)
+        {
+            self.task_ends.service_mut(service).overlapped = Some(Arc::clone(old));
         }
     }
 
@@ -271,16 +283,10 @@ impl Swarm {
             return false;
         };
 
-        let ends = self.task_ends.of_slot(service, old.slot_key()).iter();
-        let starts_of_ended = ends
-            .filter(|end| end.task.id > old.id)
-            .filter_map(|end| end.started_at);
-
         let slot_tasks = self.kernel.store.tasks_of_slot(service, old.slot_key());
         slot_tasks
             .filter(|task| task.id > old.id)
             .filter_map(|task| self.cluster().container_of(task)?.started_at)
-            .chain(starts_of_ended)
             .filter(|started_at| *started_at <= self.kernel.now)
             .any(|started_at| {
                 container

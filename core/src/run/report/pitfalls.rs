@@ -198,10 +198,11 @@ impl<'s> PitfallFinder<'s> {
             return None;
         }
 
-        let stopping = self
+        let old = self
             .tasks()
-            .find(|task| self.swarm.overlaps_successor(task));
-        let old = stopping.or_else(|| self.swarm.task_ends.overlapped(self.service.id))?;
+            .filter(|task| self.swarm.overlaps_successor(task))
+            .chain(self.swarm.task_ends.overlapped(self.service.id))
+            .min_by_key(|task| task.id)?;
         let grace_ns = old.spec.container.stop_grace_period_ns?;
         Some(Pitfall {
             message: message::two_in_slot(&self.name(old), Duration(grace_ns)),

@@ -7,10 +7,11 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::TestRunner;
+use swarmlab_core::model::TaskState;
 use swarmlab_core::report::finding::FindingKind;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::RunOptions;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 const CLUSTER: &str = "
 until: 5m
@@ -74,11 +75,58 @@ fn steps() -> impl Strategy<Value = String> {
     })
 }
 
-fn run(steps: &str, limit: i32) -> Outcome {
+fn scenario(steps: &str, limit: i32) -> ParsedScenario {
     let line = format!("docker swarm update --task-history-limit={limit}");
     let text = format!("{CLUSTER}- {{at: 1s, run: {line}}}\n{steps}");
     let (scenario, _) = ParsedScenario::parse(text.as_str()).expect("a valid scenario");
-    Outcome::of_run(&scenario, &RunOptions::default()).expect("a valid scenario")
+    scenario
+}
+
+fn run(steps: &str, limit: i32) -> Outcome {
+    Outcome::of_run(&scenario(steps, limit), &RunOptions::default()).expect("a valid scenario")
+}
+
+/// Returns the state of each task that has not stopped at the end, and whether its container runs.
+fn last_tasks(steps: &str, limit: i32) -> Vec<(TaskState, bool)> {
+    let mut run = Simulation::start(&scenario(steps, limit), &RunOptions::default()).unwrap();
+    run.run_to_end();
+
+    let swarm = run.swarm();
+    let runs = |task| {
+        swarm
+            .container(task)
+            .is_some_and(|it| it.runs_at(swarm.kernel.now))
+    };
+    let tasks = swarm.kernel.store.tasks();
+    tasks
+        .filter(|task| task.status.state <= TaskState::Running)
+        .map(|task| (task.status.state, runs(task.id)))
+        .collect()
+}
+
+fn looping_services(outcome: &Outcome) -> Vec<&str> {
+    let findings = outcome.verdict.findings.iter();
+    let loops = findings.filter(|it| it.kind == FindingKind::Loop);
+    loops.map(|it| it.subject.name.as_str()).collect()
+}
+
+/// Asserts that other limits give the findings of the default. Returns whether a service loops.
+fn assert_same_findings(steps: &str) -> bool {
+    let usual = run(steps, 5);
+    for limit in [0, 1, 3, -1] {
+        let other = run(steps, limit);
+        assert_eq!(looping_services(&other), looping_services(&usual));
+        assert_eq!(other.succeeds(true), usual.succeeds(true));
+
+        // A run that is 100 ms late can end in another phase of a loop, which its findings show.
+        let expected = findings(&usual);
+        let found = findings(&other);
+        assert!(
+            found == expected || last_tasks(steps, limit) != last_tasks(steps, 5),
+            "limit {limit}: {found:#?} instead of {expected:#?}"
+        );
+    }
+    !looping_services(&usual).is_empty()
 }
 
 /// The deletion of a task delays the other assignments of its node by up to 100 ms, as it does in
@@ -115,20 +163,8 @@ fn the_history_limit_changes_no_finding() {
     let loop_count = Cell::new(0);
 
     let result = TestRunner::new(config).run(&steps(), |steps| {
-        let usual = run(&steps, 5);
-        if usual
-            .verdict
-            .findings
-            .iter()
-            .any(|it| it.kind == FindingKind::Loop)
-        {
+        if assert_same_findings(&steps) {
             loop_count.set(loop_count.get() + 1);
-        }
-
-        for limit in [0, 1, 3, -1] {
-            let other = run(&steps, limit);
-            prop_assert_eq!(findings(&other), findings(&usual), "limit {}", limit);
-            prop_assert_eq!(other.succeeds(true), usual.succeeds(true));
         }
         Ok(())
     });
@@ -164,5 +200,28 @@ fn an_overlap_is_reported_although_the_successor_is_deleted_first() {
         findings(&run(steps, 1))
             .concat()
             .contains("s0.1 ran twice at once")
+    );
+}
+
+#[test]
+fn a_loop_is_found_whether_the_run_ends_just_before_or_after_a_restart() {
+    assert!(assert_same_findings(
+        "\
+- {at: 2s, run: docker service create -d --name s0 --constraint node.role==worker late}
+- {at: 2s, run: docker service create -d --name s1 --stop-grace-period 90s alpine sleep 1000}
+- {at: 40s, crash: worker1}
+- {at: 80s, run: docker service update -d --image brief s0}"
+    ));
+}
+
+#[test]
+fn an_overlap_is_remembered_although_the_managers_never_hear_of_its_end() {
+    assert_same_findings(
+        "\
+- {at: 2s, run: docker service create -d --name s0 --replicas 3 --stop-grace-period 90s alpine sleep 1000}
+- {at: 2s, run: docker service create -d --name s1 --update-failure-action rollback alpine false}
+- {at: 40s, crash: worker1}
+- {at: 80s, run: docker service update -d --image brief s0}
+- {at: 120s, partition: manager1}",
     );
 }
