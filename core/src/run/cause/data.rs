@@ -72,6 +72,7 @@ impl<'s> SwarmCauseIndex<'s> {
     pub(crate) fn data_losses(&self, service: ServiceId, since: SimTime) -> Vec<DataLoss<'s>> {
         let mut losses = Vec::new();
         for tasks in self.runs_by_slot(service).values() {
+            let tasks = without_latecomers(tasks);
             for (index, life) in tasks.iter().enumerate() {
                 let successor = tasks.get(index + 1).copied();
                 for data in local_data(life) {
@@ -208,6 +209,18 @@ impl<'s> SwarmCauseIndex<'s> {
             triggers,
         })
     }
+}
+
+/// Leaves out the tasks of a slot that first ran after their replacement, because their node came
+/// back only then. They had stored nothing that it could miss.
+fn without_latecomers<'t, 's>(tasks: &[&'t TaskLifecycle<'s>]) -> Vec<&'t TaskLifecycle<'s>> {
+    let mut in_order: Vec<&TaskLifecycle<'s>> = Vec::new();
+    for &life in tasks {
+        let earlier_count = in_order.partition_point(|older| older.ran_at() <= life.ran_at());
+        in_order.truncate(earlier_count);
+        in_order.push(life);
+    }
+    in_order
 }
 
 /// Returns the data that a task has had on its node.

@@ -128,7 +128,7 @@ impl<'s> CauseLogReader<'s> {
             TaskEvent::Assigned(_) => self.task_transitions.push(TaskTransition::Assigned),
             TaskEvent::Running => self.task_transitions.push(TaskTransition::Running),
             TaskEvent::Unwanted(reason) => {
-                self.task_transitions.push(TaskTransition::GivenUp(reason))
+                self.task_transitions.push(TaskTransition::GivenUp(reason));
             }
             TaskEvent::Ended(_, ref error) => self
                 .task_transitions

@@ -277,6 +277,19 @@ fn moments_before(run: &Simulation, time: SimTime) -> Vec<String> {
     earlier.map(|moment| format!("{moment:?}")).collect()
 }
 
+/// Compares a run with one that lacks the last step of its first event, and all later steps.
+fn assert_same_past(drawn: &DrawnRun) {
+    let (cut_ms, _) = drawn.events[0].timed_steps().last().unwrap();
+    let cut = SimTime(cut_ms * MILLISECOND);
+
+    let with_steps = moments_before(&drawn.play(u64::MAX), cut);
+    let without = moments_before(&drawn.play(cut_ms), cut);
+    assert!(!without.is_empty());
+    for index in 0..with_steps.len().max(without.len()) {
+        assert_eq!(with_steps.get(index), without.get(index));
+    }
+}
+
 proptest! {
     #![proptest_config(crate::cases(160))]
 
@@ -313,15 +326,21 @@ proptest! {
 
     #[test]
     fn a_later_step_changes_no_earlier_moment(drawn in runs()) {
-        let cut_ms = drawn.events[0].timed_steps().last().unwrap().0;
-        let cut = SimTime(cut_ms * MILLISECOND);
-
-        let with_steps = moments_before(&drawn.play(u64::MAX), cut);
-        let without = moments_before(&drawn.play(cut_ms), cut);
-        prop_assert!(!without.is_empty());
-        for (with_steps, without) in with_steps.iter().zip(&without) {
-            prop_assert_eq!(with_steps, without);
-        }
-        prop_assert_eq!(with_steps.len(), without.len());
+        assert_same_past(&drawn);
     }
+}
+
+#[test]
+fn a_task_that_first_runs_after_its_replacement_has_left_no_data_behind() {
+    assert_same_past(&DrawnRun {
+        seed: 24_021,
+        manager_count: 1,
+        program: "app",
+        plain_container: "app",
+        events: vec![DrawnEvent {
+            steps: &["kill_engine: w1", "recover: w1"],
+            at_ms: 601,
+            lasting_ms: 16_604,
+        }],
+    });
 }

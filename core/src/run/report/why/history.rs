@@ -185,7 +185,7 @@ impl<'m> EpisodeReader<'m> {
                 self.read_service(service, transition);
             }
             MomentEvent::Task(ref task, transition) if self.is_own(task) => {
-                self.read_task(task, transition)
+                self.read_task(task, transition);
             }
             _ => {}
         }
