@@ -45,7 +45,7 @@ pub(crate) enum DataPlace<'c> {
 pub(crate) struct ContainerData<'c> {
     pub(crate) kind: DataKind,
     pub(crate) place: DataPlace<'c>,
-    /// Whether it is the data directory of a well-known image. Otherwise only a mount suggests it.
+    /// Whether a well-known image keeps its data here. Otherwise only a mount suggests data.
     pub(crate) is_of_image: bool,
 }
 

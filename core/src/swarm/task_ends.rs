@@ -22,11 +22,11 @@ const END_COUNT_MAX: usize = 4;
 #[derive(Clone, Debug)]
 pub(crate) struct TaskEnd {
     pub(crate) task: Arc<Task>,
-    /// Whether its process was told to end.
+    /// Whether the task's process was told to end.
     pub(crate) is_signalled: bool,
-    /// Whether its command or its health check ran step by step, and so could call other services.
+    /// Whether the task's command or health check ran step by step, and so could call services.
     pub(crate) needed_runner: bool,
-    /// Its container, if that was stopped for failing its health check.
+    /// The task's container, if that was stopped for failing its health check.
     pub(crate) unhealthy_container: Option<Arc<Container>>,
 }
 

@@ -57,7 +57,7 @@ pub struct RunMoments<'s> {
     nodes: FlatMap<NodeId, &'s Node>,
     /// Each moment at which the managers have marked a node as down, by node.
     pub(crate) down_marks: FlatMap<NodeId, Vec<MomentId>>,
-    /// The same log as the chains of causes read it, so that both blame the same steps.
+    /// The indexed cause log. Chains of causes read it too, so both name the same node failures.
     pub(crate) past: SwarmCauseIndex<'s>,
 }
 

@@ -6,7 +6,7 @@ use super::answer::NAME_COUNT_MAX;
 use super::cell::is_frequent;
 use super::harms::{FactGrid, FactGroup, RunRows};
 use super::rows::RowFacts;
-use super::sample::{FactSample, MaybeFact, RunGroup, badness, is_bad};
+use super::sample::{FactSample, MaybeFact, RunGroup, badness, has_same_value, is_bad};
 use super::{FactTopic, FactValue, OutcomeFact, OutcomeGap, OutcomeRow, VariantOutcome};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 
@@ -364,12 +364,12 @@ fn distinguishing_outcome<'f>(
 /// Returns a number that grows with how much more frequent the outcome of `group` is among its
 /// `run_count` runs than among the `others`.
 fn frequency_lead(group: &RunGroup<'_>, run_count: usize, others: &[MaybeFact<'_>]) -> usize {
-    let usual = group.fact().map(|it| &it.meaning);
-    let is_constant = group.facts().all(|it| Some(&it.meaning) == usual);
+    let usual = group.fact();
+    let is_constant = group.facts().all(|it| has_same_value(Some(it), usual));
     let count_in_others = others
         .iter()
         .filter(|fact| group.covers(**fact))
-        .filter(|fact| !is_constant || fact.map(|it| &it.meaning) == usual)
+        .filter(|fact| !is_constant || has_same_value(**fact, usual))
         .count();
 
     // This is `1 + share - other share`, multiplied by both totals to keep it a whole number.

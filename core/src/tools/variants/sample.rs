@@ -89,11 +89,9 @@ impl<'f> RunGroup<'f> {
     fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
         let least = self.runs[margin].fact;
         let most = self.runs[self.runs.len() - 1 - margin].fact;
-        let has_value =
-            |run: MaybeFact<'_>| run.map(|it| &it.meaning) == fact.map(|it| &it.meaning);
         is_same_outcome_kind(least, fact)
-            && (has_value(least)
-                || has_value(most)
+            && (has_same_value(least, fact)
+                || has_same_value(most, fact)
                 || (amount(least)..=amount(most)).contains(&amount(fact)))
     }
 
@@ -284,7 +282,7 @@ pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
 
     if !is_same_outcome_kind(a, b) {
         OutcomeGap::Clear
-    } else if least == most || a.map(|it| &it.meaning) == b.map(|it| &it.meaning) {
+    } else if least == most || has_same_value(a, b) {
         OutcomeGap::None
     } else if most - least <= tolerance {
         OutcomeGap::Small
@@ -295,6 +293,14 @@ pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
 
 pub(super) fn is_bad(fact: MaybeFact<'_>) -> bool {
     fact.is_some_and(|it| it.is_bad)
+}
+
+/// Whether two runs have the same value for a fact, or both lack the fact.
+pub(super) fn has_same_value(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
+    match (a, b) {
+        (Some(a), Some(b)) => a.meaning == b.meaning,
+        _ => a.is_none() && b.is_none(),
+    }
 }
 
 /// Returns the number or duration that the value of a fact states. Returns 0 if it states none, as
