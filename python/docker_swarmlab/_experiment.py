@@ -1,5 +1,7 @@
 """One question, and its variants side by side."""
 
+from collections.abc import Sequence
+
 from . import _native
 from ._lab import Lab
 from ._questions import Answer
@@ -31,13 +33,21 @@ class Experiment(Answer):
         return table
 
 
-def experiment(lab: Lab, vary: Vary | None = None, *, seeds: int | None = None) -> Experiment:
+def experiment(
+    lab: Lab,
+    vary: Vary | None = None,
+    *,
+    seeds: int | None = None,
+    measure: str | Sequence[str] | None = None,
+) -> Experiment:
     """Play the lab's variants, and each combination of some values, as `swarmlab run --vary` does.
 
     A single value is tried with and without. `seeds` further runs of each variant give the odds.
+    `measure` replaces the topics that the answers state, as in `["quorum", "tasks:web"]`.
     """
     if seeds is not None and not 0 <= seeds <= _SEED_COUNT_MAX:
         raise ValueError(f"seeds must be from 0 to {_SEED_COUNT_MAX}, found {seeds}")
 
     _, texts = read_vary(vary)
-    return Experiment(_native.Answer.experiment(lab._core, texts, seeds))
+    topics = measure.split(",") if isinstance(measure, str) else measure
+    return Experiment(_native.Answer.experiment(lab._core, texts, seeds, topics))

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use pyo3::prelude::*;
 use serde::Serialize;
-use swarmlab_core::experiment::{Experiment, ExperimentResult};
+use swarmlab_core::experiment::{Experiment, ExperimentResult, MeasuredTopic};
 use swarmlab_core::explore::document::Extent;
 use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::lab::{Lose, SequenceFindings};
@@ -118,8 +118,11 @@ impl Answer {
         lab: &Lab,
         vary: Vec<(String, Values)>,
         seeds: Option<u16>,
+        measure: Option<Vec<String>>,
     ) -> PyResult<Self> {
         let vary = variations(vary).map_err(error::of_value)?;
+        let measure = measure.map(|texts| parse_topics(&texts)).transpose()?;
+        let measure = measure.as_deref();
 
         let mut values = KnownValues::default();
         values.add_scenario(&lab.scenario);
@@ -128,7 +131,7 @@ impl Answer {
         }
         let mask = values.mask();
 
-        let run = |mask: &ValueMask| py.detach(|| run_experiment(lab, &vary, seeds, mask));
+        let run = |mask: &ValueMask| py.detach(|| run_experiment(lab, &vary, seeds, measure, mask));
         let plain = run(&ValueMask::default())?;
         Self::new(&plain, ExperimentResult::document, &mask, || run(&mask))
     }
@@ -146,17 +149,26 @@ impl Answer {
     }
 }
 
+fn parse_topics(texts: &[String]) -> PyResult<Vec<MeasuredTopic>> {
+    let parse = |text: &String| text.parse::<MeasuredTopic>().map_err(error::of_value);
+    texts.iter().map(parse).collect()
+}
+
 fn run_experiment(
     lab: &Lab,
     variations: &[Variation],
     seeds: Option<u16>,
+    measure: Option<&[MeasuredTopic]>,
     mask: &ValueMask,
 ) -> PyResult<ExperimentResult> {
     let Lab { name, input, .. } = lab;
-    let experiment =
+    let mut experiment =
         Experiment::varying_masked(input, variations, lab.budget, mask).map_err(|invalid| {
             error::of_scenario(&invalid.diagnostics, &input.text, name, &invalid.settings)
         })?;
+    if let Some(topics) = measure {
+        experiment = experiment.measuring(topics);
+    }
 
     Ok(match seeds {
         Some(count) => experiment.seeds(count).run(),

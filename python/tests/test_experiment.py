@@ -23,3 +23,10 @@ def test_a_variant_fails_on_its_expectation() -> None:
 def test_a_change_that_cannot_be_made() -> None:
     with pytest.raises(ScenarioError, match="there is no node `w9`"):
         experiment(Lab(LOSS), {"down": "w9"})
+
+
+def test_measure_takes_only_known_topics() -> None:
+    assert experiment(Lab(LOSS), seeds=0, measure=["quorum", "leader"])
+    assert experiment(Lab(LOSS), seeds=0, measure="quorum,leader")
+    with pytest.raises(ValueError, match="the topics are data, quorum"):
+        experiment(Lab(LOSS), measure=["qorum"])

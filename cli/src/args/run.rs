@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Arg, Args, ValueEnum};
-use swarmlab_core::experiment::Experiment;
+use swarmlab_core::experiment::{Experiment, MeasuredTopic};
 use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::time::SimTime;
 
@@ -68,6 +68,8 @@ Examples:
       the nodes and their tasks at 30 s
   swarmlab run --vary managers=3,4,5 scenario.yaml
       the three outcomes side by side
+  swarmlab run --measure quorum,tasks:web --vary crash=leader scenario.yaml
+      is the quorum kept, and how many tasks does web have in the end?
   swarmlab run --set update=web --vary crash=worker2@update cluster.yaml
       an update, with and without a node that dies during it
   swarmlab run docker-compose.yml --vary crash=worker1
@@ -96,6 +98,9 @@ pub(crate) struct Run {
     /// Compare the values side by side, or a single value with the unchanged scenario
     #[arg(long, value_name = "NAME=VALUES", conflicts_with = "what_if")]
     pub(crate) vary: Vec<Variation>,
+    /// Answer with these topics, such as quorum,requests,tasks:web; can be repeated
+    #[arg(long, value_name = "TOPICS", value_delimiter = ',')]
+    pub(crate) measure: Vec<MeasuredTopic>,
     /// Play each variant with this many more seeds, for the odds [default: up to 100]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=i64::from(Experiment::SEED_COUNT_MAX)))]
     pub(crate) seeds: Option<u16>,
@@ -121,7 +126,7 @@ pub(crate) struct Run {
     #[arg(long, short)]
     pub(crate) quiet: bool,
     /// For variants: print all evidence and assumptions, not only the main ones
-    #[arg(long, conflicts_with = "quiet")]
+    #[arg(long)]
     pub(crate) all: bool,
     /// Also fail if the cluster refuses a command, a service lacks tasks at the end, or a page gets
     /// a warning
@@ -158,7 +163,7 @@ impl Run {
 /// Puts an option into its group of the help. Other commands share many of them, without headings.
 fn under_heading(option: Arg) -> Arg {
     let heading = match option.get_long() {
-        Some("if" | "vary" | "set" | "seeds" | "replay" | "what-if") => "What if",
+        Some("if" | "vary" | "set" | "measure" | "seeds" | "replay" | "what-if") => "What if",
         Some(
             "nodes" | "compose-file" | "name" | "against" | "from-docker" | "context" | "host",
         ) => "Cluster and stacks",

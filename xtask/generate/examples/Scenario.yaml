@@ -26,6 +26,8 @@ lesson: {task: Bring the lost replica back., solution: recover worker1}
 expect:
 - {at: end, service: shop_web, serving: 2}
 overrides: [shop_web.update-order=start-first]
+question: Does shop_web get its replica back?
+measure: [requests, "tasks:shop_web"]
 variants: [{name: as it is}, {name: three workers, set: [workers=3]}]
 hide_outcomes: true
 operations: {except: [join]}

@@ -9,6 +9,7 @@ steps:
   run: docker service create -d --name web --replicas 3 --health-cmd true --health-interval 1s nginx
   note: Three replicas, one on each node.
 - {after: 20s, crash: worker1}
+- {after: 5s, note: {en: The manager has not noticed yet., ko: 매니저는 아직 모릅니다.}}
 - {after: 30s, recover: worker1}
 - {after: 10s, kill: web.2}
 - {after: 10s, unhealthy: web.1}

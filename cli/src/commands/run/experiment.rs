@@ -179,6 +179,9 @@ pub(super) fn play(
     arguments: &Run,
 ) -> ExperimentResult {
     experiment = experiment.strict(arguments.strict);
+    if !arguments.measure.is_empty() {
+        experiment = experiment.measuring(&arguments.measure);
+    }
     if let Some(count) = arguments.seeds {
         experiment = experiment.seeds(count);
     }

@@ -163,8 +163,10 @@ fn play_input(
     let name = source.path.display();
     let has_variants =
         !arguments.variations().is_empty() || source.scenario.variant_names().next().is_some();
+    // `--what-if` measures variants of its own.
+    let is_measured = !arguments.measure.is_empty() && !arguments.what_if;
 
-    let code = if has_variants {
+    let code = if has_variants || is_measured {
         experiment::run(&mut source, arguments, color, out)?
     } else if arguments.replay.is_some() {
         // `--what-if` gives variants to a scenario that has none of its own.

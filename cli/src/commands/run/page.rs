@@ -275,6 +275,7 @@ fn unusable_option(arguments: &Run) -> Option<&'static str> {
         ("--report", !arguments.report.is_empty()),
         ("--if", !arguments.lines.is_empty()),
         ("--vary", !arguments.vary.is_empty()),
+        ("--measure", !arguments.measure.is_empty()),
         ("--seeds", arguments.seeds.is_some()),
         ("--what-if", arguments.what_if),
         ("--replay", arguments.replay.is_some()),

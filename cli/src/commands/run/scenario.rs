@@ -192,7 +192,9 @@ pub(super) fn options(arguments: &Run) -> RunOptions {
 }
 
 fn timeline_builder<'s>(scenario: &'s ParsedScenario, arguments: &Run) -> TimelineBuilder<'s> {
-    let timeline_builder = TimelineBuilder::new(scenario).masked_by(mask::current());
+    let timeline_builder = TimelineBuilder::new(scenario)
+        .with_lone_notes(scenario, &options(arguments))
+        .masked_by(mask::current());
     if arguments.show.contains(&Show::Repeats) {
         timeline_builder
     } else {

@@ -144,6 +144,10 @@ impl RunInput {
             let word = quoted(&format!("{}={}", variation.name, values.join(",")));
             let _ = write!(line, " --vary {}", mask::current().text(&word));
         }
+        if !arguments.measure.is_empty() {
+            let topics: Vec<String> = arguments.measure.iter().map(ToString::to_string).collect();
+            let _ = write!(line, " --measure {}", quoted(&topics.join(",")));
+        }
         for question in &arguments.lines {
             let _ = write!(line, " --if {}", quoted(&mask::current().text(question)));
         }

@@ -1,6 +1,7 @@
 //! Experiments, sweeps and comparisons.
 
 mod answers;
+mod commentary;
 mod compare;
 mod events;
 mod experiments;

@@ -36,6 +36,15 @@ impl Translated {
             .map_or("", String::as_str)
     }
 
+    pub(super) fn english(&self) -> &str {
+        self.in_language(ENGLISH)
+    }
+
+    /// Whether there is a text in another language than English.
+    pub(super) fn has_translation(&self) -> bool {
+        self.0.keys().any(|language| language != ENGLISH)
+    }
+
     /// Whether there is no text in any language.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -77,6 +86,19 @@ impl<'de> Deserialize<'de> for Translated {
 
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Translated, E> {
                 Ok(text.to_owned().into())
+            }
+
+            // Like any other text of a scenario, it may look like a number or a boolean.
+            fn visit_u64<E: de::Error>(self, value: u64) -> Result<Translated, E> {
+                Ok(value.to_string().into())
+            }
+
+            fn visit_i64<E: de::Error>(self, value: i64) -> Result<Translated, E> {
+                Ok(value.to_string().into())
+            }
+
+            fn visit_bool<E: de::Error>(self, value: bool) -> Result<Translated, E> {
+                Ok(value.to_string().into())
             }
 
             fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Translated, A::Error> {
@@ -371,7 +393,7 @@ fn question_from_file(
     checker: &mut Checker<'_>,
 ) -> Question {
     let subtree = |key: &str| tree.and_then(|tree| tree.get(key));
-    let steps = step::from_file(&file.steps, subtree("steps"), names, checker);
+    let steps = step::from_file(&file.steps, subtree("steps"), names, None, checker);
 
     let mut answers = Vec::new();
     let answer_trees = subtree("answers").into_iter().flat_map(NodeRef::elements);

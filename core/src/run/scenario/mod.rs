@@ -25,12 +25,14 @@ mod action;
 mod check;
 mod choices;
 mod cluster;
+mod commentary;
 mod edit;
 mod existing;
 mod expect;
 mod freedom;
 mod image;
 mod lesson;
+mod measure;
 mod operations;
 mod parsed;
 mod predicate;
@@ -76,6 +78,7 @@ pub(crate) use expect::{
 };
 pub(crate) use freedom::{AllowedChange, EXISTS, LessonObjectKind};
 pub use lesson::{Countdown, Lesson, Question, Translated};
+pub use measure::{FactTopic, MeasuredTopic};
 pub(crate) use operations::OperationFilter;
 pub use operations::{Operation, OperationKind};
 pub use parsed::{ParsedScenario, ScenarioText};
@@ -95,6 +98,7 @@ pub use timing::Timing;
 pub(crate) use traffic::CLIENT_COUNT_MAX;
 pub(crate) use variant::{ScenarioVariant, VARIANT_COUNT_MAX};
 
+use self::commentary::{Commentary, StepNotes, english_as_written};
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::mask::ValueMask;
@@ -204,9 +208,9 @@ struct ScenarioFile {
     /// The title of the scenario.
     #[serde(skip_serializing_if = "Option::is_none")]
     title: Option<String>,
-    /// What the scenario demonstrates.
+    /// What the scenario demonstrates. For an experiment, this is the conclusion.
     #[serde(skip_serializing_if = "Option::is_none")]
-    description: Option<String>,
+    description: Option<Translated>,
     /// The seed of all random numbers; 1 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     seed: Option<u64>,
@@ -270,6 +274,16 @@ struct ScenarioFile {
     /// file had them. A file that is saved with `--set` keeps them here.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     overrides: Vec<String>,
+    /// What an experiment asks, in words that do not give the answer away. Its report leaves out
+    /// the question, the notes and the conclusion once `--set`, `--vary`, `--if`, `--seed`,
+    /// `--ties` or `--until` changes the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    question: Option<Translated>,
+    /// The topics that the answers of an experiment state, in this order. They are named as in its
+    /// JSON, such as `quorum`, `outage`, `requests`, `tasks`, `fewest`, `update` and `data`.
+    /// `tasks:web` is about one service, and `requests:people` about one client.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    measure: Vec<String>,
     /// Makes the scenario an experiment: `swarmlab run` plays each variant, and shows them side by
     /// side.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -353,7 +367,10 @@ fn from_file(
         cluster::from_file(&file.cluster, root.get("cluster"), &mut checker);
     let mut names = check_nodes(&nodes, root, &mut checker);
     check_task_history_limit(file, root, &mut checker);
-    let scenario = scenario_from_file(file, root, nodes, &mut names, &mut checker);
+
+    let mut notes = StepNotes::default();
+    let scenario = scenario_from_file(file, root, nodes, &mut names, &mut notes, &mut checker);
+    let measure = measure::from_file(&file.measure, root, &mut checker);
     let teaching = teaching_from_file(file, root, &scenario, &names, &mut checker);
 
     let operations = match (&file.operations, root.get("operations")) {
@@ -389,6 +406,8 @@ fn from_file(
         overrides,
         variants: Vec::new(),
         hides_outcomes: file.hide_outcomes,
+        measure,
+        commentary: Commentary::from_file(file, notes),
         operations,
         teaching,
     }
@@ -448,13 +467,14 @@ fn check_task_history_limit(
     }
 }
 
-/// Converts the sections that [`Scenario`] has fields for. Also adds the clients to `names`, and
-/// tells `checker` when the lesson begins.
+/// Converts the sections that [`Scenario`] has fields for. Also adds the clients to `names`, fills
+/// `notes`, and tells `checker` when the lesson begins.
 fn scenario_from_file(
     file: &ScenarioFile,
     root: NodeRef<'_>,
     nodes: Vec<NodeSetup>,
     names: &mut check::DefinedNames,
+    notes: &mut StepNotes,
     checker: &mut check::Checker<'_>,
 ) -> Scenario {
     let existing = existing::from_file(&file.cluster, root.get("cluster"), &nodes, checker);
@@ -468,7 +488,7 @@ fn scenario_from_file(
     names.clients = traffic.iter().map(|client| client.name.clone()).collect();
 
     let mut steps = step::calls_from_file(&file.calls, root.get("calls"), checker);
-    let listed_steps = step::from_file(&file.steps, root.get("steps"), names, checker);
+    let listed_steps = step::from_file(&file.steps, root.get("steps"), names, Some(notes), checker);
     steps.extend(listed_steps);
 
     let expectations = expect::from_file(&file.expect, root.get("expect"), names, checker);
@@ -479,7 +499,10 @@ fn scenario_from_file(
 
     Scenario {
         title: file.title.clone(),
-        description: file.description.clone(),
+        description: file
+            .description
+            .as_ref()
+            .map(|text| english_as_written(text, root.get("description"))),
         seed: file.seed.unwrap_or(SEED_DEFAULT),
         ties: file.ties.unwrap_or_default().into(),
         until,
@@ -556,6 +579,8 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         overrides,
         variants,
         hides_outcomes,
+        measure,
+        commentary,
         scenario,
         uses_well_known_images,
         engine_versions,
@@ -584,7 +609,12 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         hide_outcomes: *hides_outcomes,
         choices: choices.entries().iter().map(choices::to_file).collect(),
         title: scenario.title.clone(),
-        description: scenario.description.clone(),
+        description: scenario
+            .description
+            .as_deref()
+            .map(|english| commentary.description_to_file(english)),
+        question: commentary.question.clone(),
+        measure: measure.iter().map(ToString::to_string).collect(),
         seed: (scenario.seed != SEED_DEFAULT).then_some(scenario.seed),
         // An explicit `ties: by-name` is kept although it is the default, as it limits a search.
         ties: (scenario.ties != Ties::default() || *fixes_ties).then_some(parsed.tie_rule()),
@@ -606,11 +636,9 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
             .iter()
             .map(|client| traffic::to_file(client, scenario.until))
             .collect(),
-        steps: scenario
-            .steps
-            .iter()
-            .map(|step| step::to_file(step, first_manager))
-            .collect(),
+        steps: commentary
+            .notes
+            .steps_to_file(&scenario.steps, first_manager),
         lesson: scenario
             .lesson
             .as_ref()

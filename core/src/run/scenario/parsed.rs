@@ -4,11 +4,13 @@ use std::ops::{Deref, DerefMut};
 
 use serde::{Serialize, Serializer};
 
+use super::commentary::Commentary;
 use super::edit::EditError;
 use super::edit::EditSequence;
 use super::setting::LaterSettings;
 use super::{
-    NodeSetup, OperationFilter, Scenario, ScenarioFile, ScenarioVariant, Setting, Teaching, variant,
+    MeasuredTopic, NodeSetup, OperationFilter, Scenario, ScenarioFile, ScenarioVariant, Setting,
+    Teaching, variant,
 };
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::{Code, Diagnostics};
@@ -57,6 +59,8 @@ pub struct ParsedScenario {
     pub(crate) overrides: ServiceOverrides,
     pub(crate) variants: Vec<ScenarioVariant>,
     pub(crate) hides_outcomes: bool,
+    pub(crate) measure: Vec<MeasuredTopic>,
+    pub(crate) commentary: Commentary,
     pub(crate) operations: OperationFilter,
     /// The further keys of a lesson. They are written only with [`Scenario::lesson`].
     pub(crate) teaching: Teaching,
@@ -71,6 +75,8 @@ pub struct ScenarioText<'t> {
     /// The settings of the other variants of an experiment.
     alternatives: &'t [Setting],
     files: &'t BTreeMap<String, String>,
+    /// Whether the settings are the author's, from a variant of the file.
+    is_variant: bool,
 }
 
 impl<'t> ScenarioText<'t> {
@@ -83,6 +89,7 @@ impl<'t> ScenarioText<'t> {
             settings,
             alternatives: &[],
             files: &NO_FILES,
+            is_variant: false,
         }
     }
 
@@ -97,6 +104,14 @@ impl<'t> ScenarioText<'t> {
     pub(crate) const fn among(self, alternatives: &'t [Setting]) -> Self {
         Self {
             alternatives,
+            ..self
+        }
+    }
+
+    /// Takes the settings as those of a variant, which keeps the question and the notes.
+    pub(super) const fn for_variant(self) -> Self {
+        Self {
+            is_variant: true,
             ..self
         }
     }
@@ -145,6 +160,13 @@ impl<'t> ScenarioText<'t> {
             && let Err(error) = parsed.apply_edits_and_variants(file, root, later, diagnostics)
         {
             diagnostics.push(error.at(Setting::place(self.text)));
+        }
+
+        if !self.is_variant && !self.settings.iter().all(Setting::selects_variant) {
+            parsed.drop_commentary();
+            if later.sets_seed {
+                parsed.mark_seed_as_given();
+            }
         }
         parsed
     }

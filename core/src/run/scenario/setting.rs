@@ -27,6 +27,8 @@ const VARIANT: &str = "variant";
 pub(super) struct LaterSettings {
     pub(super) edits: Vec<ScenarioEdit>,
     pub(super) variant: Option<ChosenVariant>,
+    /// Whether a setting has replaced the key `seed`.
+    pub(super) sets_seed: bool,
 }
 
 /// The variant that `variant=NAME` selects. Its changes take that place among the settings.
@@ -166,6 +168,9 @@ impl Setting {
                 if let Some(image_path) = path.strip_prefix("images.") {
                     declare_image(document, image_path, files, all_settings)?;
                 }
+                later.sets_seed |= path == "seed";
+
+                let path = super::step::path_among_notes(&path, document.root()).unwrap_or(path);
                 let is_text = false;
                 self.put_value(document, &path, is_text)?;
                 later.protect_from_variant(self);

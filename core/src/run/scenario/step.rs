@@ -2,6 +2,7 @@
 
 use super::action::{Action, StepFile, Verb};
 use super::check::{Checker, DefinedNames};
+use super::commentary::{StepNotes, english_as_written};
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::diagnostic::{Code, Span, quoted_list};
 use crate::base::time::SimTime;
@@ -42,10 +43,12 @@ impl Step {
 }
 
 /// Converts steps and sorts them by time; steps at the same time keep their file order.
+/// `notes` receives what a [`Step`] has no field for. Without it, a note cannot stand alone.
 pub(super) fn from_file(
     files: &[StepFile],
     tree: Option<NodeRef<'_>>,
     names: &DefinedNames,
+    mut notes: Option<&mut StepNotes>,
     checker: &mut Checker<'_>,
 ) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::with_capacity(files.len());
@@ -57,6 +60,16 @@ pub(super) fn from_file(
         let Some(at) = step_time(file, tree, previous_at, checker) else {
             continue;
         };
+
+        if let Some(notes) = notes.as_deref_mut()
+            && let Some(note) = &file.note
+        {
+            if is_lone_note(tree) {
+                notes.add_lone(at, note);
+                continue;
+            }
+            notes.add_translations(at, note);
+        }
 
         // The code `StepOrder` makes this a mere warning, of which one is enough.
         if at < previous_at && !has_order_warning {
@@ -74,7 +87,10 @@ pub(super) fn from_file(
                 at,
                 action,
                 fails: file.fails,
-                note: file.note.clone(),
+                note: file
+                    .note
+                    .as_ref()
+                    .map(|note| english_as_written(note, tree.get("note"))),
                 span: tree.span(),
                 place: tree
                     .get(entry.key)
@@ -86,6 +102,28 @@ pub(super) fn from_file(
 
     steps.order_by_key(|step| step.at);
     steps
+}
+
+/// Whether an entry of `steps` has only a note and its time.
+fn is_lone_note(tree: NodeRef<'_>) -> bool {
+    let mut keys = tree.entries().filter_map(|(key, _)| key.text());
+    tree.get("note").is_some()
+        && keys.all(|key| matches!(key, "at" | "after" | "note") || key.starts_with("x-"))
+}
+
+/// Converts a path such as `steps.1.at`, whose number does not count lone notes, to the path in the
+/// file. So a new note changes the meaning of no path. Returns `None` for any other path.
+pub(super) fn path_among_notes(path: &str, root: NodeRef<'_>) -> Option<String> {
+    let below_steps = path.strip_prefix("steps.")?;
+    let (number, rest) = below_steps.split_at(below_steps.find('.').unwrap_or(below_steps.len()));
+
+    let mut index: usize = number.parse().ok()?;
+    for (position, entry) in root.get("steps")?.elements().enumerate() {
+        if position <= index && is_lone_note(entry) {
+            index = index.saturating_add(1);
+        }
+    }
+    Some(format!("steps.{index}{rest}"))
 }
 
 /// Returns when a step runs: by default with the step above it. Reports a step that has both `at`
@@ -271,7 +309,7 @@ pub(super) fn to_file(step: &Step, first_manager: &str) -> StepFile {
     let mut file = StepFile {
         at: Some(step.at.into()),
         fails: step.fails,
-        note: step.note.clone(),
+        note: step.note.clone().map(Into::into),
         ..StepFile::default()
     };
     file.set_action(&step.action);

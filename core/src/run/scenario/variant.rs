@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::action::StepFile;
 use super::check::{Checker, DefinedNames};
+use super::commentary::StepNotes;
 use super::edit::EditSequence;
 use super::edit::{EditError, ScenarioEdit};
 use super::expect::{self, ExpectFile};
@@ -33,7 +34,7 @@ pub(super) struct VariantFile {
     /// and the paths of keys. `docs/reference/changes.md` lists them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     set: Vec<String>,
-    /// Steps that only this variant has.
+    /// Steps and notes that only this variant has.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     steps: Vec<StepFile>,
     /// What should be true in this variant, besides the shared expectations.
@@ -47,6 +48,7 @@ pub(crate) struct ScenarioVariant {
     pub(crate) name: String,
     pub(crate) edits: Vec<ScenarioEdit>,
     pub(crate) steps: Vec<Step>,
+    pub(crate) notes: StepNotes,
     pub(crate) expectations: Vec<Expectation>,
     pub(crate) span: Span,
 }
@@ -123,6 +125,7 @@ impl ParsedScenario {
 
         plain.steps.extend(variant.steps.iter().cloned());
         plain.steps.order_by_key(|it| it.at);
+        plain.commentary.notes.add_all(&variant.notes);
         plain
             .expectations
             .extend(variant.expectations.iter().cloned());
@@ -195,10 +198,20 @@ pub(super) fn from_file(
         // Steps and expectations may name what the changes have added.
         let mut names = DefinedNames::new(&changed.nodes);
         names.clients = changed.traffic.iter().map(|it| it.name.clone()).collect();
+
+        let mut notes = StepNotes::default();
+        let steps = step::from_file(
+            &file.steps,
+            tree.get("steps"),
+            &names,
+            Some(&mut notes),
+            checker,
+        );
         variants.push(ScenarioVariant {
             name: file.name.clone(),
             edits,
-            steps: step::from_file(&file.steps, tree.get("steps"), &names, checker),
+            steps,
+            notes,
             expectations: expect::from_file(&file.expect, tree.get("expect"), &names, checker),
             span: tree.head_span(),
         });
@@ -336,11 +349,7 @@ pub(super) fn to_file(variant: &ScenarioVariant, first_manager: &str) -> Variant
             .iter()
             .map(|edit| edit.setting.to_string())
             .collect(),
-        steps: variant
-            .steps
-            .iter()
-            .map(|step| step::to_file(step, first_manager))
-            .collect(),
+        steps: variant.notes.steps_to_file(&variant.steps, first_manager),
         expect: variant
             .expectations
             .iter()

@@ -61,6 +61,13 @@ impl RunOptions {
             .map_or(scenario.fixes_ties, |ties| ties == Ties::ByName)
     }
 
+    /// Whether these options set a seed, or otherwise ask for another run than the scenario's own.
+    pub(crate) fn changes_run_of(&self, scenario: &ParsedScenario) -> bool {
+        self.seed.is_some()
+            || self.tie_rule_of(scenario) != scenario.tie_rule()
+            || self.until.or(scenario.until) != scenario.until
+    }
+
     /// Gives a scenario the seed, the ties and the end that override its own.
     pub fn put_into(&self, scenario: &mut Scenario) {
         scenario.seed = self.seed.unwrap_or(scenario.seed);
@@ -71,8 +78,15 @@ impl RunOptions {
 
 impl ParsedScenario {
     /// Takes the seed, the ties and the end from some options. Unlike [`RunOptions::put_into`],
-    /// this also replaces `ties: realistic` by `seeded`.
+    /// this also replaces `ties: realistic` by `seeded`. If the run becomes another one, the
+    /// scenario loses its `question` and the notes that stand alone.
     pub fn override_with(&mut self, options: &RunOptions) {
+        if options.seed.is_some() {
+            self.mark_seed_as_given();
+        } else if options.changes_run_of(self) {
+            self.drop_commentary();
+        }
+
         self.set_tie_rule(options.tie_rule_of(self));
         options.put_into(self);
     }

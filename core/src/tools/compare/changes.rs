@@ -85,7 +85,12 @@ const NODES: &str = "nodes";
 /// one.
 pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
     let scenarios = Both { a, b };
-    let saved = scenarios.map(saved_keys);
+    // The texts that a setting has dropped from one scenario are no difference of their own.
+    let saved = if a.has_dropped_commentary() || b.has_dropped_commentary() {
+        scenarios.map(|it| saved_keys(&it.edited(ParsedScenario::drop_commentary)))
+    } else {
+        scenarios.map(saved_keys)
+    };
     let keys: FlatSet<&str> = saved
         .a
         .keys()
@@ -163,14 +168,13 @@ struct StepText {
 /// Returns the steps of a scenario. `saved` is the saved value of its key `steps`.
 fn step_texts(scenario: &ParsedScenario, saved: Option<&Value>) -> Vec<StepText> {
     let saved_steps = saved.and_then(Value::as_array).into_iter().flatten();
+    // A note that stands alone is saved among the steps, and has no words.
+    let words = saved_steps.map(step_words).filter(|it| !it.is_empty());
     scenario
         .steps
         .iter()
-        .zip(saved_steps)
-        .map(|(step, saved_step)| StepText {
-            at: step.at,
-            words: step_words(saved_step),
-        })
+        .zip(words)
+        .map(|(step, words)| StepText { at: step.at, words })
         .collect()
 }
 

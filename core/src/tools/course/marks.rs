@@ -364,6 +364,7 @@ fn setup_yaml(scenario: &ParsedScenario, lesson: &ParsedScenario) -> String {
     let setup = scenario.edited(|setup| {
         setup.title = None;
         setup.description = None;
+        setup.drop_commentary();
         setup.until = None;
         setup.lesson = None;
         setup.seed = lesson.seed;

@@ -176,7 +176,10 @@ impl ExperimentColumn {
     fn note_if_same(&mut self, unchanged: &ParsedScenario) {
         let saved = |scenario: &ParsedScenario| {
             scenario
-                .edited(|it| it.expectations.clear())
+                .edited(|it| {
+                    it.expectations.clear();
+                    it.drop_commentary();
+                })
                 .without_variants()
                 .to_yaml()
         };
@@ -292,7 +295,10 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
             },
             // Drop the expectations, because the ordinary run of the scenario has already evaluated
             // them.
-            scenario: scenario.edited(|it| it.expectations.clear()),
+            scenario: scenario.edited(|it| {
+                it.expectations.clear();
+                it.drop_commentary();
+            }),
             amendment,
             is_trial,
             ..ExperimentColumn::default()
@@ -395,6 +401,10 @@ impl VariationGrid<'_> {
 
         let mut scenario = self.input.parse_among(&immediate, self.alternatives)?;
         scenario.set_mask(self.mask.clone());
+        // The question is now the user's, also in the variant without a varied value.
+        if !self.variations.is_empty() {
+            scenario.drop_commentary();
+        }
         if self.overruled.is_some() {
             scenario = scenario.without_variants();
         }

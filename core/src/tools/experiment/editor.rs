@@ -180,6 +180,7 @@ fn add_variant(
         None => ScenarioVariant::default(),
     };
     variant.expectations.clear();
+    variant.notes.clear_lone();
     move_expectations_to_variants(scenario);
 
     let set: Vec<&str> = set.iter().map(String::as_str).collect();

@@ -44,6 +44,7 @@ pub use editor::{ExperimentEdit, ExperimentView, VariantView};
 #[doc(hidden)]
 pub use numbers::VariantNumber;
 
+pub use crate::run::scenario::MeasuredTopic;
 #[doc(hidden)]
 pub use crate::tools::variants::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
 pub use crate::tools::variants::{
@@ -169,6 +170,8 @@ pub struct Experiment {
     seed_count: usize,
     is_strict: bool,
     shared_changes: Vec<String>,
+    /// The topics that the answers state. If there are none, the outcomes decide.
+    measure: Vec<MeasuredTopic>,
 }
 
 impl Experiment {
@@ -241,6 +244,9 @@ impl Experiment {
         let description = first_scenario
             .filter(|scenario| scenario.title == question)
             .and_then(|scenario| scenario.description.clone());
+        let measure = first_scenario
+            .map(|scenario| scenario.measure.clone())
+            .unwrap_or_default();
         let imported_tasks = first_scenario
             .and_then(|scenario| scenario.existing.tasks.clone())
             .unwrap_or_default();
@@ -276,6 +282,7 @@ impl Experiment {
             seed_count,
             is_strict: false,
             shared_changes: Vec::new(),
+            measure,
         })
     }
 
@@ -284,6 +291,14 @@ impl Experiment {
     #[must_use]
     pub fn seeds(mut self, count: u16) -> Self {
         self.seed_count = count.min(Self::SEED_COUNT_MAX).into();
+        self
+    }
+
+    /// Lets the answers state these topics in place of the scenario's `measure`, as
+    /// `swarmlab run --measure` does.
+    #[must_use]
+    pub fn measuring(mut self, topics: &[MeasuredTopic]) -> Self {
+        self.measure = topics.to_vec();
         self
     }
 
@@ -321,6 +336,9 @@ impl Experiment {
         };
 
         let mut scenario = column.scenario.clone();
+        if seed.is_some() {
+            scenario.drop_commentary();
+        }
         if let Ok(run) = self.variants[index].run(&options) {
             let outcome = &run.outcome;
             let drops_expectations =

@@ -339,6 +339,7 @@ impl Lab {
     pub fn seed(mut self, seed: u64) -> Self {
         if let Ok(scenario) = &mut self.scenario {
             scenario.seed = seed;
+            scenario.mark_seed_as_given();
             scenario.ties = crate::state::context::Ties::Seeded;
         }
         self

@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use super::harms::FactHarm;
 use super::{FactValue, placement};
@@ -19,121 +19,10 @@ use crate::run::report::finding::causes::ChainIndex;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::traffic::{TrafficView, why_requests_failed};
-use crate::run::scenario::{Action, Scenario};
+use crate::run::scenario::{Action, FactTopic, Scenario};
 use crate::run::simulation::{ExpectationOutcome, FailedLine, Simulation};
 use crate::shell::{Call, Line, Outside, UNKNOWN};
 use crate::state::message::{Message, compare, experiment as message, finding};
-
-/// The topics on which runs are compared: what was measured, the most important first, and then the
-/// state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum FactTopic {
-    /// Whether the tasks of a service have kept their data.
-    Data,
-    /// For how many nanoseconds the managers had no majority, at a stretch.
-    Quorum,
-    /// For how many nanoseconds no task of a service was available, in total.
-    Outage,
-    /// How many requests have failed.
-    Requests,
-    /// Whether the command of a step has succeeded.
-    Command,
-    /// How many tasks of a service run at the end.
-    Tasks,
-    /// How many tasks of a service were available at the worst moment.
-    Fewest,
-    /// How many nanoseconds the last update of a service took.
-    Update,
-    /// For how many nanoseconds a service with one replica had two containers.
-    Copies,
-    /// A finding that no other topic has, such as a locked manager.
-    Notice,
-    /// The 99th percentile of a client's response times, in nanoseconds.
-    Latency,
-    /// On how many nodes a service runs at the end.
-    Nodes,
-    /// Behaviour that is by design, but surprises operators.
-    Pitfall,
-    /// Whether an expectation holds.
-    Expectation,
-    /// How many nanoseconds it took until a service was first available.
-    Start,
-    /// In how many zones a service runs at the end.
-    Zones,
-    /// For how many nanoseconds a service had fewer available tasks than both its earlier peak and
-    /// its desired number.
-    Shortage,
-    /// For how many nanoseconds no leader could act, in total. Unlike `Quorum`, it includes
-    /// elections.
-    Leader,
-    /// The image of a service at the end, and any other that its tasks still run.
-    Image,
-    /// The published ports of a service at the end.
-    Ports,
-    /// How many tasks of a service got a successor.
-    Replaced,
-    /// How many tasks of a service the managers removed without a successor.
-    Removed,
-    /// The replicas that `docker service ls` shows at the end, if they are not those of `Tasks`.
-    ListedReplicas,
-    /// The tasks that `docker service ps` lists at the end. Only the rows of a result have this
-    /// topic.
-    ListedTasks,
-    /// The manager that leads at the end.
-    LeadingNode,
-    /// How many managers the swarm has at the end. Its value names them.
-    Managers,
-    /// How many workers the swarm has at the end. Its value names them.
-    Workers,
-    /// The nodes that were marked as down, or that are unreachable at the end.
-    NodeStatus,
-    /// The nodes that are drained or paused at the end.
-    Availability,
-    /// The state at the end of a container that no task manages.
-    Container,
-    /// How many lines a step that changes nothing has printed. Its value is that output. Only the
-    /// rows of a result have this topic.
-    Output,
-    /// How often a job has run.
-    JobRuns,
-    /// How many nanoseconds the last run of a job took. Absent unless it has completed.
-    JobTime,
-    /// How many tasks of a service failed by themselves. Its cause says how the last one did.
-    Failed,
-}
-
-impl FactTopic {
-    /// Whether facts of this topic come from the state as Docker lists it.
-    pub(crate) fn is_from_listed_state(self) -> bool {
-        self > Self::Leader
-    }
-
-    /// Whether the subject of such a fact is a service.
-    pub(super) const fn is_of_service(self) -> bool {
-        use FactTopic as Topic;
-        !matches!(
-            self,
-            Topic::Quorum
-                | Topic::Requests
-                | Topic::Command
-                | Topic::Notice
-                | Topic::Latency
-                | Topic::Pitfall
-                | Topic::Expectation
-                | Topic::Leader
-                | Topic::LeadingNode
-                | Topic::Managers
-                | Topic::Workers
-                | Topic::NodeStatus
-                | Topic::Availability
-                | Topic::Container
-                | Topic::Output
-        )
-    }
-}
 
 /// One comparable result of a run of a variant, such as the downtime of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -39,10 +39,11 @@ use std::cmp::Reverse;
 
 use serde::Serialize;
 
+pub use crate::run::scenario::FactTopic;
 pub use board::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
 pub use cell::{CellOutcome, OutcomeCell};
 pub(crate) use document::titled;
-pub use facts::{FactTopic, OutcomeFact};
+pub use facts::OutcomeFact;
 pub use harms::RunOutcome;
 pub use rows::OutcomeRow;
 pub(crate) use rows::{FactsOfSeed, VariantRuns};

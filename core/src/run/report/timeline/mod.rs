@@ -18,7 +18,8 @@ use crate::base::ids::NodeId;
 use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::{ParsedScenario, Scenario};
+use crate::run::simulation::RunOptions;
 use crate::state::context::{RaftStep, Record, RecordKind};
 use crate::state::message::{Message, event, expect};
 use crate::state::model::{
@@ -201,6 +202,8 @@ pub struct TimelineBuilder<'s> {
     names: ObjectNames,
     /// The number of steps whose notes have been added.
     steps_noted: usize,
+    /// The notes without a step that are still to come, the next one last.
+    lone_notes: Vec<(SimTime, &'s str)>,
     lines: Vec<TimelineEntry>,
     /// Managers whose campaign has been reported since the last leader was elected.
     campaigning: FlatSet<NodeId>,
@@ -225,6 +228,7 @@ impl<'s> TimelineBuilder<'s> {
             mask: ValueMask::default(),
             names: ObjectNames::default(),
             steps_noted: 0,
+            lone_notes: Vec::new(),
             lines: Vec::new(),
             campaigning: FlatSet::new(),
             pending: PendingEvents::default(),
@@ -260,6 +264,17 @@ impl<'s> TimelineBuilder<'s> {
         self
     }
 
+    /// Adds the notes that stand alone among the steps of `scenario`, unless `options` ask for
+    /// another run than the one that they describe.
+    #[must_use]
+    pub fn with_lone_notes(mut self, scenario: &'s ParsedScenario, options: &RunOptions) -> Self {
+        if !options.changes_run_of(scenario) {
+            self.lone_notes = scenario.lone_notes();
+            self.lone_notes.reverse();
+        }
+        self
+    }
+
     /// Hides values in the commands, outputs and errors that the timeline's lines quote.
     #[must_use]
     pub fn masked_by(mut self, mask: ValueMask) -> Self {
@@ -291,6 +306,7 @@ impl<'s> TimelineBuilder<'s> {
         for (client, period) in std::mem::take(&mut self.failing) {
             self.add_failure_period(client, &period, self.now);
         }
+        self.add_lone_notes_before(SimTime::MAX);
         self.flush();
         self.lines
     }
@@ -372,6 +388,7 @@ impl<'s> TimelineBuilder<'s> {
         let at = record.at;
         self.now = at;
         self.switch_to_swarm_of(record);
+        self.add_lone_notes_before(at);
         self.add_step_notes(record);
 
         match &record.what {
@@ -427,6 +444,12 @@ impl<'s> TimelineBuilder<'s> {
         if swarm != self.swarm {
             self.flush_pending();
             self.swarm = swarm;
+        }
+    }
+
+    fn add_lone_notes_before(&mut self, time: SimTime) {
+        while let Some((at, note)) = self.lone_notes.pop_if(|(at, _)| *at < time) {
+            self.push(at, EntryKind::Note, note.to_owned());
         }
     }
 

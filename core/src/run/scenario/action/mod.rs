@@ -201,9 +201,11 @@ macro_rules! actions {
                 #[serde(skip_serializing_if = "Option::is_none")]
                 pub(super) $key: Option<String>,
             )+
-            /// A note for the reader about this step.
+            /// A note for the reader about this step. A note without an action stands alone at its
+            /// time. It is no step: it does not prolong the run, and neither `after` nor a path
+            /// such as `steps.1.at` counts it.
             #[serde(skip_serializing_if = "Option::is_none")]
-            pub(super) note: Option<String>,
+            pub(super) note: Option<super::Translated>,
             /// The operand of an action whose key is an alias. All aliases come last, so that the
             /// error for an unknown key lists one word for each action.
             #[serde(skip_serializing, rename = "down" $($(, alias = $alias)*)+)]

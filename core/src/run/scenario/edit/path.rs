@@ -19,11 +19,13 @@ impl ParsedScenario {
             name,
             value: setting.value.clone(),
         }];
-        let (mut changed, _warnings) = Self::parse(ScenarioText::new(&text, &settings))
-            .map_err(|errors| last_error(&errors))?;
+        let (mut changed, _warnings) =
+            Self::parse(ScenarioText::new(&text, &settings).for_variant())
+                .map_err(|errors| last_error(&errors))?;
 
         // Keep what the saved form does not have.
         changed.copy_positions_from(self);
+        changed.commentary.copy_marks_from(&self.commentary);
         changed.overrides.awaited = std::mem::take(&mut self.overrides.awaited);
         *self = Self {
             fixes_ties: changed.fixes_ties || (self.fixes_ties && setting.name != "ties"),

@@ -1,0 +1,187 @@
+//! What an author says about the run of a scenario: the question, the notes and the conclusion.
+//!
+//! [`Scenario::description`](super::Scenario::description) and [`Step::note`] have the English
+//! texts. Programs can change those, so a translation is saved only with the text that it is for.
+
+use super::action::StepFile;
+use super::{ParsedScenario, ScenarioFile, Step, Translated, step};
+use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::time::SimTime;
+use crate::base::yaml::NodeRef;
+
+/// The texts of a scenario for which the public types have no field.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Commentary {
+    pub(super) question: Option<Translated>,
+    /// The description, if it has other languages than English.
+    translated_description: Option<Translated>,
+    pub(super) notes: StepNotes,
+    /// Whether the run is no longer the one that the author wrote about. No file has it.
+    is_dropped: bool,
+    /// Whether the seed comes from outside the file.
+    has_given_seed: bool,
+}
+
+impl Commentary {
+    pub(super) fn from_file(file: &ScenarioFile, notes: StepNotes) -> Self {
+        Self {
+            question: file.question.clone(),
+            translated_description: file.description.clone().filter(Translated::has_translation),
+            notes,
+            ..Self::default()
+        }
+    }
+
+    /// Takes over what was lost when `original` was saved and read again.
+    pub(super) const fn copy_marks_from(&mut self, original: &Self) {
+        self.is_dropped = original.is_dropped;
+        self.has_given_seed = original.has_given_seed;
+    }
+
+    /// Returns a description with its translations.
+    pub(super) fn description_to_file(&self, english: &str) -> Translated {
+        match &self.translated_description {
+            Some(text) if text.english() == english => text.clone(),
+            _ => english.to_owned().into(),
+        }
+    }
+}
+
+/// What a list of steps says besides its [`Step`]s.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct StepNotes {
+    /// The notes that stand alone, in file order.
+    lone: Vec<(SimTime, Translated)>,
+    /// The translated notes of steps, by their time and their English text.
+    translated: BTreeMap<(SimTime, String), Translated>,
+}
+
+impl StepNotes {
+    pub(super) fn add_lone(&mut self, at: SimTime, note: &Translated) {
+        self.lone.push((at, note.clone()));
+    }
+
+    /// Keeps the translations of the note of a step, if it has any.
+    pub(super) fn add_translations(&mut self, at: SimTime, note: &Translated) {
+        if note.has_translation() {
+            self.translated
+                .insert((at, note.english().to_owned()), note.clone());
+        }
+    }
+
+    pub(super) fn add_all(&mut self, other: &Self) {
+        self.lone.extend_from_slice(&other.lone);
+        self.translated.extend(other.translated.clone());
+    }
+
+    /// Removes the notes that stand alone.
+    pub(crate) fn clear_lone(&mut self) {
+        self.lone.clear();
+    }
+
+    /// Converts steps to their file form. A lone note follows the steps of its time.
+    pub(super) fn steps_to_file(&self, steps: &[Step], first_manager: &str) -> Vec<StepFile> {
+        let lone_to_file = |(at, note): (SimTime, Translated)| StepFile {
+            at: Some(at.into()),
+            note: Some(note),
+            ..StepFile::default()
+        };
+        let mut lone = self.lone.clone();
+        lone.order_by_key(|(at, _)| *at);
+        let mut lone = lone.into_iter().peekable();
+
+        let mut files = Vec::new();
+        for step in steps {
+            while let Some(note) = lone.next_if(|(at, _)| *at < step.at) {
+                files.push(lone_to_file(note));
+            }
+
+            let mut file = step::to_file(step, first_manager);
+            if let Some(english) = &step.note
+                && let Some(note) = self.translated.get(&(step.at, english.clone()))
+            {
+                file.note = Some(note.clone());
+            }
+            files.push(file);
+        }
+        files.extend(lone.map(lone_to_file));
+        files
+    }
+}
+
+/// Returns the English form of a text. One that looks like a number keeps its spelling in `tree`.
+pub(super) fn english_as_written(text: &Translated, tree: Option<NodeRef<'_>>) -> String {
+    let written = tree.and_then(NodeRef::text);
+    written.unwrap_or_else(|| text.english()).to_owned()
+}
+
+impl ParsedScenario {
+    /// The question in English, unless it was [dropped](Self::drop_commentary).
+    pub(crate) fn question(&self) -> Option<&str> {
+        Some(self.commentary.question.as_ref()?.english().trim())
+    }
+
+    /// The description, unless it was [dropped](Self::drop_commentary).
+    pub(crate) fn conclusion(&self) -> Option<&str> {
+        if self.commentary.is_dropped {
+            return None;
+        }
+        self.description.as_deref().map(str::trim)
+    }
+
+    /// All notes in English and in order of time, unless they were
+    /// [dropped](Self::drop_commentary).
+    pub(crate) fn timed_notes(&self) -> Vec<(SimTime, &str)> {
+        if self.commentary.is_dropped {
+            return Vec::new();
+        }
+
+        let mut notes: Vec<_> = self
+            .steps
+            .iter()
+            .filter_map(|step| Some((step.at, step.note.as_deref()?.trim())))
+            .chain(self.lone_notes())
+            .collect();
+        notes.order_by_key(|(at, _)| *at);
+        notes
+    }
+
+    /// The notes that stand alone, in English and in order of time. Those after `until` are left
+    /// out.
+    pub(crate) fn lone_notes(&self) -> Vec<(SimTime, &str)> {
+        let lone = self.commentary.notes.lone.iter();
+        let mut notes: Vec<_> = lone
+            .filter(|(at, _)| self.until.is_none_or(|until| *at <= until))
+            .map(|(at, note)| (*at, note.english().trim()))
+            .collect();
+        notes.order_by_key(|(at, _)| *at);
+        notes
+    }
+
+    /// Whether the user has set the seed from outside the file.
+    pub(crate) const fn has_given_seed(&self) -> bool {
+        self.commentary.has_given_seed
+    }
+
+    /// Records that the user has set the seed, which makes it another run than the author's.
+    pub(crate) fn mark_seed_as_given(&mut self) {
+        self.commentary.has_given_seed = true;
+        self.drop_commentary();
+    }
+
+    /// Drops the question, the notes and the conclusion, which may be false after a change from
+    /// outside the file. The public fields keep their texts.
+    pub(crate) fn drop_commentary(&mut self) {
+        self.commentary.is_dropped = true;
+        self.commentary.question = None;
+        self.commentary.notes.clear_lone();
+        for variant in &mut self.variants {
+            variant.notes.clear_lone();
+        }
+    }
+
+    /// Whether [`Self::drop_commentary`] was called.
+    pub(crate) const fn has_dropped_commentary(&self) -> bool {
+        self.commentary.is_dropped
+    }
+}
