@@ -1,21 +1,50 @@
 version: 1
 title: What if a node dies under one replica, or under two?
-description: |
-  The managers need up to about 15 seconds to mark a failed node as down. A single replica on that
-  node is down until it is rescheduled. A second replica on another node keeps serving.
+question:
+  en: >-
+    Of two workers, the one with web.1 loses power. Does web stay up, and do requests fail?
+  ko: >-
+    워커 두 대 중 web.1이 있는 워커의 전원이 꺼집니다. web은 계속 동작할까요? 요청은
+    실패할까요?
+measure: [outage, requests]
+description:
+  en: |
+    The managers need up to about 15 seconds to mark a failed node as down. A single replica on that
+    node is down until it is rescheduled. A second replica on another node keeps serving.
+  ko: >-
+    매니저가 노드가 사라진 것을 알아차리는 데 15초쯤 걸립니다. 하나뿐인 레플리카가 그 노드에 있었다면
+    다른 노드에서 교체될 때까지 서비스가 중단됩니다. 다른 노드에 두 번째 레플리카가 있으면 계속
+    응답합니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
   workers: 2
 
+traffic:
+  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 5s, until: 45s}
+
 steps:
   - at: 1s
-    run: docker service create --detach --name web nginx
+    run: docker service create --detach --name web --publish 8080:80 nginx
   - {at: 10s, crash: "node-of:web.1"}
 
 variants:
   - name: 1 replica
+    steps:
+      - at: 15s
+        note:
+          en: The manager still believes that web.1 is running.
+          ko: 매니저는 아직 web.1이 실행 중이라고 믿습니다.
     expect: [{at: 15s, service: web, serving: 0}]
   - name: 2 replicas
     set: [web.replicas=2]
+    steps:
+      - at: 15s
+        note:
+          en: web.2 answers alone, without any help from the manager.
+          ko: 매니저의 도움 없이 web.2가 혼자 응답합니다.
+      - at: 26s
+        note:
+          en: One more failure would now take both replicas.
+          ko: 이제 장애가 한 번 더 나면 두 레플리카를 모두 잃습니다.
     expect: [{always: {from: 5s}, service: web, serving: {at_least: 1}}]

@@ -1,10 +1,24 @@
 version: 1
 title: What if a worker dies during the update?
-description: |
-  A stop-first update leaves the service one replica short until the new task is healthy. If the node
-  of the other replica fails during that time, the service is down. With start-first, the old task
-  still serves. With either order, the update gets stuck if the new task is starting on the node that
-  fails.
+question:
+  en: >-
+    shop has 2 replicas, and a new task passes its health check after 15s. A worker dies 3s into the
+    update. Does shop stay up, and does the update end?
+  ko: >-
+    shop의 레플리카는 2개이고 새 태스크는 15초 뒤에 헬스 체크를 통과합니다. 업데이트 3초 만에
+    워커가 꺼집니다. shop은 유지되고 업데이트는 끝날까요?
+measure: [outage, update, requests]
+description:
+  en: |
+    A stop-first update leaves the service one replica short until the new task is healthy. If the node
+    of the other replica fails during that time, the service is down. With start-first, the old task
+    still serves. With either order, the update gets stuck if the new task is starting on the node that
+    fails.
+  ko: >-
+    태스크를 먼저 중지하는 업데이트에서는 새 태스크가 healthy가 될 때까지 태스크가 하나
+    모자랍니다. 바로 그때 다른 태스크의 노드가 죽으면 하나도 남지 않습니다. start-first에서는
+    이전 태스크가 계속 응답합니다. 하지만 새 태스크가 시작 중이던 노드가 죽으면, 어느 순서에서든
+    업데이트는 그 태스크를 끝없이 기다립니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -26,7 +40,17 @@ steps:
 
 variants:
   - name: stop-first
+    steps:
+      - at: 20s
+        note:
+          en: The update took one replica, and the failure took the other.
+          ko: 레플리카 하나는 업데이트로, 다른 하나는 장애로 사라졌습니다.
     expect: [{at: 20s, service: shop, serving: 0}]
   - name: start-first
     set: [shop.update-order=start-first]
+    steps:
+      - at: 20s
+        note:
+          en: The old shop.1 serves until its successor is healthy.
+          ko: 새 태스크가 healthy가 될 때까지 이전 shop.1이 응답합니다.
     expect: [{always: {from: 10s}, service: shop, serving: {at_least: 1}}]

@@ -1,8 +1,23 @@
 version: 1
 title: What if a zone is lost?
-description: |
-  If the only manager is in the failed zone, the lost tasks are not rescheduled. With one manager in
-  each of three zones, the other two managers keep the quorum and reschedule the tasks.
+question:
+  en: >-
+    Six replicas are spread over three zones. Zone a fails, and manager1 with it. Are the lost tasks
+    replaced?
+  ko: >-
+    레플리카 6개가 존 세 곳에 분산되어 있습니다. manager1이 있는 a 존이 꺼집니다. 잃은
+    태스크는 대체될까요?
+measure: [quorum, tasks]
+description:
+  en: |
+    If the only manager is in the failed zone, the lost tasks are not rescheduled. With one manager in
+    each of three zones, the other two managers keep the quorum and reschedule the tasks.
+  ko: >-
+    하나뿐인 매니저가 그 존에 있으면 잃은 태스크를 교체할 매니저가 없습니다. 세 존에 매니저가 하나씩
+    있으면 남은 둘이 과반수입니다.
+
+# With seed 1, a healthy worker is also marked as down, which is rare.
+seed: 2
 
 cluster:
   nodes:
@@ -11,16 +26,29 @@ cluster:
     - {name: worker-b, labels: {zone: b}}
     - {name: worker-c, labels: {zone: c}}
 
+traffic:
+  - {name: people, to: 8080, nodes: [worker-b, worker-c], rate: 10, from: 5s, until: 2m}
+
 steps:
   - at: 1s
-    run: docker service create --detach --name web --replicas 6 --placement-pref spread=node.labels.zone nginx
+    run: docker service create --detach --name web --replicas 6 --placement-pref spread=node.labels.zone --publish 8080:80 nginx
   - {at: 10s, crash: zone=a}
 
 until: 2m
 
 variants:
   - name: 1 manager
+    steps:
+      - at: 30s
+        note:
+          en: The workers serve on, but only a manager can replace a task.
+          ko: 워커는 계속 응답하지만, 태스크는 매니저만 교체할 수 있습니다.
     expect: [{at: end, service: web, serving: 4}]
   - name: 3 managers
     set: [managers=3]
+    steps:
+      - at: 30s
+        note:
+          en: A new leader gives every node extra time to report.
+          ko: 새 리더는 모든 노드에 보고할 시간을 더 줍니다.
     expect: [{at: end, service: web, serving: 6}]

@@ -1,9 +1,21 @@
 version: 1
 title: What if the node of the database is away for a minute?
-description: |
-  A local volume stays on its node. A database without a constraint is soon rescheduled to another
-  node, where its volume is empty. A database constrained to its node is down for as long as the node
-  is down, but keeps its data.
+question:
+  en: >-
+    db keeps its data in a volume on worker1, which is off for a minute. When is db back, and with
+    which data?
+  ko: >-
+    db의 데이터는 worker1의 볼륨에 있고, 이 노드가 1분 동안 꺼집니다. db는 언제, 어떤
+    데이터로 돌아올까요?
+measure: [outage, data]
+description:
+  en: |
+    A local volume stays on its node. A database without a constraint is soon rescheduled to another
+    node, where its volume is empty. A database constrained to its node is down for as long as the node
+    is down, but keeps its data.
+  ko: >-
+    볼륨은 자기 노드에 남습니다. 어디서나 실행할 수 있는 데이터베이스는 곧 돌아오지만 비어 있습니다.
+    제약 조건으로 노드에 고정한 데이터베이스는 노드가 꺼진 동안 중단되지만 데이터를 지킵니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -20,7 +32,17 @@ steps:
 
 variants:
   - name: free to move
+    steps:
+      - at: 30s
+        note:
+          en: db looks healthy, but its volume only has the same name.
+          ko: db는 정상으로 보이지만, 볼륨은 이름만 같을 뿐입니다.
     expect: [{at: end, service: db, node: worker2, running: 1}]
   - name: pinned
     set: [db.constraint=node.hostname==worker1]
+    steps:
+      - at: 30s
+        note:
+          en: worker2 has room, but the constraint rules it out.
+          ko: worker2에 자리가 있지만 제약 조건에 맞지 않습니다.
     expect: [{at: end, service: db, node: worker1, running: 1}]

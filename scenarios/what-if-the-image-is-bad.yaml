@@ -1,8 +1,20 @@
 version: 1
 title: What if the new image crashes?
-description: |
-  By default, an update pauses at the first failed task and leaves that replica broken. It can also
-  roll back automatically, or continue and replace every working task with a broken one.
+question:
+  en: >-
+    Three replicas are updated to an image that exits after a second. How does the update end, and
+    how many still work?
+  ko: >-
+    레플리카 3개를 1초 뒤에 종료되는 이미지로 업데이트합니다. 업데이트는 어떻게 끝나고, 몇 개가
+    동작할까요?
+measure: [update, tasks, requests]
+description:
+  en: |
+    By default, an update pauses at the first failed task and leaves that replica broken. It can also
+    roll back automatically, or continue and replace every working task with a broken one.
+  ko: >-
+    기본적으로 업데이트는 처음 실패한 태스크에서 일시 중지되고, 그 태스크는 고장 난 채로 남습니다.
+    스스로 롤백하게 할 수도 있고, 계속 진행해 잘 동작하던 태스크까지 모두 교체하게 할 수도 있습니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -12,20 +24,38 @@ images:
   shop:1: {}
   shop:2: {exits: {code: 1, after: 1s}}
 
+traffic:
+  - {name: people, to: 8080, nodes: [manager1], rate: 10, from: 5s, until: 75s}
+
 steps:
   - at: 1s
-    run: docker service create --detach --name shop --replicas 3 --update-delay 5s shop:1
+    run: docker service create --detach --name shop --replicas 3 --update-delay 5s --publish 8080:80 shop:1
   - at: 10s
     run: docker service update --detach --image shop:2 shop
 
-until: 90s
+until: 75s
 
 variants:
   - name: pause
+    steps:
+      - at: 17s
+        note:
+          en: A pause protects the other replicas, but repairs nothing.
+          ko: 일시 중지는 다른 레플리카를 지키지만 아무것도 고치지 않습니다.
     expect: [{at: end, service: shop, update: paused}]
   - name: roll back
     set: [shop.update-failure-action=rollback]
+    steps:
+      - at: 20s
+        note:
+          en: shop.2 and shop.3 never got the bad image.
+          ko: shop.2와 shop.3은 잘못된 이미지를 받은 적이 없습니다.
     expect: [{at: end, service: shop, image: 'shop:1', running: 3}]
   - name: continue
     set: [shop.update-failure-action=continue]
+    steps:
+      - at: 45s
+        note:
+          en: Completed means that all were replaced, not that they work.
+          ko: 완료는 모두 교체했다는 뜻이지, 동작한다는 뜻이 아닙니다.
     expect: [{at: end, service: shop, update: completed}]

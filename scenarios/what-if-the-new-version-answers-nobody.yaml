@@ -1,9 +1,22 @@
 version: 1
 title: What if the new version runs, but answers nobody?
-description: |
-  The new version listens on the wrong port. Its process does not exit, so only a health check can
-  detect the problem. Without one, the update completes, and `docker service ls` shows 3/3 while every
-  request fails.
+question:
+  en: >-
+    The new version listens on the wrong port, and a failed update is set to roll back. Does Swarm
+    notice, and do requests fail?
+  ko: >-
+    새 버전은 엉뚱한 포트에서 연결을 받고, 업데이트는 실패하면 롤백됩니다. 스웜이 알아챌까요? 요청은
+    실패할까요?
+measure: [update, requests]
+description:
+  en: |
+    The new version listens on the wrong port. Its process does not exit, so only a health check can
+    detect the problem. Without one, the update completes, and `docker service ls` shows 3/3 while every
+    request fails.
+  ko: >-
+    새 버전이 잘못된 포트에서 요청을 기다립니다. 프로세스는 끝나지 않으므로 헬스 체크만 이를 알아차릴
+    수 있습니다. 헬스 체크가 없으면 업데이트가 완료되고, 아무에게도 응답하지 않는 서비스가
+    `docker service ls`에 3/3으로 나옵니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -27,6 +40,16 @@ steps:
 variants:
   - name: no health check
     set: [api.health-check=off]
+    steps:
+      - at: 25s
+        note:
+          en: The new processes run, so Swarm sees no reason to roll back.
+          ko: 새 프로세스가 실행 중이므로 스웜은 롤백할 이유를 찾지 못합니다.
     expect: [{at: end, traffic: people, failed: {at_least: 300}}]
   - name: health check
+    steps:
+      - at: 20s
+        note:
+          en: The new api.1 gets no requests, and the old one still serves.
+          ko: 새 api.1은 요청을 받지 않고, 이전 태스크가 계속 응답합니다.
     expect: [{at: end, traffic: people, failed: 0}]

@@ -1,8 +1,20 @@
 version: 1
 title: What if the node is drained before it is switched off?
-description: |
-  A drain takes the tasks out of the routing mesh before they stop. A node that loses power without a
-  drain stays in the mesh until the other nodes detect the failure, and requests sent to it fail.
+question:
+  en: >-
+    Three replicas answer 20 requests a second, and one of three workers is switched off. Do
+    requests fail, and for how long is a replica missing?
+  ko: >-
+    레플리카 3개가 초당 요청 20개에 응답하는 중에 워커 세 대 중 하나를 끕니다. 요청이 실패할까요?
+    레플리카는 얼마 동안 모자랄까요?
+measure: [requests, shortage]
+description:
+  en: |
+    A drain takes the tasks out of the routing mesh before they stop. A node that loses power without a
+    drain stays in the mesh until the other nodes detect the failure, and requests sent to it fail.
+  ko: >-
+    드레인은 태스크를 중지하기 전에 라우팅 메시에서 뺍니다. 그냥 전원이 꺼진 노드는 다른 노드가
+    알아차릴 때까지 메시에 남고, 그 노드로 가는 요청은 실패합니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -18,7 +30,17 @@ steps:
 
 variants:
   - name: switched off
+    steps:
+      - at: 21s
+        note:
+          en: The routing mesh still sends requests to worker3.
+          ko: 라우팅 메시는 아직 worker3으로 요청을 보냅니다.
     expect: [{at: end, traffic: people, failed: {at_least: 10}}]
   - name: drained first
     set: [drain=worker3@10s]
+    steps:
+      - at: 17s
+        note:
+          en: worker3 is empty now, so it is safe to switch off.
+          ko: 이제 worker3은 비어 있으므로 꺼도 안전합니다.
     expect: [{at: end, traffic: people, failed: 0}]

@@ -1,9 +1,22 @@
 version: 1
 title: What if the update has a health check?
-description: |
-  The image needs five seconds before it listens. Without a health check, a task joins the routing
-  mesh as soon as its process runs, and requests sent to it are refused. The update order start-first
-  does not prevent that.
+question:
+  en: >-
+    The image needs five seconds until it listens. Three replicas are updated while requests arrive.
+    Do requests fail, and how long does the update take?
+  ko: >-
+    이미지가 연결을 받기까지 5초가 걸립니다. 요청이 들어오는 동안 레플리카 3개를 업데이트합니다.
+    요청이 실패할까요? 업데이트는 얼마나 걸릴까요?
+measure: [requests, update]
+description:
+  en: |
+    The image needs five seconds before it listens. Without a health check, a task joins the routing
+    mesh as soon as its process runs, and requests sent to it are refused. The update order start-first
+    does not prevent that.
+  ko: >-
+    이 이미지는 요청을 받기까지 5초가 걸립니다. 헬스 체크가 없으면 프로세스가 실행되자마자 태스크가
+    라우팅 메시에 들어가고, 그 태스크로 가는 요청은 거부됩니다. start-first로는 해결되지
+    않습니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -24,10 +37,25 @@ steps:
 
 variants:
   - name: no health check
+    steps:
+      - at: 20s
+        note:
+          en: Swarm takes shop.1 for ready, but it does not listen yet.
+          ko: 스웜은 shop.1이 준비되었다고 보지만, 아직 연결을 받지 않습니다.
     expect: [{at: end, traffic: people, refused: {at_least: 80}}]
   - name: start-first, no check
     set: [shop.update-order=start-first]
+    steps:
+      - at: 20s
+        note:
+          en: All old tasks have left the mesh before a new one listens.
+          ko: 새 태스크가 연결을 받기 전에 이전 태스크가 모두 메시에서 빠졌습니다.
     expect: [{at: end, traffic: people, refused: {at_least: 40}}]
   - name: health check
     set: [shop.health-check=on]
+    steps:
+      - at: 20s
+        note:
+          en: Both the routing mesh and the update wait for the check.
+          ko: 라우팅 메시와 업데이트가 모두 헬스 체크를 기다립니다.
     expect: [{at: end, traffic: people, failed: 0}]

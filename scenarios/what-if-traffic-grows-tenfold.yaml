@@ -1,8 +1,20 @@
 version: 1
 title: What if traffic grows tenfold?
-description: |
-  A task handles one request at a time, in 100 ms. Two of them cope with 5 requests per second, but not
-  with 50. Swarm does not add replicas by itself.
+question:
+  en: >-
+    A task handles one request at a time, in 100 ms. Today two tasks get 5 requests a second. With
+    ten times as many, do requests fail, and does Swarm add tasks?
+  ko: >-
+    태스크는 요청을 하나씩 100ms에 처리합니다. 지금은 태스크 2개가 초당 요청 5개를 받습니다.
+    요청이 열 배가 되면 실패할까요? 스웜은 태스크를 늘릴까요?
+measure: [requests, tasks]
+description:
+  en: |
+    A task handles one request at a time, in 100 ms. Two of them cope with 5 requests per second, but not
+    with 50. Swarm does not add replicas by itself.
+  ko: >-
+    태스크는 요청을 한 번에 하나씩 100ms에 처리합니다. 태스크 둘로 초당 5건은 감당하지만 50건은
+    감당하지 못합니다. 스웜은 레플리카를 스스로 늘리지 않습니다.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -20,10 +32,25 @@ steps:
 
 variants:
   - name: today
+    steps:
+      - at: 6s
+        note:
+          en: Two tasks can answer 20 requests a second, and 5 arrive.
+          ko: 태스크 2개는 초당 20건을 처리할 수 있고, 5건이 들어옵니다.
     expect: [{at: end, traffic: people, failed: 0}]
   - name: ten times
     set: [traffic=10x]
+    steps:
+      - at: 6s
+        note:
+          en: Each second, 50 requests arrive and only 20 are answered.
+          ko: 매초 50건이 들어오지만 20건만 처리됩니다.
     expect: [{at: end, traffic: people, timed_out: {at_least: 500}}]
   - name: ten times, 6 replicas
     set: [traffic=10x, shop.replicas=6]
+    steps:
+      - at: 6s
+        note:
+          en: Six tasks can answer 60 requests a second, and 50 arrive.
+          ko: 태스크 6개는 초당 60건을 처리할 수 있고, 50건이 들어옵니다.
     expect: [{at: end, traffic: people, failed: 0}]

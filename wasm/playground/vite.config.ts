@@ -8,15 +8,20 @@ import { allowInlineScripts } from "./single-file/policy.ts";
 
 const SCENARIOS = "../../scenarios";
 
-/** The titles or the descriptions of the scenarios, so that a menu needs none of them. */
-function scenarioTexts(key: "title" | "description"): Plugin {
-  const id = `virtual:${key}s`;
-  const pattern = new RegExp(`^${key}: *(?:[|>]-?)?(.*(?:\\n+ .*)*)`, "m");
+/** What follows a key in a YAML block mapping, with the lines that are indented below it. */
+function valueOf(yaml: string, key: string, indent = ""): string | undefined {
+  return new RegExp(`^${indent}${key}: *(?:[|>]-?)?(.*(?:\\n+${indent} .*)*)`, "m").exec(yaml)?.[1];
+}
 
-  function textOf(file: string): string {
-    const [, value = ""] = pattern.exec(readFileSync(`${SCENARIOS}/${file}`, "utf8")) ?? [];
-    const line = value.replace(/\s+/g, " ").trim();
-    return line.replace(/^(["'])(.*)\1$/, "$2");
+/** The titles or the descriptions of the scenarios that have one in a language, so that a menu needs no file. */
+function scenarioTexts(key: "title" | "description", language: "en" | "ko" = "en"): Plugin {
+  const id = language === "en" ? `virtual:${key}s` : `virtual:${key}s-${language}`;
+
+  function textOf(file: string): string | undefined {
+    const whole = valueOf(readFileSync(`${SCENARIOS}/${file}`, "utf8"), key) ?? "";
+    const value = valueOf(whole, language, "  ") ?? (language === "en" ? whole : undefined);
+    const line = value?.replace(/\s+/g, " ").trim();
+    return line?.replace(/^(["'])(.*)\1$/, "$2");
   }
 
   return {
@@ -127,6 +132,7 @@ export default defineConfig(({ mode }) => ({
     svelte(),
     scenarioTexts("title"),
     scenarioTexts("description"),
+    scenarioTexts("description", "ko"),
     pages(),
     mode === "single-file" ? singleFile() : [served(), early(), offline()],
   ],

@@ -1,6 +1,7 @@
 //! Experiments, comparisons, plans and maintenance.
 
 mod added_clients;
+mod bundled_lessons;
 mod compared_keys;
 pub(crate) mod comparisons;
 mod experiments;

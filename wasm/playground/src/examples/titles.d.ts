@@ -14,3 +14,9 @@ declare module "virtual:descriptions" {
   const descriptions: Record<string, string>;
   export default descriptions;
 }
+
+/** The Korean descriptions of the scenarios that have one in their file. */
+declare module "virtual:descriptions-ko" {
+  const descriptions: Record<string, string>;
+  export default descriptions;
+}
