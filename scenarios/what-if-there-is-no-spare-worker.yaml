@@ -26,7 +26,7 @@ traffic:
 steps:
   - at: 1s
     run: docker service create --detach --name web --replicas 6 --reserve-memory 3g --publish 8080:80 nginx
-  - {at: 10s, crash: worker1}
+  - {at: 10s, crash: worker2}
 
 variants:
   - name: 3 workers
