@@ -7,7 +7,7 @@ question:
   ko: >-
     shop의 레플리카는 2개이고 새 태스크는 15초 뒤에 헬스 체크를 통과합니다. 업데이트 3초 만에
     워커가 꺼집니다. shop은 유지되고 업데이트는 끝날까요?
-measure: [outage, update, requests]
+measure: [outage, update]
 description:
   en: |
     A stop-first update leaves the service one replica short until the new task is healthy. If the node

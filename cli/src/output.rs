@@ -166,8 +166,12 @@ pub(crate) fn eprint_races_and_assumptions(verdict: &Verdict) {
 /// Writes assumptions on standard error, beside a format that has no place for them.
 pub(crate) fn eprint_assumptions(assumed: &[Assumption]) {
     for assumption in assumed {
-        complain!("assumed: {assumption} → {}", assumption.remedy);
+        complain!("{}", assumption_line(assumption));
     }
+}
+
+pub(crate) fn assumption_line(assumption: &Assumption) -> String {
+    format!("assumed: {assumption} → {}", assumption.remedy)
 }
 
 /// Drops the output for a while once its reader has left, as `head` does. A short command still

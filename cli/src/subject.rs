@@ -279,12 +279,21 @@ impl Subject {
     /// Says what the stack files take for granted, and which are refused, for a format that has no
     /// place for it.
     pub(crate) fn eprint_stack_notes(&self) {
+        for note in self.stack_notes() {
+            complain!("{note}");
+        }
+    }
+
+    /// Returns the lines that [`Self::eprint_stack_notes`] prints.
+    pub(crate) fn stack_notes(&self) -> Vec<String> {
+        let mut notes = Vec::new();
         if let Some(project) = &self.project {
-            output::eprint_assumptions(&project.assumed());
+            notes.extend(project.assumed().iter().map(output::assumption_line));
             for why in project.refusals() {
-                complain!("swarmlab: {why}");
+                notes.push(format!("swarmlab: {why}"));
             }
         }
+        notes
     }
 
     /// Prints diagnostics about the scenario.

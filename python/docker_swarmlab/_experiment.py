@@ -15,7 +15,7 @@ class Experiment(Answer):
 
     @property
     def answers(self) -> dict[str, str]:
-        """By the name of each variant, what goes wrong in its runs and how it differs."""
+        """By the name of each variant, its short answer and its other endings."""
         return {variant["name"]: variant["answer"]["text"] for variant in self.data()["variants"]}
 
     @property
@@ -39,15 +39,17 @@ def experiment(
     *,
     seeds: int | None = None,
     measure: str | Sequence[str] | None = None,
+    full: bool = False,
 ) -> Experiment:
     """Play the lab's variants, and each combination of some values, as `swarmlab run --vary` does.
 
     A single value is tried with and without. `seeds` further runs of each variant give the odds.
-    `measure` replaces the topics that the answers state, as in `["quorum", "tasks:web"]`.
+    `measure` replaces the topics that the answers state, as in `["quorum", "tasks:web"]`. `full`
+    adds the table, the causes and all assumptions to the report, as `--all` does.
     """
     if seeds is not None and not 0 <= seeds <= _SEED_COUNT_MAX:
         raise ValueError(f"seeds must be from 0 to {_SEED_COUNT_MAX}, found {seeds}")
 
     _, texts = read_vary(vary)
     topics = measure.split(",") if isinstance(measure, str) else measure
-    return Experiment(_native.Answer.experiment(lab._core, texts, seeds, topics))
+    return Experiment(_native.Answer.experiment(lab._core, texts, seeds, topics, full))

@@ -119,6 +119,7 @@ impl Answer {
         vary: Vec<(String, Values)>,
         seeds: Option<u16>,
         measure: Option<Vec<String>>,
+        full: bool,
     ) -> PyResult<Self> {
         let vary = variations(vary).map_err(error::of_value)?;
         let measure = measure.map(|texts| parse_topics(&texts)).transpose()?;
@@ -133,7 +134,15 @@ impl Answer {
 
         let run = |mask: &ValueMask| py.detach(|| run_experiment(lab, &vary, seeds, measure, mask));
         let plain = run(&ValueMask::default())?;
-        Self::new(&plain, ExperimentResult::document, &mask, || run(&mask))
+        let document = if full {
+            ExperimentResult::document
+        } else {
+            ExperimentResult::short_document
+        };
+        Ok(Self {
+            render: render_experiment,
+            ..Self::new(&plain, document, &mask, || run(&mask))?
+        })
     }
 
     fn json(&self) -> &str {
@@ -147,6 +156,15 @@ impl Answer {
     fn render(&self, format: &str, show_values: bool) -> PyResult<String> {
         (self.render)(self.document.get(show_values), format)
     }
+}
+
+/// Text leaves out the headline, which would only repeat the answers at its top.
+fn render_experiment(document: &Document, format: &str) -> PyResult<String> {
+    let mut document = document.clone();
+    if format == "text" {
+        document.headline.clear();
+    }
+    render(&document, format)
 }
 
 fn parse_topics(texts: &[String]) -> PyResult<Vec<MeasuredTopic>> {

@@ -37,6 +37,15 @@ pub(crate) fn image_key(name: &str, image: &Image) -> String {
     }
 }
 
+/// Whether a spec has a health check, or else leaves that of its image on.
+pub(crate) fn has_health_check(settings: &Settings, spec: &TaskSpec) -> bool {
+    let healthcheck = spec.container.healthcheck.as_ref();
+    match healthcheck.and_then(|it| it.test.first()) {
+        Some(test_kind) => test_kind != "NONE",
+        None => image_of(settings, spec).is_some_and(|it| it.health.is_some()),
+    }
+}
+
 /// How the image of a task behaves: as the scenario declares, or as is typical for it if the
 /// scenario asks for that.
 pub(crate) fn image_of<'s>(settings: &'s Settings, spec: &TaskSpec) -> Option<&'s Image> {

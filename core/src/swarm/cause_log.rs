@@ -27,7 +27,7 @@ const ENTRY_COUNT_MAX: usize = 400_000;
 /// A task has about two for each entry.
 const DETAIL_COUNT_MAX: usize = 4 * ENTRY_COUNT_MAX;
 /// The log keeps this much of the output of a step.
-const OUTPUT_BYTES_MAX: usize = 4096;
+pub(crate) const OUTPUT_BYTES_MAX: usize = 4096;
 
 /// How long a swarm has had no leader.
 pub(crate) struct LeaderlessTime {
@@ -279,8 +279,12 @@ impl CauseLog {
         }
     }
 
+    pub(crate) const fn logs_details(&self) -> bool {
+        self.is_on && self.has_details
+    }
+
     pub(crate) fn note_detail(&mut self, at: SimTime, detail: LogDetail) {
-        if self.is_on && self.has_details {
+        if self.logs_details() {
             self.detail_count += 1;
             self.note(at, CauseEntry::Detail(detail));
         }

@@ -18,6 +18,8 @@ use crate::state::store::{Change, Delta};
 pub(crate) enum LogDetail {
     /// The swarm is set up, and the first step has yet to come.
     Began,
+    /// The place of the next entry in the simulation's log of steps.
+    Step,
     Node(Delta<Node>),
     Service(Delta<Service>),
     TaskCreated(Arc<Task>),
@@ -104,6 +106,8 @@ impl ContainerKey {
 pub(crate) struct LoggedProcess {
     pub(crate) key: ContainerKey,
     pub(crate) host: String,
+    /// The name of a plain container. That of a task has none here.
+    pub(crate) name: Option<String>,
     /// The node of the machine, if it has one.
     pub(crate) node: Option<NodeId>,
     pub(crate) lifetime: ProcessLifetime,
@@ -213,6 +217,7 @@ impl Swarm {
                 key,
                 lifetime: ProcessLifetime::new(agent.container(key.id)?)?,
                 host: agent.host_of(key.id)?.to_owned(),
+                name: None,
                 node: Some(node),
             });
         }
@@ -222,6 +227,7 @@ impl Swarm {
             key,
             lifetime: ProcessLifetime::new(&standalone.container)?,
             host: standalone.host.clone(),
+            name: Some(standalone.name.clone()),
             node: standalone.task.node_id,
         })
     }

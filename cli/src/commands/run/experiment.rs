@@ -6,6 +6,7 @@ use std::io;
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
 use swarmlab_core::explore::sweep::Variation;
+use swarmlab_core::report::document::Document;
 use swarmlab_core::report::json::SCHEMA_VERSION;
 
 use super::source::RunInput;
@@ -111,23 +112,29 @@ fn write_result(
         RunOutputMode::Live(Live::Json | Live::Jsonl) => {
             out.write_json(&serde_json::to_value(&record)?.to_string())
         }
+        RunOutputMode::Report(format @ (ReportFormat::Markdown | ReportFormat::Html)) => {
+            report::print(out, &requested_document(result, arguments), &record, format)
+        }
         RunOutputMode::Report(format) => report::print(out, &document, &record, format),
     }
 }
 
-/// Prints as much of the report as the arguments ask for.
+/// Returns as much of the report as the arguments ask for.
+fn requested_document(result: &ExperimentResult, arguments: &Run) -> Document {
+    match (arguments.quiet, arguments.all) {
+        (false, false) => result.short_document(),
+        (false, true) => result.document(),
+        (true, false) => result.brief_document(),
+        (true, true) => result.document_without_runs(),
+    }
+}
+
 pub(super) fn print_text(
     out: &mut SafeStdout,
     result: &ExperimentResult,
     arguments: &Run,
 ) -> io::Result<()> {
-    let mut document = if arguments.all {
-        result.document()
-    } else if arguments.quiet {
-        result.brief_document()
-    } else {
-        result.short_document()
-    };
+    let mut document = requested_document(result, arguments);
     // Text has the headline last, where it would only repeat the answers at the top.
     document.headline.clear();
     report::print(out, &document, result, ReportFormat::Text)
@@ -190,5 +197,6 @@ pub(super) fn play(
     let outcomes = many::map(&numbers, |&number| experiment.play(number));
     let mut result = experiment.result(&outcomes);
     result.command = Some(command(source, arguments));
+    result.width = report::width();
     result
 }

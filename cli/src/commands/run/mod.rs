@@ -166,8 +166,17 @@ fn play_input(
     // `--what-if` measures variants of its own.
     let is_measured = !arguments.measure.is_empty() && !arguments.what_if;
 
-    let code = if has_variants || is_measured {
-        experiment::run(&mut source, arguments, color, out)?
+    let is_experiment = has_variants || is_measured;
+    if !is_experiment {
+        source.eprint_stack_notes();
+    }
+
+    let code = if is_experiment {
+        // The answer comes first.
+        let code = experiment::run(&mut source, arguments, color, out)?;
+        out.flush()?;
+        source.eprint_stack_notes();
+        code
     } else if arguments.replay.is_some() {
         // `--what-if` gives variants to a scenario that has none of its own.
         if arguments.what_if {

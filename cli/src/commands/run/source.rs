@@ -32,6 +32,8 @@ pub(super) struct RunInput {
     pub(super) words: String,
     /// Whether some stack files could not be deployed.
     pub(super) has_refused_stacks: bool,
+    /// The warnings and assumptions about the stack files, for standard error.
+    pub(super) stack_notes: Vec<String>,
 }
 
 /// Whether the arguments describe one cluster together, and are not files to play one after the
@@ -89,6 +91,7 @@ impl RunInput {
             path: path.to_owned(),
             words,
             has_refused_stacks: false,
+            stack_notes: Vec::new(),
         }))
     }
 
@@ -120,16 +123,23 @@ impl RunInput {
             return Ok(None);
         };
 
-        try_deploying_stacks(&subject, budget)?;
-        subject.eprint_stack_notes();
+        let mut stack_notes = try_deploying_stacks(&subject, budget)?;
+        stack_notes.extend(subject.stack_notes());
 
         Ok(Some(Self {
             has_refused_stacks: subject.has_refused_stacks(),
+            stack_notes,
             batch: subject.input,
             scenario: subject.scenario,
             path: subject.name.into(),
             words: input_words(inputs, arguments.generated_cluster),
         }))
+    }
+
+    pub(super) fn eprint_stack_notes(&self) {
+        for note in &self.stack_notes {
+            complain!("{note}");
+        }
     }
 
     /// Returns the command that plays the scenario again with these overrides.
@@ -155,11 +165,11 @@ impl RunInput {
     }
 }
 
-/// Deploys the stack files, if there are any, in a simulation of its own, and prints the warnings
+/// Deploys the stack files, if there are any, in a simulation of its own, and returns the warnings
 /// about them. Fails if docker refuses them.
-fn try_deploying_stacks(subject: &Subject, budget: Budget) -> io::Result<()> {
+fn try_deploying_stacks(subject: &Subject, budget: Budget) -> io::Result<Vec<String>> {
     let Some(project) = &subject.project else {
-        return Ok(());
+        return Ok(Vec::new());
     };
 
     // The review is about the files as they are, without the failures that settings add.
@@ -173,10 +183,10 @@ fn try_deploying_stacks(subject: &Subject, budget: Budget) -> io::Result<()> {
     let review = project
         .review(&scenario, &budget.into())
         .map_err(|why| crate::subject::refusal(project, &why))?;
-    for line in review.warnings(&scenario) {
-        complain!("swarmlab: warning: {line}");
-    }
-    Ok(())
+    let warnings = review.warnings(&scenario).into_iter();
+    Ok(warnings
+        .map(|line| format!("swarmlab: warning: {line}"))
+        .collect())
 }
 
 /// Whether an option names a stack or the user's cluster.

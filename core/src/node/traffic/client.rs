@@ -1,5 +1,6 @@
 //! The state of a client: position in its round, connections, and statistics.
 
+use super::worst_minute::WorstMinute;
 use crate::base::collections::{BTreeMap, FlatMap, SharedLog};
 use crate::node::proxy::HttpTarget;
 use std::ops::Range;
@@ -71,6 +72,7 @@ pub(super) struct Client {
     pub(super) failure_times: Option<FailureTimes>,
     /// The latest period in which requests have failed, and those before it.
     failure_period: Option<Range<SimTime>>,
+    pub(super) worst_minute: WorstMinute,
     past_failure_periods: SharedLog<Range<SimTime>>,
 }
 
@@ -148,6 +150,7 @@ impl Client {
             sums: Sums::default(),
             failure_times: None,
             failure_period: None,
+            worst_minute: WorstMinute::default(),
             past_failure_periods: SharedLog::default(),
         }
     }
@@ -282,6 +285,7 @@ impl Client {
         let last = RequestTimes { sent_at, ended_at };
         let first = self.failure_times.map_or(last, |times| times.first);
         self.failure_times = Some(FailureTimes { first, last });
+        self.worst_minute.add_failure(ended_at);
 
         let recovers_at = ended_at + RECOVERY_NS;
         if let Some(period) = &mut self.failure_period

@@ -29,6 +29,7 @@ mod relay;
 mod service_time;
 mod setup;
 mod update;
+mod worst_minute;
 
 pub use setup::{Arrivals, ClientSetup, TrafficTarget};
 
@@ -277,6 +278,11 @@ impl Traffic {
     ) -> impl Iterator<Item = (&ClientSetup, &std::ops::Range<SimTime>)> {
         let clients = self.setups().zip(self.senders());
         clients.flat_map(|(setup, client)| client.failure_periods().map(move |it| (setup, it)))
+    }
+
+    /// Returns for each client the most requests that have failed within one minute.
+    pub(crate) fn worst_minutes(&self) -> impl Iterator<Item = u64> {
+        self.senders().iter().map(|it| it.worst_minute.failed_count)
     }
 
     fn senders(&self) -> &[Client] {

@@ -3,7 +3,7 @@
 
 use super::index::{SwarmCauseIndex, TaskLifecycle};
 use super::triggers::Trigger;
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::state::message::{Message, cause as message};
@@ -31,16 +31,16 @@ pub(crate) enum DataFate {
 }
 
 impl DataFate {
-    pub(super) const fn is_lost_with_task(self) -> bool {
+    pub(crate) const fn is_lost_with_task(self) -> bool {
         matches!(self, Self::CacheLost | Self::DatabaseLost)
     }
 }
 
 /// The moment at which a replica has lost its data.
 pub(crate) struct DataLoss<'s> {
-    pub(super) fate: DataFate,
+    pub(crate) fate: DataFate,
     pub(crate) at: SimTime,
-    pub(super) message: Message,
+    pub(crate) message: Message,
     pub(super) triggers: Vec<Trigger<'s>>,
 }
 
@@ -54,6 +54,24 @@ impl<'s> SwarmCauseIndex<'s> {
 
         let slots = self.services.get(&service)?.slots.values();
         slots.filter_map(|tasks| self.intact_data_fate(tasks)).max()
+    }
+
+    /// Returns the local volumes with which the last tasks of a service ran, and which still exist,
+    /// each with the hostname of its node.
+    pub(crate) fn intact_volumes(&self, service: ServiceId) -> FlatSet<(&'s str, &'s str)> {
+        let mut volumes = FlatSet::new();
+        for life in self
+            .runs_by_slot(service)
+            .values()
+            .filter_map(|it| it.last())
+        {
+            for mount in &life.task.spec.container.mounts {
+                if is_local_volume(mount) && self.destroyed_data(life, mount).is_none() {
+                    volumes.insert((mount.source.as_str(), self.hostname(life.node)));
+                }
+            }
+        }
+        volumes
     }
 
     /// Returns whether the data of a slot that has lost none is still in use.

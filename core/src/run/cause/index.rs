@@ -381,8 +381,12 @@ impl<'s> SwarmCauseIndex<'s> {
     /// Returns `web.1`, or `web.worker1` for a global service, even if the service or the node was
     /// removed.
     pub(crate) fn task_name(&self, life: &TaskLifecycle<'_>) -> String {
-        let service = self.service_name(life.task.service_id);
-        match life.task.slot_key() {
+        self.name_of(life.task)
+    }
+
+    pub(crate) fn name_of(&self, task: &Task) -> String {
+        let service = self.service_name(task.service_id);
+        match task.slot_key() {
             SlotKey::Slot(slot) => format!("{service}.{slot}"),
             SlotKey::Node(node) => format!("{service}.{}", self.hostname(Some(node))),
         }

@@ -3,7 +3,7 @@
 
 use super::{MomentEvent, MomentId, RunMoments, RunState, TaskMoments};
 use crate::base::collections::{FlatMap, FlatSet};
-use crate::base::ids::{NodeId, ServiceId};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::run::cause::index::SetbackPeriod;
 use crate::state::model::{Availability, Node, NodeRole, NodeState, SlotKey, TaskState};
@@ -42,14 +42,17 @@ pub(crate) enum TaskFate {
 #[derive(Clone, Debug)]
 pub(crate) struct SlotFate {
     pub(crate) service: String,
+    /// The newest task of the slot.
+    pub(crate) last_task: TaskId,
     pub(crate) fate: TaskFate,
     /// Whether the managers have given the old task up, and its container runs at the end.
     pub(crate) runs_unwanted: bool,
     pub(crate) old_node: Option<String>,
-    pub(crate) was_on_manager: bool,
     pub(crate) new_node: Option<String>,
     /// Whether a later task has run on another node than the old one, if only for a while.
     pub(crate) has_moved: bool,
+    /// For how long the slot had no container, if its task was replaced once, and not by an update.
+    pub(crate) gap_ns: Option<u64>,
 }
 
 /// What has happened to a node.
@@ -68,6 +71,8 @@ pub(crate) enum NodeFate {
     Reactivated,
     /// The node was marked as down, and is ready again.
     Back,
+    /// Nothing has struck the node, but it reached no manager in time and was marked as down.
+    MissedHeartbeats,
     /// The node was out of reach, and came back before the managers marked it as down.
     BackUnnoticed,
     /// The node has lost its tasks to other nodes, could run them again, and has none.
@@ -219,10 +224,22 @@ impl<'m> EndComparison<'m> {
             fate: self.task_fate(&slot),
             runs_unwanted: old.is_some_and(|it| it.departed.is_some() && it.still_runs()),
             old_node: old_node.map(|it| it.hostname().to_owned()),
-            was_on_manager: old_node.is_some_and(|it| it.role == NodeRole::Manager),
+            last_task: newest.id,
+            gap_ns: self.gap_ns(&slot),
             new_node: current.and_then(node_of).map(|it| it.hostname().to_owned()),
             has_moved,
         })
+    }
+
+    fn gap_ns(&self, slot: &ComparedSlot<'_>) -> Option<u64> {
+        let old = slot.old?;
+        let new = slot.current?;
+        let stopped_at = self.moments[old.process_ended?].at;
+        let started_at = self.moments[new.process_started?].at;
+
+        let is_lost_once = new.predecessor == Some(old.last.id())
+            && old.shutdown_reason != Some(ShutdownReason::Updated);
+        (is_lost_once && stopped_at < started_at).then(|| started_at.since(stopped_at))
     }
 
     /// Classifies what has become of a slot's task.
@@ -378,6 +395,7 @@ impl<'m> EndComparison<'m> {
             _ if is_down => Some(NodeFate::Down),
             Some(_) if self.end.leader.is_none() => Some(NodeFate::DownWithoutLeader),
             Some(_) => Some(NodeFate::DownUnnoticed),
+            None if setbacks.is_empty() => Some(NodeFate::MissedHeartbeats),
             None if was_marked_down => Some(NodeFate::Back),
             None => absences.next().and(Some(NodeFate::BackUnnoticed)),
         }

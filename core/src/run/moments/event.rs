@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
+use crate::run::simulation::step_log::StepEvent;
 use crate::state::model::{Node, Service, Task, UpdateState};
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{
@@ -24,6 +25,7 @@ pub(crate) enum MomentEvent<'s> {
     Began,
 
     // What steps do.
+    Step(&'s StepEvent),
     /// A failure of a node, or a command about one, with the node as it was before.
     Setback(&'s Node, NodeSetback),
     Repair(NodeId, NodeRepair),
@@ -47,6 +49,8 @@ pub(crate) enum MomentEvent<'s> {
     ProcessStarted {
         container: ContainerKey,
         host: &'s str,
+        /// The name of a plain container.
+        name: Option<&'s str>,
     },
     ProcessEnded {
         container: ContainerKey,

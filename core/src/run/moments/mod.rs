@@ -50,11 +50,11 @@ pub struct RunMoments<'s> {
     list: Vec<RunMoment<'s>>,
     /// The moment before which the swarm was set up.
     pub(crate) began: MomentId,
-    tasks: FlatMap<TaskId, TaskMoments<'s>>,
+    pub(crate) tasks: FlatMap<TaskId, TaskMoments<'s>>,
     /// The tasks of each slot, oldest first.
     slots: BTreeMap<(ServiceId, SlotKey), Vec<TaskId>>,
     /// The last version of each node, also of a removed one.
-    nodes: FlatMap<NodeId, &'s Node>,
+    pub(crate) nodes: FlatMap<NodeId, &'s Node>,
     /// Each moment at which the managers have marked a node as down, by node.
     pub(crate) down_marks: FlatMap<NodeId, Vec<MomentId>>,
     /// The indexed cause log. Chains of causes read it too, so both name the same node failures.
@@ -66,7 +66,7 @@ impl<'s> RunMoments<'s> {
     /// tool has asked for them.
     pub fn new(run: &'s Simulation) -> Self {
         let past = SwarmCauseIndex::new(run.swarm());
-        let events = reader::read(&past);
+        let events = reader::read(&past, run.step_log());
         links::link(events, past)
     }
 
@@ -147,6 +147,25 @@ impl<'s> RunMoments<'s> {
         &self.tasks[&id]
     }
 
+    /// Returns `web.1`, or `web.worker1` for a task of a global service.
+    pub(crate) fn task_name(&self, id: TaskId) -> String {
+        self.past.name_of(self.task(id).last.created)
+    }
+
+    /// Whether the process of a task has ended or failed its checks, or its node has rejected it,
+    /// although no step has struck it and the managers still wanted it.
+    pub(crate) fn has_ended_by_itself(&self, task: &TaskMoments<'_>) -> bool {
+        let Some(end) = task.process_ended.or(task.ended) else {
+            return false;
+        };
+        self.causes(end).all(|cause| {
+            matches!(
+                cause.event,
+                MomentEvent::Container(_, ContainerTransition::Unhealthy)
+            )
+        })
+    }
+
     /// Returns a task as the chains of causes know it. They do not know the tasks that reports have
     /// taken over from the other half of a split swarm.
     pub(crate) fn life(&self, id: TaskId) -> Option<&TaskLifecycle<'s>> {
@@ -158,7 +177,10 @@ impl<'s> RunMoments<'s> {
     }
 
     /// Returns the tasks of each slot of a service, oldest first.
-    fn slots_of(&self, service: ServiceId) -> impl Iterator<Item = Vec<&TaskMoments<'s>>> {
+    pub(crate) fn slots_of(
+        &self,
+        service: ServiceId,
+    ) -> impl Iterator<Item = Vec<&TaskMoments<'s>>> {
         self.slots
             .range((service, SlotKey::Slot(0))..)
             .take_while(move |((id, _), _)| *id == service)

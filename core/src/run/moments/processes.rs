@@ -48,8 +48,11 @@ impl<'s> ProcessPlans<'s> {
             _ if lifetime.started_at < now => return,
             _ => {
                 self.withdraw(now, container, events);
-                let host = &process.host;
-                let start = MomentEvent::ProcessStarted { container, host };
+                let start = MomentEvent::ProcessStarted {
+                    container,
+                    host: &process.host,
+                    name: process.name.as_deref(),
+                };
                 events.push(Some((lifetime.started_at, start)));
                 events.len() - 1
             }

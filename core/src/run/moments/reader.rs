@@ -12,19 +12,23 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
 use crate::run::cause::index::SwarmCauseIndex;
+use crate::run::simulation::step_log::{StepEvent, StepLog};
 use crate::state::model::{Availability, Node, NodeRole, NodeState, Service};
 use crate::state::store::Delta;
 use crate::swarm::Swarm;
 use crate::swarm::cause_log::{CauseEntry, TaskEvent};
 use crate::swarm::log_details::{LogDetail, TaskListing};
 
-pub(super) fn read<'s>(past: &SwarmCauseIndex<'s>) -> Vec<TimedEvent<'s>> {
+pub(super) fn read<'s>(past: &SwarmCauseIndex<'s>, steps: &'s StepLog) -> Vec<TimedEvent<'s>> {
     let swarm = past.swarm;
     if !swarm.causes.has_details {
         return Vec::new();
     }
 
-    let mut reader = CauseLogReader::default();
+    let mut reader = CauseLogReader {
+        steps: steps.events().collect::<Vec<_>>().into_iter(),
+        ..CauseLogReader::default()
+    };
     for (at, entry) in swarm.causes.entries() {
         reader.now = *at;
         reader.read_entry(entry);
@@ -44,6 +48,8 @@ struct CauseLogReader<'s> {
     now: SimTime,
     events: PlannedEvents<'s>,
     processes: ProcessPlans<'s>,
+    /// The steps whose marks have yet to be read.
+    steps: std::vec::IntoIter<&'s StepEvent>,
     tasks: FlatMap<TaskId, TaskSnapshot<'s>>,
     /// What the log has said about a change of a task or a service. The new version follows.
     task_transitions: Vec<TaskTransition<'s>>,
@@ -157,6 +163,11 @@ impl<'s> CauseLogReader<'s> {
     fn read_detail(&mut self, detail: &'s LogDetail) {
         match detail {
             LogDetail::Began => self.add(MomentEvent::Began),
+            LogDetail::Step => {
+                if let Some(step) = self.steps.next() {
+                    self.add(MomentEvent::Step(step));
+                }
+            }
             LogDetail::Node(delta) => {
                 for transition in node_transitions(delta) {
                     self.add(MomentEvent::Node(delta.object(), transition));

@@ -30,9 +30,16 @@ impl<'m> RunState<'m> {
         self.tasks.values().map(|task| task.to_task())
     }
 
+    pub(crate) fn has_plain_container(&self, hostname: &str) -> bool {
+        let mut containers = self.containers.iter();
+        containers.any(|(key, &host)| key.task().is_none() && host == hostname)
+    }
+
     pub(crate) fn apply(&mut self, event: &'m MomentEvent<'m>) {
         match *event {
-            MomentEvent::ProcessStarted { container, host } => {
+            MomentEvent::ProcessStarted {
+                container, host, ..
+            } => {
                 self.containers.insert(container, host);
             }
             MomentEvent::ProcessEnded { container, .. } => {

@@ -9,6 +9,8 @@
 //! `timeline` is for people, and `json` for programs. `stalls` has what waits for ever, and `why`
 //! has `explain`. `duplicate` says why a replica ran twice. `document` has a result as headings,
 //! tables and charts, and writes it in each format.
+//!
+//! A `timetable` tells a `finished_run` in a few rows, and `rules` has what decided it.
 
 pub mod accepted;
 pub(crate) mod certainty;
@@ -16,6 +18,7 @@ pub mod document;
 pub(crate) mod duplicate;
 mod engine_bugs;
 pub mod finding;
+pub(crate) mod finished_run;
 pub mod json;
 mod masking;
 pub mod metrics;
@@ -26,11 +29,13 @@ pub mod problems;
 mod races;
 pub mod rooms;
 pub(crate) mod routes;
+pub mod rules;
 #[cfg(feature = "schema")]
 pub mod schema;
 pub mod stalls;
 pub(crate) mod steps;
 pub mod timeline;
+pub(crate) mod timetable;
 pub mod traffic;
 pub mod verdict;
 pub mod what_if;

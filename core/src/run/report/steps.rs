@@ -4,8 +4,9 @@ use std::fmt;
 
 use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::cause::command_name::shortened;
-use crate::run::scenario::{Action, NodeTerm, NodeTermKind, ParsedScenario, Step};
-use crate::state::message::listed;
+use crate::run::scenario::{Action, NodeTerm, NodeTermKind, ParsedScenario, SHUTDOWN_NS, Step};
+use crate::state::message::{NAME_COUNT_MAX, listed};
+use crate::state::model::Availability;
 
 /// A sentence leaves out the middle of a longer command.
 const COMMAND_LENGTH_MAX: usize = 64;
@@ -59,34 +60,67 @@ impl NodePhrase {
 
 impl fmt::Display for NodePhrase {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.parts[..] {
-            [] => Ok(()),
-            [only] => f.write_str(only),
-            [others @ .., last] => write!(f, "{} and {last}", listed(others)),
+        f.write_str(&with_and(&self.parts))
+    }
+}
+
+/// Lists names as in `a, b and c`. Of many names, the last ones are only counted.
+pub(crate) fn with_and(names: &[String]) -> String {
+    match names {
+        [others @ .., last] if (2..=NAME_COUNT_MAX).contains(&names.len()) => {
+            format!("{} and {last}", listed(others))
         }
+        _ => listed(names),
     }
 }
 
 /// Describes one step, or several crashes at the same time.
 pub(crate) fn event(scenario: &ParsedScenario, steps: &[&Step]) -> String {
-    describe(scenario, steps, COMMAND_LENGTH_MAX)
+    let actions: Vec<&Action> = steps.iter().map(|it| &it.action).collect();
+    describe(scenario, &actions, COMMAND_LENGTH_MAX)
 }
 
-/// Describes steps as [`event`] does, but never shortens a command.
-pub(crate) fn whole_event(scenario: &ParsedScenario, steps: &[&Step]) -> String {
-    describe(scenario, steps, usize::MAX)
+/// Describes one action, several crashes at once or the two halves of a shutdown. Unlike [`event`],
+/// it never shortens a command.
+pub(crate) fn whole_event(scenario: &ParsedScenario, actions: &[&Action]) -> String {
+    if let Some((nodes, availability)) = actions[0].availability_change() {
+        let nodes = NodePhrase::new(scenario, &[nodes]);
+        let state = match availability {
+            Availability::Drain => "drained",
+            _ => "active again",
+        };
+        return format!("{nodes} {} {state}", nodes.verb("is", "are"));
+    }
+
+    if let [first @ Action::StopEngine { .. }, Action::Crash { .. }] = actions {
+        let nodes = NodePhrase::new(scenario, &first.node_words());
+        return format!("{nodes} {} down", nodes.verb("shuts", "shut"));
+    }
+    describe(scenario, actions, usize::MAX)
 }
 
-/// Describes steps in one clause, with the action of the last and the nodes of all. `steps` must
+/// Whether two actions, which are `gap_ns` apart, are told as one.
+pub(crate) fn are_one_event(first: &Action, second: &Action, gap_ns: u64) -> bool {
+    match (first, second) {
+        (Action::Crash { .. }, Action::Crash { .. })
+        | (Action::Recover { .. }, Action::Recover { .. })
+        | (Action::Wipe { .. }, Action::Wipe { .. }) => gap_ns == 0,
+        (Action::StopEngine { node }, Action::Crash { node: crashed }) => {
+            node == crashed && gap_ns <= SHUTDOWN_NS
+        }
+        _ => false,
+    }
+}
+
+/// Describes actions in one clause, with the verb of the last and the nodes of all. `actions` must
 /// not be empty. A command is shortened to `length_max`.
-fn describe(scenario: &ParsedScenario, steps: &[&Step], length_max: usize) -> String {
-    let mut node_selectors: Vec<String> =
-        steps.iter().flat_map(|it| it.action.node_words()).collect();
+fn describe(scenario: &ParsedScenario, actions: &[&Action], length_max: usize) -> String {
+    let mut node_selectors: Vec<String> = actions.iter().flat_map(|it| it.node_words()).collect();
     node_selectors.dedup();
     let nodes = NodePhrase::new(scenario, &node_selectors);
     let nodes_do = |singular, plural| format!("{nodes} {}", nodes.verb(singular, plural));
 
-    match &steps[steps.len() - 1].action {
+    match actions[actions.len() - 1] {
         Action::Crash { .. } => nodes_do("loses power", "lose power"),
         Action::Recover { .. } => nodes_do("comes back", "come back"),
         Action::Join { .. } => nodes_do("joins the swarm", "join the swarm"),

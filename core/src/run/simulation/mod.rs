@@ -21,7 +21,7 @@
 //! knows which node each machine is, and `membership` runs the commands that change that. `lines`
 //! records which commands failed and why. `ask` runs a command on a copy, so that expectations see
 //! what it would print. `prepared` holds what forks and seeds share. `setup` builds the start, with
-//! `existing` objects and the `imported` state.
+//! `existing` objects and the `imported` state. `step_log` has the steps for a run's moments.
 
 mod ask;
 mod client_call;
@@ -42,6 +42,7 @@ mod prepared;
 mod repeat;
 mod setup;
 mod stage;
+pub(crate) mod step_log;
 mod unlock;
 
 use std::borrow::Cow;
@@ -557,6 +558,10 @@ impl Simulation {
     /// The faults that had no effect, in order of time.
     pub fn idle_faults(&self) -> &[IdleFault] {
         self.history.world().lines.idle_faults()
+    }
+
+    pub(crate) fn step_log(&self) -> &step_log::StepLog {
+        &self.history.world().step_log
     }
 
     /// Commands that are still running, and should fail or have made a mistake.

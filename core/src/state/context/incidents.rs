@@ -72,6 +72,8 @@ pub(crate) struct Incidents {
     network_waits: Arc<FlatMap<TaskId, NetworkWait>>,
     /// Each time at which a local volume was removed, by the hostname and the volume's name.
     removed_volumes: Arc<FlatMap<(String, String), Vec<SimTime>>>,
+    /// Whether [`EngineBug::JobRunsTwice`] has given a job further tasks.
+    pub(crate) has_doubled_job: bool,
 }
 
 impl Incidents {

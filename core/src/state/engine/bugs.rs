@@ -235,6 +235,12 @@ impl EngineBug {
         ranges.collect::<Vec<_>>().join("; ")
     }
 
+    /// Returns the version from which no engine has the bug, if there is one.
+    pub(crate) fn fixed_in(self) -> Option<EngineVersion> {
+        let &[_, to] = self.row().versions.last()?;
+        (to != UNFIXED).then_some(EngineVersion(to))
+    }
+
     /// Whether a version has it.
     pub(crate) fn is_in(self, EngineVersion(version): EngineVersion) -> bool {
         self.row()

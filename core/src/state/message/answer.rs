@@ -14,30 +14,20 @@ messages! {
     harm(sentence: Message) = "{sentence}";
     /// A sentence that is only true of some runs.
     in_runs(sentence: Message, count: u64, runs: u64) = "{sentence} in {count} of {runs} runs";
-    /// A sentence that is true of runs which no earlier sentence has counted.
-    in_other_runs(sentence: Message, count: u64) = "{sentence} in {count} other {count?run|runs}";
     /// The variants have the same outcomes.
     no_difference() = "The variants do not differ";
     /// The variants differ no more than the runs of a single one do.
     only_chance() = "The variants differ only by chance";
     /// A variant has an invalid command, or a change that could not be made.
     has_errors() = "The scenario does not run as written";
-    /// The variants differ, but not in these services.
-    unaffected(services: Message) = "This does not affect {services}";
     /// No run has a harm.
     nothing_wrong() = "Nothing goes wrong";
-    /// The harms that are each too rare to be named.
-    something_wrong() = "Something else goes wrong";
 
     /// Several services, of all of which a sentence is true.
     each_of(names: &[&str], last: &str) = "{names} and {last}";
     /// Several services or nodes, among which chance decides.
     any_of(names: AnyOf) = "{names}";
 
-    /// No service is ever down.
-    all_stay_up() = "All services stay up";
-    /// The services that no other sentence names are never down.
-    others_stay_up() = "The other services stay up";
     /// Services are never down.
     stay_up(services: Message, count: u64) = "{services} {count?stays|stay} up";
     /// Services are down at the end, and do not come back.
@@ -76,6 +66,8 @@ messages! {
     update_is(services: Message, state: Message) = "The update of {services} is {state}";
     /// How long an update takes, or that it has not ended.
     update_does(services: Message, result: Message) = "The update of {services} {result}";
+    /// How long a rollback takes that a command has asked for, or that it has not ended.
+    rollback_does(services: Message, result: Message) = "The rollback of {services} {result}";
     /// How long it takes until services are first available.
     start_does(services: Message, result: Message) = "The start of {services} {result}";
     /// The zones of the tasks at the end.
@@ -139,10 +131,22 @@ messages! {
     /// Whether an expectation holds.
     expectation(claim: Message, result: Message) = "The expectation \"{claim}\" {result}";
 
+    /// Requests fail, and have not ceased to when the run ends.
+    also_at_end(sentence: Message) = "{sentence}, up to the end";
+    /// A topic of `measure` has no fact in any run.
+    nothing_measured(topic: &str) = "The runs have nothing on `{topic}`";
+    /// An answer has no room for all harms.
+    more_harm() = "The full report has further outages or losses of data";
+    /// A plain container whose name differs from run to run.
+    some_container_is(state: Message) = "At the end, a container that is no task is {state}";
+    /// A command that only reads has printed more than a sentence can quote.
+    command_succeeds(command: CommandLine) = "{command} succeeds";
+    /// A node to which nothing has happened is marked as down.
+    healthy_node_marked() = "A healthy node reaches no manager in time";
     /// A baseline has no event.
     nothing_changes() = "Nothing changes";
     /// The runs do not try what was asked.
-    cannot_tell(reason: Message) = "Cannot tell, because {reason}";
+    cannot_tell(reason: Message) = "Cannot tell more, because {reason}";
     /// A variant runs as the baseline does.
     change_is_idle() = "the change has no effect in this scenario";
     /// A failure or a repair has nothing to act on.
@@ -156,18 +160,20 @@ messages! {
     /// The variants differ in settings for updates.
     never_updated(service: &str) =
         "{service} is never updated, so its update settings are not used";
-    /// The variants differ in how tasks are stopped or restarted.
+    /// The variants differ in what a failed update does.
+    update_never_fails(service: &str) = "no new task of {service} fails, so its settings for a failed update are not used";
+    /// The variants differ in settings for rollbacks.
+    never_rolled_back(service: &str) = "{service} is never rolled back, so its rollback settings are not used";
+    /// The variants differ in their restart policy.
+    never_restarted(service: &str) = "{service} never loses a task, so its restart policy is not used";
+    /// The variants differ in how tasks are stopped.
     never_stopped(service: &str) =
-        "no task of {service} ever stops, so its settings for that are not used";
-    /// The log of a run is full.
-    too_long_to_follow() = "Not known, because a run has too many events";
+        "no task of {service} is told to stop, so its settings for that are not used";
     /// Services are in a restart loop, although their tasks succeed.
     keep_exiting(services: Message) =
         "The program of {services} succeeds, but is run again and again";
     /// The tasks of services have completed.
     finish(services: Message, count: u64) = "{services} {count?runs|run} to completion";
-    /// The last requests of a client fail.
-    requests_keep_failing() = "Requests still fail at the end";
     /// A command exits with 0, whatever becomes of the tasks.
     command_accepted(command: Message) = "Docker accepts `{command}`";
     /// An output that was compared before its values were hidden.
@@ -176,16 +182,20 @@ messages! {
 
     /// Tasks of any services. `most` is the largest number in `count`.
     tasks(count: Message, most: u64) = "{count} {most?task|tasks}";
-    /// Tasks of the services that no sentence has named.
-    other_tasks(count: Message, most: u64) = "{count} other {most?task|tasks}";
     /// Tasks of one service.
     tasks_of(count: Message, most: u64, service: &str) = "{count} {most?task|tasks} of {service}";
+    /// The task of a service that has one.
+    only_task_of(service: &str) = "The task of {service}";
+    /// Every task that a service had before the events.
+    all_tasks_of(total: u64, service: &str) = "All {total} tasks of {service}";
+    /// A part of the tasks that a service had before the events.
+    some_tasks_of(count: Message, total: u64, service: &str) = "{count} of the {total} tasks of {service}";
+    /// Every task that was there before the events is kept.
+    none_replaced() = "No task is moved or replaced";
+    /// A replacement, with the time in which its slot has no container.
+    after_gap(sentence: Message, lasting: Message) = "{sentence}, after {lasting}";
     /// Tasks, or what happens to them, with their nodes.
     on_nodes(what: Message, nodes: Message) = "{what} on {nodes}";
-    /// Tasks on workers among which chance decides.
-    on_workers(tasks: Message) = "{tasks} on workers";
-    /// Tasks on managers among which chance decides.
-    on_managers(tasks: Message) = "{tasks} on managers";
     /// Each new task is on the node of its predecessor.
     on_same_nodes(sentence: Message, most: u64) = "{sentence} on the same {most?node|nodes}";
     /// Each slot ends on its first node, but some have been on others.
@@ -193,14 +203,12 @@ messages! {
         "{sentence}, and in the end {most?is back on its first node|are back on their first nodes}";
     /// No new task is on the node of its predecessor.
     on_other_nodes(sentence: Message, most: u64) = "{sentence} on {most?another node|other nodes}";
-    /// Tasks are neither restarted nor moved.
-    are_kept(tasks: Message, most: u64) = "{tasks} {most?is|are} kept";
     /// The managers still list tasks whose containers are gone.
     stop_unnoticed(tasks: Message, most: u64) =
         "{tasks} {most?stops|stop} unnoticed, and {most?is|are} not replaced";
     /// Tasks have successors.
     are_replaced(tasks: Message, most: u64) =
-        "{tasks} {most?stops|stop}, and {most?is|are} replaced";
+        "{tasks} {most?is|are} replaced";
     /// Tasks have successors, and their containers still run.
     are_duplicated(tasks: Message, most: u64) =
         "{tasks} {most?keeps|keep} running, but {most?is|are} also replaced";
@@ -213,16 +221,13 @@ messages! {
     /// The managers have given tasks up, and their containers run at the end.
     but_still_run(sentence: Message, most: u64) =
         "{sentence}, but the old {most?container keeps|containers keep} running";
-    /// New slots are in a restart loop.
+    /// Slots are in a restart loop.
     fail_from_start(tasks: Message, most: u64) = "{tasks} {most?fails|fail} again and again";
     /// Tasks never reach the scheduler.
     stay_new(tasks: Message, most: u64) = "{tasks} {most?stays|stay} in the state New";
     /// The successors of tasks have no node.
     await_replacement(tasks: Message, most: u64) =
         "{tasks} {most?is|are} given up, and {most?its replacement stays|their replacements stay} pending";
-    /// Slots are in a restart loop.
-    fail_in_loop(tasks: Message, most: u64) =
-        "{tasks} {most?is|are} replaced by tasks that fail again and again";
     /// Slots are in a restart loop without an error.
     complete_in_loop(tasks: Message, most: u64) =
         "{tasks} {most?exits|exit} with 0, and {most?is|are} restarted each time";

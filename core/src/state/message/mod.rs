@@ -257,7 +257,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
 
 /// The messages that only earlier releases write.
 pub(crate) fn retired_catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
-    retired::CATALOG.iter()
+    retired::catalog()
 }
 
 pub use crate::compat::in_state_message::*;

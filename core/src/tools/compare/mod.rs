@@ -34,7 +34,9 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, RunOptions, Simulation};
-use crate::tools::variants::{ExperimentResult, OutcomeRow, VariantOutcome, variant_runs};
+use crate::tools::variants::{
+    AnswerRequest, ExperimentResult, OutcomeRow, VariantOutcome, variant_runs,
+};
 use alignment::Alignment;
 
 /// The version of the JSON format of a comparison.
@@ -239,7 +241,12 @@ impl<'s> Comparing<'s> {
         ];
 
         Comparison {
-            outcomes: ExperimentResult::of(None, &variants, variants.len()),
+            outcomes: ExperimentResult::of(
+                None,
+                &variants,
+                variants.len(),
+                AnswerRequest::default(),
+            ),
             schema_version: SCHEMA_VERSION,
             fingerprints: ends.as_ref().map(|end| end.outcome.fingerprint),
             ended_at_ns: ends.as_ref().map(|end| end.outcome.ended_at_ns),
@@ -308,7 +315,8 @@ impl FinishedRun {
             Some(simulation)
         };
 
-        let mut variant = variant.with_end_state(&self.scenario, &self.simulation, &[]);
+        let mut variant =
+            variant.with_end_state(&self.scenario, &self.simulation, &self.outcome, &[]);
         variant.explain_placements(&self.simulation, &run_again);
         variant
     }

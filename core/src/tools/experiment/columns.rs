@@ -1,6 +1,7 @@
 //! Lists the variants of an experiment: those of its file, of `--vary`, or of `--what-if`.
 
 use super::coverage::EntranceCoverage;
+use super::labels::NamePart;
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::mask::ValueMask;
@@ -43,6 +44,8 @@ pub(super) struct ExperimentColumn {
     pub(super) traffic_edits: Vec<(ScenarioEdit, Span)>,
     /// The values of `--vary` that this variant has.
     pub(super) settings: Vec<Setting>,
+    /// The parts of its name: that of the file's variant, and one for each varied value.
+    pub(super) name_parts: Vec<NamePart>,
     /// The values of `--set` that the variant's own changes replace.
     replaced: Vec<Setting>,
     /// When each published port or route gets requests. Empty if the scenario has its own clients.
@@ -52,9 +55,8 @@ pub(super) struct ExperimentColumn {
     pub(super) unknown: Vec<String>,
     /// Notes for the report on what had no effect or was left out.
     pub(super) notes: Vec<String>,
-    /// Notes on the changes that left a service spec as it was. Such a change may have an effect in
-    /// another variant.
-    pub(super) spec_notes: Vec<String>,
+    /// Notes on the changes and steps that had no effect. They may have one in another variant.
+    pub(super) idle_notes: Vec<String>,
 }
 
 impl ExperimentColumn {
@@ -81,6 +83,15 @@ impl ExperimentColumn {
             traffic_edits: traffic_edits.map(|it| (it.clone(), variant.span)).collect(),
             ..Self::default()
         })
+    }
+
+    /// Whether a varied value adds steps to the variant.
+    pub(super) fn has_added_steps(&self) -> bool {
+        let mut edits = self
+            .settings
+            .iter()
+            .filter_map(|it| it.as_edit(&self.scenario));
+        edits.any(|edit| edit.adds_steps())
     }
 
     /// Returns the names of the published ports and routes that have an added client.
@@ -137,20 +148,17 @@ impl ExperimentColumn {
     pub(super) fn note_idle_changes(&mut self, run: &Simulation) {
         let specs = run.swarm().kernel.overrides.specs.iter();
         for spec in specs.filter(|it| it.effect == OverrideEffect::Unchanged && !it.is_removal) {
-            self.spec_notes.push(format!(
+            self.idle_notes.push(format!(
                 "`{}` changes nothing in the spec of {}",
                 self.scenario.mask.text(&spec.written),
                 spec.service
             ));
         }
 
-        let name = &self.name;
         for idle in run.idle_faults().iter().take(IDLE_COUNT_MAX) {
             let at = format_duration(idle.at_ns.0);
-            self.notes.push(format!(
-                "{name}: the step at {at} changes nothing ({})",
-                idle.why
-            ));
+            self.idle_notes
+                .push(format!("the step at {at} changes nothing ({})", idle.why));
         }
     }
 
@@ -439,8 +447,17 @@ impl VariationGrid<'_> {
         if name_parts.is_empty() {
             return;
         }
+        for setting in settings {
+            column.name_parts.push(match setting.name.as_str() {
+                LINE_EDIT | "run" => NamePart::Line(self.mask.text(&setting.value).into_owned()),
+                _ => NamePart::Plain(heading(setting, self.variations)),
+            });
+        }
         if let Some(variant) = file_variant {
             name_parts.insert(0, variant.name.clone());
+            column
+                .name_parts
+                .insert(0, NamePart::Plain(variant.name.clone()));
         }
         column.name = name_parts.join(", ");
 

@@ -1,65 +1,80 @@
-//! Gives short names to the variants whose names are too long for the strips and the tables of a
-//! report.
+//! Labels the variants of a report by what differs between them.
 
-use super::columns::ExperimentColumn;
+use super::columns::{ExperimentColumn, UNCHANGED, WITHOUT_LINE};
 use crate::base::collections::FlatSet;
 use crate::run::cause::command_name::shortened;
-use crate::run::scenario::LINE_EDIT;
 
-/// A longer name is replaced by a letter.
-const NAME_LENGTH_MAX: usize = 36;
+/// A line of at most this length is its own label.
+const LINE_LENGTH_MAX: usize = 32;
 
-/// Returns a label for each variant. No two are equal, and none is the name of another variant.
-pub(super) fn unique_labels(columns: &[ExperimentColumn]) -> Vec<String> {
-    let commands: Vec<&str> = columns.iter().filter_map(command).collect();
-    let mut taken: FlatSet<String> = columns.iter().map(|it| it.name.clone()).collect();
-    let mut letters = ('A'..='Z').chain('a'..='z').map(String::from);
-
-    let labels = columns.iter().map(|column| {
-        let label = match command(column) {
-            Some(command) => distinguishing_words(command, &commands),
-            None => column.name.clone(),
-        };
-        let length = label.chars().count();
-        if label == column.name && length <= NAME_LENGTH_MAX {
-            return label;
-        }
-        if (2..=NAME_LENGTH_MAX).contains(&length) && taken.insert(label.clone()) {
-            return label;
-        }
-        letters.find(|it| taken.insert(it.clone())).unwrap_or(label)
-    });
-    labels.collect()
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum NamePart {
+    Plain(String),
+    /// Events or commands, which the question has in full.
+    Line(String),
 }
 
-/// Returns the command of a variant that is named after nothing but a `run=…`, or after a long
-/// command of `--if`.
-fn command(column: &ExperimentColumn) -> Option<&str> {
-    match &column.settings[..] {
-        [only] if only.name == "run" && column.name == only.to_string() => Some(&only.value),
-        [only] if only.name == LINE_EDIT && column.name == only.value => {
-            (only.value.chars().count() > NAME_LENGTH_MAX && !only.value.contains(';'))
-                .then_some(&only.value)
-        }
-        _ => None,
+/// Returns a label for each of the variants that a report prints.
+pub(super) fn labels(columns: &[&ExperimentColumn]) -> Vec<String> {
+    let labels: Vec<String> = columns.iter().map(|it| label(it, columns)).collect();
+    if labels.iter().collect::<FlatSet<_>>().len() < labels.len() {
+        return columns.iter().map(|it| it.name.clone()).collect();
     }
+    labels
 }
 
-/// Returns the words of `command` that some other one of `commands` lacks, or else its short form.
-/// The question of the experiment has all commands in full.
-fn distinguishing_words(command: &str, commands: &[&str]) -> String {
-    let is_distinguishing = |word: &&str| {
-        commands
-            .iter()
-            .any(|other| other.split_whitespace().all(|it| it != *word))
-    };
-    let words: Vec<&str> = command
-        .split_whitespace()
-        .filter(is_distinguishing)
+fn label(column: &ExperimentColumn, columns: &[&ExperimentColumn]) -> String {
+    if column.name_parts.is_empty() && column.name != WITHOUT_LINE {
+        return column.name.clone();
+    }
+
+    let mut lines = FlatSet::new();
+    for part in columns.iter().flat_map(|it| &it.name_parts) {
+        if let NamePart::Line(line) = part {
+            lines.insert(line.as_str());
+        }
+    }
+
+    let is_shared =
+        |part| columns.len() > 1 && columns.iter().all(|it| it.name_parts.contains(part));
+    let own_parts = column.name_parts.iter().filter(|part| !is_shared(part));
+    let texts: Vec<String> = own_parts
+        .map(|part| match part {
+            NamePart::Plain(text) => text.clone(),
+            NamePart::Line(line) => shorten_line(line, &lines),
+        })
         .collect();
-    if words.is_empty() {
-        shortened(command)
-    } else {
-        words.join(" ")
+    if texts.is_empty() {
+        return UNCHANGED.to_owned();
     }
+    texts.join(", ")
+}
+
+/// Leaves out the words with which all `lines` begin and end.
+fn shorten_line(line: &str, lines: &FlatSet<&str>) -> String {
+    if line.chars().count() <= LINE_LENGTH_MAX {
+        return line.to_owned();
+    }
+
+    let words: Vec<&str> = line.split_whitespace().collect();
+    let mut head_count = words.len();
+    let mut tail_count = words.len();
+    for other in lines {
+        let from_start = other.split_whitespace().zip(&words);
+        let from_end = other.split_whitespace().rev().zip(words.iter().rev());
+        head_count = head_count.min(from_start.take_while(|(a, b)| a == *b).count());
+        tail_count = tail_count.min(from_end.take_while(|(a, b)| a == *b).count());
+    }
+
+    let end = words.len() - tail_count;
+    if head_count >= end {
+        return shortened(line);
+    }
+    // A value needs the word before it, such as its flag.
+    let start = if words[head_count].starts_with('-') {
+        head_count
+    } else {
+        head_count.saturating_sub(1)
+    };
+    words[start..end].join(" ").trim_end_matches(';').to_owned()
 }

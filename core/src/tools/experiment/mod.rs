@@ -17,7 +17,8 @@
 //! # Ok::<(), swarmlab_core::diagnostic::Diagnostics>(())
 //! ```
 //!
-//! `columns` lists the variants, `labels` shortens their names, and `story` tells what they share.
+//! `columns` lists the variants, `labels` and `aliases` name them, and `story` tells what they
+//! share. `shown_runs` plays the runs that a report shows.
 //! `clients` adds requests to a scenario that has none, from the `first_answers` of its ports on.
 //! `coverage` has the times at which they are sent, `dependencies` says where they would not
 //! show an outage, and `editor` changes the file for the playground. `numbers` has the numbers of a
@@ -25,6 +26,7 @@
 //! finds the first event of each variant and what it leaves `untried`, and `favourite` says where
 //! odds are uneven.
 
+mod aliases;
 mod clients;
 mod columns;
 mod coverage;
@@ -37,6 +39,7 @@ mod loops;
 mod numbers;
 mod premises;
 mod question;
+mod shown_runs;
 mod story;
 mod untried;
 
@@ -44,12 +47,16 @@ pub use editor::{ExperimentEdit, ExperimentView, VariantView};
 #[doc(hidden)]
 pub use numbers::VariantNumber;
 
+pub use crate::run::report::rules::{StatedRule, SwarmRule};
+pub use crate::run::report::timetable::{
+    ServingCount, Timetable, TimetableCell, TimetableContainer, TimetableRow, TimetableRowKind,
+};
 pub use crate::run::scenario::MeasuredTopic;
 #[doc(hidden)]
 pub use crate::tools::variants::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
 pub use crate::tools::variants::{
     CellOutcome, ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeGap, OutcomeRow,
-    RunOutcome, RunPeriod, VariantOutcome,
+    RunOutcome, RunPeriod, ShownRun, VariantOutcome,
 };
 
 use self::columns::ExperimentColumn;
@@ -156,10 +163,8 @@ fn default_seed_count(first_runs: &[ExperimentRun]) -> usize {
 #[derive(Debug)]
 pub struct Experiment {
     question: Option<String>,
-    /// The description of the scenario, unless the question is not the scenario's own.
-    description: Option<String>,
     variants: Vec<PreparedColumn>,
-    labels: Vec<String>,
+    aliases: Vec<String>,
     /// The run of each variant with the scenario's own seed, which shows that the variant can run
     /// and what a run costs.
     first_runs: Vec<ExperimentRun>,
@@ -238,12 +243,8 @@ impl Experiment {
         budget: Budget,
     ) -> Result<Self, Invalid> {
         clients::add(&mut columns, budget)?;
-        let labels = labels::unique_labels(&columns);
+        let aliases = aliases::unique_aliases(&columns);
         let first_scenario = columns.first().map(|column| &column.scenario);
-        // A scenario's description only fits its own question, which is its title.
-        let description = first_scenario
-            .filter(|scenario| scenario.title == question)
-            .and_then(|scenario| scenario.description.clone());
         let measure = first_scenario
             .map(|scenario| scenario.measure.clone())
             .unwrap_or_default();
@@ -270,10 +271,9 @@ impl Experiment {
         }
 
         let seed_count = default_seed_count(&first_runs);
-        Ok(Self {
+        let experiment = Self {
             question,
-            description,
-            labels,
+            aliases,
             premises: premises::find(&variants, &first_runs),
             variants,
             first_runs,
@@ -282,8 +282,9 @@ impl Experiment {
             seed_count,
             is_strict: false,
             shared_changes: Vec::new(),
-            measure,
-        })
+            measure: Vec::new(),
+        };
+        Ok(experiment.measuring(&measure))
     }
 
     /// Sets the number of further seeds per variant. The default is 100, or fewer if the runs are
@@ -299,6 +300,20 @@ impl Experiment {
     #[must_use]
     pub fn measuring(mut self, topics: &[MeasuredTopic]) -> Self {
         self.measure = topics.to_vec();
+
+        // The only client has no facts besides those on all requests.
+        let is_only_client = |name: &mut String| {
+            let mut clients = self
+                .variants
+                .iter()
+                .flat_map(|it| &it.column.scenario.traffic);
+            clients.all(|client| client.name == *name)
+        };
+        for measured in &mut self.measure {
+            if measured.topic == FactTopic::Requests {
+                measured.subject.take_if(is_only_client);
+            }
+        }
         self
     }
 
@@ -322,13 +337,13 @@ impl Experiment {
     /// Returns the scenario and the options that repeat a run of a variant, with `seed` or else the
     /// scenario's own seed. If an expectation fails with `seed` or with changes from outside the
     /// file, all expectations are removed and the end time is kept. `variant` is a name, or the
-    /// short name that the report gives it. Returns `None` for an unknown one. A run that was
+    /// short name that version 0.6 gave it. Returns `None` for an unknown one. A run that was
     /// stopped in an endless restart loop keeps its end too.
     pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<(ParsedScenario, RunOptions)> {
         let index = self
             .columns()
-            .zip(&self.labels)
-            .position(|(column, label)| column.name == variant || label == variant)?;
+            .zip(&self.aliases)
+            .position(|(column, alias)| column.name == variant || alias == variant)?;
         let column = &self.variants[index].column;
         let mut options = match seed {
             Some(seed) => self.options_with_seed(column, seed),
@@ -408,13 +423,17 @@ impl Experiment {
             return outcome;
         }
 
-        let variant = &self.variants[index];
-        let seed = variant.column.scenario.seed.wrapping_add(round as u64 - 1);
-        let options = self.options_with_seed(&variant.column, seed);
-        let run = variant
-            .run(&options)
-            .expect("it has started with another seed");
+        let own_seed = self.variants[index].column.scenario.seed;
+        let run = self.run_with_seed(index, own_seed.wrapping_add(round as u64 - 1));
         self.variant_outcome(index, &run)
+    }
+
+    fn run_with_seed(&self, index: usize, seed: u64) -> ExperimentRun {
+        let variant = &self.variants[index];
+        let options = self.options_with_seed(&variant.column, seed);
+        variant
+            .run(&options)
+            .expect("it has started with another seed")
     }
 
     /// Reduces a run of the variant at `index` to what the result needs.
@@ -430,20 +449,19 @@ impl Experiment {
         let mut verdict = self.verdict(column, outcome);
         self.add_assumptions(&mut verdict, index, outcome, simulation.swarm());
 
-        let mut untried = premises.untried.clone();
-        untried.extend(untried::idle_steps(simulation));
-
+        let idle_change = premises.idle_change.iter().cloned();
         let mut variant = VariantOutcome {
-            untried,
+            untried: idle_change.chain(untried::idle_steps(simulation)).collect(),
+            unused_settings: premises.unused_settings(column, run),
+            refusals: untried::refusals(simulation).collect(),
             changes: column.changes.clone(),
             machines: column.machines_beside(&self.variants[0].column),
-            label: self.labels[index].clone(),
-            is_baseline: [columns::UNCHANGED, columns::WITHOUT_LINE]
-                .contains(&column.name.as_str()),
+            is_baseline: premises.is_baseline,
+            has_added_steps: premises.has_added_steps,
             ..VariantOutcome::of(&column.name, scenario, simulation, outcome, &verdict)
         };
         coverage::note_missed_outages(&column.coverage, &outcome.verdict.uptime, &mut variant);
-        variant.with_end_state(scenario, simulation, &premises.event_times)
+        variant.with_end_state(scenario, simulation, outcome, &premises.event_times)
     }
 
     /// Decides whether a run of a variant passes.
@@ -513,9 +531,18 @@ impl Experiment {
     /// Combines the outcomes of runs into a result. `played` has the runs in order from number 0,
     /// and may lack the last ones.
     pub fn result(&self, played: &[VariantOutcome]) -> ExperimentResult {
-        let mut result = ExperimentResult::of(self.question.clone(), played, self.variants.len());
+        let mut result = ExperimentResult::of(
+            self.question.clone(),
+            played,
+            self.variants.len(),
+            self.answer_request(),
+        );
         result.shared_changes.clone_from(&self.shared_changes);
-        result.description.clone_from(&self.description);
+        if let Some(first) = self.columns().next() {
+            result.stated_question = first.scenario.question().map(str::to_owned);
+            result.conclusion = first.scenario.conclusion().map(str::to_owned);
+        }
+        self.add_shown_runs(&mut result);
 
         let variants: Vec<_> = self
             .columns()
@@ -525,9 +552,16 @@ impl Experiment {
                 run,
             })
             .collect();
-        result.story = story::sentences(&variants, &self.shared_changes);
+        // A file's own question says what a reader has to know.
+        if result.stated_question.is_none() {
+            result.story = story::sentences(&variants, &self.shared_changes);
+        }
 
-        for note in self.columns().flat_map(|column| self.notes_of(column)) {
+        let printed = self
+            .columns()
+            .zip(&result.variants)
+            .filter(|(_, it)| it.shown_run.is_some());
+        for note in printed.flat_map(|(column, variant)| self.notes_of(column, &variant.label)) {
             if !result.notes.contains(&note) {
                 result.notes.push(note);
             }
@@ -536,16 +570,16 @@ impl Experiment {
         result
     }
 
-    /// Returns the notes of a variant. A note on a spec names the variant, unless all have it.
-    fn notes_of(&self, column: &ExperimentColumn) -> Vec<String> {
-        let spec_notes = column.spec_notes.iter().map(|note| {
-            if self.columns().all(|it| it.spec_notes.contains(note)) {
+    /// Returns the notes of a variant. One on an idle change has its label, unless all have it.
+    fn notes_of(&self, column: &ExperimentColumn, label: &str) -> Vec<String> {
+        let idle_notes = column.idle_notes.iter().map(|note| {
+            if self.columns().all(|it| it.idle_notes.contains(note)) {
                 note.clone()
             } else {
-                format!("{}: {note}", column.name)
+                format!("{label}: {note}")
             }
         });
-        column.notes.iter().cloned().chain(spec_notes).collect()
+        column.notes.iter().cloned().chain(idle_notes).collect()
     }
 
     /// Performs all runs one after the other, and returns the result.

@@ -1,6 +1,6 @@
 //! What holds for all runs of a variant: when its events begin, and what it does not try.
 
-use super::columns::ExperimentColumn;
+use super::columns::{ExperimentColumn, UNCHANGED};
 use super::untried::UnusedSetting;
 use super::{ExperimentRun, PreparedColumn, untried};
 use crate::base::collections::FlatSet;
@@ -16,9 +16,33 @@ pub(super) struct VariantPremises {
     /// The times of the steps that neither set the services up nor only read, in order.
     pub(super) event_times: Vec<SimTime>,
     /// Why the runs cannot show the effect of the variant's changes.
-    pub(super) untried: Vec<Message>,
+    pub(super) idle_change: Option<Message>,
+    /// Why that run has not used settings in which the variants differ. Others may use them.
+    unused_settings: Vec<Message>,
+    pub(super) has_added_steps: bool,
+    /// Whether the variant shows the scenario without a change that was asked for.
+    pub(super) is_baseline: bool,
     /// The images whose tags are assumed to exist.
     pub(super) unknown_tags: Vec<String>,
+}
+
+impl VariantPremises {
+    /// Says why a run has not used the settings in which the variants differ.
+    pub(super) fn unused_settings(
+        &self,
+        column: &ExperimentColumn,
+        run: &ExperimentRun,
+    ) -> Vec<Message> {
+        if self.unused_settings.is_empty() {
+            return Vec::new();
+        }
+        let reasons = untried::unused_settings(column, &run.simulation)
+            .into_iter()
+            .map(|it| it.reason);
+        reasons
+            .filter(|it| self.unused_settings.contains(it))
+            .collect()
+    }
 }
 
 /// Returns the premises of each variant, given one run of each.
@@ -33,10 +57,8 @@ pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<Va
         .collect();
 
     // Find the settings of services that a run does not put to the test.
-    let has_events = events_by_variant.iter().any(|it| !it.is_empty());
-    let unused_by_variant: Vec<_> = runs
-        .iter()
-        .map(|run| untried::unused_settings(run.simulation.swarm(), has_events))
+    let unused_by_variant: Vec<_> = variants()
+        .map(|(column, run)| untried::unused_settings(column, &run.simulation))
         .collect();
     let baseline = variants()
         .find(|(column, _)| column.changes.is_empty())
@@ -44,27 +66,27 @@ pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<Va
 
     let mut premises = Vec::new();
     for (index, (column, run)) in variants().enumerate() {
-        let mut reasons = if column.changes.is_empty() {
+        let unused_settings = if column.changes.is_empty() {
             Vec::new()
         } else {
             reasons_for_varied(&unused_by_variant[index], &unused_by_variant)
         };
 
         // Failing that, see whether a change from the command line has had no effect.
-        if reasons.is_empty()
-            && column.is_trial
-            && let Some(baseline) = baseline
-        {
-            reasons.extend(untried::idle_change(
-                column,
-                &run.simulation,
-                &baseline.simulation,
-            ));
-        }
+        let idle_change = match baseline {
+            Some(baseline) if unused_settings.is_empty() && column.is_trial => {
+                untried::idle_change(column, &run.simulation, &baseline.simulation)
+            }
+            _ => None,
+        };
 
         premises.push(VariantPremises {
             event_times: events_by_variant[index].clone(),
-            untried: reasons,
+            has_added_steps: column.has_added_steps(),
+            is_baseline: column.name == UNCHANGED
+                || variants().any(|(other, _)| other.settings.len() > column.settings.len()),
+            idle_change,
+            unused_settings,
             unknown_tags: untried::unknown_tags(run.simulation.swarm()),
         });
     }

@@ -81,7 +81,7 @@ fn describe_events(
         let is_new = |step: &&Step| old_steps.next_if_eq(step).is_none();
         let added: Vec<&Step> = after.steps.iter().filter(is_new).collect();
 
-        let story = timed_clauses(&after, &added, usize::MAX);
+        let story = timed_clauses(&after, &added);
         stories.push(story.unwrap_or_else(|| edit.clause(&setting.value)));
     }
     Some(stories.join(", or if "))

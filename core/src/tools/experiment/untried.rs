@@ -1,17 +1,22 @@
 //! Finds what a variant asks about although its runs cannot show it.
 
+use std::fmt::Debug;
+
 use super::columns::ExperimentColumn;
 use crate::base::collections::FlatSet;
+use crate::base::ids::ServiceId;
 use crate::base::units::Duration;
 use crate::run::console::beginning;
+use crate::run::moments::{MomentEvent, MomentId, RunMoments, ServiceTransition};
 use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::step_log::StepEvent;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::context::OverrideEffect;
 use crate::state::message::{Message, answer};
-use crate::state::model::{Service, TaskSpec};
+use crate::state::model::{Service, TaskSpec, UpdateConfig};
 use crate::state::registry::{declared_image, is_missing};
 use crate::swarm::Swarm;
-use crate::swarm::cause_log::{CauseEntry, TaskEvent};
+use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent};
 
 /// A setting that a run has stored, but never acted on.
 pub(super) struct UnusedSetting {
@@ -30,12 +35,78 @@ impl UnusedSetting {
     }
 }
 
-/// Returns the settings that the model does not read, and those that only matter in events which
-/// the run does not have.
-pub(super) fn unused_settings(swarm: &Swarm, has_events: bool) -> Vec<UnusedSetting> {
-    let mut entries = swarm.causes.entries();
-    let has_ended_task =
-        entries.any(|(_, it)| matches!(it, CauseEntry::Task(_, TaskEvent::Ended(..))));
+/// What has happened to a service that puts its settings to use.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum SettingUse {
+    Update,
+    /// A task that replaces another has been lost, which an update may count as a failure.
+    FailedUpdate,
+    Rollback,
+    /// The restart policy has decided about a task.
+    Restart,
+    Stop,
+}
+
+fn uses(moments: &RunMoments<'_>) -> FlatSet<(Option<ServiceId>, SettingUse)> {
+    use ShutdownReason::{ScaledDown, ServiceRemoved, Updated};
+
+    let mut uses = FlatSet::new();
+    for moment in moments.list() {
+        if let MomentEvent::Service(service, ServiceTransition::Spec(event)) = moment.event {
+            let kind = match event {
+                SpecEvent::Updated => SettingUse::Update,
+                SpecEvent::RolledBack | SpecEvent::RolledBackItself => SettingUse::Rollback,
+                SpecEvent::Scaled => continue,
+            };
+            uses.insert((Some(service.id), kind));
+        }
+    }
+
+    for task in moments
+        .tasks
+        .values()
+        .filter(|task| task.departed.is_some())
+    {
+        let service = task.last.created.service_id;
+        if !matches!(
+            task.shutdown_reason,
+            Some(Updated | ScaledDown | ServiceRemoved)
+        ) {
+            uses.insert((service, SettingUse::Restart));
+            if task.predecessor.is_some() {
+                uses.insert((service, SettingUse::FailedUpdate));
+            }
+        }
+
+        if task
+            .process_ended
+            .is_some_and(|end| is_graceful(moments, end))
+        {
+            uses.insert((service, SettingUse::Stop));
+        }
+    }
+    uses
+}
+
+/// Whether a process has ended after a signal, and not by itself or with the power of its machine.
+fn is_graceful(moments: &RunMoments<'_>, end: MomentId) -> bool {
+    let cause = moments.causes(end).next().map(|it| &it.event);
+    matches!(
+        moments[end].event,
+        MomentEvent::ProcessEnded {
+            is_ordered: true,
+            ..
+        }
+    ) && !matches!(cause, Some(MomentEvent::Setback(_, NodeSetback::PowerLost)))
+}
+
+/// Returns the settings that the model does not read, and those that no moment of a run has used.
+pub(super) fn unused_settings(column: &ExperimentColumn, run: &Simulation) -> Vec<UnusedSetting> {
+    let swarm = run.swarm();
+    let moments = RunMoments::new(run);
+    let uses = uses(&moments);
+    // Several changes of how a service is updated apply to its rollbacks as well.
+    let names_rollback = column.changes.iter().any(|it| it.contains("rollback-"));
 
     let mut settings = Vec::new();
     for container in swarm.standalones().iter() {
@@ -43,42 +114,63 @@ pub(super) fn unused_settings(swarm: &Swarm, has_events: bool) -> Vec<UnusedSett
     }
     for service in swarm.kernel.store.services() {
         settings.extend(unread_settings(service.name(), &service.spec.task));
-        if has_events {
+        if !moments.is_complete() {
             continue;
         }
 
-        settings.push(update_settings(service));
-        // Even without events, a task may end by itself.
-        if !has_ended_task {
-            settings.push(stop_settings(service));
+        let has_had = |kind| uses.contains(&(Some(service.id), kind));
+        settings.extend(idle_settings(service, &has_had));
+        if names_rollback && service.spec.rollback.is_some() && !has_had(SettingUse::Rollback) {
+            settings.push(UnusedSetting {
+                reason: answer::never_rolled_back(service.name()),
+                is_optional: true,
+                value: format!("{:?}", service.spec.rollback),
+            });
         }
     }
     settings
 }
 
-/// Returns the settings that only matter when a service is updated or rolled back.
-fn update_settings(service: &Service) -> UnusedSetting {
+/// Returns the settings of a service that only matter in events which it has not had.
+fn idle_settings(service: &Service, has_had: &dyn Fn(SettingUse) -> bool) -> Vec<UnusedSetting> {
     let spec = &service.spec;
-    let updates = [spec.update, spec.rollback].map(Option::unwrap_or_default);
-    UnusedSetting {
-        reason: answer::never_updated(service.name()),
-        is_optional: false,
-        value: format!("{updates:?}"),
+    let container = &spec.task.container;
+    let mut update = spec.update.unwrap_or_default();
+    // A change that adds a health check also prolongs the monitoring, which nobody has asked about.
+    if container.healthcheck.is_some() {
+        update.monitor_ns = UpdateConfig::default().monitor_ns;
     }
-}
 
-/// Returns the settings that only matter when a task of a service ends.
-fn stop_settings(service: &Service) -> UnusedSetting {
-    let restart = service.spec.task.restart.unwrap_or_default();
-    let container = &service.spec.task.container;
-    UnusedSetting {
-        reason: answer::never_stopped(service.name()),
-        is_optional: false,
-        value: format!(
-            "{restart:?} {:?} {}",
-            container.stop_grace_period_ns, container.stop_signal
-        ),
+    let mut settings = Vec::new();
+    let mut add = |reason: fn(&str) -> Message, value: &dyn Debug| {
+        settings.push(UnusedSetting {
+            reason: reason(service.name()),
+            is_optional: false,
+            value: format!("{value:?}"),
+        });
+    };
+
+    if !has_had(SettingUse::Update) {
+        add(answer::never_updated, &update);
+    } else if !has_had(SettingUse::FailedUpdate) {
+        add(
+            answer::update_never_fails,
+            &(update.failure_action, update.max_failure_ratio),
+        );
     }
+    if !has_had(SettingUse::Restart) {
+        add(
+            answer::never_restarted,
+            &spec.task.restart.unwrap_or_default(),
+        );
+    }
+    if !has_had(SettingUse::Stop) {
+        add(
+            answer::never_stopped,
+            &(container.stop_grace_period_ns, &container.stop_signal),
+        );
+    }
+    settings
 }
 
 /// Returns the settings that the kernel of a real node would enforce.
@@ -130,8 +222,18 @@ pub(super) fn idle_change(
 
 /// Returns the failures and repairs that had nothing to act on.
 pub(super) fn idle_steps(run: &Simulation) -> impl Iterator<Item = Message> {
-    let faults = run.idle_faults().iter();
-    faults.map(|it| answer::step_is_idle(Duration(it.at_ns.0), &it.why))
+    run.step_log().events().filter_map(|event| match event {
+        StepEvent::Idle(at, why) => Some(answer::step_is_idle(Duration(at.0), &why.to_string())),
+        _ => None,
+    })
+}
+
+/// Returns why the swarm has refused steps, which is a result and leaves nothing untried.
+pub(super) fn refusals(run: &Simulation) -> impl Iterator<Item = Message> {
+    run.step_log().events().filter_map(|event| match event {
+        StepEvent::Refused(why) => Some(why.clone()),
+        _ => None,
+    })
 }
 
 /// Returns the images that a run has pulled, although `swarmlab shell` does not know their tags.

@@ -85,6 +85,7 @@ impl From<FactRecord> for KeptFact {
             place: record.place,
             shape: record.shape,
             exits_with_zero: false,
+            is_rollback: false,
             unmasked_hash: None,
             is_as_created: record.is_as_created,
         }))

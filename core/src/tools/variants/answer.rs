@@ -1,497 +1,377 @@
-//! Answers an experiment for a variant: a sentence with the outcome, and then labelled lines.
+//! Chooses the statements that answer an experiment for one variant, in a line or two.
 
-use super::cell::is_frequent;
-use super::differences::VariantGroups;
-use super::harms::FactGrid;
-use super::label::AnswerLabel;
-use super::rows::{RowFacts, pooled};
-use super::statement::{self, Statement};
-use super::{FactTopic, OutcomeFact, OutcomeGap, VariantOutcome, fate_lines, sentence};
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::run::cause::command_name::shortened;
-use crate::run::moments::comparison::RunFates;
-use crate::state::message::{CommandLine, Message, answer, compare, joined};
+use std::cmp::Reverse;
 
-/// An answer speaks of at most this many services one by one.
-pub(super) const NAME_COUNT_MAX: usize = 2;
+use super::differences::VariantContrast;
+use super::statement::{
+    FactKey, OWN_RUN, RunSet, Statement, StatementBasis, VariantSample, in_runs,
+};
+use super::{FactTopic, FactValue, OutcomeFact, sentence};
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::run::moments::comparison::{NodeFate, TaskFate};
+use crate::run::scenario::MeasuredTopic;
+use crate::state::message::{Message, answer};
+
+/// A sentence that an answer can do without is only added up to this length, in English.
+const LENGTH_MAX: usize = 135;
+/// An answer states this many harms, however long they are.
+const HARM_COUNT_MIN: usize = 2;
+/// An answer has at most this many sentences on one topic.
+const TOPIC_SENTENCE_COUNT_MAX: usize = 3;
 /// An answer gives at most this many reasons why it cannot tell.
-const UNTRIED_COUNT_MAX: usize = 3;
-/// An answer quotes at most this many characters of a command's output.
-const OUTPUT_LENGTH_MAX: usize = 240;
+const UNTRIED_COUNT_MAX: usize = 2;
 
-/// How important a sentence is. The playground has no room for details beside its pictures.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum SentenceWeight {
-    /// The sentence is in the first line of the answer.
-    Outcome,
-    /// The sentence tells the variants apart.
-    Deciding,
-    /// The sentence says whether a variant has a harm.
-    Supporting,
-    Detail,
+/// Whether an answer may state a fact even though it is harmless and the same in all variants.
+pub(super) fn is_basic(fact: &OutcomeFact) -> bool {
+    use FactTopic::{Container, Failed, Outage, Output, Quorum, Requests, Update};
+    matches!(
+        fact.topic,
+        Outage | Quorum | Update | Failed | Container | Output
+    ) || fact.key() == (Requests, "", 0)
+        || is_removed_service(fact)
 }
 
-/// A sentence of an answer.
-#[derive(Clone, Debug)]
-pub(super) struct AnswerSentence {
-    pub(super) message: Message,
-    /// Absent for a sentence about the experiment itself.
-    pub(super) label: Option<AnswerLabel>,
-    pub(super) weight: SentenceWeight,
+fn is_removed_service(fact: &OutcomeFact) -> bool {
+    fact.topic == FactTopic::Tasks && fact.meaning == FactValue::Removed
 }
 
-impl AnswerSentence {
-    const fn opening(message: Message) -> Self {
+pub(super) fn is_measured(measured: &MeasuredTopic, (topic, subject, _): FactKey<'_>) -> bool {
+    let has_subject = match &measured.subject {
+        Some(name) => name == subject,
+        // The fact about all clients together has no subject.
+        None => topic != FactTopic::Requests || subject.is_empty(),
+    };
+    measured.topic == topic && has_subject
+}
+
+/// How much an answer needs a statement.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SentenceNeed {
+    Required,
+    IfRoom,
+}
+
+#[derive(Clone)]
+enum AnswerPart {
+    /// The statement with this index.
+    Statement(usize),
+    /// A sentence about the experiment, and not about some runs.
+    Remark(Message),
+}
+
+/// The answer for one variant.
+#[derive(Clone)]
+pub(super) struct VariantAnswer<'s, 'f> {
+    pub(super) sample: &'s VariantSample<'f>,
+    parts: Vec<AnswerPart>,
+    /// The runs that show the whole answer.
+    pub(super) runs: RunSet,
+    /// Whether the run with the scenario's own seed is shown, so that the answer should fit it.
+    follows_own_run: bool,
+}
+
+impl<'s, 'f> VariantAnswer<'s, 'f> {
+    fn new(sample: &'s VariantSample<'f>, follows_own_run: bool) -> Self {
+        let mut parts = Vec::new();
+        if sample.runs[OWN_RUN].has_error() {
+            parts.push(AnswerPart::Remark(answer::harm(answer::has_errors())));
+        }
         Self {
-            message,
-            label: None,
-            weight: SentenceWeight::Outcome,
+            sample,
+            parts,
+            runs: (0..sample.runs.len()).collect(),
+            follows_own_run,
         }
     }
 
-    const fn detail(label: AnswerLabel, message: Message) -> Self {
-        Self {
-            message,
-            label: Some(label),
-            weight: SentenceWeight::Detail,
-        }
-    }
-
-    pub(super) fn is_outcome(&self) -> bool {
-        self.weight == SentenceWeight::Outcome
-    }
-}
-
-/// The answer for one variant, or for several that do not differ.
-pub(super) struct GroupAnswer<'f> {
-    pub(super) variants: Vec<usize>,
-    /// The outcome, followed by the sentences of each label.
-    pub(super) sentences: Vec<AnswerSentence>,
-    /// Whether any run has a harm.
-    pub(super) is_bad: bool,
-    /// Whether most runs end with a harm.
-    pub(super) is_lasting: bool,
-    /// Whether the answer is for a baseline in which nothing happens.
-    pub(super) is_idle: bool,
-    /// The statements that need evidence, the most important first.
-    pub(super) statements: Vec<Statement<'f>>,
-}
-
-impl GroupAnswer<'_> {
-    /// Returns all sentences as one message.
-    pub(super) fn message(&self) -> Message {
-        let sentences = self.sentences.iter().map(|it| it.message.clone());
-        joined(sentences, answer::sentences).unwrap_or_else(answer::nothing_wrong)
-    }
-}
-
-/// How many runs have a harm.
-struct HarmedRunCounts {
-    ever: usize,
-    at_end: usize,
-}
-
-impl HarmedRunCounts {
-    fn new(grid: &FactGrid<'_>, runs: &[&VariantOutcome]) -> Self {
-        let harms_of = |run: usize| grid.iter().filter_map(move |row| row[run]?.harm);
-        let ever = (0..runs.len())
-            .filter(|&run| harms_of(run).next().is_some())
-            .count();
-        let at_end = (0..runs.len())
-            .filter(|&run| runs[run].has_failing_requests || harms_of(run).any(|it| it.is_lasting))
-            .count();
-        Self { ever, at_end }
-    }
-}
-
-/// What all answers of an experiment are made from.
-pub(super) struct AnswerWriter<'a, 'f> {
-    pub(super) rows: &'a [RowFacts<'f>],
-    pub(super) groups: &'a VariantGroups,
-    /// The run of each variant with the scenario's seed.
-    pub(super) first_runs: &'a [VariantOutcome],
-}
-
-impl<'f> AnswerWriter<'_, 'f> {
-    /// Answers for a group of `variants`. `runs` has their counted runs, variant by variant.
-    pub(super) fn answer(&self, variants: &[usize], runs: &[&VariantOutcome]) -> GroupAnswer<'f> {
-        // The grid has the fact of each row in each of `runs`.
-        let grid = pooled(self.rows, variants);
-        let harmed = HarmedRunCounts::new(&grid, runs);
-        let is_bad = harmed.ever > 0;
-
-        let mut statements = self.statements(variants, &grid, runs.len());
-        let mut sentences = self.opening(variants, runs);
-        let is_idle = !is_bad && sentences.is_empty() && self.is_uneventful_baseline(runs);
-
-        let outcome = if is_idle {
-            // Keep the outputs, so that those of the other variants can be compared with them.
-            statements.retain(|it| it.fact().topic == FactTopic::Output);
-            sentences.push(AnswerSentence::opening(answer::nothing_changes()));
-            None
-        } else {
-            sentences.extend(self.on_fates(runs));
-            self.outcome_index(variants, &statements)
-                .filter(|&index| is_conclusive(&statements[index], runs))
-        };
-        if let Some(index) = outcome {
-            // The outcome moves to the front, so that it is the first to get evidence.
-            statements[..=index].rotate_right(1);
-        }
-        self.add_statements(&statements, outcome.is_some(), &mut sentences);
-
-        // Add the details that no statement covers.
-        sentences.extend(self.on_requested_outputs(runs));
-        sentences.extend(on_failing_requests(runs));
-        sentences.extend(on_unstated_harms(&statements, harmed.ever, runs.len()));
-        if !is_bad && !runs.iter().any(|it| it.is_baseline) {
-            sentences.extend(self.on_unaffected());
-        }
-
-        // Every answer begins with an outcome, and goes on label by label.
-        if !sentences.iter().any(AnswerSentence::is_outcome) {
-            sentences.push(AnswerSentence::opening(answer::nothing_wrong()));
-        }
-        sentences.order_by_key(|it| (!it.is_outcome(), it.label));
-
-        GroupAnswer {
-            variants: variants.to_vec(),
-            sentences,
-            is_bad,
-            is_lasting: harmed.at_end * 2 > runs.len(),
-            is_idle,
-            statements,
-        }
-    }
-
-    /// Whether `runs` are of a baseline in which nothing happens, and which is only there for
-    /// comparison with variants that have events.
-    fn is_uneventful_baseline(&self, runs: &[&VariantOutcome]) -> bool {
-        runs.iter().all(|it| it.is_baseline && !it.is_eventful())
-            && self.first_runs.iter().any(|it| it.has_events)
-    }
-
-    /// Adds the sentence of each statement that belongs in the answer, unless it is there already.
-    fn add_statements(
-        &self,
-        statements: &[Statement<'_>],
-        is_first_outcome: bool,
-        sentences: &mut Vec<AnswerSentence>,
-    ) {
-        for (index, statement) in statements.iter().enumerate() {
-            let is_repeated = sentences.iter().any(|it| it.message == statement.sentence);
-            if !statement.is_in_answer || is_repeated {
-                continue;
+    /// Returns the answer that states exactly these topics, in their order.
+    pub(super) fn measuring(
+        sample: &'s VariantSample<'f>,
+        measure: &[MeasuredTopic],
+        follows_own_run: bool,
+    ) -> Self {
+        let mut answer = Self::new(sample, follows_own_run);
+        for measured in measure {
+            let has_key = |key: &FactKey<'_>| is_measured(measured, *key);
+            answer.add_each_key(SentenceNeed::Required, &has_key);
+            if !answer.states(&|it| it.keys.iter().any(has_key)) {
+                answer
+                    .parts
+                    .push(AnswerPart::Remark(answer::nothing_measured(
+                        &measured.to_string(),
+                    )));
             }
+        }
+        answer
+    }
 
-            let weight = if is_first_outcome && index == 0 {
-                SentenceWeight::Outcome
+    /// Returns the answer without a measure: the harms, and what is different at the end.
+    pub(super) fn short(
+        sample: &'s VariantSample<'f>,
+        contrast: &VariantContrast<'f>,
+        follows_own_run: bool,
+    ) -> Self {
+        use SentenceNeed::{IfRoom, Required};
+
+        let mut answer = Self::new(sample, follows_own_run);
+        answer.add_harms();
+        let is_harmless = !answer.states(&|it| it.harm.is_some());
+        let need = if is_harmless { Required } else { IfRoom };
+
+        if contrast.affects_managers {
+            answer.add_best(need, &|it| it.is_on(FactTopic::Quorum));
+        }
+        answer.add_best(Required, &|it| it.fact().is_some_and(is_removed_service));
+        answer.add_services_up();
+        if let Some(key) = contrast.from_others.first() {
+            answer.add_key(Required, key);
+        }
+        if is_harmless {
+            answer.add_best(Required, &|it| it.is_on(FactTopic::Failed));
+        }
+
+        answer.add_task_change(need);
+        answer.add_other_changes(contrast);
+        // Failed requests are always told.
+        answer.add_best(Required, &|it| {
+            it.is_on(FactTopic::Requests)
+                && it
+                    .fact()
+                    .is_some_and(|it| it.meaning != FactValue::NoneFail)
+        });
+        answer
+    }
+
+    fn add_harms(&mut self) {
+        let mut count = 0;
+        for (index, statement) in self.sample.statements.iter().enumerate() {
+            let need = if count < HARM_COUNT_MIN {
+                SentenceNeed::Required
             } else {
-                self.weight(statement)
+                SentenceNeed::IfRoom
             };
-            sentences.push(AnswerSentence {
-                message: statement.sentence.clone(),
-                label: Some(AnswerLabel::from_topic(statement.fact().topic)),
-                weight,
+            if statement.harm.is_some() && self.fits(statement) && self.add(need, index) {
+                count += 1;
+            }
+        }
+    }
+
+    /// Says which services stay up, unless the answer is about one that does not.
+    fn add_services_up(&mut self) {
+        if !self.states(&|it| it.is_on(FactTopic::Outage)) {
+            let is_up = |it: &OutcomeFact| it.meaning == FactValue::StaysUp && !it.exits_with_zero;
+            self.add_best(SentenceNeed::Required, &|it| it.fact().is_some_and(is_up));
+        }
+    }
+
+    fn add_task_change(&mut self, need: SentenceNeed) {
+        let states_removal = self.states(&|it| it.fact().is_some_and(is_removed_service));
+        self.add_best(need, &|it| {
+            let is_removal = matches!(it.basis, StatementBasis::Tasks(TaskFate::Removed));
+            it.is_task_change() && !(is_removal && states_removal)
+        });
+    }
+
+    /// Adds what else is different at the end, as far as there is room.
+    fn add_other_changes(&mut self, contrast: &VariantContrast<'f>) {
+        use NodeFate::{BackUnnoticed, Left, ReturnsEmpty};
+        use SentenceNeed::{IfRoom, Required};
+
+        if let Some(key) = contrast.last_reading {
+            // Of a longer output, a sentence only says that its command succeeds.
+            let is_only_news = !self.states(&|it| it.harm.is_some() || it.is_task_change());
+            self.add_best(Required, &|it| {
+                it.keys.contains(&key)
+                    && (is_only_news || it.fact().is_some_and(|fact| fact.amount <= 1))
             });
         }
-    }
-
-    /// Returns the harms, the worst first, then the services that stay up, and then what differs.
-    fn statements(
-        &self,
-        variants: &[usize],
-        grid: &FactGrid<'f>,
-        run_count: usize,
-    ) -> Vec<Statement<'f>> {
-        let mut statements = statement::on_harms(grid, run_count);
-        statements.extend(statement::on_services_up(grid, run_count));
-
-        let stated_rows = statements.iter().flat_map(Statement::rows).collect();
-        let others: Vec<usize> = (0..self.first_runs.len())
-            .filter(|it| !variants.contains(it))
-            .collect();
-        let other_grid = pooled(self.rows, &others);
-        let differences = self
-            .groups
-            .differences(self.rows, grid, &other_grid, &stated_rows);
-        for group in differences {
-            let mut statement = Statement::new(group, run_count);
-            let is_in_table = statement
-                .rows()
-                .all(|row| self.groups.tabled.contains(&row));
-            statement.is_in_answer = !is_in_table;
-            statements.push(statement);
+        self.add_best(Required, &|it| {
+            it.is_on(FactTopic::Container)
+                && it.fact().is_some_and(|it| it.meaning != FactValue::Removed)
+        });
+        for (rank, key @ (topic, ..)) in contrast.from_baseline.iter().enumerate() {
+            let is_main_change =
+                rank == 0 && !matches!(topic, FactTopic::Workers | FactTopic::Update);
+            self.add_key(if is_main_change { Required } else { IfRoom }, key);
+        }
+        self.add_task_change(IfRoom);
+        for key @ (topic, ..) in &contrast.from_others {
+            // The cells of the timetables show where tasks run.
+            if *topic != FactTopic::Nodes {
+                self.add_key(IfRoom, key);
+            }
         }
 
-        statements.order_by_key(|it| !it.is_in_answer);
-        statements
+        // The fate of a node is news only if the question does not say it, or if nothing else is.
+        self.add_best(IfRoom, &|it| {
+            matches!(
+                it.basis,
+                StatementBasis::Nodes(ReturnsEmpty | BackUnnoticed | Left)
+            )
+        });
+        self.add_best(IfRoom, &|it| {
+            matches!(it.basis, StatementBasis::Tasks(TaskFate::Kept))
+        });
+        if !self.states(&|it| it.harm.is_some() || it.is_task_change()) {
+            self.add_best(IfRoom, &|it| matches!(it.basis, StatementBasis::Nodes(_)));
+        }
     }
 
-    /// Chooses the statement that the answer begins with: the worst frequent harm, or else the
-    /// difference that people ask about most.
-    fn outcome_index(&self, variants: &[usize], statements: &[Statement<'_>]) -> Option<usize> {
-        let first_with = |holds: &dyn Fn(&OutcomeFact) -> bool| {
-            statements
-                .iter()
-                .position(|statement| statement.can_be_outcome() && holds(statement.fact()))
+    /// Adds the facts that tell the variant from those with the same answer.
+    pub(super) fn add_distinction(&mut self, key: &FactKey<'_>) {
+        self.add_each_key(SentenceNeed::Required, &|it| it == key);
+    }
+
+    fn add_key(&mut self, need: SentenceNeed, key: &FactKey<'_>) {
+        self.add_best(need, &|it| {
+            it.keys.iter().any(|it| it == key) && !it.fact().is_some_and(is_no_news)
+        });
+    }
+
+    /// Adds a statement for each of the first selected keys, however rare it is.
+    fn add_each_key(&mut self, need: SentenceNeed, is_selected: &dyn Fn(&FactKey<'_>) -> bool) {
+        for _ in 0..TOPIC_SENTENCE_COUNT_MAX {
+            if let Some(index) = self.best(&|it| it.keys.iter().any(is_selected)) {
+                self.add(need, index);
+            }
+        }
+    }
+
+    /// Adds the best of the selected statements, if it is true of most runs of the answer so far.
+    fn add_best(&mut self, need: SentenceNeed, is_selected: &dyn Fn(&Statement<'f>) -> bool) {
+        let Some(index) = self.best(is_selected) else {
+            return;
         };
-        let is_asked_quorum =
-            |fact: &OutcomeFact| fact.topic == FactTopic::Quorum && self.groups.asks_for_quorum;
 
-        first_with(&|fact| fact.harm.is_some())
-            .or_else(|| first_with(&is_asked_quorum))
-            .or_else(|| self.main_difference(variants, statements))
-            .or_else(|| first_with(&|fact| fact.is_bad))
-            .or_else(|| statements.iter().position(|it| it.is_in_answer))
+        let statement = &self.sample.statements[index];
+        let is_usual =
+            self.sample.count(&self.shared_runs(statement)) * 2 >= self.sample.count(&self.runs);
+        if is_usual || (need == SentenceNeed::Required && statement.fact().is_some()) {
+            self.add(need, index);
+        }
     }
 
-    /// Returns the index of the statement that has the first notable row. The rows are sorted by
-    /// their importance.
-    fn main_difference(&self, variants: &[usize], statements: &[Statement<'_>]) -> Option<usize> {
-        statements
-            .iter()
-            .enumerate()
-            .filter(|(_, statement)| statement.can_be_outcome())
-            .filter_map(|(index, statement)| {
-                let first_row = statement
-                    .rows()
-                    .filter(|&row| self.is_notable(&self.rows[row], variants))
-                    .min()?;
-                Some((first_row, index))
+    /// Returns the worst of the selected statements that fits, or else the most common. It skips
+    /// those on something that the answer has stated.
+    fn best(&self, is_selected: &dyn Fn(&Statement<'f>) -> bool) -> Option<usize> {
+        let stated: FlatSet<usize> = self.indexes().collect();
+        let statements = self.sample.statements.iter().enumerate();
+        let (index, _) = statements
+            .filter(|(index, it)| {
+                !stated.contains(index) && is_selected(it) && self.sample.count(&it.runs) > 0
             })
-            .min()
-            .map(|(_, index)| index)
+            .filter(|(_, it)| !self.states(&|earlier| !earlier.keys.is_disjoint(&it.keys)))
+            .min_by_key(|(_, it)| {
+                let severity = self.fits(it).then(|| it.severity());
+                Reverse((severity, self.sample.count(&self.shared_runs(it))))
+            })?;
+        Some(index)
     }
 
-    /// Whether a row without a harm in `variants` is worth beginning their answer with.
-    fn is_notable(&self, facts: &RowFacts<'_>, variants: &[usize]) -> bool {
-        let row = &facts.row;
+    fn shared_runs(&self, statement: &Statement<'f>) -> RunSet {
+        self.runs.intersection(&statement.runs).copied().collect()
+    }
 
-        // A good result is only notable if another variant has a bad one.
-        let is_routine = match row.topic {
-            FactTopic::Outage => !row.has_harm,
-            FactTopic::Requests => (0..self.first_runs.len())
-                .flat_map(|variant| facts.counted(variant).iter().flatten())
-                .all(|fact| !fact.is_bad || statement::counts_few_requests(fact)),
-            _ => false,
-        };
-        if is_routine || row.gap < OutcomeGap::Small {
+    /// Whether a statement and the answer so far are together true of a run that can be shown.
+    fn fits(&self, statement: &Statement<'f>) -> bool {
+        let is_in_most_runs = self.sample.count(&statement.runs) * 2 > self.sample.total();
+        let suits_shown_run =
+            !self.follows_own_run || statement.runs.contains(&OWN_RUN) || is_in_most_runs;
+        suits_shown_run && self.sample.is_frequent(&self.shared_runs(statement))
+    }
+
+    /// Returns whether there was room for the statement.
+    fn add(&mut self, need: SentenceNeed, index: usize) -> bool {
+        self.parts.push(AnswerPart::Statement(index));
+        let length: usize = self
+            .stated_sentences()
+            .iter()
+            .map(|it| it.to_string().len() + 2)
+            .sum();
+        if need == SentenceNeed::IfRoom && length > LENGTH_MAX {
+            self.parts.pop();
             return false;
         }
 
-        // Beside a baseline, each variant is a question of its own, whatever the others do.
-        let baseline = self.first_runs.iter().position(|it| it.is_baseline);
-        baseline.is_none_or(|baseline| {
-            let samples = facts.samples();
-            variants.contains(&baseline)
-                || samples[baseline].gap_between(&samples[variants[0]]) >= OutcomeGap::Small
+        // A rare statement is told with its count, but does not decide which run is shown.
+        let shared = self.shared_runs(&self.sample.statements[index]);
+        if self.sample.is_frequent(&shared) {
+            self.runs = shared;
+        }
+        true
+    }
+
+    pub(super) fn indexes(&self) -> impl Iterator<Item = usize> {
+        self.parts.iter().filter_map(|part| match part {
+            AnswerPart::Statement(index) => Some(*index),
+            AnswerPart::Remark(_) => None,
         })
     }
 
-    /// Quotes the commands that only some variants run. No row compares their outputs.
-    fn on_requested_outputs(&self, runs: &[&VariantOutcome]) -> Vec<AnswerSentence> {
-        let mut by_step: FlatMap<_, Vec<&OutcomeFact>> = FlatMap::new();
-        for fact in runs.iter().flat_map(|run| outputs(run)) {
-            by_step
-                .entry((fact.place, &fact.subject))
-                .or_default()
-                .push(fact);
-        }
-
-        let is_shared = |command: &String| {
-            self.first_runs
-                .iter()
-                .all(|run| outputs(run).any(|it| it.subject == *command))
-        };
-        by_step
-            .values()
-            .filter(|facts| !is_shared(&facts[0].subject))
-            .map(|facts| AnswerSentence::detail(AnswerLabel::Commands, quote_output(facts)))
-            .collect()
+    pub(super) fn states(&self, is_selected: &dyn Fn(&Statement<'f>) -> bool) -> bool {
+        self.indexes()
+            .any(|index| is_selected(&self.sample.statements[index]))
     }
 
-    fn weight(&self, statement: &Statement<'_>) -> SentenceWeight {
-        let is_deciding = statement
-            .rows()
-            .any(|row| self.groups.deciding.contains(&row));
-        let has_harm = statement.rows().any(|row| self.rows[row].row.has_harm);
-
-        // If the question is about the quorum, harmless differences are beside the point.
-        let is_to_the_point = has_harm || !self.groups.asks_for_quorum;
-        if is_deciding && !statement.is_side_effect() && is_to_the_point {
-            SentenceWeight::Deciding
-        } else if is_deciding || has_harm || statement.fact().topic == FactTopic::Outage {
-            SentenceWeight::Supporting
-        } else {
-            SentenceWeight::Detail
-        }
+    fn stated_sentences(&self) -> Vec<Message> {
+        let sentences = self.parts.iter().map(|part| match part {
+            AnswerPart::Statement(index) => self
+                .sample
+                .counted_sentence(&self.sample.statements[*index]),
+            AnswerPart::Remark(remark) => remark.clone(),
+        });
+        sentences.collect()
     }
 
-    /// Returns the sentences that come before all others: that the question was not tried as asked,
-    /// or that nothing differs.
-    fn opening(&self, variants: &[usize], runs: &[&VariantOutcome]) -> Vec<AnswerSentence> {
-        if variants.iter().any(|&it| self.first_runs[it].has_error()) {
-            return vec![AnswerSentence::opening(answer::harm(answer::has_errors()))];
+    /// Returns the sentences, of which there is at least one. What the runs cannot tell comes last.
+    pub(super) fn sentences(&self) -> Vec<Message> {
+        let mut sentences = self.stated_sentences();
+        sentences.extend(on_untried(self.sample));
+        if sentences.is_empty() {
+            sentences.push(answer::nothing_wrong());
         }
-
-        let mut sentences = on_untried(runs, runs.len() / variants.len());
-        let are_all_alike = variants.len() > 1 && variants.len() == self.first_runs.len();
-        if sentences.is_empty() && are_all_alike {
-            sentences.push(match self.rows.iter().map(|it| it.row.gap).max() {
-                Some(OutcomeGap::None) => answer::no_difference(),
-                _ => answer::only_chance(),
-            });
-        }
-        sentences.into_iter().map(AnswerSentence::opening).collect()
-    }
-
-    /// Returns the lines on tasks and nodes, unless nothing happens in any variant.
-    fn on_fates(&self, runs: &[&VariantOutcome]) -> Vec<AnswerSentence> {
-        if !self.first_runs.iter().any(VariantOutcome::is_eventful) {
-            return Vec::new();
-        }
-
-        let fates: Option<Vec<&RunFates>> = runs.iter().map(|it| it.fates.as_ref()).collect();
-        let (tasks, nodes) = match fates {
-            Some(fates) => (fate_lines::on_tasks(&fates), fate_lines::on_nodes(&fates)),
-            None => (
-                vec![answer::too_long_to_follow()],
-                vec![answer::too_long_to_follow()],
-            ),
-        };
-        let tasks = tasks
-            .into_iter()
-            .map(|it| AnswerSentence::detail(AnswerLabel::Tasks, it));
-        let nodes = nodes
-            .into_iter()
-            .map(|it| AnswerSentence::detail(AnswerLabel::Nodes, it));
-        tasks.chain(nodes).collect()
-    }
-
-    /// Names the services that a change leaves alone, if there is no line on tasks to say so.
-    fn on_unaffected(&self) -> Option<AnswerSentence> {
-        let differs_from_baseline =
-            self.groups.groups.len() > 1 && self.first_runs.iter().any(|it| it.is_baseline);
-        let has_line_on_tasks = self.first_runs.iter().any(VariantOutcome::is_eventful);
-        if !differs_from_baseline || has_line_on_tasks {
-            return None;
-        }
-
-        let service_rows = || {
-            self.rows
-                .iter()
-                .map(|it| &it.row)
-                .filter(|it| it.topic.is_of_service())
-        };
-        let affected: FlatSet<&str> = service_rows()
-            .filter(|it| it.gap >= OutcomeGap::Small || it.has_bad_outcome())
-            .map(|it| it.subject.as_str())
-            .collect();
-        let unaffected: Vec<&str> = service_rows()
-            .map(|row| row.subject.as_str())
-            .filter(|name| !affected.contains(name))
-            .collect();
-        if unaffected.is_empty() {
-            return None;
-        }
-
-        let services = sentence::each_of(unaffected.into_iter());
-        Some(AnswerSentence::detail(
-            AnswerLabel::Service,
-            answer::unaffected(services),
-        ))
+        sentences
     }
 }
 
-/// Whether a statement answers the question. A good result does not if the runs could not try what
-/// was asked.
-fn is_conclusive(statement: &Statement<'_>, runs: &[&VariantOutcome]) -> bool {
-    statement.fact().is_bad || runs.iter().all(|it| it.untried.is_empty())
+/// Whether a fact only repeats that a service is down, or how the swarm was set up.
+fn is_no_news(fact: &OutcomeFact) -> bool {
+    match fact.topic {
+        FactTopic::Nodes | FactTopic::Zones | FactTopic::Shortage => fact.amount == 0,
+        FactTopic::Tasks | FactTopic::Fewest => {
+            fact.amount == 0 && fact.is_bad && fact.harm.is_none()
+        }
+        topic => topic.is_from_listed_state() && fact.is_as_created,
+    }
 }
 
 /// Returns a sentence for each of the first reasons why the runs cannot tell what a change does.
-/// The sentence counts its runs, unless the reason holds in all runs of some variant.
-fn on_untried(runs: &[&VariantOutcome], runs_per_variant: usize) -> Vec<Message> {
-    let mut reasons: Vec<&Message> = Vec::new();
-    for reason in runs.iter().flat_map(|run| &run.untried) {
-        if reasons.len() < UNTRIED_COUNT_MAX && !reasons.contains(&reason) {
-            reasons.push(reason);
+pub(super) fn on_untried(sample: &VariantSample<'_>) -> Vec<Message> {
+    let runs = || sample.counted_runs().map(|run| sample.runs[run]);
+
+    // A setting has been tried if any run has used it.
+    let mut counts: Vec<(&Message, usize)> = Vec::new();
+    for reason in &sample.runs[OWN_RUN].unused_settings {
+        if runs().all(|run| run.unused_settings.contains(reason)) {
+            counts.push((reason, sample.total()));
+        }
+    }
+    for reason in runs().flat_map(|run| &run.untried) {
+        if counts.len() < UNTRIED_COUNT_MAX && counts.iter().all(|(earlier, _)| *earlier != reason)
+        {
+            counts.push((
+                reason,
+                runs().filter(|run| run.untried.contains(reason)).count(),
+            ));
         }
     }
 
-    let mut sentences = Vec::new();
-    for reason in reasons {
-        let has_reason = |run: &&VariantOutcome| run.untried.contains(reason);
-        let is_certain = runs
-            .chunks(runs_per_variant)
-            .any(|of_variant| of_variant.iter().all(has_reason));
-
-        let mut sentence = answer::cannot_tell(reason.clone());
-        if !is_certain {
-            let count = runs.iter().copied().filter(has_reason).count();
-            sentence = in_runs(sentence, count, runs.len());
-        }
-        sentences.push(sentence);
-    }
-    sentences
-}
-
-fn outputs(run: &VariantOutcome) -> impl Iterator<Item = &OutcomeFact> {
-    run.facts.iter().filter(|it| it.topic == FactTopic::Output)
-}
-
-/// Quotes what a step has printed in its first run, and counts the runs in which it printed that.
-fn quote_output(facts: &[&OutcomeFact]) -> Message {
-    let first = facts[0];
-    let count = facts.iter().filter(|it| it.has_value_of(first)).count();
-
-    let mut output = first.value.to_string();
-    if let Some((end, _)) = output.char_indices().nth(OUTPUT_LENGTH_MAX) {
-        output.replace_range(end.., "…");
-    }
-
-    let command = CommandLine::typed(&shortened(&first.subject));
-    in_runs(
-        answer::prints(command, compare::value(&output)),
-        count,
-        facts.len(),
-    )
-}
-
-fn on_failing_requests(runs: &[&VariantOutcome]) -> Option<AnswerSentence> {
-    let count = runs.iter().filter(|it| it.has_failing_requests).count();
-    let sentence = answer::harm(in_runs(answer::requests_keep_failing(), count, runs.len()));
-    (count > 0).then(|| AnswerSentence::detail(AnswerLabel::Requests, sentence))
-}
-
-/// Counts the runs whose harms are each too rare to be named, if they are frequent together.
-fn on_unstated_harms(
-    statements: &[Statement<'_>],
-    harmed_count: usize,
-    run_count: usize,
-) -> Option<AnswerSentence> {
-    let stated_runs: FlatSet<usize> = statements
-        .iter()
-        .filter(|it| it.is_in_answer && it.fact().harm.is_some())
-        .flat_map(|statement| statement.group.runs.iter().map(|it| it.run))
-        .collect();
-    let count = harmed_count.saturating_sub(stated_runs.len());
-
-    let sentence = answer::harm(answer::in_other_runs(
-        answer::something_wrong(),
-        count as u64,
-    ));
-    is_frequent(count, run_count).then(|| AnswerSentence::detail(AnswerLabel::Warnings, sentence))
-}
-
-/// Adds to a sentence how many runs it is true of, unless it is true of all.
-pub(super) fn in_runs(sentence: Message, count: usize, run_count: usize) -> Message {
-    if count == run_count {
-        sentence
-    } else {
-        answer::in_runs(sentence, count as u64, run_count as u64)
-    }
+    counts.order_by_key(|(_, count)| Reverse(*count));
+    counts
+        .into_iter()
+        .take(UNTRIED_COUNT_MAX)
+        .map(|(reason, count)| in_runs(answer::cannot_tell(reason.clone()), count, sample.total()))
+        .collect()
 }
 
 /// Returns the answer for a single run: its worst harm.

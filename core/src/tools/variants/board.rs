@@ -5,12 +5,14 @@ use std::cmp::Reverse;
 
 use serde::Serialize;
 
-use super::answer::{AnswerSentence, SentenceWeight};
-use super::evidence::ShownAnswer;
+use super::reply::VariantReply;
 use super::{
     ExperimentResult, OutcomeFact, OutcomeRow, RunPeriod, VariantOutcome, runs_of_variant,
 };
 use crate::state::message::Message;
+
+/// The playground prints at most this many sentences of an answer large.
+const HEADLINE_COUNT_MAX: usize = 2;
 
 /// The result of an experiment, with its answers and the runs that stand for its outcomes.
 #[derive(Clone, Debug, Serialize)]
@@ -77,10 +79,21 @@ pub struct BoardFact {
 impl ExperimentBoard {
     /// Returns the board for a `result`, which was made of the runs in `played`.
     pub fn of(result: ExperimentResult, played: &[VariantOutcome]) -> Self {
-        let answers = result.answers.iter().map(BoardAnswer::new);
+        let mut answers: Vec<BoardAnswer> = Vec::new();
+        for (variant, reply) in result.replies.iter().enumerate() {
+            let answer = BoardAnswer::new(variant, reply);
+            let equal = answers
+                .iter_mut()
+                .find(|it| it.sentences == answer.sentences && it.mark == answer.mark);
+            match equal {
+                Some(earlier) => earlier.variants.push(variant),
+                None => answers.push(answer),
+            }
+        }
+
         let runs = (0..result.variants.len()).map(|it| runs_of(&result, played, it));
         Self {
-            answers: answers.collect(),
+            answers,
             runs: runs.collect(),
             result,
         }
@@ -88,16 +101,15 @@ impl ExperimentBoard {
 }
 
 impl BoardAnswer {
-    fn new(answer: &ShownAnswer) -> Self {
-        use SentenceWeight::{Deciding, Outcome, Supporting};
-
-        let sentences = &answer.sentences;
+    fn new(variant: usize, reply: &VariantReply) -> Self {
+        let sentences = [&reply.short[..], &reply.short_endings].concat();
+        let headline_count = reply.short.len().min(HEADLINE_COUNT_MAX);
         Self {
-            variants: answer.variants.clone(),
-            mark: answer.rating.mark().to_string(),
-            sentences: sentences.iter().map(|it| it.message.clone()).collect(),
-            headline: indexes_of(sentences, &[Outcome, Deciding]),
-            further: indexes_of(sentences, &[Supporting]),
+            variants: vec![variant],
+            mark: reply.rating.mark().to_string(),
+            headline: (0..headline_count).collect(),
+            further: (headline_count..sentences.len()).collect(),
+            sentences,
         }
     }
 }
@@ -121,12 +133,6 @@ impl BoardRun {
             periods: run.periods.clone(),
         }
     }
-}
-
-fn indexes_of(sentences: &[AnswerSentence], weights: &[SentenceWeight]) -> Vec<usize> {
-    (0..sentences.len())
-        .filter(|&it| weights.contains(&sentences[it].weight))
-        .collect()
 }
 
 /// Returns a variant's run with the scenario's own seed, and a run for each outcome that this one

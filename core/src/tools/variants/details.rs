@@ -4,8 +4,8 @@
 use crate::base::units::Duration;
 use crate::run::report::finding::{FindingDetail, RatedFinding};
 use crate::state::message::{Message, experiment as message};
-use crate::state::model::{Service, TaskSpec, UpdateOrder};
-use crate::state::registry::image_of;
+use crate::state::model::{Service, UpdateOrder};
+use crate::state::registry::has_health_check;
 use crate::swarm::{ServiceStatus, Swarm};
 
 /// Returns only the reason of a finding about a service. The table row that quotes
@@ -36,7 +36,7 @@ pub(super) fn update_settings(swarm: &Swarm, service: &Service) -> Message {
     } else {
         message::update_stop_first(count, at_once)
     };
-    if has_health_check(swarm, &service.spec.task) {
+    if has_health_check(&swarm.kernel.settings, &service.spec.task) {
         cause = message::with_health_check(cause);
     }
     if config.delay_ns > 0 {
@@ -45,14 +45,5 @@ pub(super) fn update_settings(swarm: &Swarm, service: &Service) -> Message {
     match swarm.kernel.overrides.start_delay_ns {
         0 => cause,
         delay_ns => message::with_slow_image(cause, Duration(delay_ns)),
-    }
-}
-
-/// Whether a spec has a health check, or else leaves that of its image on.
-fn has_health_check(swarm: &Swarm, task: &TaskSpec) -> bool {
-    let healthcheck = task.container.healthcheck.as_ref();
-    match healthcheck.and_then(|it| it.test.first()) {
-        Some(test_kind) => test_kind != "NONE",
-        None => image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some()),
     }
 }

@@ -1,68 +1,39 @@
-//! An experiment as a document: the story and the answers, then the evidence, and last the
-//! scenario's description.
+//! An experiment as a document: the question, the answers, one run with its rules, and last the
+//! scenario's conclusion. The full report adds a table, the causes and all assumptions.
 
-use std::cmp::Reverse;
 use std::fmt;
 
-use super::answer::AnswerSentence;
 use super::causes::separated;
-use super::evidence::{ShownAnswer, ShownCause, ShownRun, limits_answer};
-use super::label::AnswerLabel;
-use super::{ExperimentResult, OutcomeCell, OutcomeGap, OutcomeRow, VariantOutcome, strip, table};
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use super::reply::VariantReply;
+use super::{ExperimentResult, OutcomeGap, OutcomeRow, VariantOutcome, table};
 use crate::run::report::document::{self, Document, DocumentPart, ListItem, Rating, TestCase};
 use crate::shell::quoted;
 use crate::state::message::listed;
 
-/// The width of a table, and of the text that `Display` writes.
-const WIDTH: usize = 100;
+/// The width of a document, unless its caller knows a better one.
+pub(super) const WIDTH: usize = 100;
+/// The table has at most this many rows.
+const ROW_COUNT_MAX: usize = 100;
 
-/// A short document lists about this many things that the swarm waited for.
-const WAIT_COUNT_MAX: usize = 5;
-
-/// How much evidence a document has.
+/// How much a document has besides the question and the answers.
 #[derive(Clone, Copy)]
-struct EvidenceLimits {
-    is_full_report: bool,
-    shows_description: bool,
-    /// Whether the last sentence names a run to replay.
-    suggests_replay: bool,
-    strips: usize,
-    causes: usize,
-    /// The rows of the table. The first row of each of up to twice as many services is shown in any
-    /// case.
-    rows: usize,
+struct ReportLength {
+    timetable_count_max: usize,
+    has_evidence: bool,
 }
 
-const WHOLE: EvidenceLimits = EvidenceLimits {
-    is_full_report: true,
-    shows_description: true,
-    suggests_replay: false,
-    strips: 100,
-    causes: 100,
-    rows: 100,
+const WHOLE: ReportLength = ReportLength {
+    timetable_count_max: usize::MAX,
+    has_evidence: true,
 };
-const SHORT: EvidenceLimits = EvidenceLimits {
-    is_full_report: false,
-    shows_description: true,
-    suggests_replay: true,
-    strips: 5,
-    causes: 3,
-    rows: 3,
+const SHORT: ReportLength = ReportLength {
+    timetable_count_max: 4,
+    has_evidence: false,
 };
-const BRIEF: EvidenceLimits = EvidenceLimits {
-    shows_description: false,
-    suggests_replay: false,
-    strips: 0,
-    causes: 0,
-    ..SHORT
+const BRIEF: ReportLength = ReportLength {
+    timetable_count_max: 0,
+    has_evidence: false,
 };
-
-/// A cause with the names of the runs that have it.
-struct SharedCause<'r> {
-    cause: &'r ShownCause,
-    run_names: Vec<String>,
-}
 
 impl ExperimentResult {
     /// Returns the full report of the experiment, which can be written in any [format](document).
@@ -70,76 +41,75 @@ impl ExperimentResult {
         self.report(WHOLE)
     }
 
-    /// Returns the answers and their main evidence, which take about 40 lines of text.
+    /// Returns the answers, and one run of each variant with its rules and the other endings.
     pub fn short_document(&self) -> Document {
         self.report(SHORT)
     }
 
-    /// Returns a document with only the answers, further rows that differ, and what failed or is
-    /// not known.
+    /// Returns a document with only the answers, and what failed or is not known.
     pub fn brief_document(&self) -> Document {
         self.report(BRIEF)
     }
 
-    /// Returns the answers and all evidence, for use in another document.
-    pub fn parts(&self) -> Vec<DocumentPart> {
-        [self.answer_parts(), self.evidence(WHOLE)].concat()
+    /// Returns the full report without its timetables, as `swarmlab run -q --all` prints it.
+    pub fn document_without_runs(&self) -> Document {
+        self.report(ReportLength {
+            timetable_count_max: 0,
+            ..WHOLE
+        })
     }
 
-    /// Renders the experiment with as much evidence as `limits` allows.
-    fn report(&self, limits: EvidenceLimits) -> Document {
-        // A short report has no list of assumptions. Those that limit an answer are shown beside
-        // it, and the others are only counted.
+    /// Returns the answers and all evidence, for use in another document.
+    pub fn parts(&self) -> Vec<DocumentPart> {
+        [vec![self.answer_part(&[])], self.evidence()].concat()
+    }
+
+    fn report(&self, length: ReportLength) -> Document {
+        let mut told = self.alike_variants();
+        told.truncate(length.timetable_count_max);
+
+        let failures = self.verdict.failed.iter();
+        let problems = failures.map(|line| ListItem::judged(Rating::Bad, line));
+        let mut parts = vec![self.answer_part(&told)];
+        parts.extend(titled("Problems", problems.collect()));
+        parts.extend(self.run_parts(&told));
+        parts.extend(self.legend(&told));
+
+        // The assumptions that limit an answer are shown beside it in any case.
         let mut verdict = self.verdict.clone();
-        if !limits.is_full_report {
+        if length.has_evidence {
+            parts.extend(self.evidence());
+        } else {
             verdict.assumed.clear();
         }
+        parts.extend(titled(
+            "Notes",
+            self.notes.iter().map(ListItem::new).collect(),
+        ));
 
         // The verdict appends its open questions and assumptions, and rates a failure as bad.
-        let has_warning = self.variants.iter().any(VariantOutcome::has_warning);
+        let question = self.stated_question.as_ref().or(self.question.as_ref());
+        let worst = self
+            .replies
+            .iter()
+            .map(|it| it.rating)
+            .max()
+            .unwrap_or_default();
         let mut document = verdict.append_to(Document {
-            title: self.question.as_deref().unwrap_or("What if?").to_owned(),
+            title: question.map_or_else(|| "What if?".to_owned(), |it| in_one_line(it)),
             headline: self.headline(),
-            verdict: if has_warning {
-                Rating::Warning
-            } else {
-                Rating::Good
-            },
-            parts: self.body(limits),
+            verdict: worst.min(Rating::Warning),
+            parts,
             cases: self.test_cases(),
         });
 
-        let parts = &mut document.parts;
-        parts.push(DocumentPart::Paragraph(self.closing_note(limits)));
-        if limits.shows_description
-            && let Some(description) = &self.description
-        {
-            for paragraph in description.split("\n\n") {
-                parts.push(DocumentPart::Paragraph(paragraph.trim().replace('\n', " ")));
-            }
+        if !told.is_empty() {
+            let paragraphs = self.conclusion.iter().flat_map(|it| it.split("\n\n"));
+            document
+                .parts
+                .extend(paragraphs.map(|it| DocumentPart::Paragraph(in_one_line(it))));
         }
         document
-    }
-
-    fn body(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
-        let story = if self.story.is_empty() {
-            Vec::new()
-        } else {
-            vec![DocumentPart::Paragraph(self.story.join(" "))]
-        };
-        let problems = self
-            .verdict
-            .failed
-            .iter()
-            .map(|line| ListItem::judged(Rating::Bad, line));
-        [
-            story,
-            self.answer_parts(),
-            titled("Problems", problems.collect()),
-            self.evidence(limits),
-            titled("Notes", self.notes.iter().map(ListItem::new).collect()),
-        ]
-        .concat()
     }
 
     /// Returns a test case for each variant, and for each row in which the variants differ.
@@ -147,248 +117,121 @@ impl ExperimentResult {
         let differing = self.rows.iter().filter(|row| row.differs);
         self.variants
             .iter()
-            .map(variant_case)
+            .zip(&self.replies)
+            .map(|(variant, reply)| variant_case(variant, reply))
             .chain(differing.map(|row| self.difference_case(row)))
             .collect()
     }
 
-    /// Returns the list of the answers, followed by the assumptions that can turn them around.
-    fn answer_parts(&self) -> Vec<DocumentPart> {
-        let labels: FlatSet<AnswerLabel> = self
-            .answers
-            .iter()
-            .flat_map(|it| &it.sentences)
-            .filter(|it| !it.is_outcome())
-            .filter_map(|it| it.label)
-            .collect();
-
-        let answers = self.answers.iter().map(|it| self.answer_item(it, &labels));
-        let assumptions = self
-            .verdict
-            .assumed
-            .iter()
-            .filter(|it| limits_answer(it))
-            .map(|it| ListItem::new(format!("Assumed: {it} → {}", it.remedy)));
-        vec![DocumentPart::List(answers.chain(assumptions).collect())]
-    }
-
-    /// Returns an answer with a line for each of `labels`. It names its variants unless it is for
-    /// all of them.
-    fn answer_item(&self, answer: &ShownAnswer, labels: &FlatSet<AnswerLabel>) -> ListItem {
-        let mut text = answer.text(&AnswerSentence::is_outcome).unwrap_or_default();
-        if answer.variants.len() != self.variants.len() {
-            let names: Vec<_> = answer
-                .variants
-                .iter()
-                .map(|&index| self.variants[index].introduction())
-                .collect();
-            text = format!("{}: {text}", separated(&names).join(", "));
-        }
-
-        let lines = labels.iter().filter_map(|&label| answer.line(label));
-        ListItem::judged(answer.rating, text).with(lines)
-    }
-
-    fn shown_runs(&self, limits: EvidenceLimits) -> impl Iterator<Item = &ShownRun> {
-        let runs = self.answers.iter().flat_map(|it| &it.runs);
-        runs.filter(move |it| limits.is_full_report || it.is_in_answer)
-    }
-
-    fn evidence(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
-        let lanes: Vec<_> = self
-            .shown_runs(limits)
-            .flat_map(|run| run.lanes.iter().map(|lane| (run.name.as_str(), lane)))
-            .take(limits.strips)
-            .collect();
-
-        let mut parts = verbatim(None, strip::lines(&lanes));
-        parts.extend(titled("Why", self.causes(limits)));
-        parts.extend(self.tables(&self.table_rows(limits), limits));
-        if limits.is_full_report {
-            parts.extend(self.machine_changes());
-            parts.extend(self.replay_commands(limits));
-        }
-        parts
+    fn evidence(&self) -> Vec<DocumentPart> {
+        [
+            self.tables(|row| row.gap >= OutcomeGap::Small || row.has_harm),
+            titled("Why", self.causes()),
+            self.machine_changes(),
+            self.replay_commands(),
+        ]
+        .concat()
     }
 
     fn machine_changes(&self) -> Vec<DocumentPart> {
-        let first = self.variants.first().map_or("", |it| &it.label);
+        let first = self.variants.first().map_or("", |it| &it.name);
         let items = self
             .variants
             .iter()
             .filter(|it| !it.machines.is_empty())
-            .map(|it| ListItem::new(format!("{}: {}", it.label, listed(&it.machines))))
+            .map(|it| ListItem::new(format!("{}: {}", it.name, listed(&it.machines))))
             .collect();
         titled(&format!("Machines, compared with `{first}`"), items)
     }
 
-    fn replay_commands(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
+    fn replay_commands(&self) -> Vec<DocumentPart> {
         let Some(command) = &self.command else {
             return Vec::new();
         };
 
-        let lines = self
-            .shown_runs(limits)
-            .filter(|run| run.has_evidence())
-            .map(|run| format!("{command} --replay {}", quoted(&run.name)))
-            .collect();
-        verbatim(Some("To play these runs"), lines)
-    }
-
-    /// Lists the first causes of the statements, with as many of their waits as fit.
-    fn causes(&self, limits: EvidenceLimits) -> Vec<ListItem> {
-        let mut causes = self.distinct_causes(limits);
-        causes.truncate(limits.causes);
-
-        let mut items = Vec::new();
-        let mut wait_count = 0;
-        for SharedCause { cause, run_names } in causes {
-            let names = listed(&separated(&run_names));
-            let mut item = ListItem::new(format!("{names}: {}", cause.item.text));
-
-            // The first cause that has waits always shows them.
-            let is_first = wait_count == 0;
-            wait_count += cause.item.details.len();
-            if limits.is_full_report || is_first || (cause.is_harm && wait_count <= WAIT_COUNT_MAX)
-            {
-                item = item.with(cause.item.details.iter().cloned());
-            }
-            items.push(item);
-        }
-        items
-    }
-
-    /// Returns each cause of the statements once, those of harms first.
-    fn distinct_causes(&self, limits: EvidenceLimits) -> Vec<SharedCause<'_>> {
-        let mut causes: Vec<_> = self
-            .shown_runs(limits)
-            .flat_map(|run| run.causes.iter().map(move |cause| (run, cause)))
-            .filter(|(_, cause)| limits.is_full_report || cause.is_in_answer)
-            .collect();
-        causes.order_by_key(|(_, cause)| (!cause.is_harm, cause.rank));
-
-        let mut distinct: Vec<SharedCause<'_>> = Vec::new();
-        for (run, cause) in causes {
-            match distinct.iter_mut().find(|it| it.cause.item == cause.item) {
-                Some(shared) if shared.run_names.contains(&run.name) => {}
-                Some(shared) => shared.run_names.push(run.name.clone()),
-                None => distinct.push(SharedCause {
-                    cause,
-                    run_names: vec![run.name.clone()],
-                }),
+        let mut lines = Vec::new();
+        for reply in &self.replies {
+            let shown = reply.shown_run.iter().map(|it| &it.replay);
+            for name in shown.chain(reply.causes.iter().map(|it| &it.run_name)) {
+                let line = format!("{command} --replay {}", quoted(name));
+                if !lines.contains(&line) {
+                    lines.push(line);
+                }
             }
         }
-        distinct
+        vec![
+            DocumentPart::Heading("To play these runs".to_owned()),
+            DocumentPart::Commands(lines),
+        ]
     }
 
-    fn notable_rows(&self) -> impl Iterator<Item = &OutcomeRow> {
-        self.rows
+    /// Lists each cause once, with the names of the runs that have it.
+    fn causes(&self) -> Vec<ListItem> {
+        let mut distinct: Vec<(&ListItem, Vec<String>)> = Vec::new();
+        for cause in self.replies.iter().flat_map(|it| &it.causes) {
+            match distinct.iter_mut().find(|(item, _)| **item == cause.item) {
+                Some((_, names)) => names.push(cause.run_name.clone()),
+                None => distinct.push((&cause.item, vec![cause.run_name.clone()])),
+            }
+        }
+
+        let items = distinct.into_iter().map(|(item, names)| ListItem {
+            text: format!("{}: {}", listed(&separated(&names)), item.text),
+            ..item.clone()
+        });
+        items.collect()
+    }
+
+    /// Lays out the selected rows with a column for each printed variant, or with a line for each
+    /// if that takes fewer tables.
+    fn tables(&self, is_selected: fn(&OutcomeRow) -> bool) -> Vec<DocumentPart> {
+        let selected = self.rows.iter().filter(|row| is_selected(row));
+        let mut rows: Vec<OutcomeRow> = selected.take(ROW_COUNT_MAX).cloned().collect();
+        if rows.is_empty() {
+            return Vec::new();
+        }
+
+        for row in &mut rows {
+            let mut replies = self.replies.iter();
+            row.cells
+                .retain(|_| replies.next().is_some_and(VariantReply::is_printed));
+        }
+        let labels: Vec<String> = self
+            .printed()
             .iter()
-            .filter(|row| row.gap >= OutcomeGap::Small || row.has_harm)
-    }
-
-    /// Returns the rows for the table. A short one has a row for each of many services that is hit,
-    /// and else only what the answers leave out.
-    fn table_rows(&self, limits: EvidenceLimits) -> Vec<OutcomeRow> {
-        if limits.is_full_report {
-            return self.notable_rows().take(limits.rows).cloned().collect();
-        }
-
-        let mut rows = Vec::new();
-        if self.variants.iter().any(VariantOutcome::has_many_services) {
-            rows = self.first_bad_row_of_each_service();
-            rows.truncate(2 * limits.rows);
-        }
-
-        let subjects: FlatSet<&str> = rows.iter().map(|it| it.subject.as_str()).collect();
-        let room = limits.rows.saturating_sub(rows.len());
-        let left_out = self
-            .notable_rows()
-            .filter(|row| row.is_left_out && !subjects.contains(row.subject.as_str()))
-            .take(room);
-        rows.into_iter().chain(left_out).cloned().collect()
-    }
-
-    fn first_bad_row_of_each_service(&self) -> Vec<&OutcomeRow> {
-        let mut by_service: FlatMap<&str, &OutcomeRow> = FlatMap::new();
-        for row in self.notable_rows() {
-            if row.topic.is_of_service() && row.has_bad_outcome() {
-                by_service.entry(&row.subject).or_insert(row);
-            }
-        }
-
-        let mut rows: Vec<&OutcomeRow> = by_service.into_values().collect();
-        rows.order_by_key(|row| (Reverse(row.has_harm), row.topic));
-        rows
-    }
-
-    /// Lays out `rows` with a column for each variant, or with a line for each variant if that
-    /// takes fewer tables.
-    fn tables(&self, rows: &[OutcomeRow], limits: EvidenceLimits) -> Vec<DocumentPart> {
-        let names: Vec<String> = self.variants.iter().map(|it| it.label.clone()).collect();
-        let cell_lines = if limits.is_full_report {
-            OutcomeCell::lines
-        } else {
-            OutcomeCell::brief_lines
-        };
-        table::side_by_side(rows, &names, WIDTH, cell_lines)
+            .map(|it| it.variant.label.clone())
+            .collect();
+        table::side_by_side(&rows, &labels, self.width)
     }
 
     /// Returns the rows that differ and their causes, to be a part of another report.
     pub(crate) fn differing_parts(&self) -> Vec<DocumentPart> {
-        let differing = self.rows.iter().filter(|it| it.gap >= OutcomeGap::Small);
-        let rows: Vec<OutcomeRow> = differing.take(WHOLE.rows).cloned().collect();
-        if rows.is_empty() {
-            return Vec::new();
+        let mut parts = self.tables(|row| row.gap >= OutcomeGap::Small);
+        if !parts.is_empty() {
+            parts.extend(titled("Why", self.causes()));
         }
-        [self.tables(&rows, WHOLE), titled("Why", self.causes(WHOLE))].concat()
-    }
-
-    /// Says how many runs the report counts, and how to see what it leaves out.
-    fn closing_note(&self, limits: EvidenceLimits) -> String {
-        let mut text = match self.runs {
-            0 | 1 => "Each variant has one run, and a real swarm may decide otherwise.".to_owned(),
-            runs => format!("Each variant has {runs} runs."),
-        };
-        if limits.is_full_report {
-            return text;
-        }
-
-        if limits.suggests_replay
-            && self.command.is_some()
-            && let Some(run) = self.shown_runs(limits).find(|run| run.has_evidence())
-        {
-            text = format!("{text} `--replay {}` plays one.", quoted(&run.name));
-        }
-
-        let whole = if self.command.is_some() {
-            "`--all`"
-        } else {
-            "The full report"
-        };
-        let assumed = &self.verdict.assumed;
-        let hidden_count = assumed.iter().filter(|it| !limits_answer(it)).count();
-        match hidden_count {
-            0 => format!("{text} {whole} has more."),
-            1 => format!("{text} {whole} adds details and 1 assumption."),
-            count => format!("{text} {whole} adds details and {count} assumptions."),
-        }
+        parts
     }
 
     fn headline(&self) -> String {
-        let variants = || self.variants.iter();
-        let total = self.variants.len();
-        let failed = variants().filter(|it| !it.failed.is_empty()).count();
-        let bad = variants().filter(|it| it.is_bad).count();
+        let printed = self.printed();
+        let total = printed.len();
+        let failed = printed
+            .iter()
+            .filter(|it| !it.variant.failed.is_empty())
+            .count();
+        let marked = printed
+            .iter()
+            .filter(|it| it.reply.rating > Rating::Good)
+            .count();
 
-        if failed > 0 {
-            format!("{failed} of {total} variants fail.")
-        } else if bad > 0 {
-            format!("Something goes wrong in {bad} of {total} variants.")
-        } else if variants().any(|it| !it.untried.is_empty()) {
-            "The runs cannot tell what some of the changes do.".to_owned()
-        } else {
-            "Nothing goes wrong in any variant.".to_owned()
+        match &printed[..] {
+            [only] => format!("{}.", only.reply.printed()[0]),
+            _ if failed > 0 => format!("{failed} of {total} variants fail."),
+            _ if marked > 0 => {
+                format!("Something goes wrong, or is not known, in {marked} of {total} variants.")
+            }
+            _ => "Nothing goes wrong in any variant.".to_owned(),
         }
     }
 
@@ -411,68 +254,18 @@ impl ExperimentResult {
     }
 }
 
-impl ShownAnswer {
-    /// Returns the line under a label. It repeats the outcome only if it would otherwise be empty.
-    fn line(&self, label: AnswerLabel) -> Option<String> {
-        let text = self
-            .text(&|it| it.label == Some(label) && !it.is_outcome())
-            .or_else(|| self.text(&|it| it.label == Some(label)))
-            .or_else(|| (!self.is_idle).then(|| label.empty_line().to_owned()))?;
-        Some(document::labelled(label.as_str(), &text))
-    }
-
-    /// Joins the selected sentences, if there are any.
-    fn text(&self, is_selected: &dyn Fn(&AnswerSentence) -> bool) -> Option<String> {
-        self.sentences
-            .iter()
-            .filter(|it| is_selected(it))
-            .map(|it| format!("{}.", it.message))
-            .reduce(|text, next| format!("{text} {next}"))
-    }
-}
-
-impl ShownRun {
-    fn has_evidence(&self) -> bool {
-        !self.lanes.is_empty() || !self.causes.is_empty()
-    }
-}
-
-impl VariantOutcome {
-    /// Whether something goes wrong in the variant, or its runs could not try what was asked.
-    fn has_warning(&self) -> bool {
-        self.is_bad || !self.untried.is_empty()
-    }
-
-    /// Returns the variant's label, with its full name if neither the label nor the question says
-    /// what it changes.
-    fn introduction(&self) -> String {
-        if self.label.chars().count() == 1 && self.label != self.name {
-            format!("{} ({})", self.label, self.name)
-        } else {
-            self.label.clone()
-        }
-    }
-}
-
 impl fmt::Display for ExperimentResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let document = Document {
             headline: String::new(),
             ..self.short_document()
         };
-        f.write_str(&document::text(&document, WIDTH))
+        f.write_str(&document::text(&document, self.width))
     }
 }
 
-fn verbatim(heading: Option<&str>, lines: Vec<String>) -> Vec<DocumentPart> {
-    if lines.is_empty() {
-        return Vec::new();
-    }
-    let heading = heading.map(|it| DocumentPart::Heading(it.to_owned()));
-    heading
-        .into_iter()
-        .chain([DocumentPart::Commands(lines)])
-        .collect()
+fn in_one_line(text: &str) -> String {
+    text.trim().replace('\n', " ")
 }
 
 pub(crate) fn titled(heading: &str, items: Vec<ListItem>) -> Vec<DocumentPart> {
@@ -485,18 +278,16 @@ pub(crate) fn titled(heading: &str, items: Vec<ListItem>) -> Vec<DocumentPart> {
     ]
 }
 
-fn variant_case(variant: &VariantOutcome) -> TestCase {
+fn variant_case(variant: &VariantOutcome, reply: &VariantReply) -> TestCase {
     let lines = [variant.answer.to_string()]
         .into_iter()
         .chain(variant.failed.iter().cloned());
     TestCase {
         name: variant.name.clone(),
-        verdict: if !variant.failed.is_empty() {
-            Rating::Bad
-        } else if variant.has_warning() {
-            Rating::Warning
+        verdict: if variant.failed.is_empty() {
+            reply.rating.min(Rating::Warning)
         } else {
-            Rating::Good
+            Rating::Bad
         },
         text: lines.collect::<Vec<_>>().join("\n"),
         place: None,

@@ -14,7 +14,7 @@ use crate::docker::cli::print::{
 use crate::docker::daemon::{container_state, manager_status, service_row};
 use crate::node::agent::Standalone;
 use crate::run::cause::triggers::TriggerKind;
-use crate::run::moments::{ContainerTransition, MomentEvent, RunMoments, TaskMoments};
+use crate::run::moments::{MomentEvent, RunMoments, TaskMoments};
 use crate::run::scenario::{NodeSetup, Scenario};
 use crate::state::message::{Message, compare, experiment as message};
 use crate::state::model::{
@@ -46,31 +46,6 @@ pub(super) fn facts(
 
     facts.order_by_key(|it| it.topic);
     facts
-}
-
-/// Whether the last requests of a client have failed, and the swarm has not recovered since.
-pub(super) fn has_failing_requests(swarm: &Swarm, moments: &RunMoments<'_>) -> bool {
-    let mut failing_clients = FlatSet::new();
-    let mut last_recovery = None;
-    for moment in moments.list() {
-        match moment.event {
-            MomentEvent::RequestsFail(client) => {
-                failing_clients.insert(client);
-            }
-            MomentEvent::RequestsRecover(client) => {
-                failing_clients.remove(client);
-            }
-            MomentEvent::Container(_, ContainerTransition::Serves(_))
-            | MomentEvent::Repair(..)
-            | MomentEvent::Healed => last_recovery = Some(moment.at),
-            _ => {}
-        }
-    }
-
-    failing_clients
-        .iter()
-        .filter_map(|client| swarm.traffic.failure_times(client))
-        .any(|failures| last_recovery <= Some(failures.last.sent_at))
 }
 
 fn node_facts(scenario: &Scenario, swarm: &Swarm, moments: &RunMoments<'_>) -> Vec<OutcomeFact> {

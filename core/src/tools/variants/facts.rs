@@ -6,6 +6,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::harms::FactHarm;
+use super::statement::FactKey;
 use super::{FactValue, placement};
 use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SimTime, briefly};
@@ -28,6 +29,10 @@ use crate::state::message::{Message, compare, experiment as message, finding};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent properties"
+)]
 pub struct OutcomeFact {
     /// What the fact is about.
     pub topic: FactTopic,
@@ -70,6 +75,9 @@ pub struct OutcomeFact {
     /// Whether the fact is about a service whose program ends by itself with the exit code 0.
     #[serde(skip)]
     pub(crate) exits_with_zero: bool,
+    /// Whether the update that the fact is about is a rollback.
+    #[serde(skip)]
+    pub(crate) is_rollback: bool,
     /// A hash of the whole output, if `value` hides a part of it.
     #[serde(skip)]
     pub(crate) unmasked_hash: Option<Box<blake3::Hash>>,
@@ -93,8 +101,13 @@ impl OutcomeFact {
             shape: None,
             is_as_created: false,
             exits_with_zero: false,
+            is_rollback: false,
             unmasked_hash: None,
         }
+    }
+
+    pub(super) fn key(&self) -> FactKey<'_> {
+        (self.topic, &self.subject, self.place)
     }
 
     pub(super) fn with_value(self, value: FactValue) -> Self {

@@ -57,31 +57,22 @@ pub struct RunOutcome {
 }
 
 /// The facts of some runs: `facts[row][run]`.
-pub(super) type FactGrid<'f> = [Vec<MaybeFact<'f>>];
+pub(super) type FactGrid<'f> = [&'f [MaybeFact<'f>]];
 
 /// Facts of one kind, with the runs and the rows that have them.
-pub(super) struct FactGroup<'f> {
-    pub(super) facts: Vec<&'f OutcomeFact>,
-    pub(super) runs: Vec<RunRows>,
+struct FactGroup<'f> {
+    facts: Vec<&'f OutcomeFact>,
+    runs: Vec<RunRows>,
 }
 
 /// A run, and the rows in which it has the facts of a [`FactGroup`].
-pub(super) struct RunRows {
-    pub(super) run: usize,
-    pub(super) rows: Vec<usize>,
-}
-
-impl RunRows {
-    pub(super) fn single(run: usize, row: usize) -> Self {
-        Self {
-            run,
-            rows: vec![row],
-        }
-    }
+struct RunRows {
+    run: usize,
+    rows: Vec<usize>,
 }
 
 impl FactGroup<'_> {
-    pub(super) fn sentence(&self) -> Message {
+    fn sentence(&self) -> Message {
         let has_same_subjects = self.runs.iter().all(|run| run.rows == self.runs[0].rows);
         let scope = if has_same_subjects {
             SubjectScope::Each
@@ -119,17 +110,12 @@ impl OutcomeFact {
     }
 }
 
-/// Groups runs by their worst harm in `rows`, the worst group first. Runs without such a harm are
+/// Groups runs by their worst harm, the worst group first. Runs without such a harm are
 /// in no group.
-pub(super) fn group_by_worst_harm<'f>(
-    grid: &FactGrid<'f>,
-    rows: &[usize],
-    run_count: usize,
-) -> Vec<FactGroup<'f>> {
+fn group_by_worst_harm<'f>(grid: &FactGrid<'f>, run_count: usize) -> Vec<FactGroup<'f>> {
     let mut groups: Vec<FactGroup<'f>> = Vec::new();
     for run in 0..run_count {
-        let (worst_rows, facts): (Vec<_>, Vec<_>) =
-            worst_harms(grid, rows, run).into_iter().unzip();
+        let (worst_rows, facts): (Vec<_>, Vec<_>) = worst_harms(grid, run).into_iter().unzip();
         let Some(&worst) = facts.first() else {
             continue;
         };
@@ -154,16 +140,11 @@ pub(super) fn group_by_worst_harm<'f>(
     groups
 }
 
-/// Returns the worst harm that a run has in `rows`, followed by those of other services that are
+/// Returns the worst harm that a run has, followed by those of other services that are
 /// like it, each with its row.
-fn worst_harms<'f>(
-    grid: &FactGrid<'f>,
-    rows: &[usize],
-    run: usize,
-) -> Vec<(usize, &'f OutcomeFact)> {
-    let harms = rows
-        .iter()
-        .filter_map(|&row| Some((row, grid[row][run]?)))
+fn worst_harms<'f>(grid: &FactGrid<'f>, run: usize) -> Vec<(usize, &'f OutcomeFact)> {
+    let harms = (0..grid.len())
+        .filter_map(|row| Some((row, grid[row][run]?)))
         .filter(|(_, fact)| fact.harm.is_some());
 
     // Of equally bad facts this takes the first, whereas `max_by_key` would take the last.
@@ -178,8 +159,7 @@ fn worst_harms<'f>(
 
 /// Returns the outcomes of the runs with these `seeds`, the worst first.
 pub(super) fn outcomes(grid: &FactGrid<'_>, seeds: &[Option<u64>]) -> Vec<RunOutcome> {
-    let every_row: Vec<usize> = (0..grid.len()).collect();
-    let mut outcomes: Vec<RunOutcome> = group_by_worst_harm(grid, &every_row, seeds.len())
+    let mut outcomes: Vec<RunOutcome> = group_by_worst_harm(grid, seeds.len())
         .iter()
         .map(|group| RunOutcome {
             worst: group.sentence(),

@@ -5,34 +5,39 @@
 //! runs of a variant by one fact, and decides whether variants differ. `cell`, `rows` and `causes`
 //! put variants beside each other.
 //!
-//! `harms` counts each run under the worst thing that goes wrong in it. `differences` groups the
-//! variants that do not differ. `answer` puts each `statement` and the `fate_lines` of a group
-//! under a `label`, `sentence` has the words for facts, and `evidence` picks the runs that show
-//! them. `document` writes the [`ExperimentResult`] with a `table` and a `strip`, which is a time
-//! chart. `board` has the same for the playground.
+//! `harms` counts each run under the worst thing that goes wrong in it, and `differences` finds
+//! what sets the variants apart. A `statement` is a `sentence` on facts or on the `changes` of
+//! tasks and nodes, with the runs that it is true of. `answer` chooses a few statements, `endings`
+//! the run to show and what to say of the others, and `reply` has all that for one variant.
+//!
+//! `document` writes the [`ExperimentResult`]: its `telling`, and in full also a `table` and the
+//! `evidence`. `board` has the same for the playground, with the `periods` of its runs.
 
 mod answer;
 mod board;
 mod causes;
 mod cell;
+mod changes;
 mod details;
 mod differences;
 mod document;
 mod end_state;
+mod endings;
 mod evidence;
 mod facts;
-mod fate_lines;
 mod harms;
-mod label;
+mod periods;
 mod placement;
 mod readings;
+mod reply;
+mod request_loss;
 mod rows;
 mod sample;
 mod sentence;
 mod service_facts;
 mod statement;
-mod strip;
 pub(crate) mod table;
+mod telling;
 mod value;
 
 use std::cmp::Reverse;
@@ -45,17 +50,17 @@ pub use cell::{CellOutcome, OutcomeCell};
 pub(crate) use document::titled;
 pub use facts::OutcomeFact;
 pub use harms::RunOutcome;
+pub use periods::RunPeriod;
+pub(crate) use reply::AnswerRequest;
+pub use reply::ShownRun;
 pub use rows::OutcomeRow;
 pub(crate) use rows::{FactsOfSeed, VariantRuns};
 pub use sample::OutcomeGap;
-pub use strip::RunPeriod;
 pub(crate) use value::FactValue;
 
-use self::answer::AnswerWriter;
-use self::differences::VariantGroups;
-use self::evidence::{CountedRun, ShownAnswer};
-use self::rows::{RowFacts, pooled};
-use self::statement::Statement;
+use self::reply::VariantReply;
+use self::request_loss::RequestLoss;
+use self::rows::RowFacts;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
 use crate::run::moments::RunMoments;
@@ -65,16 +70,12 @@ use crate::run::report::problems::looping_slots;
 use crate::run::report::verdict::{Assumption, Verdict};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
-use crate::state::message::Message;
+use crate::state::message::{self, Message, joined};
 
 /// The results of one run of one variant of a scenario.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "they are independent properties"
-)]
 pub struct VariantOutcome {
     /// The variant's name.
     pub name: String,
@@ -83,12 +84,23 @@ pub struct VariantOutcome {
     /// The machines that this variant adds or removes compared with the first one:
     /// `+manager4 (zone=a)`, `-worker3`.
     pub machines: Vec<String>,
-    /// The worst frequent outcomes of the variant's runs, and how it differs from the other
-    /// variants. Variants that do not differ have the same answer, which counts the runs of all of
-    /// them.
+    /// The short answer, as it is without a `measure`, followed by the other endings of the
+    /// variant's runs.
     pub answer: Message,
-    /// Whether `answer` describes a bad outcome.
+    /// Whether something goes wrong in a run of this variant, or of one that does not differ from
+    /// it. That includes the few failed requests that `mark` allows.
     pub is_bad: bool,
+    /// The answer that states the topics of `measure`. Absent without a measure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measured_answer: Option<Message>,
+    /// The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. Only the
+    /// variants of an [`ExperimentResult`] have one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mark: Option<String>,
+    /// The run that the report shows, with the rules that have decided it. Absent for a baseline
+    /// in which nothing happens, and outside of an experiment.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shown_run: Option<ShownRun>,
     /// The runs that count for the variant, grouped by the worst thing that goes wrong in each, the
     /// worst first. Only the variants of an [`ExperimentResult`] have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -109,10 +121,6 @@ pub struct VariantOutcome {
     pub seed: u64,
     /// When services were down or under-replicated, the quorum was lost, and updates went on.
     pub periods: Vec<RunPeriod>,
-    /// The time up to which `periods` is known. It is [`SimTime::MAX`] if the swarm had settled
-    /// when the run ended.
-    #[serde(skip)]
-    pub(crate) known_until: SimTime,
     /// The name by which the report calls the variant.
     #[serde(skip)]
     pub(crate) label: String,
@@ -120,15 +128,23 @@ pub struct VariantOutcome {
     /// were asked for.
     #[serde(skip)]
     pub(crate) is_baseline: bool,
-    /// Whether the variant has steps besides those that set its services up.
+    /// Whether the question has added steps to the variant, if only some that read.
     #[serde(skip)]
-    pub(crate) has_events: bool,
+    pub(crate) has_added_steps: bool,
+    /// The time of the first step that neither sets the services up nor only reads.
+    #[serde(skip)]
+    pub(crate) first_event_at: Option<SimTime>,
     /// What has become of the tasks and the nodes, if that is known.
     #[serde(skip)]
     pub(crate) fates: Option<RunFates>,
-    /// Whether requests still fail at the end.
     #[serde(skip)]
-    pub(crate) has_failing_requests: bool,
+    pub(crate) request_loss: RequestLoss,
+    /// Why the swarm has refused steps that are no commands.
+    #[serde(skip)]
+    pub(crate) refusals: Vec<Message>,
+    /// Why the run has not used settings in which the variants differ.
+    #[serde(skip)]
+    pub(crate) unused_settings: Vec<Message>,
     /// Why the run cannot show the effect of a step or a change.
     #[serde(skip)]
     pub(crate) untried: Vec<Message>,
@@ -161,9 +177,15 @@ impl VariantOutcome {
             machines: Vec::new(),
             label: name.to_owned(),
             is_baseline: false,
-            has_events: false,
+            has_added_steps: false,
+            first_event_at: None,
             fates: None,
-            has_failing_requests: false,
+            request_loss: RequestLoss::Many,
+            refusals: Vec::new(),
+            unused_settings: Vec::new(),
+            measured_answer: None,
+            mark: None,
+            shown_run: None,
             untried: Vec::new(),
             answer: answer::for_single_run(worst),
             outcomes: Vec::new(),
@@ -173,12 +195,7 @@ impl VariantOutcome {
             assumed: verdict.assumed.clone(),
             fingerprint: outcome.fingerprint,
             seed: simulation.swarm().kernel.settings.seed,
-            known_until: if simulation.is_settled() {
-                SimTime::MAX
-            } else {
-                outcome.ended_at_ns
-            },
-            periods: strip::periods(simulation.swarm(), outcome),
+            periods: periods::periods(simulation.swarm(), outcome),
             facts,
         }
     }
@@ -190,6 +207,7 @@ impl VariantOutcome {
         mut self,
         scenario: &Scenario,
         simulation: &Simulation,
+        outcome: &Outcome,
         events: &[SimTime],
     ) -> Self {
         let swarm = simulation.swarm();
@@ -197,8 +215,8 @@ impl VariantOutcome {
         self.facts
             .extend(end_state::facts(scenario, swarm, &moments));
         self.fates = moments.fates(events, &looping_slots(simulation));
-        self.has_events = !events.is_empty();
-        self.has_failing_requests = end_state::has_failing_requests(swarm, &moments);
+        self.first_event_at = events.first().copied();
+        self.request_loss = RequestLoss::new(outcome, &moments);
         self
     }
 
@@ -214,7 +232,9 @@ impl VariantOutcome {
     /// Whether anything happens in the run besides the start of its tasks.
     fn is_eventful(&self) -> bool {
         let mut slots = self.fates.iter().flat_map(|it| &it.slots);
-        self.has_events || slots.any(|it| it.fate != TaskFate::Kept)
+        self.first_event_at.is_some()
+            || self.has_added_steps
+            || slots.any(|it| it.fate != TaskFate::Kept)
     }
 
     /// Whether the variant fails for another reason than an unmet expectation.
@@ -227,12 +247,6 @@ impl VariantOutcome {
             .iter()
             .filter(|fact| fact.topic == FactTopic::Expectation && fact.is_bad)
             .count()
-    }
-
-    /// Whether the run has more services than a sentence can name.
-    fn has_many_services(&self) -> bool {
-        let services = self.facts.iter().filter(|it| it.topic == FactTopic::Outage);
-        services.count() > answer::NAME_COUNT_MAX
     }
 
     /// Returns the fact about the worst thing that goes wrong in the run.
@@ -261,6 +275,9 @@ fn worst(facts: &[OutcomeFact]) -> Option<&OutcomeFact> {
 pub struct ExperimentResult {
     /// The title of the scenario.
     pub question: Option<String>,
+    /// The `question` of the scenario file. Absent if it has none, or if the user has changed it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stated_question: Option<String>,
     /// The run of each variant with the scenario's own seed.
     pub variants: Vec<VariantOutcome>,
     /// The rows of the table. The rows that differ come first, followed by those with bad outcomes
@@ -279,25 +296,35 @@ pub struct ExperimentResult {
     /// the runs that it quotes.
     #[serde(skip)]
     pub command: Option<String>,
+    /// The width into which the documents fit their timetables and tables. It is 100 at first.
+    #[serde(skip)]
+    pub width: usize,
     /// The sentences on what all variants share.
     #[serde(skip)]
     pub(crate) story: Vec<String>,
-    /// The description of the scenario.
+    /// What the scenario concludes from its experiment.
     #[serde(skip)]
-    pub(crate) description: Option<String>,
+    pub(crate) conclusion: Option<String>,
+    /// One for each variant.
     #[serde(skip)]
-    answers: Vec<ShownAnswer>,
+    replies: Vec<VariantReply>,
 }
 
 impl ExperimentResult {
     /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own
     /// seed, followed by any number of such rounds with other seeds.
-    pub(crate) fn of(question: Option<String>, outcomes: &[VariantOutcome], count: usize) -> Self {
+    pub(crate) fn of(
+        question: Option<String>,
+        outcomes: &[VariantOutcome],
+        count: usize,
+        request: AnswerRequest<'_>,
+    ) -> Self {
         let runs = ExperimentRuns::new(outcomes, count);
         let mut rows = RowFacts::all(&variant_runs(runs.first, runs.sampled));
 
-        let mut variants = reported_variants(&runs, &rows);
-        let answers = answer_groups(&runs, &mut rows, &mut variants);
+        let replies = reply::replies(&runs, &rows, request);
+        let mut variants = reported_variants(&runs, &rows, &replies);
+        mark_groups(&mut rows, &mut variants);
         let rows: Vec<OutcomeRow> = rows
             .into_iter()
             .filter(|it| it.is_shown)
@@ -308,8 +335,10 @@ impl ExperimentResult {
             question,
             verdict: verdict(&variants, runs.sampled, &rows),
             story: Vec::new(),
-            description: None,
-            answers,
+            conclusion: None,
+            replies,
+            stated_question: None,
+            width: document::WIDTH,
             shared_changes: Vec::new(),
             notes: Vec::new(),
             command: None,
@@ -317,6 +346,12 @@ impl ExperimentResult {
             rows,
             runs: runs.round_count,
         }
+    }
+
+    /// Returns for each variant the run to show, as yet without its timetable and rules. A baseline
+    /// that is not printed has none.
+    pub(crate) fn runs_to_show(&self) -> Vec<Option<ShownRun>> {
+        self.replies.iter().map(|it| it.shown_run.clone()).collect()
     }
 
     /// Returns the results of the variant called `name`, from its run with the scenario's own seed.
@@ -346,14 +381,23 @@ impl<'r> ExperimentRuns<'r> {
         }
     }
 
-    /// Returns the runs that count for a variant: those with other seeds, or else its first.
-    fn counted(&self, variant: usize) -> impl Iterator<Item = CountedRun<'r>> {
-        let has_seeds = self.round_count > 0;
-        let rounds = if has_seeds { self.sampled } else { self.first };
-        runs_of_variant(rounds, variant, self.first.len()).map(move |outcome| CountedRun {
-            seed: has_seeds.then_some(outcome.seed),
-            outcome,
-        })
+    /// Returns the runs of a variant, beginning with that of the scenario's own seed.
+    fn of_variant(&self, variant: usize) -> impl Iterator<Item = &'r VariantOutcome> + use<'r> {
+        let sampled = runs_of_variant(self.sampled, variant, self.first.len());
+        std::iter::once(&self.first[variant]).chain(sampled)
+    }
+
+    /// Returns the seeds of the runs that count for a variant. Its own run, which has none here,
+    /// counts only if there is no other.
+    fn counted_seeds(&self, variant: usize) -> Vec<Option<u64>> {
+        match self.round_count {
+            0 => vec![None],
+            _ => self
+                .of_variant(variant)
+                .skip(1)
+                .map(|it| Some(it.seed))
+                .collect(),
+        }
     }
 }
 
@@ -366,8 +410,12 @@ fn runs_of_variant(
     rounds.iter().skip(variant).step_by(variant_count)
 }
 
-/// Returns the first run of each variant, with the outcomes of all runs that count for it.
-fn reported_variants(runs: &ExperimentRuns<'_>, rows: &[RowFacts<'_>]) -> Vec<VariantOutcome> {
+/// Returns the first run of each variant, with the answers and outcomes of the runs that count for it.
+fn reported_variants(
+    runs: &ExperimentRuns<'_>,
+    rows: &[RowFacts<'_>],
+    replies: &[VariantReply],
+) -> Vec<VariantOutcome> {
     let mut variants = runs.first.to_vec();
     for (index, variant) in variants.iter_mut().enumerate() {
         // Listings are long, and an output may have a secret. They are only reported as rows, where
@@ -376,49 +424,37 @@ fn reported_variants(runs: &ExperimentRuns<'_>, rows: &[RowFacts<'_>]) -> Vec<Va
             .facts
             .retain(|it| !matches!(it.topic, FactTopic::ListedTasks | FactTopic::Output));
 
-        let seeds: Vec<_> = runs.counted(index).map(|run| run.seed).collect();
-        variant.outcomes = harms::outcomes(&pooled(rows, &[index]), &seeds);
+        let grid: Vec<_> = rows.iter().map(|row| row.counted(index)).collect();
+        variant.outcomes = harms::outcomes(&grid, &runs.counted_seeds(index));
+
+        let reply = &replies[index];
+        variant.answer = as_one_message(&[&reply.short[..], &reply.short_endings].concat());
+        variant.measured_answer = reply.measured.as_deref().map(as_one_message);
+        variant.mark = Some(reply.rating.mark().into());
     }
     variants
 }
 
-/// Returns an answer for each group of variants that do not differ, and gives it to its `variants`.
-/// Marks the `rows` that tell the groups apart, and those that the answers leave to the table.
-fn answer_groups(
-    runs: &ExperimentRuns<'_>,
-    rows: &mut [RowFacts<'_>],
-    variants: &mut [VariantOutcome],
-) -> Vec<ShownAnswer> {
-    let groups = VariantGroups::new(rows, runs.first);
-    let writer = AnswerWriter {
-        rows,
-        groups: &groups,
-        first_runs: runs.first,
-    };
+fn as_one_message(sentences: &[Message]) -> Message {
+    joined(sentences.iter().cloned(), message::answer::sentences)
+        .unwrap_or_else(message::answer::nothing_wrong)
+}
 
-    let mut answers = Vec::new();
-    let mut left_out = Vec::new();
-    for group in &groups.groups {
-        let counted: Vec<_> = group.iter().flat_map(|&it| runs.counted(it)).collect();
-        let outcomes: Vec<_> = counted.iter().map(|run| run.outcome).collect();
-        let answer = writer.answer(group, &outcomes);
+/// Marks the variants of each group that has a bad outcome, and the rows that tell groups apart.
+fn mark_groups(rows: &mut [RowFacts<'_>], variants: &mut [VariantOutcome]) {
+    let indexes: Vec<usize> = (0..variants.len()).collect();
+    let partition = differences::group_variants(rows, &indexes);
+
+    for group in &partition.groups {
+        let mut outcomes = group.iter().flat_map(|&it| &variants[it].outcomes);
+        let is_bad = outcomes.any(|it| it.topic.is_some());
         for &index in group {
-            variants[index].answer = answer.message();
-            variants[index].is_bad = answer.is_bad;
+            variants[index].is_bad = is_bad;
         }
-
-        let only_in_table = answer.statements.iter().filter(|it| !it.is_in_answer);
-        left_out.extend(only_in_table.flat_map(Statement::rows));
-        answers.push(ShownAnswer::new(&answer, rows, &counted, runs.first));
     }
-
-    for row in left_out {
-        rows[row].row.is_left_out = true;
-    }
-    for &row in &groups.deciding {
+    for &row in &partition.deciding {
         rows[row].is_shown = true;
     }
-    answers
 }
 
 /// Returns the facts of each variant. `first_runs` has each variant's run with the scenario's seed.

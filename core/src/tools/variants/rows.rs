@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use super::causes;
 use super::sample::{self, FactSample, MaybeFact, OutcomeGap, RunGroup};
+use super::statement::FactKey;
 use super::{CellOutcome, FactTopic, OutcomeCell, OutcomeFact};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SECOND;
@@ -62,10 +63,6 @@ const PROMINENT: [FactTopic; 25] = {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "they are independent properties"
-)]
 pub struct OutcomeRow {
     /// What the row is about.
     pub topic: FactTopic,
@@ -93,9 +90,6 @@ pub struct OutcomeRow {
     /// Whether the row has a harm in some run.
     #[serde(skip)]
     pub(super) has_harm: bool,
-    /// Whether the answers leave this row to the table.
-    #[serde(skip)]
-    pub(super) is_left_out: bool,
 }
 
 /// A row with the facts that it sums up.
@@ -196,18 +190,6 @@ impl<'f> RowFacts<'f> {
         let facts = &self.facts[variant];
         if facts.len() > 1 { &facts[1..] } else { facts }
     }
-}
-
-/// Returns the facts of each row in the counted runs of `variants`, one variant after the other.
-pub(super) fn pooled<'f>(rows: &[RowFacts<'f>], variants: &[usize]) -> Vec<Vec<MaybeFact<'f>>> {
-    let of_row = |row: &RowFacts<'f>| {
-        variants
-            .iter()
-            .flat_map(|&it| row.counted(it))
-            .copied()
-            .collect()
-    };
-    rows.iter().map(of_row).collect()
 }
 
 fn samples<'f>(facts: &[Vec<MaybeFact<'f>>]) -> Vec<FactSample<'f>> {
@@ -345,7 +327,6 @@ impl OutcomeRow {
             cause: None,
             is_as_created,
             has_harm,
-            is_left_out: false,
         };
 
         // The cause comes last, because it is derived from the rest of the row.
@@ -366,6 +347,10 @@ impl OutcomeRow {
         }
         let position = PROMINENT.iter().position(|topic| *topic == self.topic);
         1 + position.unwrap_or(PROMINENT.len())
+    }
+
+    pub(super) fn key(&self) -> FactKey<'_> {
+        (self.topic, &self.subject, self.place)
     }
 
     fn outcomes(&self) -> impl Iterator<Item = &CellOutcome> {

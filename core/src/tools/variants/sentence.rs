@@ -8,6 +8,9 @@ use crate::state::message::{
     AnyOf, CommandLine, Message, NAME_COUNT_MAX, answer, compare, experiment as message,
 };
 
+/// A sentence quotes at most this many bytes of a command's output.
+const OUTPUT_LENGTH_MAX: usize = 80;
+
 /// Whether a sentence is true of all its subjects at once, or only of one or another.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SubjectScope {
@@ -74,6 +77,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Copies => answer::run_twice(who, count, span(&facts)),
         Topic::Data => answer::data_is(who, value),
         Topic::Update if fact.is_bad => answer::update_is(who, value),
+        Topic::Update if fact.is_rollback => answer::rollback_does(who, value),
         Topic::Update => answer::update_does(who, value),
         Topic::Start => answer::start_does(who, value),
         Topic::Nodes => answer::placement_is(who, value),
@@ -107,6 +111,9 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::NodeStatus if fact.meaning == FactValue::NoneMarked => answer::none_marked(),
         Topic::NodeStatus => value,
         Topic::Availability => answer::at_the_end(value),
+        Topic::Container if facts.iter().any(|it| it.subject != fact.subject) => {
+            answer::some_container_is(value)
+        }
         Topic::Container => answer::container_is(who, value),
 
         Topic::Requests if fact.is_bad => on_failed_requests(&facts),
@@ -121,10 +128,7 @@ pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message 
         Topic::Latency => answer::answers_within(who, span(&facts)),
         Topic::Command if !fact.is_bad => answer::command_accepted(fact.title.clone()),
         Topic::Command => answer::command_does(fact.title.clone(), value),
-        Topic::Output if fact.unmasked_hash.is_some() => {
-            answer::prints_hidden(CommandLine::typed(&shortened(&fact.subject)), value)
-        }
-        Topic::Output => answer::prints(CommandLine::typed(&shortened(&fact.subject)), value),
+        Topic::Output => on_output(&facts, value),
         Topic::Expectation => answer::expectation(who, value),
         // The cause is the message of the finding, which is a whole sentence.
         Topic::Notice | Topic::Pitfall => fact.cause.clone().unwrap_or(value),
@@ -159,6 +163,23 @@ fn on_final_tasks(fact: &OutcomeFact, who: Message, count: u64, value: Message) 
             }
             _ => answer::end_at(who, count, value),
         }
+    }
+}
+
+/// Quotes an output that is one short line, and always the same. A timetable has any other.
+fn on_output(facts: &[&OutcomeFact], value: Message) -> Message {
+    let first = facts[0];
+    let command = CommandLine::typed(&shortened(&first.subject));
+    let is_quotable = first.amount <= 1
+        && value.to_string().len() <= OUTPUT_LENGTH_MAX
+        && facts.iter().all(|it| it.has_value_of(first));
+
+    if !is_quotable {
+        answer::command_succeeds(command)
+    } else if first.unmasked_hash.is_some() {
+        answer::prints_hidden(command, value)
+    } else {
+        answer::prints(command, value)
     }
 }
 

@@ -14,7 +14,7 @@ use crate::run::report::duplicate;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
 use crate::state::message::{compare, experiment as message};
-use crate::state::model::{Service, TaskState};
+use crate::state::model::{Service, TaskState, UpdateState};
 use crate::swarm::{ServiceStatus, Swarm};
 
 /// The findings that say that a service lacks tasks.
@@ -338,6 +338,10 @@ impl<'r> FactSource<'r> {
                 .with_amount(lasting_ns);
         }
 
+        fact.is_rollback = matches!(
+            status.state,
+            UpdateState::RollbackStarted | UpdateState::RollbackCompleted
+        );
         fact.cause = Some(details::update_settings(self.simulation.swarm(), service));
         self.facts.push(fact);
     }

@@ -1,184 +1,317 @@
-//! Turns the facts of some runs into the statements of an answer.
+//! What can be said about the runs of one variant: sentences, each with the runs that it is true of.
 
 use std::cmp::Reverse;
 
-use super::answer::{NAME_COUNT_MAX, in_runs};
 use super::cell::is_frequent;
-use super::harms::{FactGrid, FactGroup, RunRows, group_by_worst_harm};
-use super::label::AnswerLabel;
-use super::{FactTopic, OutcomeFact};
-use crate::base::collections::{FlatMap, StableSort as _};
+use super::harms::FactHarm;
+use super::sentence::{self, SubjectScope};
+use super::{FactTopic, FactValue, OutcomeFact, VariantOutcome, changes};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::run::moments::comparison::{NodeFate, TaskFate};
+use crate::run::report::finding::FindingSeverity;
 use crate::state::message::{Message, answer};
 
-/// A line has at most this many sentences on harms that all its runs have, and as many on those
-/// that only some have.
-const HARM_COUNT_MAX: usize = 3;
-/// If fewer than one in this many requests fail, that is a side effect and not the outcome.
-const FEW_REQUESTS_PART: u64 = 50;
+/// Positions in [`VariantSample::runs`].
+pub(super) type RunSet = FlatSet<usize>;
+/// The topic, the subject and the place, by which the facts of different runs are matched.
+pub(super) type FactKey<'f> = (FactTopic, &'f str, u64);
 
-/// A sentence about some or all runs of an answer, with the facts behind it.
+/// The position of the run with the scenario's own seed and ties.
+pub(super) const OWN_RUN: usize = 0;
+
+/// What a statement is made from.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum StatementBasis<'f> {
+    /// Facts like this one.
+    Facts(&'f OutcomeFact),
+    Tasks(TaskFate),
+    Nodes(NodeFate),
+    /// The swarm has refused a step that is no command.
+    Refusal,
+}
+
+/// A sentence with the runs that it is true of.
+#[derive(Clone)]
 pub(super) struct Statement<'f> {
-    pub(super) group: FactGroup<'f>,
+    pub(super) basis: StatementBasis<'f>,
+    /// It does not count the runs.
     pub(super) sentence: Message,
-    pub(super) is_frequent: bool,
-    /// False if the statement is left to the table, because many services have one like it.
-    pub(super) is_in_answer: bool,
+    pub(super) runs: RunSet,
+    pub(super) keys: FlatSet<FactKey<'f>>,
+    pub(super) harm: Option<FactHarm>,
 }
 
 impl<'f> Statement<'f> {
-    pub(super) fn new(group: FactGroup<'f>, run_count: usize) -> Self {
-        let fact = group.facts[0];
-        let mut sentence = in_runs(group.sentence(), group.runs.len(), run_count);
-        if fact.harm.is_some() || fact.topic == FactTopic::Failed {
-            sentence = answer::harm(sentence);
-        }
-
+    pub(super) fn new(basis: StatementBasis<'f>, sentence: Message, runs: RunSet) -> Self {
         Self {
+            basis,
             sentence,
-            is_frequent: is_frequent(group.runs.len(), run_count),
-            is_in_answer: true,
-            group,
+            runs,
+            keys: FlatSet::new(),
+            harm: None,
         }
     }
 
-    /// Returns one of the facts, which are all of one kind.
-    pub(super) fn fact(&self) -> &'f OutcomeFact {
-        self.group.facts[0]
+    pub(super) const fn fact(&self) -> Option<&'f OutcomeFact> {
+        match self.basis {
+            StatementBasis::Facts(fact) => Some(fact),
+            _ => None,
+        }
     }
 
-    pub(super) fn rows(&self) -> impl Iterator<Item = usize> {
-        self.group.runs.iter().flat_map(|run| &run.rows).copied()
+    pub(super) fn is_on(&self, topic: FactTopic) -> bool {
+        self.fact().is_some_and(|it| it.topic == topic)
     }
 
-    /// Whether an answer may begin with the statement.
-    pub(super) fn can_be_outcome(&self) -> bool {
-        self.is_in_answer && self.is_frequent && !self.is_side_effect()
+    pub(super) fn is_task_change(&self) -> bool {
+        matches!(self.basis, StatementBasis::Tasks(fate) if fate != TaskFate::Kept)
     }
 
-    /// Whether the statement counts the few requests that any sudden failure costs.
-    pub(super) fn is_side_effect(&self) -> bool {
-        self.group
+    /// Whether it is an outage or a loss of data, which no report leaves out without a word.
+    pub(super) fn is_grave(&self) -> bool {
+        self.harm.is_some() && (self.is_on(FactTopic::Outage) || self.is_on(FactTopic::Data))
+    }
+
+    /// Returns a key by which worse statements are greater.
+    pub(super) fn severity(&self) -> Option<(FindingSeverity, bool)> {
+        self.harm.map(|it| (it.severity, it.is_lasting))
+    }
+}
+
+/// The runs of a variant, and all that an answer could say about them.
+pub(super) struct VariantSample<'f> {
+    /// The run with the scenario's own seed, followed by those with further seeds.
+    pub(super) runs: Vec<&'f VariantOutcome>,
+    /// The worst first, and among equally bad ones the most common.
+    pub(super) statements: Vec<Statement<'f>>,
+}
+
+impl<'f> VariantSample<'f> {
+    /// Makes statements of all harms, and of the other facts that `is_wanted` selects.
+    pub(super) fn new(
+        runs: Vec<&'f VariantOutcome>,
+        is_wanted: &dyn Fn(&OutcomeFact) -> bool,
+    ) -> Self {
+        let mut sample = Self {
+            runs,
+            statements: Vec::new(),
+        };
+
+        let mut statements = Vec::new();
+        for group in merge_subjects(sample.group_facts(is_wanted), sample.runs.len()) {
+            statements.push(sample.statement(group));
+        }
+        statements.extend(changes::on_tasks(&sample));
+        statements.extend(changes::on_nodes(&sample));
+        statements.extend(sample.on_refusals());
+        count_looping_tasks(&mut statements);
+
+        statements.order_by_key(|it| Reverse((it.severity(), sample.count(&it.runs))));
+        sample.statements = statements;
+        sample
+    }
+
+    /// The run with the scenario's own seed counts only if there is no other.
+    pub(super) const fn is_counted(&self, run: usize) -> bool {
+        run != OWN_RUN || self.runs.len() == 1
+    }
+
+    pub(super) fn counted_runs(&self) -> impl Iterator<Item = usize> {
+        (0..self.runs.len()).filter(|&run| self.is_counted(run))
+    }
+
+    pub(super) fn total(&self) -> usize {
+        (self.runs.len() - 1).max(1)
+    }
+
+    pub(super) fn count(&self, runs: &RunSet) -> usize {
+        runs.iter().filter(|&&run| self.is_counted(run)).count()
+    }
+
+    pub(super) fn is_frequent(&self, runs: &RunSet) -> bool {
+        is_frequent(self.count(runs), self.total())
+    }
+
+    /// Returns the values of the counted runs. If only the own run has any, it returns those.
+    pub(super) fn counted_values<'v, T>(&self, values: &'v [(usize, T)]) -> Vec<&'v T> {
+        let has_counted = values.iter().any(|(run, _)| self.is_counted(*run));
+        let counted = values
+            .iter()
+            .filter(|(run, _)| !has_counted || self.is_counted(*run));
+        counted.map(|(_, value)| value).collect()
+    }
+
+    /// Returns the sentence of a statement, with its count unless it is true of all runs.
+    pub(super) fn counted_sentence(&self, statement: &Statement<'_>) -> Message {
+        let sentence = in_runs(
+            statement.sentence.clone(),
+            self.count(&statement.runs),
+            self.total(),
+        );
+        if statement.harm.is_some() || statement.is_on(FactTopic::Failed) {
+            answer::harm(sentence)
+        } else {
+            sentence
+        }
+    }
+
+    /// Groups the facts that have one key and are of one kind.
+    fn group_facts(&self, is_wanted: &dyn Fn(&OutcomeFact) -> bool) -> Vec<AlikeFacts<'f>> {
+        let mut by_key: FlatMap<FactKey<'f>, Vec<AlikeFacts<'f>>> = FlatMap::new();
+        for (run, outcome) in self.runs.iter().enumerate() {
+            for fact in &outcome.facts {
+                if outcome.harm_of(fact).is_none() && !is_wanted(fact) {
+                    continue;
+                }
+
+                let groups = by_key.entry(fact.key()).or_default();
+                match groups.iter_mut().find(|it| it.first().is_like(fact)) {
+                    Some(group) => group.facts.push((run, fact)),
+                    None => groups.push(AlikeFacts {
+                        facts: vec![(run, fact)],
+                        scope: SubjectScope::Each,
+                    }),
+                }
+            }
+        }
+        by_key.into_values().flatten().collect()
+    }
+
+    fn statement(&self, group: AlikeFacts<'f>) -> Statement<'f> {
+        let facts: Vec<&OutcomeFact> = self
+            .counted_values(&group.facts)
+            .into_iter()
+            .copied()
+            .collect();
+        let harms = group
             .facts
             .iter()
-            .all(|fact| counts_few_requests(fact))
-    }
-}
+            .map(|&(run, fact)| self.runs[run].harm_of(fact));
 
-pub(super) fn counts_few_requests(fact: &OutcomeFact) -> bool {
-    fact.meaning
-        .sent_count()
-        .is_some_and(|sent| fact.amount * FEW_REQUESTS_PART < sent)
-}
-
-/// Returns the statements on the harms, the worst first. Each label counts the runs by itself, so
-/// that a stuck update does not hide the failed requests of the same run.
-pub(super) fn on_harms<'f>(grid: &FactGrid<'f>, run_count: usize) -> Vec<Statement<'f>> {
-    let mut rows_by_label: FlatMap<AnswerLabel, Vec<usize>> = FlatMap::new();
-    for (row, facts) in grid.iter().enumerate() {
-        if let Some(fact) = facts.iter().flatten().find(|it| it.harm.is_some()) {
-            let label = AnswerLabel::from_topic(fact.topic);
-            rows_by_label.entry(label).or_default().push(row);
+        let mut sentence = sentence::for_facts(&facts, group.scope);
+        if group.first().topic == FactTopic::Requests
+            && harms
+                .clone()
+                .all(|it| it.is_some_and(|harm| harm.is_lasting))
+        {
+            sentence = answer::also_at_end(sentence);
+        }
+        Statement {
+            keys: group.facts.iter().map(|(_, fact)| fact.key()).collect(),
+            harm: harms.max().flatten(),
+            ..Statement::new(StatementBasis::Facts(group.first()), sentence, group.runs())
         }
     }
 
-    let mut statements = Vec::new();
-    for rows in rows_by_label.values() {
-        // Once a statement has counted some of the runs, the later ones speak of other runs.
-        let mut follows_count = false;
-        for group in harm_groups(grid, rows, run_count) {
-            let count = group.runs.len();
-            let mut statement = Statement::new(group, run_count);
-            let is_partial = count < run_count;
-            if is_partial && follows_count {
-                let sentence = answer::in_other_runs(statement.group.sentence(), count as u64);
-                statement.sentence = answer::harm(sentence);
+    fn on_refusals(&self) -> Vec<Statement<'f>> {
+        let mut statements: Vec<Statement<'f>> = Vec::new();
+        for (run, outcome) in self.runs.iter().enumerate() {
+            for refusal in &outcome.refusals {
+                match statements.iter_mut().find(|it| it.sentence == *refusal) {
+                    Some(statement) => statement.runs.extend([run]),
+                    None => statements.push(Statement {
+                        harm: Some(FactHarm::passing(FindingSeverity::Medium)),
+                        ..Statement::new(StatementBasis::Refusal, refusal.clone(), [run].into())
+                    }),
+                }
             }
-            follows_count |= is_partial;
-            statements.push(statement);
+        }
+        statements
+    }
+}
+
+/// Facts that one sentence can state, each with its run.
+struct AlikeFacts<'f> {
+    facts: Vec<(usize, &'f OutcomeFact)>,
+    scope: SubjectScope,
+}
+
+impl<'f> AlikeFacts<'f> {
+    fn first(&self) -> &'f OutcomeFact {
+        self.facts[0].1
+    }
+
+    fn runs(&self) -> RunSet {
+        self.facts.iter().map(|(run, _)| *run).collect()
+    }
+}
+
+/// Lets the facts of several services share a sentence: those that the same runs have, and the
+/// harms among which chance decides.
+fn merge_subjects(groups: Vec<AlikeFacts<'_>>, run_count: usize) -> Vec<AlikeFacts<'_>> {
+    let mut merged: Vec<(RunSet, AlikeFacts<'_>)> = Vec::new();
+    for group in groups {
+        let fact = group.first();
+        let runs = group.runs();
+        // Chance also decides the names of some containers.
+        let is_container = fact.topic == FactTopic::Container;
+
+        let partner = merged.iter_mut().find(|(first_runs, earlier)| {
+            let first = earlier.first();
+            let are_by_chance = runs.len() < run_count && first_runs.len() < run_count;
+            if is_container {
+                first.topic == fact.topic && first.meaning == fact.meaning && are_by_chance
+            } else if fact.harm.is_some() {
+                first.is_like(fact) && (*first_runs == runs || are_by_chance)
+            } else {
+                first.is_like(fact)
+                    && *first_runs == runs
+                    && first.meaning == fact.meaning
+                    && fact.shape.is_none()
+            }
+        });
+
+        match partner {
+            Some((first_runs, earlier)) => {
+                if *first_runs != runs {
+                    earlier.scope = SubjectScope::Any;
+                }
+                earlier.facts.extend(group.facts);
+            }
+            None => merged.push((runs, group)),
         }
     }
-    statements.order_by_key(|it| Reverse((it.is_frequent, it.fact().severity_key())));
-    statements
+    merged.into_iter().map(|(_, group)| group).collect()
 }
 
-/// Returns the frequent harms in `rows`, and the worst rare one. The harms that every run has are
-/// taken out first, so that the runs can be counted by their worst other harm.
-fn harm_groups<'f>(grid: &FactGrid<'f>, rows: &[usize], run_count: usize) -> Vec<FactGroup<'f>> {
-    let is_constant = |row: &usize| {
-        let facts = &grid[*row];
-        facts[0].is_some_and(|first| {
-            facts
-                .iter()
-                .all(|fact| fact.is_some_and(|it| it.is_like(first)))
-        })
+/// Gives a restart loop the sentence of its tasks, which also says how many they are.
+fn count_looping_tasks(statements: &mut Vec<Statement<'_>>) {
+    let is_loop = |it: &Statement<'_>| it.fact().is_some_and(OutcomeFact::is_loop);
+    let has_looping_tasks = |it: &Statement<'_>| {
+        matches!(
+            it.basis,
+            StatementBasis::Tasks(TaskFate::KeepsFailing | TaskFate::KeepsCompleting)
+        )
     };
-    let (constant, varying): (Vec<usize>, Vec<usize>) = rows.iter().copied().partition(is_constant);
 
-    let mut groups = constant_harm_groups(grid, constant, run_count);
-    let (frequent, rare): (Vec<_>, Vec<_>) = group_by_worst_harm(grid, &varying, run_count)
-        .into_iter()
-        .partition(|it| is_frequent(it.runs.len(), run_count));
-    groups.extend(frequent.into_iter().take(HARM_COUNT_MAX));
-    groups.extend(rare.into_iter().next());
-    groups
-}
-
-/// Returns the worst harms of `rows`, which are alike in all runs. Grouping finds only the worst
-/// harm of a run, so it is repeated without the rows that are stated already.
-fn constant_harm_groups<'f>(
-    grid: &FactGrid<'f>,
-    mut rows: Vec<usize>,
-    run_count: usize,
-) -> Vec<FactGroup<'f>> {
-    let mut groups = Vec::new();
-    while groups.len() < HARM_COUNT_MAX
-        && let Some(worst) = group_by_worst_harm(grid, &rows, run_count)
-            .into_iter()
-            .next()
+    if let Some(tasks) = statements.iter().position(has_looping_tasks)
+        && let Some(harm) = statements.iter().position(is_loop)
+        && statements[tasks].runs == statements[harm].runs
     {
-        let stated_rows = &worst.runs[0].rows;
-        rows.retain(|row| !stated_rows.contains(row));
-        groups.push(worst);
+        statements[harm].sentence = statements[tasks].sentence.clone();
+        statements.remove(tasks);
     }
-    groups
 }
 
-/// Returns the statement on the services that are up in every run, if there are any.
-pub(super) fn on_services_up<'f>(grid: &FactGrid<'f>, run_count: usize) -> Option<Statement<'f>> {
-    let facts = |row: usize| grid[row].iter().flatten().copied();
-    let is_up_in_every_run = |row: usize| {
-        // A service whose program ends by itself has no outage, but does not stay up either.
-        let up_runs = facts(row).filter(|it| !it.is_bad && !it.exits_with_zero);
-        up_runs.count() == run_count
-    };
-
-    // Each service has one row on its outages.
-    let (up_rows, other_rows): (Vec<usize>, Vec<usize>) = (0..grid.len())
-        .filter(|&row| facts(row).any(|it| it.topic == FactTopic::Outage))
-        .partition(|&row| is_up_in_every_run(row));
-    if up_rows.is_empty() {
-        return None;
+impl VariantOutcome {
+    /// Returns the harm that a fact of this run is to the user. What the user has switched off or
+    /// expected to fail is none, and neither are the few requests that any sudden failure costs.
+    pub(super) fn harm_of(&self, fact: &OutcomeFact) -> Option<FactHarm> {
+        let harm = fact.harm?;
+        match fact.topic {
+            FactTopic::Requests => self.request_loss.harm(harm),
+            FactTopic::Command if fact.is_as_created => None,
+            _ if fact.meaning == FactValue::StaysOff => None,
+            _ => Some(harm),
+        }
     }
+}
 
-    let group = FactGroup {
-        facts: up_rows
-            .iter()
-            .filter_map(|&row| facts(row).next())
-            .collect(),
-        runs: (0..run_count)
-            .map(|run| RunRows {
-                run,
-                rows: up_rows.clone(),
-            })
-            .collect(),
-    };
-    let mut statement = Statement::new(group, run_count);
-    if up_rows.len() > NAME_COUNT_MAX {
-        statement.sentence = if other_rows.is_empty() {
-            answer::all_stay_up()
-        } else {
-            answer::others_stay_up()
-        };
+/// Adds to a sentence how many runs it is true of, unless it is true of all.
+pub(super) fn in_runs(sentence: Message, count: usize, run_count: usize) -> Message {
+    if count == run_count {
+        sentence
+    } else {
+        answer::in_runs(sentence, count as u64, run_count as u64)
     }
-    Some(statement)
 }

@@ -42,16 +42,6 @@ impl OutcomeCell {
         lines
     }
 
-    /// Returns one line: the most common bad outcome, or else the usual outcome.
-    pub(super) fn brief_lines(&self) -> Vec<String> {
-        let bad = self.outcomes.iter().find(|it| it.is_bad);
-        let outcome = bad.unwrap_or_else(|| self.usual());
-        vec![match self.outcomes.len() {
-            1 => outcome.value.to_string(),
-            _ => format!("{} ({})", outcome.value, self.share(outcome.runs)),
-        }]
-    }
-
     fn share(&self, runs: usize) -> String {
         match self.run_count() {
             100 => format!("{runs}%"),
@@ -122,12 +112,11 @@ pub(super) fn side_by_side(
     rows: &[OutcomeRow],
     names: &[String],
     width: usize,
-    cell_lines: fn(&OutcomeCell) -> CellLines,
 ) -> Vec<DocumentPart> {
     let head = once(Vec::new()).chain(names.iter().map(|it| heading(it)));
     let lines = rows.iter().map(|row| {
         once(title(row))
-            .chain(row.cells.iter().map(cell_lines))
+            .chain(row.cells.iter().map(OutcomeCell::lines))
             .collect()
     });
     let grid: Vec<Vec<CellLines>> = once(head.collect()).chain(lines).collect();

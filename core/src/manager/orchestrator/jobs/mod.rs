@@ -197,6 +197,7 @@ fn copy_count(context: &mut Context, service: &Service, stale_count: u32) -> usi
             )
         })
         .count();
+    context.incidents.has_doubled_job |= duplicate_count > 0;
     1 + duplicate_count
 }
 

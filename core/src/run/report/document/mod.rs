@@ -130,20 +130,6 @@ pub(crate) fn code_of(detail: &str) -> Option<&str> {
     detail.strip_prefix('\t')
 }
 
-/// Returns a detail with a label of one word. As text, such details form two columns.
-pub(crate) fn labelled(label: &str, text: &str) -> String {
-    format!("{label}:  {text}")
-}
-
-/// Returns the label and the text of a detail, if it is [`labelled`].
-fn label_of(detail: &str) -> Option<(&str, &str)> {
-    let (label, text) = detail.split_once(":  ")?;
-    label
-        .bytes()
-        .all(|it| it.is_ascii_lowercase())
-        .then_some((label, text))
-}
-
 /// A table. Columns of numbers are aligned to the right.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {

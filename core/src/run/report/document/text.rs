@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, DocumentPart, ListItem, Table, code_of, label_of};
+use super::{Document, DocumentPart, ListItem, Table, code_of};
 
 /// Continuation lines of items and commands are indented by this much.
 const INDENT: &str = "    ";
@@ -10,8 +10,6 @@ const INDENT: &str = "    ";
 const DETAIL: &str = "      ";
 /// Continuation lines of details are indented by this much.
 const DETAIL_CONTINUATION: &str = "        ";
-/// The labels of details are padded to this width.
-const LABEL_WIDTH: usize = 9;
 
 /// Writes a document for a terminal that is `width` characters wide. The headline, if there is one,
 /// comes last.
@@ -80,9 +78,6 @@ fn write_item(text: &mut String, item: &ListItem, width: usize) {
     for detail in &item.details {
         if let Some(code) = code_of(detail) {
             text.extend(code.lines().flat_map(|line| [DETAIL, INDENT, line, "\n"]));
-        } else if let Some((label, line)) = label_of(detail) {
-            let first = format!("{DETAIL}{label:<LABEL_WIDTH$} ");
-            wrap(text, line, &first, &" ".repeat(first.len()), width);
         } else {
             wrap(text, detail, DETAIL, DETAIL_CONTINUATION, width);
         }

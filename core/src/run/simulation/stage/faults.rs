@@ -7,6 +7,7 @@ use crate::base::units::Duration;
 use crate::node::agent::EngineEnd;
 use crate::run::scenario::{Action, has_label};
 use crate::run::simulation::machines::SwarmMembership;
+use crate::run::simulation::step_log::StepEvent;
 use crate::state::context::FaultEvent;
 use crate::state::message::{Message, fault};
 use crate::state::model::{TaskName, TaskState};
@@ -27,19 +28,27 @@ impl Stage {
     /// Executes the action of a step.
     pub(super) fn act(&mut self, action: &Action) {
         if self.is_resolved(action) {
-            self.attribute_to_fault();
-            return self.carry_out(action);
+            return self.act_on_resolved(action);
         }
 
         match self.resolve(action) {
             Ok(actions) => {
                 for action in &actions {
-                    self.attribute_to_fault();
-                    self.carry_out(action);
+                    self.act_on_resolved(action);
                 }
             }
             Err(why) => self.note_idle_fault(why),
         }
+    }
+
+    fn act_on_resolved(&mut self, action: &Action) {
+        // A command is logged once it has a process.
+        if !matches!(action, Action::Run { .. }) {
+            self.step_log
+                .note(&mut self.swarm, &|| StepEvent::Acted(action.clone()));
+        }
+        self.attribute_to_fault();
+        self.carry_out(action);
     }
 
     /// Executes an action in which words such as `leader` have been replaced by their nodes.
@@ -184,7 +193,8 @@ impl Stage {
             return self.note_idle_fault(fault::joined_already(name));
         }
         if !self.swarm.can_act() {
-            return self.note_idle_fault(fault::no_leader_to_join(name));
+            let why = fault::no_leader_to_join(name);
+            return self.note_fault_without_effect(&StepEvent::Refused, why);
         }
         if self.swarm.kernel.store.node_count() == 0 {
             return self.note_idle_fault(fault::no_swarm_to_join(name));

@@ -23,6 +23,7 @@ use super::expectations::{Expectations, InitialPlacements, Judgement, ServingRul
 use super::lines::Lines;
 use super::machines::{Machine, Machines};
 use super::prepared::StagedStep;
+use super::step_log::{StepEvent, StepLog};
 use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::kernel::{ReservedPositions, World};
@@ -100,6 +101,7 @@ pub struct Stage {
     process_count: u32,
     /// Failed and running commands.
     pub(super) lines: Lines,
+    pub(super) step_log: StepLog,
     /// The scenario step being executed.
     step: Option<usize>,
     /// The machines that the last fault for each moving name, such as `leader`, has struck.
@@ -134,6 +136,7 @@ impl Stage {
             steps,
             later_steps: Vec::new(),
             struck: FlatMap::new(),
+            step_log: StepLog::default(),
             later_positions,
             machines,
             directories: swarm_directory::SwarmDirectories::default(),
@@ -278,8 +281,16 @@ impl Stage {
         self.evaluate_after_fault();
     }
 
-    /// Records a fault that had no effect, with the reason.
+    /// Records a fault that had nothing to act on, with the reason.
     fn note_idle_fault(&mut self, what: Message) {
+        let now = self.swarm.kernel.now;
+        self.note_fault_without_effect(&|why| StepEvent::Idle(now, why), what);
+    }
+
+    /// Records a fault that had no effect. `event` says whether the swarm has refused it.
+    fn note_fault_without_effect(&mut self, event: &dyn Fn(Message) -> StepEvent, what: Message) {
+        self.step_log.note(&mut self.swarm, &|| event(what.clone()));
+
         let step = self
             .step
             .and_then(|index| self.steps.get(index))
@@ -353,6 +364,13 @@ impl Stage {
             .and_then(|index| self.steps.get(index))
             .map(|staged| &staged.step);
         self.lines.begin(process, now, on, line, step);
+        if step.is_some() {
+            self.step_log.note(&mut self.swarm, &|| StepEvent::Typed {
+                process,
+                host: on.to_owned(),
+                line: line.to_owned(),
+            });
+        }
 
         let command = RecordKind::Command {
             process,

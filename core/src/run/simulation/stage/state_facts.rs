@@ -37,6 +37,7 @@ impl HasStateFacts for Stage {
             answers: _,
             process_count: _,
             lines: _,
+            step_log: _,
             account: _,
             // The rule never changes.
             serving_rule: _,

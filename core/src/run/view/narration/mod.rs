@@ -19,8 +19,10 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::cause::triggers::TriggerKind;
 use crate::run::moments::RunMoments;
 use crate::run::report::finding::causes;
+use crate::run::report::rules::{StatedRule, SwarmRule};
 use crate::run::simulation::Simulation;
 use crate::state::message::Message;
+use crate::swarm::cause_log::NodeSetback;
 use elections::PastCampaign;
 use events::{NarratedEvent, NarratedKind};
 use sentences::StopWriter;
@@ -56,6 +58,9 @@ pub struct NarratorStop {
     pub at_ns: SimTime,
     /// What has happened, in about 15 words.
     pub headline: Message,
+    /// The rule of Swarm behind the headline, if one fits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<StatedRule>,
     /// What has happened and why, the most important first.
     pub details: Vec<Message>,
     /// The numbers of the nodes that the details are about.
@@ -195,6 +200,21 @@ impl NarratedKind<'_> {
             Self::Campaigned => StopScene::Campaign,
             Self::Voted { .. } => StopScene::Votes,
             Self::Elected => StopScene::Victory,
+            _ => return None,
+        })
+    }
+
+    const fn rule(self) -> Option<SwarmRule> {
+        Some(match self {
+            Self::QuorumLost => SwarmRule::Quorum,
+            Self::LeaderLost | Self::Campaigned => SwarmRule::Election,
+            Self::Voted { .. } | Self::Elected | Self::Refused(..) => SwarmRule::Majority,
+            Self::Trigger(TriggerKind::Node(NodeSetback::PowerLost)) => SwarmRule::Heartbeats,
+            Self::Trigger(TriggerKind::Unplaced(_)) => SwarmRule::Pending,
+            Self::UpdatePaused => SwarmRule::UpdatePauses,
+            Self::Assigned => SwarmRule::Spread,
+            Self::Replaced => SwarmRule::Replacement,
+            Self::Activated => SwarmRule::NoRebalancing,
             _ => return None,
         })
     }

@@ -1,6 +1,8 @@
 //! Writes the text of a stop, a moment at which the narrator pauses: one short headline, and the
 //! full sentences with their reasons.
 
+use std::ops::RangeInclusive;
+
 use super::elections::PastCampaign;
 use super::events::{NarratedEvent, NarratedKind as Kind};
 use super::{NarratorStop, StopScene, VoteTally, scene_of};
@@ -11,6 +13,7 @@ use crate::docker::cli::print::natural;
 use crate::run::cause::index::SwarmCauseIndex;
 use crate::run::cause::triggers::{TriggerKind, merged};
 use crate::run::cause::{CauseChain, EffectKind, reason, rounded};
+use crate::run::report::rules::StatedRule;
 use crate::state::message::{CommandLine, Message, NAME_COUNT_MAX, cause, narration as message};
 use crate::swarm::cause_log::SpecEvent;
 
@@ -58,11 +61,15 @@ impl<'s> StopWriter<'_, 's> {
             _ => None,
         };
 
+        let (headline, told) = self.headline(&groups, &tallies);
+        let rule = groups[told].iter().filter_map(|it| it[0].kind.rule()).min();
+
         let mask = &self.past.swarm.kernel.mask;
         NarratorStop {
             from_ns,
             at_ns,
-            headline: self.headline(&groups, &tallies).masked(mask),
+            headline: headline.masked(mask),
+            rule: rule.map(StatedRule::from),
             details: details.sentences,
             nodes: details.nodes,
             tasks: details.tasks,
@@ -133,8 +140,12 @@ impl<'s> StopWriter<'_, 's> {
     }
 
     /// Returns the clause of the most important events, joined with that of the next if the
-    /// sentence stays short.
-    fn headline(&self, groups: &[&[NarratedEvent<'s>]], tallies: &[VoteTally]) -> Message {
+    /// sentence stays short. The range has the groups that it tells.
+    fn headline(
+        &self,
+        groups: &[&[NarratedEvent<'s>]],
+        tallies: &[VoteTally],
+    ) -> (Message, RangeInclusive<usize>) {
         let index = groups
             .iter()
             .position(|group| self.takes_headline(&group[0]))
@@ -146,10 +157,10 @@ impl<'s> StopWriter<'_, 's> {
         {
             let both = message::both(first.clone(), self.clause(next_group, tallies));
             if word_count(&both.to_string()) <= WORD_COUNT_MAX {
-                return both;
+                return (both, 0..=1);
             }
         }
-        first
+        (first, index..=index)
     }
 
     /// Whether this event takes the headline from those that are sorted before it.

@@ -788,6 +788,8 @@ impl Stage {
     /// Ends a command.
     fn exit(&mut self, process: u32, outcome: &CommandOutput, missing_files: Vec<String>) {
         self.lines.end(process, outcome, missing_files);
+        self.step_log.note_exit(&mut self.swarm, process, outcome);
+
         let exit = RecordKind::Exit {
             process,
             code: i32::from(outcome.exit_code),

@@ -1,13 +1,6 @@
-//! The messages that a release has written and that this version no longer writes. They are only
-//! read, so that stored results still open, and their codes cannot get another meaning.
+//! The retired messages of the family `experiment`.
 
-#![expect(
-    dead_code,
-    unreachable_pub,
-    reason = "`messages!` declares public functions"
-)]
-
-use super::{CommandLine, Message, messages};
+use crate::state::message::{CommandLine, Message, messages};
 
 messages! {
     in "experiment";

@@ -1,0 +1,65 @@
+//! The rules of Swarm, with which a report says why a run went as it did.
+//!
+//! `table` has their sentences, `triggers` finds those that a run has followed, and `bugs` the
+//! bugs of its engines. This file chooses the few to say.
+
+mod bugs;
+mod table;
+mod triggers;
+
+use serde::Serialize;
+
+pub use table::SwarmRule;
+pub(crate) use triggers::FollowedRules;
+
+use crate::base::collections::StableSort as _;
+
+/// A run is explained by at most this many rules.
+const RULE_COUNT_MAX: usize = 2;
+
+/// A rule of Swarm, or a bug of some of its versions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StatedRule {
+    /// The stable name of the rule or the bug, such as `heartbeats`.
+    pub id: &'static str,
+    /// The sentence in English.
+    pub en: String,
+    /// The sentence in Korean. Absent for a bug.
+    pub ko: Option<&'static str>,
+    /// Whether the behaviour is a bug of the engines in the run, and not meant.
+    pub is_bug: bool,
+}
+
+impl From<SwarmRule> for StatedRule {
+    fn from(rule: SwarmRule) -> Self {
+        Self {
+            id: rule.id(),
+            en: rule.english().to_owned(),
+            ko: Some(rule.korean()),
+            is_bug: false,
+        }
+    }
+}
+
+impl FollowedRules {
+    /// Returns what has decided this run, given one run of each variant. Bugs come first, and then
+    /// the rules which the variants do not all follow with the same settings.
+    pub(crate) fn deciding(&self, variants: &[Self]) -> Vec<StatedRule> {
+        let is_varied = |rule: &SwarmRule| {
+            variants
+                .iter()
+                .any(|it| it.rules.get(rule) != self.rules.get(rule))
+        };
+
+        let mut rules: Vec<SwarmRule> = self.rules.keys().copied().collect();
+        rules.retain(|rule| self.decisive.contains(rule) || is_varied(rule));
+        rules.order_by_key(|rule| !is_varied(rule));
+
+        let bugs = self.bugs.iter().map(|&bug| bugs::stated(bug));
+        bugs.chain(rules.into_iter().map(StatedRule::from))
+            .take(RULE_COUNT_MAX)
+            .collect()
+    }
+}

@@ -1,0 +1,534 @@
+//! Finds the rules that a run has followed, from the causes of its moments.
+
+use super::{SwarmRule as Rule, bugs};
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::ids::ServiceId;
+use crate::base::time::SECOND;
+use crate::manager::scheduler::filters::{
+    ConstraintFilter, HostPortFilter, MaxReplicasFilter, ResourceFilter,
+};
+use crate::run::cause::DataFate;
+use crate::run::cause::index::TaskLifecycle;
+use crate::run::moments::comparison::{NodeFate, TaskFate};
+use crate::run::moments::{
+    ContainerTransition, MomentEvent, MomentId, NodeTransition, RunState, ServiceTransition,
+    TaskMoments, TaskTransition,
+};
+use crate::run::report::finding::FindingKind;
+use crate::run::report::finished_run::FinishedRun;
+use crate::shell::{Call, Line, Outside};
+use crate::state::engine::bugs::EngineBug;
+use crate::state::model::{
+    FailureAction, Node, NodeState, PublishMode, RestartCondition, Service, TaskState, UpdateOrder,
+    UpdateState,
+};
+use crate::state::registry::has_health_check;
+use crate::state::request_stats::Cause;
+use crate::swarm::TaskObstacle;
+use crate::swarm::cause_log::{NodeSetback, ShutdownReason, SpecEvent};
+
+/// A task that is pending for no longer than this only waits for its predecessor to stop.
+const PENDING_MIN_NS: u64 = 3 * SECOND;
+
+/// The rules and the bugs that have had a part in one run.
+#[derive(Default)]
+pub(crate) struct FollowedRules {
+    /// Each rule, with the values of the settings with which it was followed.
+    pub(super) rules: FlatMap<Rule, FlatSet<Vec<u64>>>,
+    /// The rules that are worth saying even if all variants follow them alike.
+    pub(super) decisive: FlatSet<Rule>,
+    pub(super) bugs: Vec<EngineBug>,
+}
+
+struct RuleFinder<'r> {
+    run: &'r FinishedRun<'r>,
+    /// The state after the moment that is being read.
+    state: RunState<'r>,
+    followed: FollowedRules,
+}
+
+impl FollowedRules {
+    pub(crate) fn new(run: &FinishedRun<'_>) -> Self {
+        let mut finder = RuleFinder {
+            run,
+            state: RunState::default(),
+            followed: Self::default(),
+        };
+        for (id, moment) in run.moments.numbered() {
+            finder.state.apply(&moment.event);
+            if run.is_told(id) {
+                finder.read_moment(id);
+            }
+        }
+
+        finder.read_slots();
+        finder.read_nodes();
+        finder.read_data();
+        finder.read_requests();
+        Self {
+            bugs: bugs::in_run(run),
+            ..finder.followed
+        }
+    }
+}
+
+/// Returns why requests have failed, also behind a proxy.
+pub(super) fn request_causes(run: &FinishedRun<'_>) -> FlatSet<Cause> {
+    let mut causes = FlatSet::new();
+    for client in &run.outcome.traffic {
+        causes.extend(client.failures.iter().map(|it| it.cause));
+        causes.extend(client.upstream.iter().map(|it| it.cause));
+    }
+    causes
+}
+
+impl<'r> RuleFinder<'r> {
+    fn follow(&mut self, rule: Rule) {
+        self.followed.decisive.insert(rule);
+        self.followed.rules.entry(rule).or_default();
+    }
+
+    /// Notes a routine rule, which is said only if the variants differ in it or in its `settings`.
+    fn follow_routinely(&mut self, rule: Rule, settings: &[u64]) {
+        self.followed
+            .rules
+            .entry(rule)
+            .or_default()
+            .insert(settings.to_vec());
+    }
+
+    fn service_of(&self, task: &TaskMoments<'_>) -> Option<&'r Service> {
+        Some(self.state.services.get(&task.last.created.service_id?)?)
+    }
+
+    fn read_moment(&mut self, id: MomentId) {
+        let moments = self.run.moments;
+        match moments[id].event {
+            MomentEvent::Setback(_, NodeSetback::Locked) => self.follow(Rule::Autolock),
+            MomentEvent::Setback(_, NodeSetback::NewCluster) => self.follow(Rule::NewCluster),
+            MomentEvent::Setback(_, NodeSetback::Paused) => self.follow(Rule::Pause),
+            MomentEvent::QuorumLost(_) => self.follow(Rule::Quorum),
+            MomentEvent::Leader(Some(_)) if moments[id].cause.is_some() && self.keeps_quorum() => {
+                self.follow(Rule::Election);
+            }
+            MomentEvent::Read { command, .. } => self.read_command(command),
+
+            MomentEvent::Node(
+                node,
+                NodeTransition::Joined | NodeTransition::Activated | NodeTransition::Back,
+            ) if self.stays_without_tasks(node) => {
+                self.follow(Rule::NoRebalancing);
+            }
+            MomentEvent::Service(_, transition) => match transition {
+                ServiceTransition::Update(UpdateState::Paused) => self.follow(Rule::UpdatePauses),
+                ServiceTransition::Spec(SpecEvent::RolledBackItself) => {
+                    self.follow(Rule::UpdateRollsBack)
+                }
+                ServiceTransition::Spec(SpecEvent::RolledBack) => self.follow(Rule::Rollback),
+                _ => {}
+            },
+            MomentEvent::Task(ref task, transition) => {
+                self.read_task(id, moments.task(task.id()), transition);
+            }
+
+            MomentEvent::Container(_, ContainerTransition::Unhealthy) => {
+                self.follow(Rule::Unhealthy)
+            }
+            MomentEvent::Container(
+                _,
+                ContainerTransition::Serves(Some(TaskObstacle::AwaitsHealth)),
+            ) => {
+                self.follow_routinely(Rule::HealthGate, &[]);
+            }
+            // A task's container has been started by hand.
+            MomentEvent::ProcessStarted { container, .. }
+                if container.task().is_none() && moments.tasks.contains_key(&container.id) =>
+            {
+                self.follow(Rule::PlainContainers);
+            }
+            MomentEvent::ProcessEnded { container, .. }
+                if container.task().is_none() && moments.blamed_setback(id).is_some() =>
+            {
+                self.follow(Rule::PlainContainers);
+            }
+            MomentEvent::Setback(node, NodeSetback::Drained)
+                if self.state.has_plain_container(node.hostname()) =>
+            {
+                self.follow(Rule::PlainContainers);
+            }
+            _ => {}
+        }
+    }
+
+    fn keeps_quorum(&self) -> bool {
+        !self.followed.rules.contains_key(&Rule::Quorum)
+    }
+
+    /// Whether a node ends without a task of some service that it could run, and of which another
+    /// node has several or has taken its task.
+    fn stays_without_tasks(&self, node: &Node) -> bool {
+        let swarm = self.run.swarm();
+        let name = Some(node.hostname());
+        self.run
+            .slots()
+            .chunk_by(|a, b| a.service == b.service)
+            .any(|slots| {
+                let hosts: Vec<_> = slots
+                    .iter()
+                    .filter_map(|it| it.new_node.as_deref())
+                    .collect();
+                let is_crowded = hosts.iter().collect::<FlatSet<_>>().len() < hosts.len();
+                let has_lost_task = slots
+                    .iter()
+                    .any(|it| it.old_node.as_deref() == name && it.new_node.is_some());
+
+                (is_crowded || has_lost_task)
+                    && !hosts.contains(&node.hostname())
+                    && swarm
+                        .kernel
+                        .store
+                        .service_by_name(&slots[0].service)
+                        .is_some_and(|service| {
+                            swarm.eligible_nodes(service).any(|it| it.id == node.id)
+                        })
+            })
+    }
+
+    fn read_task(&mut self, id: MomentId, task: &TaskMoments<'_>, transition: TaskTransition<'_>) {
+        let moments = self.run.moments;
+        let Some(service) = self.service_of(task) else {
+            return;
+        };
+
+        match transition {
+            TaskTransition::Created => self.read_new_task(id, task, service),
+            TaskTransition::Unplaced(error) => {
+                let end = task.placed.or(task.departed);
+                if end.is_none_or(|it| moments[it].at > moments[id].at + PENDING_MIN_NS) {
+                    self.follow(rule_for_pending(error));
+                }
+            }
+            TaskTransition::GivenUp(reason) => self.read_shutdown(id, task, service, reason),
+            TaskTransition::Ended(_) | TaskTransition::Deleted
+                if task.still_runs() && task.departed == Some(id) =>
+            {
+                self.follow(Rule::OutOfReach);
+            }
+            TaskTransition::Ended(_) if service.spec.mode.is_job() => self.follow(Rule::Jobs),
+            TaskTransition::Ended(_) if moments.has_ended_by_itself(task) => {
+                let is_updating = service
+                    .update_status
+                    .as_ref()
+                    .is_some_and(|it| it.state == UpdateState::Updating);
+                let action = service.spec.update.unwrap_or_default().failure_action;
+                let has_new_spec = task.last.created.spec == service.spec.task;
+                if is_updating && has_new_spec && action == FailureAction::Continue {
+                    self.follow(Rule::UpdateContinues);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn read_new_task(&mut self, id: MomentId, task: &TaskMoments<'_>, service: &Service) {
+        let moments = self.run.moments;
+        let cause = moments.causes(id).next().map(|it| &it.event);
+        let delay_ns = service.spec.task.restart.unwrap_or_default().delay_ns;
+
+        match cause {
+            Some(MomentEvent::Task(old, TaskTransition::Ended(_))) => {
+                // The managers also end a task that has no container, or whose container runs on.
+                if moments
+                    .task(old.id())
+                    .process_ended
+                    .is_some_and(|end| end < id)
+                {
+                    self.follow(Rule::Restart);
+                    self.follow_routinely(Rule::Restart, &[delay_ns]);
+                }
+            }
+            Some(MomentEvent::Task(_, TaskTransition::GivenUp(ShutdownReason::NodeDown))) => {
+                self.follow_routinely(Rule::Restart, &[delay_ns]);
+            }
+            _ if service.spec.mode.is_job() || task.placed.is_none() => {}
+            Some(MomentEvent::Node(..)) if service.spec.mode.is_of_nodes() => {
+                self.follow(Rule::Global)
+            }
+            _ if task.predecessor.is_some() => {}
+            _ => self.read_first_placement(task, service),
+        }
+    }
+
+    /// Notes the rule by which the first task of a slot has got its node.
+    fn read_first_placement(&mut self, task: &TaskMoments<'_>, service: &Service) {
+        let placement = &service.spec.task.placement;
+        let rule = if service.spec.mode.is_of_nodes() {
+            Rule::Global
+        } else if !placement.preferences.is_empty() {
+            Rule::Preferences
+        } else if !placement.constraints.is_empty() {
+            Rule::Constraints
+        } else if task.last.created.slot > 1 {
+            Rule::Spread
+        } else {
+            return;
+        };
+
+        if self.run.is_new(task) {
+            self.follow(rule);
+        } else {
+            self.follow_routinely(rule, &[]);
+        }
+    }
+
+    fn read_shutdown(
+        &mut self,
+        id: MomentId,
+        task: &TaskMoments<'_>,
+        service: &Service,
+        reason: ShutdownReason,
+    ) {
+        use ShutdownReason as Reason;
+
+        let moments = self.run.moments;
+        match reason {
+            Reason::NodeDrained | Reason::NodeDown | Reason::Unsuited
+                if service.spec.mode.is_of_nodes() =>
+            {
+                self.follow(Rule::Global);
+            }
+            Reason::NodeDrained => self.follow(Rule::Drain),
+            Reason::NodeDown => {
+                let setback = moments.blamed_setback(id);
+                let own_setback = setback.filter(|it| Some(it.node.id) == task.last.listing.node);
+                if moments.lost_sight_of(task).is_some() && own_setback.is_some() {
+                    self.follow(Rule::OutOfReach);
+                } else if own_setback.is_none_or(|it| it.kind != NodeSetback::Left) {
+                    self.follow(Rule::Heartbeats);
+                }
+            }
+            Reason::Unsuited
+                if task.last.listing.state == TaskState::Rejected
+                    && !service.spec.task.placement.constraints.is_empty() =>
+            {
+                self.follow(Rule::Constraints);
+            }
+            Reason::ScaledDown if self.has_kept_task(service.id) => self.follow(Rule::ScaleDown),
+            Reason::Updated => self.read_update(service),
+            _ => {}
+        }
+    }
+
+    fn has_kept_task(&self, service: ServiceId) -> bool {
+        self.run
+            .swarm()
+            .kernel
+            .store
+            .tasks_of_service(service)
+            .any(|it| it.is_wanted())
+    }
+
+    fn read_update(&mut self, service: &Service) {
+        // A rollback has settings of its own, and a rule of its own.
+        if service
+            .update_status
+            .as_ref()
+            .is_some_and(|it| it.state == UpdateState::RollbackStarted)
+        {
+            return;
+        }
+
+        let config = service.spec.update.unwrap_or_default();
+        self.follow(match config.order {
+            UpdateOrder::StartFirst => Rule::StartFirst,
+            UpdateOrder::StopFirst => Rule::StopFirst,
+        });
+        self.follow(Rule::Replacement);
+        self.follow_routinely(Rule::Batches, &[config.parallelism, config.delay_ns]);
+        if config.parallelism != 1 || config.delay_ns > 0 {
+            self.follow(Rule::Batches);
+        }
+    }
+
+    /// Notes the rule that explains what a command has printed.
+    fn read_command(&mut self, command: &str) {
+        let mut lists_tasks = false;
+        let mut sends_request = false;
+        let client = self.run.scenario.client();
+        Line::from(command).visit_calls(
+            client.shell(),
+            client.files(),
+            false,
+            &mut |call: &Call| {
+                let words: Vec<&str> = call.words.iter().map(String::as_str).collect();
+                lists_tasks |= matches!(
+                    words[..],
+                    ["docker", "service" | "stack", "ls" | "ps" | "services", ..]
+                );
+                sends_request |= matches!(call.program, Some(Outside::Curl | Outside::Wget));
+            },
+        );
+
+        if lists_tasks && self.lists_lost_task_as_running() {
+            self.follow(Rule::StaleCount);
+        }
+        if sends_request && self.publishes_only_through_mesh() {
+            self.follow(Rule::RoutingMesh);
+        }
+    }
+
+    fn lists_lost_task_as_running(&self) -> bool {
+        self.state.tasks().any(|task| {
+            let node = task.node_id.and_then(|id| self.state.nodes.get(&id));
+            task.status.state == TaskState::Running
+                && node.is_some_and(|it| it.status.state == NodeState::Down)
+        })
+    }
+
+    fn publishes_only_through_mesh(&self) -> bool {
+        let services = self.state.services.values();
+        let mut ports = services
+            .flat_map(|it| &it.spec.endpoint)
+            .flat_map(|it| &it.ports)
+            .peekable();
+        ports.peek().is_some()
+            && ports.all(|port| port.publish_mode == PublishMode::Ingress)
+            && self.run.swarm().standalones().iter().next().is_none()
+    }
+
+    /// Notes why slots end without a task, and why an update does not end.
+    fn read_slots(&mut self) {
+        for slot in self.run.slots() {
+            let task = self.run.moments.task(slot.last_task);
+            let policy = task.last.created.spec.restart.unwrap_or_default();
+            match (slot.fate, policy.condition) {
+                _ if task.last.created.slot == 0 && task.shutdown_reason.is_some() => {}
+                (TaskFate::NotReplaced | TaskFate::Completed, RestartCondition::None)
+                | (TaskFate::Completed, RestartCondition::OnFailure) => {
+                    self.follow(Rule::RestartCondition)
+                }
+                (TaskFate::NotReplaced | TaskFate::Completed, _) if policy.max_attempts > 0 => {
+                    self.follow(Rule::RestartAttempts);
+                }
+                _ => {}
+            }
+        }
+
+        let mut findings = self.run.outcome.verdict.findings.iter();
+        if findings.any(|it| it.kind == FindingKind::UpdateStuck) && self.keeps_quorum() {
+            self.follow(Rule::UpdateWaits);
+        }
+    }
+
+    fn read_nodes(&mut self) {
+        use NodeFate::{Back, BackUnnoticed, Down, DownUnnoticed, Left};
+
+        for node in self.run.affected_nodes() {
+            match node.fate {
+                Left => self.follow(Rule::Leave),
+                Down | DownUnnoticed | Back | BackUnnoticed
+                    if node.is_manager && self.keeps_quorum() =>
+                {
+                    self.follow(Rule::Majority);
+                }
+                BackUnnoticed if self.keeps_quorum() => self.follow(Rule::Heartbeats),
+                _ => {}
+            }
+        }
+
+        // An election says more than the majority that it needs.
+        if self.followed.rules.contains_key(&Rule::Election) {
+            self.followed.rules.remove(&Rule::Majority);
+        }
+    }
+
+    fn read_data(&mut self) {
+        let past = &self.run.moments.past;
+        let since = self.run.first_event_at.unwrap_or_default();
+        for (&service, name) in &past.names {
+            let has_moved = || {
+                self.run
+                    .slots()
+                    .iter()
+                    .any(|it| *it.service == **name && it.has_moved)
+            };
+            match past
+                .data_losses(service, since)
+                .first()
+                .map(|loss| loss.fate)
+            {
+                Some(DataFate::LeftBehind) if has_moved() => self.follow(Rule::LocalVolume),
+                Some(fate) if fate.is_lost_with_task() => self.follow(Rule::ContainerData),
+                _ => {}
+            }
+        }
+
+        if !self.run.orphaned_volumes().is_empty() {
+            self.follow(Rule::VolumesStay);
+        }
+    }
+
+    fn read_requests(&mut self) {
+        if !self.run.loses_requests {
+            return;
+        }
+
+        let has_outage = self
+            .run
+            .outcome
+            .verdict
+            .uptime
+            .iter()
+            .any(|it| !it.outages.is_empty());
+        for cause in request_causes(self.run) {
+            match cause {
+                Cause::NotReady | Cause::NoPort if self.lacks_health_check() => {
+                    self.follow(Rule::NoHealthCheck)
+                }
+                Cause::Busy => self.follow(Rule::NoAutoscaling),
+                Cause::DataPath => self.follow(Rule::Overlay),
+                Cause::NoHostPort => self.follow(Rule::HostMode),
+                Cause::Unreachable if !has_outage => self.follow(Rule::MeshDelay),
+                _ => {}
+            }
+        }
+    }
+
+    /// Whether a task without a health check ran before it could answer, or could never answer.
+    fn lacks_health_check(&self) -> bool {
+        let moments = self.run.moments;
+        self.run.told_moments().any(|(_, moment)| {
+            let task = match moment.event {
+                MomentEvent::Container(
+                    task,
+                    ContainerTransition::Serves(Some(TaskObstacle::WarmingUp)),
+                ) => task,
+                MomentEvent::Task(ref task, TaskTransition::Running)
+                    if moments
+                        .life(task.id())
+                        .is_some_and(TaskLifecycle::has_wrong_port) =>
+                {
+                    task.id()
+                }
+                _ => return false,
+            };
+            !has_health_check(
+                &self.run.swarm().kernel.settings,
+                &moments.task(task).last.created.spec,
+            )
+        })
+    }
+}
+
+/// Returns the rule behind Docker's error for a pending task, which is all that the store keeps of
+/// the scheduler's reasons. A constraint comes last, since it often only excludes the managers.
+fn rule_for_pending(error: &str) -> Rule {
+    let rules = [
+        (HostPortFilter::ERROR, Rule::HostPorts),
+        (MaxReplicasFilter::ERROR, Rule::MaxPerNode),
+        (ResourceFilter::ERROR, Rule::Reservations),
+        (ConstraintFilter::ERROR, Rule::Constraints),
+    ];
+    let named = rules.into_iter().find(|(words, _)| error.contains(words));
+    named.map_or(Rule::Pending, |(_, rule)| rule)
+}

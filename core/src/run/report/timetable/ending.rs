@@ -1,0 +1,146 @@
+//! The last row of a timetable: what was left untouched, and the state of what the events struck.
+
+use super::words::ClauseSubject;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::docker::cli::print::familiar_image;
+use crate::run::moments::comparison::{NodeFate, SlotFate, TaskFate};
+use crate::run::report::finished_run::FinishedRun;
+use crate::run::report::steps::with_and;
+use crate::run::report::traffic::why_requests_failed;
+
+/// Untouched tasks are named if they are at most this many.
+const NAMED_COUNT_MAX: usize = 3;
+
+/// Without columns, the text says where the untouched tasks run.
+pub(super) fn text(run: &FinishedRun<'_>, has_columns: bool) -> String {
+    if run.fates.is_none() {
+        return "not known, because the run has too many events".to_owned();
+    }
+
+    let mut clauses = on_unfinished_tasks(run);
+    clauses.extend(on_untouched_tasks(run, has_columns));
+    clauses.extend(on_images(run));
+    clauses.extend(on_nodes(run));
+    clauses.extend(on_volumes(run));
+    clauses.extend(on_requests(run));
+    clauses.join("; ")
+}
+
+/// Returns a clause for each state, with the names that are in it.
+fn by_state(states: impl Iterator<Item = (&'static str, String)>) -> Vec<String> {
+    let mut groups: FlatMap<&str, Vec<String>> = FlatMap::new();
+    for (state, name) in states {
+        groups.entry(state).or_default().push(name);
+    }
+    groups
+        .into_iter()
+        .map(|(state, names)| ClauseSubject::new(names).is(state))
+        .collect()
+}
+
+fn on_unfinished_tasks(run: &FinishedRun<'_>) -> Vec<String> {
+    by_state(run.slots().iter().filter_map(|slot| {
+        let state = match slot.fate {
+            TaskFate::StoppedUnnoticed | TaskFate::NotReplaced | TaskFate::Completed => {
+                "not replaced"
+            }
+            TaskFate::Duplicated => "running twice",
+            TaskFate::AwaitsReplacement | TaskFate::Pending => "still pending",
+            TaskFate::KeepsFailing | TaskFate::KeepsCompleting => "restarted again and again",
+            TaskFate::Unallocated => "still in the state New",
+            _ => return None,
+        };
+        Some((state, run.moments.task_name(slot.last_task)))
+    }))
+}
+
+fn on_untouched_tasks(run: &FinishedRun<'_>, has_columns: bool) -> Option<String> {
+    run.first_event_at?;
+    let kept: Vec<&SlotFate> = run
+        .slots()
+        .iter()
+        .filter(|it| it.fate == TaskFate::Kept)
+        .collect();
+    let name = |slot: &&SlotFate| {
+        let task = run.moments.task_name(slot.last_task);
+        match &slot.old_node {
+            Some(node) if !has_columns => format!("{task} on {node}"),
+            _ => task,
+        }
+    };
+
+    match kept.len() {
+        0 => None,
+        1..=NAMED_COUNT_MAX => {
+            Some(ClauseSubject::new(kept.iter().map(name).collect()).is("untouched"))
+        }
+        count => Some(format!("{count} tasks are untouched")),
+    }
+}
+
+/// Names the images that really run, for the first services that have had several.
+fn on_images(run: &FinishedRun<'_>) -> Vec<String> {
+    let mut clauses = Vec::new();
+    for service in run
+        .services_with_several_images()
+        .into_iter()
+        .take(NAMED_COUNT_MAX)
+    {
+        let running = run
+            .moments
+            .slots_of(service)
+            .flatten()
+            .filter(|task| task.still_runs());
+        let images: FlatSet<&str> = running
+            .map(|it| familiar_image(&it.last.created.spec.container.image))
+            .collect();
+        let images: Vec<String> = images
+            .iter()
+            .map(|it| run.scenario.mask.text(it).into_owned())
+            .collect();
+        if !images.is_empty() {
+            let name = run.moments.past.service_name(Some(service));
+            clauses.push(format!("{name} runs {}", with_and(&images)));
+        }
+    }
+    clauses
+}
+
+fn on_nodes(run: &FinishedRun<'_>) -> Vec<String> {
+    by_state(run.affected_nodes().iter().filter_map(|node| {
+        let state = match node.fate {
+            NodeFate::Removed => "no longer listed",
+            NodeFate::Left | NodeFate::Down => "listed as Down",
+            NodeFate::DownUnnoticed | NodeFate::DownWithoutLeader => "still away",
+            NodeFate::Drained => "drained",
+            NodeFate::Paused => "paused",
+            NodeFate::BackUnnoticed => "back, and never counted as down",
+            NodeFate::ReturnsEmpty => "back, but empty",
+            // A row has told these.
+            NodeFate::Back | NodeFate::MissedHeartbeats | NodeFate::Reactivated => return None,
+        };
+        Some((state, node.name.clone()))
+    }))
+}
+
+fn on_volumes(run: &FinishedRun<'_>) -> Option<String> {
+    let volumes: Vec<String> = run
+        .orphaned_volumes()
+        .into_iter()
+        .map(|(volume, node)| format!("the volume {} on {node}", run.scenario.mask.text(volume)))
+        .collect();
+    (!volumes.is_empty()).then(|| ClauseSubject::new(volumes).is("still there"))
+}
+
+fn on_requests(run: &FinishedRun<'_>) -> Option<String> {
+    let clients = &run.outcome.traffic;
+    let sent: u64 = clients.iter().map(|it| it.counts.sent).sum();
+    let failed: u64 = clients.iter().map(|it| it.counts.failed()).sum();
+
+    let reasons = why_requests_failed(clients)?;
+    Some(if run.loses_requests {
+        format!("{failed} of {sent} requests failed ({reasons})")
+    } else {
+        format!("{failed} of {sent} requests failed")
+    })
+}

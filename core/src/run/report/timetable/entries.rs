@@ -1,0 +1,493 @@
+//! Picks the moments of a run that a timetable tells.
+
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::{SECOND, SimTime};
+use crate::docker::cli::print::familiar_image;
+use crate::run::moments::comparison::TaskFate;
+use crate::run::moments::{
+    ContainerTransition, MomentEvent, MomentId, NodeTransition, ServiceTransition, TaskMoments,
+    TaskTransition,
+};
+use crate::run::report::finished_run::FinishedRun;
+use crate::state::model::{Service, TaskState, UpdateState};
+use crate::swarm::cause_log::{NodeSetback, SpecEvent, TaskEvent};
+use crate::swarm::log_details::ContainerKey;
+use crate::swarm::{Degradation, TaskObstacle};
+
+/// A state of a task that lasts no longer than this gets no row of its own.
+const BRIEF_NS: u64 = 3 * SECOND;
+
+/// What a row tells.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum TimetableEvent<'r> {
+    Step {
+        text: String,
+        output: Vec<String>,
+    },
+
+    QuorumLost {
+        left: usize,
+        total: usize,
+        needed: usize,
+    },
+    LeaderLost,
+    Leads,
+    MarkedDown,
+    /// Nothing has struck the node, but it is marked as down.
+    MissesHeartbeats,
+    ReadyAgain,
+    /// The engine of the node runs, but takes no part in the swarm.
+    StaysOut(NodeSetback),
+    Update(UpdateState),
+    RequestsFail,
+    DataLost(String),
+
+    Container(ContainerNews<'r>),
+    /// The rows before repeat for other tasks. It names their model if several were told.
+    Same(Option<String>),
+    /// Further rows on containers are left out.
+    MoreChanges,
+    /// This many rows of any kind are left out.
+    Cut(usize),
+}
+
+/// What a row tells about tasks or plain containers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ContainerNews<'r> {
+    Pending(&'r str),
+    Starts {
+        /// Absent if all tasks of the service have had the same one.
+        image: Option<&'r str>,
+        follows_delay: bool,
+    },
+    Serves(Option<TaskObstacle>),
+    CeasesToServe(TaskObstacle),
+    Stops,
+    StopsAsUnhealthy,
+    /// The managers no longer want the task on its node.
+    Evicted,
+    /// The process has ended without an order. Docker's error is absent if the managers have not
+    /// heard of that, and empty after the exit code 0.
+    Exits(Option<&'r str>),
+    Rejected(&'r str),
+}
+
+/// A node, a service or a container.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct RowSubject {
+    pub(super) name: String,
+    /// Whether it is a new task, which has the name of the one that it replaces.
+    pub(super) is_new: bool,
+}
+
+impl RowSubject {
+    fn named(name: &str) -> Self {
+        Self {
+            name: name.to_owned(),
+            is_new: false,
+        }
+    }
+}
+
+/// An event with the nodes, services or containers to which it has happened.
+#[derive(Clone, Debug)]
+pub(super) struct TimetableEntry<'r> {
+    pub(super) from: SimTime,
+    pub(super) at: SimTime,
+    pub(super) event: TimetableEvent<'r>,
+    pub(super) subjects: FlatSet<RowSubject>,
+    /// The machines on which the containers start.
+    pub(super) hosts: FlatSet<&'r str>,
+    /// How many later tasks end in the same way, without entries of their own.
+    pub(super) repeat_count: usize,
+    pub(super) is_folded: bool,
+}
+
+impl<'r> TimetableEntry<'r> {
+    pub(super) fn new(at: SimTime, event: TimetableEvent<'r>, subject: Option<RowSubject>) -> Self {
+        Self {
+            from: at,
+            at,
+            event,
+            subjects: subject.into_iter().collect(),
+            hosts: FlatSet::new(),
+            repeat_count: 0,
+            is_folded: false,
+        }
+    }
+}
+
+struct EntryPicker<'r> {
+    run: &'r FinishedRun<'r>,
+    entries: Vec<TimetableEntry<'r>>,
+    loops: LoopRounds,
+    plain_names: FlatMap<ContainerKey, &'r str>,
+    /// The starts of outages, which always get a row.
+    outages: FlatSet<(Option<ServiceId>, SimTime)>,
+    /// The services whose tasks have had several images.
+    updated_services: FlatSet<ServiceId>,
+    has_failed_request: bool,
+}
+
+pub(super) fn list<'r>(run: &'r FinishedRun<'r>) -> Vec<TimetableEntry<'r>> {
+    let mut picker = EntryPicker {
+        run,
+        entries: Vec::new(),
+        loops: LoopRounds::new(run),
+        plain_names: FlatMap::new(),
+        outages: FlatSet::new(),
+        updated_services: run.services_with_several_images(),
+        has_failed_request: false,
+    };
+    for uptime in &run.outcome.verdict.uptime {
+        let starts = uptime
+            .outages
+            .iter()
+            .map(|it| (Some(uptime.id), it.from_ns));
+        picker.outages.extend(starts);
+    }
+
+    for (id, moment) in run.moments.numbered() {
+        if let MomentEvent::ProcessStarted {
+            container,
+            name: Some(name),
+            ..
+        } = moment.event
+        {
+            picker.plain_names.insert(container, name);
+        }
+        if run.is_told(id) {
+            picker.pick(id);
+        }
+    }
+    picker.add_data_losses();
+    picker.entries
+}
+
+impl<'r> EntryPicker<'r> {
+    fn add(&mut self, id: MomentId, event: TimetableEvent<'r>, subject: &str) {
+        let at = self.run.moments[id].at;
+        self.entries.push(TimetableEntry::new(
+            at,
+            event,
+            Some(RowSubject::named(subject)),
+        ));
+    }
+
+    fn pick(&mut self, id: MomentId) {
+        use NodeSetback::{Expired, Locked, Stranded};
+
+        let moments = self.run.moments;
+        match moments[id].event {
+            MomentEvent::QuorumLost(_) => self.add_quorum_loss(id),
+            MomentEvent::Leader(None) => self.add(id, TimetableEvent::LeaderLost, ""),
+            // The first leader of a swarm is no news.
+            MomentEvent::Leader(node) if moments[id].at > SimTime::ZERO => {
+                self.add(id, TimetableEvent::Leads, moments.past.hostname(node));
+            }
+            MomentEvent::Setback(node, kind @ (Locked | Expired | Stranded)) => {
+                self.add(id, TimetableEvent::StaysOut(kind), node.hostname());
+            }
+            MomentEvent::Node(node, NodeTransition::MarkedDown) => self.add_down_mark(id, node.id),
+            MomentEvent::Node(node, NodeTransition::Back) => {
+                self.add(id, TimetableEvent::ReadyAgain, node.hostname());
+            }
+            MomentEvent::Service(service, transition) => {
+                self.add_service_change(id, service, transition);
+            }
+            MomentEvent::RequestsFail(client)
+                if self.run.loses_requests && !self.has_failed_request =>
+            {
+                self.has_failed_request = true;
+                self.add_request_failure(moments[id].at, client);
+            }
+
+            MomentEvent::ProcessStarted { container, .. }
+            | MomentEvent::ProcessEnded { container, .. } => match container.task() {
+                Some(task) => self.add_task_news(id, task),
+                None => self.add_plain_news(id, container),
+            },
+            MomentEvent::Container(task, _) => self.add_task_news(id, task),
+            MomentEvent::Task(ref task, _) => self.add_task_news(id, task.id()),
+            _ => {}
+        }
+    }
+
+    /// A request that times out was lost when it was sent, which is the time that matters here.
+    fn add_request_failure(&mut self, ended_at: SimTime, client: &str) {
+        let at = match self.run.swarm().traffic.failure_times(client) {
+            Some(times) if times.first.ended_at == ended_at => times.first.sent_at,
+            _ => ended_at,
+        };
+        let at = at.max(self.run.first_event_at.unwrap_or_default());
+        self.entries
+            .push(TimetableEntry::new(at, TimetableEvent::RequestsFail, None));
+    }
+
+    fn add_quorum_loss(&mut self, id: MomentId) {
+        let at = self.run.moments[id].at;
+        let periods = self.run.swarm().degraded_periods();
+        let period = periods.of_quorum().iter().rfind(|it| it.from == at);
+        if let Some(Degradation::NoQuorum { quorum, .. }) = period.map(|it| &it.kind) {
+            // Without a quorum there is no leader either.
+            self.entries
+                .retain(|it| it.at != at || it.event != TimetableEvent::LeaderLost);
+            let event = TimetableEvent::QuorumLost {
+                left: quorum.left(),
+                total: quorum.total,
+                needed: quorum.majority(),
+            };
+            self.add(id, event, "");
+        }
+    }
+
+    fn add_down_mark(&mut self, id: MomentId, node: NodeId) {
+        let moments = self.run.moments;
+        let event = match moments.blamed_setback(id) {
+            Some(setback) if setback.node.id != node => TimetableEvent::MissesHeartbeats,
+            _ => TimetableEvent::MarkedDown,
+        };
+        self.add(id, event, moments.past.hostname(Some(node)));
+    }
+
+    fn add_service_change(&mut self, id: MomentId, service: &Service, change: ServiceTransition) {
+        use UpdateState::{RollbackStarted, Updating};
+
+        let event = match change {
+            ServiceTransition::Spec(SpecEvent::RolledBackItself) => {
+                TimetableEvent::Update(RollbackStarted)
+            }
+            // The command has a row already.
+            ServiceTransition::Update(Updating | RollbackStarted) => return,
+            ServiceTransition::Update(state) => TimetableEvent::Update(state),
+            _ => return,
+        };
+        self.add(id, event, service.name());
+    }
+
+    /// Adds the worst loss of data of each service.
+    fn add_data_losses(&mut self) {
+        let past = &self.run.moments.past;
+        let since = self.run.first_event_at.unwrap_or_default();
+        for &service in past.names.keys() {
+            if let Some(loss) = past.data_losses(service, since).into_iter().next() {
+                let text = loss.message.masked(&self.run.scenario.mask).to_string();
+                let event = TimetableEvent::DataLost(text);
+                self.entries.push(TimetableEntry::new(loss.at, event, None));
+            }
+        }
+    }
+
+    fn add_plain_news(&mut self, id: MomentId, container: ContainerKey) {
+        let news = match self.run.moments[id].event {
+            MomentEvent::ProcessStarted { .. } => ContainerNews::Starts {
+                image: None,
+                follows_delay: false,
+            },
+            _ if self.is_part_of_step(id) => return,
+            MomentEvent::ProcessEnded {
+                is_ordered: true, ..
+            } => ContainerNews::Stops,
+            _ => ContainerNews::Exits(None),
+        };
+        let name = self.plain_names.get(&container).copied().unwrap_or("?");
+        let subject = format!("the plain container {}", super::words::cut_name(name));
+        self.add_container_news(id, news, RowSubject::named(&subject));
+    }
+
+    fn add_container_news(
+        &mut self,
+        id: MomentId,
+        news: ContainerNews<'r>,
+        subject: RowSubject,
+    ) -> &mut TimetableEntry<'r> {
+        let moment = &self.run.moments[id];
+        let event = TimetableEvent::Container(news);
+        let mut entry = TimetableEntry::new(moment.at, event, Some(subject));
+        if let MomentEvent::ProcessStarted { host, .. } = moment.event {
+            entry.hosts.insert(host);
+        }
+
+        let index = self.entries.len();
+        self.entries.push(entry);
+        &mut self.entries[index]
+    }
+
+    fn add_task_news(&mut self, id: MomentId, task_id: TaskId) {
+        let moments = self.run.moments;
+        if self.loops.later_tasks.contains(&task_id) {
+            return;
+        }
+        // The other half of a split swarm has containers of tasks that the moments do not know.
+        let Some(task) = moments.tasks.get(&task_id) else {
+            return;
+        };
+        let Some(news) = self.task_news(id, task) else {
+            return;
+        };
+
+        let repeat_count = self.loops.repeat_counts.get(&task_id).copied();
+        let subject = RowSubject {
+            name: moments.task_name(task_id),
+            is_new: self.run.is_new(task),
+        };
+        let entry = self.add_container_news(id, news, subject);
+        if matches!(
+            news,
+            ContainerNews::Exits(_) | ContainerNews::Rejected(_) | ContainerNews::StopsAsUnhealthy
+        ) {
+            entry.repeat_count = repeat_count.unwrap_or(0);
+        }
+    }
+
+    fn task_news(&self, id: MomentId, task: &'r TaskMoments<'r>) -> Option<ContainerNews<'r>> {
+        let moments = self.run.moments;
+        let at = moments[id].at;
+        let is_soon =
+            |later: Option<MomentId>| later.is_some_and(|it| moments[it].at <= at + BRIEF_NS);
+
+        Some(match moments[id].event {
+            MomentEvent::Task(_, TaskTransition::Unplaced(error))
+                if task.unplaced == Some(id) && !is_soon(task.placed.or(task.departed)) =>
+            {
+                ContainerNews::Pending(error)
+            }
+            MomentEvent::Task(_, TaskTransition::Ended(error))
+                if task.process_started.is_none() && moments.has_ended_by_itself(task) =>
+            {
+                ContainerNews::Rejected(error)
+            }
+            MomentEvent::ProcessStarted { .. } => self.start_news(task),
+
+            _ if self.is_part_of_step(id) => return None,
+            MomentEvent::ProcessEnded { is_ordered, .. } => self.end_news(id, task, is_ordered),
+            MomentEvent::Container(_, ContainerTransition::Serves(obstacle))
+                if task.process_started.is_some_and(|it| moments[it].at < at) =>
+            {
+                ContainerNews::Serves(obstacle)
+            }
+            MomentEvent::Container(_, ContainerTransition::CeasesToServe(obstacle)) => {
+                let has_ended = task.process_ended.is_some_and(|it| moments[it].at <= at);
+                let begins_outage = self.outages.contains(&(task.last.created.service_id, at));
+                if has_ended || (is_soon(task.process_ended) && !begins_outage) {
+                    return None;
+                }
+                ContainerNews::CeasesToServe(obstacle)
+            }
+            _ => return None,
+        })
+    }
+
+    /// Whether a fault or a repair has brought a moment about at once, so that its row shows it.
+    fn is_part_of_step(&self, id: MomentId) -> bool {
+        let moments = self.run.moments;
+        moments.causes(id).next().is_some_and(|cause| {
+            cause.at == moments[id].at
+                && matches!(
+                    cause.event,
+                    MomentEvent::Setback(..) | MomentEvent::Repair(..) | MomentEvent::Healed
+                )
+        })
+    }
+
+    fn start_news(&self, task: &'r TaskMoments<'r>) -> ContainerNews<'r> {
+        let moments = self.run.moments;
+        let image = familiar_image(&task.last.created.spec.container.image);
+        let service = task.last.created.service_id;
+        let names_image = service.is_some_and(|it| self.updated_services.contains(&it));
+
+        // The managers hold a replacement back for exactly the delay, unless it waits for more.
+        let delay_ns = task.last.created.spec.restart.unwrap_or_default().delay_ns;
+        let delay_end = moments[task.created].at + delay_ns;
+        let released_at = moments
+            .life(task.last.id())
+            .and_then(|life| life.time_of(|it| matches!(it, TaskEvent::Released)));
+        ContainerNews::Starts {
+            image: names_image.then_some(image),
+            follows_delay: delay_ns > 0
+                && released_at == Some(delay_end)
+                && task.unplaced.is_none(),
+        }
+    }
+
+    fn end_news(
+        &self,
+        id: MomentId,
+        task: &'r TaskMoments<'r>,
+        is_ordered: bool,
+    ) -> ContainerNews<'r> {
+        let listing = &task.last.listing;
+        let was_given_up = task.departed.is_some() && task.departed < task.process_ended;
+        let cause = self.run.moments.causes(id).next().map(|it| &it.event);
+
+        if let Some(MomentEvent::Container(_, ContainerTransition::Unhealthy)) = cause {
+            ContainerNews::StopsAsUnhealthy
+        } else if is_ordered && listing.state == TaskState::Rejected {
+            ContainerNews::Evicted
+        } else if is_ordered && was_given_up {
+            ContainerNews::Stops
+        } else if matches!(listing.state, TaskState::Failed | TaskState::Complete) {
+            ContainerNews::Exits(Some(listing.error.as_str()))
+        } else if is_ordered {
+            ContainerNews::Stops
+        } else {
+            ContainerNews::Exits(None)
+        }
+    }
+}
+
+/// The tasks that only repeat what the one before them in their slot has done.
+#[derive(Default)]
+struct LoopRounds {
+    later_tasks: FlatSet<TaskId>,
+    /// For the first task of each loop, how many later ones have ended like it.
+    repeat_counts: FlatMap<TaskId, usize>,
+}
+
+impl LoopRounds {
+    fn new(run: &FinishedRun<'_>) -> Self {
+        let moments = run.moments;
+        // The end of the run may interrupt the last round of a loop.
+        let interrupted: FlatSet<TaskId> = run
+            .slots()
+            .iter()
+            .filter(|it| matches!(it.fate, TaskFate::KeepsFailing | TaskFate::KeepsCompleting))
+            .map(|slot| slot.last_task)
+            .collect();
+
+        let mut rounds = Self::default();
+        for tasks in moments
+            .past
+            .names
+            .keys()
+            .flat_map(|&it| moments.slots_of(it))
+        {
+            let mut first: Option<&TaskMoments<'_>> = None;
+            for task in tasks {
+                let has_ended = moments.has_ended_by_itself(task);
+                let id = task.last.id();
+                match first {
+                    Some(first) if has_ended && ends_alike(first, task) => {
+                        *rounds.repeat_counts.entry(first.last.id()).or_default() += 1;
+                        rounds.later_tasks.insert(id);
+                    }
+                    Some(_) if interrupted.contains(&id) => {
+                        rounds.later_tasks.insert(id);
+                    }
+                    _ => {
+                        let end = task.process_ended.or(task.ended);
+                        first =
+                            (has_ended && end.is_some_and(|it| run.is_told(it))).then_some(task);
+                    }
+                }
+            }
+        }
+        rounds
+    }
+}
+
+fn ends_alike(first: &TaskMoments<'_>, later: &TaskMoments<'_>) -> bool {
+    first.last.created.spec == later.last.created.spec
+        && first.last.listing.state == later.last.listing.state
+}

@@ -1,0 +1,203 @@
+//! Merges the entries of a timetable into few rows.
+
+use std::cmp::Reverse;
+
+use super::entries::{ContainerNews, TimetableEntry, TimetableEvent};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::time::{SECOND, SimTime};
+use crate::swarm::TaskObstacle;
+
+/// Equal events within this time share a row.
+const TOGETHER_NS: u64 = SECOND;
+/// Rows on containers are summed up if a timetable has more than this many.
+const CONTAINER_ROW_COUNT_MAX: usize = 10;
+/// Rows on containers that are summed up keep this many of their first.
+const KEPT_ROW_COUNT: usize = 2;
+/// A timetable is cut after this many rows.
+const ROW_COUNT_MAX: usize = 40;
+
+/// Returns an entry for each row. `entries` are in order of time.
+pub(super) fn fold<'r>(entries: &[TimetableEntry<'r>]) -> Vec<TimetableEntry<'r>> {
+    // Any event of another kind, such as a step, begins a new story.
+    let stories = entries.chunk_by(|a, b| a.is_part_of_round() && b.is_part_of_round());
+    let rows = merge_simultaneous(stories.flat_map(fold_rounds).collect());
+
+    // A stretch has either one row of another kind, or only rows on containers.
+    let mut stretches: Vec<_> = rows
+        .chunk_by(|a, b| a.is_on_containers() && b.is_on_containers())
+        .map(<[_]>::to_vec)
+        .collect();
+    sum_up_longest(&mut stretches);
+
+    let mut rows = stretches.concat();
+    if rows.len() > ROW_COUNT_MAX {
+        let cut = rows.split_off(ROW_COUNT_MAX - 1);
+        rows.push(folded(&cut, TimetableEvent::Cut(cut.len())));
+    }
+    rows
+}
+
+impl TimetableEntry<'_> {
+    const fn is_on_containers(&self) -> bool {
+        matches!(
+            self.event,
+            TimetableEvent::Container(_) | TimetableEvent::Same(_)
+        )
+    }
+
+    const fn is_part_of_round(&self) -> bool {
+        self.is_on_containers()
+            || matches!(
+                self.event,
+                TimetableEvent::RequestsFail | TimetableEvent::DataLost(_)
+            )
+    }
+
+    /// Whether the entry only says that a task is about to stop. Not each round has one.
+    const fn announces_stop(&self) -> bool {
+        matches!(
+            self.event,
+            TimetableEvent::Container(ContainerNews::CeasesToServe(TaskObstacle::Stopping))
+        )
+    }
+
+    const fn is_step(&self) -> bool {
+        matches!(self.event, TimetableEvent::Step { .. })
+    }
+
+    fn absorb(&mut self, later: &Self) {
+        self.at = self.at.max(later.at);
+        self.subjects.extend(later.subjects.iter().cloned());
+        self.hosts.extend(later.hosts.iter().copied());
+        self.repeat_count += later.repeat_count;
+    }
+}
+
+/// Lets equal events that follow each other closely share a row, which has the time of the last.
+fn merge_simultaneous(entries: Vec<TimetableEntry<'_>>) -> Vec<TimetableEntry<'_>> {
+    let mut rows: Vec<TimetableEntry<'_>> = Vec::new();
+    for entry in entries {
+        let equal = rows
+            .iter_mut()
+            .rev()
+            .take_while(|row| !row.is_step() && entry.at.since(row.from) <= TOGETHER_NS)
+            .find(|row| row.event == entry.event && !row.is_folded && !entry.is_folded);
+        match equal {
+            Some(row) => row.absorb(&entry),
+            None => rows.push(entry),
+        }
+    }
+
+    rows.order_by_key(|row| row.at);
+    rows
+}
+
+/// The slots to which the same things happen.
+struct RoundGroup<'e, 'r> {
+    events: Vec<&'e TimetableEvent<'r>>,
+    /// The first of the slots, and when its round begins.
+    model: &'e str,
+    from: SimTime,
+    /// The entries of the slots whose rounds begin later.
+    later: Vec<TimetableEntry<'r>>,
+}
+
+/// Folds the slots that repeat what has happened to an earlier one, as in the rounds of an update.
+fn fold_rounds<'r>(story: &[TimetableEntry<'r>]) -> Vec<TimetableEntry<'r>> {
+    let mut by_slot: FlatMap<&str, Vec<&TimetableEntry<'r>>> = FlatMap::new();
+    for entry in story.iter().filter(|it| !it.announces_stop()) {
+        if let Some(slot) = slot_of(entry) {
+            by_slot.entry(slot).or_default().push(entry);
+        }
+    }
+    let mut rounds: Vec<_> = by_slot.into_iter().collect();
+    rounds.order_by_key(|(_, entries)| entries[0].at);
+
+    let mut groups: Vec<RoundGroup<'_, 'r>> = Vec::new();
+    let mut folded_slots = FlatSet::new();
+    for (slot, entries) in rounds {
+        let events: Vec<_> = entries.iter().map(|it| &it.event).collect();
+        let from = entries[0].at;
+        match groups.iter_mut().find(|group| group.events == events) {
+            Some(group) if from.since(group.from) > TOGETHER_NS => {
+                group.later.extend(entries.into_iter().cloned());
+                folded_slots.insert(slot);
+            }
+            Some(_) => {}
+            None => groups.push(RoundGroup {
+                events,
+                model: slot,
+                from,
+                later: Vec::new(),
+            }),
+        }
+    }
+
+    // The first announcement stays in any case, because an outage may begin with it.
+    let first_announcement = story.iter().position(TimetableEntry::announces_stop);
+    let mut rows = Vec::new();
+    for (index, entry) in story.iter().enumerate() {
+        if slot_of(entry).is_none_or(|it| !folded_slots.contains(it))
+            || first_announcement == Some(index)
+        {
+            rows.push(entry.clone());
+        }
+    }
+    rows.extend(
+        groups
+            .iter()
+            .filter_map(|group| group.row(groups.len() > 1)),
+    );
+    rows.order_by_key(|row| row.at);
+    rows
+}
+
+fn slot_of<'e>(entry: &'e TimetableEntry<'_>) -> Option<&'e str> {
+    let subject = entry.subjects.first()?;
+    entry.is_on_containers().then_some(&subject.name)
+}
+
+impl<'r> RoundGroup<'_, 'r> {
+    /// Returns the row for the later rounds, if there are any.
+    fn row(&self, names_model: bool) -> Option<TimetableEntry<'r>> {
+        let event = match (&self.later[..], &self.events[..]) {
+            ([], _) => return None,
+            ([only], _) => return Some(only.clone()),
+            (_, &[event]) => event.clone(),
+            _ => TimetableEvent::Same(names_model.then(|| self.model.to_owned())),
+        };
+        Some(folded(&self.later, event))
+    }
+}
+
+/// Shortens the longest stretches, until few rows on containers are left.
+fn sum_up_longest(stretches: &mut [Vec<TimetableEntry<'_>>]) {
+    let mut on_containers: Vec<_> = stretches
+        .iter_mut()
+        .filter(|stretch| stretch[0].is_on_containers())
+        .collect();
+    on_containers.order_by_key(|stretch| Reverse(stretch.len()));
+
+    let mut row_count: usize = on_containers.iter().map(|it| it.len()).sum();
+    for stretch in on_containers {
+        let excess = row_count.saturating_sub(CONTAINER_ROW_COUNT_MAX);
+        if excess == 0 || stretch.len() < KEPT_ROW_COUNT + 2 {
+            break;
+        }
+
+        let kept_count = stretch.len().saturating_sub(excess + 1).max(KEPT_ROW_COUNT);
+        let rest = stretch.split_off(kept_count);
+        row_count -= rest.len() - 1;
+        stretch.push(folded(&rest, TimetableEvent::MoreChanges));
+    }
+}
+
+fn folded<'r>(rows: &[TimetableEntry<'r>], event: TimetableEvent<'r>) -> TimetableEntry<'r> {
+    let mut row = TimetableEntry::new(rows[0].from, event, None);
+    row.is_folded = true;
+    for later in rows {
+        row.absorb(later);
+    }
+    row.from = row.at;
+    row
+}

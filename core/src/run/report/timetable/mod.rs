@@ -1,0 +1,207 @@
+//! Tells one run in about eight rows, with a column for each node.
+//!
+//! `steps` has the entries for what the user does, and `entries` those for what follows. `folding`
+//! merges them into rows, and `words` has their texts. `cells` adds the containers that really
+//! run, `ending` writes the last row, and `layout` fits it all into a terminal.
+
+mod cells;
+mod ending;
+mod entries;
+mod folding;
+mod layout;
+mod steps;
+mod words;
+
+use serde::Serialize;
+
+use self::cells::CellReader;
+use self::entries::{TimetableEntry, TimetableEvent};
+use super::finished_run::FinishedRun;
+use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::time::SimTime;
+
+/// The main events of one run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Timetable {
+    /// The rows, in order of time.
+    pub rows: Vec<TimetableRow>,
+    /// The zone of each node that has one, by hostname.
+    #[serde(skip)]
+    zones: BTreeMap<String, String>,
+    /// Whether a task is marked as new, which a report has to explain.
+    #[serde(skip)]
+    pub(crate) has_new_task: bool,
+}
+
+/// What has happened up to a time, and what runs then.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct TimetableRow {
+    /// What sort of row this is.
+    pub kind: TimetableRowKind,
+    /// The time of the last event that the row covers.
+    pub at_ns: SimTime,
+    /// What has happened, in English.
+    pub text: String,
+    /// The machines that have changed since the row before, by hostname. The rows `before` and
+    /// `end` have all that could run a task.
+    pub nodes: BTreeMap<String, TimetableCell>,
+    /// The services whose counts have changed since the row before, by name. The rows `before` and
+    /// `end` have all.
+    pub services: BTreeMap<String, ServingCount>,
+    /// What a command has printed. It may have a secret, so only reports have it.
+    #[serde(skip)]
+    output: Vec<String>,
+}
+
+/// The sorts of rows of a [`Timetable`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum TimetableRowKind {
+    /// The state before the first event.
+    Before,
+    /// A fault, a repair or a command of the scenario.
+    Step,
+    /// A note of the scenario.
+    Note,
+    /// What the managers or the containers have done.
+    Effect,
+    /// Effects that are spread over some time, such as the later rounds of an update.
+    Folded,
+    /// The state in which the run has ended.
+    End,
+}
+
+/// The state of one machine.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct TimetableCell {
+    /// Whether the machine has no power.
+    pub is_off: bool,
+    /// The containers that `docker ps` would list.
+    pub containers: Vec<TimetableContainer>,
+}
+
+/// A running container.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct TimetableContainer {
+    /// The name of its task, such as `web.1`, or that of a plain container.
+    pub name: String,
+    /// The service of its task. Absent for a plain container.
+    pub service: Option<String>,
+    /// Whether its task replaces another one, or an event has added it.
+    pub is_new: bool,
+}
+
+/// How many tasks of a service could answer a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ServingCount {
+    /// The number of available tasks.
+    pub available: u64,
+    /// The number of wanted tasks.
+    pub desired: u64,
+}
+
+impl TimetableRow {
+    fn new(kind: TimetableRowKind, at: SimTime, text: String) -> Self {
+        Self {
+            kind,
+            at_ns: at,
+            text,
+            nodes: BTreeMap::new(),
+            services: BTreeMap::new(),
+            output: Vec::new(),
+        }
+    }
+
+    fn from_entry(entry: TimetableEntry<'_>, run: &FinishedRun<'_>) -> Self {
+        let text = words::text(&entry, run);
+        let (kind, output) = match entry.event {
+            TimetableEvent::Step { output, .. } => (TimetableRowKind::Step, output),
+            _ if entry.is_folded => (TimetableRowKind::Folded, Vec::new()),
+            _ => (TimetableRowKind::Effect, Vec::new()),
+        };
+        Self {
+            output,
+            ..Self::new(kind, entry.at, text)
+        }
+    }
+
+    /// Whether the row has the whole state, and not only what has changed.
+    const fn has_whole_state(&self) -> bool {
+        matches!(self.kind, TimetableRowKind::Before | TimetableRowKind::End)
+    }
+}
+
+impl Timetable {
+    pub(crate) fn new(run: &FinishedRun<'_>) -> Self {
+        use TimetableRowKind::{Before, End, Note};
+
+        let mut entries = steps::list(run);
+        entries.extend(entries::list(run));
+        entries.order_by_key(|it| it.at);
+        let has_new_task = entries
+            .iter()
+            .flat_map(|it| &it.subjects)
+            .any(|it| it.is_new);
+
+        let mut rows: Vec<TimetableRow> = folding::fold(&entries)
+            .into_iter()
+            .map(|entry| TimetableRow::from_entry(entry, run))
+            .collect();
+        for (at, note) in run.scenario.timed_notes() {
+            rows.push(TimetableRow::new(Note, at, note.to_owned()));
+        }
+        if let Some(at) = run.first_event_at {
+            let just_before = SimTime(at.0.saturating_sub(1));
+            rows.insert(0, TimetableRow::new(Before, just_before, String::new()));
+        }
+        rows.order_by_key(|row| row.at_ns);
+        rows.push(TimetableRow::new(
+            End,
+            run.outcome.ended_at_ns,
+            String::new(),
+        ));
+
+        CellReader::new(run).fill(&mut rows);
+        let mut timetable = Self {
+            rows,
+            zones: cells::zones(run),
+            has_new_task,
+        };
+        let end_text = ending::text(run, timetable.has_changes());
+        if let Some(end) = timetable.rows.last_mut() {
+            end.text = end_text;
+        }
+        timetable
+    }
+
+    /// Whether anything changes that the columns would show.
+    fn has_changes(&self) -> bool {
+        let mut changes = self.rows.iter().filter(|row| !row.has_whole_state());
+        changes.any(|row| !row.nodes.is_empty() || !row.services.is_empty())
+    }
+
+    /// Whether two runs have the same steps, notes and cells, so that one can stand for both.
+    pub(crate) fn goes_like(&self, other: &Self) -> bool {
+        let are_alike = |(a, b): (&TimetableRow, &TimetableRow)| {
+            let is_from_file = matches!(a.kind, TimetableRowKind::Step | TimetableRowKind::Note);
+            a.kind == b.kind
+                && a.nodes == b.nodes
+                && a.services == b.services
+                && a.output == b.output
+                && (!is_from_file || (a.text == b.text && a.at_ns == b.at_ns))
+        };
+        self.rows.len() == other.rows.len() && self.rows.iter().zip(&other.rows).all(are_alike)
+    }
+}

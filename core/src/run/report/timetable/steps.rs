@@ -1,0 +1,212 @@
+//! The entries of a timetable for the faults, repairs and commands of a scenario.
+
+use std::fmt::Write as _;
+
+use super::entries::{TimetableEntry, TimetableEvent};
+use crate::base::collections::FlatMap;
+use crate::base::plural::counted;
+use crate::base::time::{SECOND, SimTime, briefly, format_duration};
+use crate::run::moments::MomentEvent;
+use crate::run::report::finished_run::FinishedRun;
+use crate::run::report::steps::{are_one_event, whole_event};
+use crate::run::scenario::Action;
+use crate::run::simulation::step_log::{KeptOutput, StepEvent};
+
+/// A row has at most this many lines of each stream of a command.
+const LINE_COUNT_MAX: usize = 25;
+
+/// How a command has ended.
+struct CommandEnd<'r> {
+    at: SimTime,
+    code: u8,
+    /// Absent if it only has IDs and progress bars, as that of a command which changes the swarm.
+    stdout: Option<&'r KeptOutput>,
+    stderr: &'r KeptOutput,
+}
+
+struct StepReader<'r> {
+    run: &'r FinishedRun<'r>,
+    /// All events except the exits of commands.
+    events: Vec<(SimTime, &'r StepEvent)>,
+    ends: FlatMap<u32, CommandEnd<'r>>,
+    /// The time from which commands that only read are shown.
+    readings_from: SimTime,
+}
+
+pub(super) fn list<'r>(run: &'r FinishedRun<'r>) -> Vec<TimetableEntry<'r>> {
+    let reader = StepReader::new(run);
+    let groups: Vec<_> = reader
+        .events
+        .chunk_by(|first, second| match (first, second) {
+            ((first_at, StepEvent::Acted(first)), (at, StepEvent::Acted(second))) => {
+                are_one_event(first, second, at.since(*first_at))
+            }
+            _ => false,
+        })
+        .collect();
+
+    let mut entries = Vec::new();
+    for (index, group) in groups.iter().enumerate() {
+        let (at, _) = group[group.len() - 1];
+        let next_at = groups.get(index + 1).map(|next| next[0].0);
+        let event = reader.event(group, next_at);
+        entries.extend(event.map(|event| TimetableEntry::new(at, event, None)));
+    }
+    entries
+}
+
+impl<'r> StepReader<'r> {
+    fn new(run: &'r FinishedRun<'r>) -> Self {
+        // A listing in the file is no part of a question from the command line.
+        let first_added = run.scenario.steps.iter().find(|step| step.span.line == 0);
+        let mut reader = Self {
+            run,
+            events: Vec::new(),
+            ends: FlatMap::new(),
+            readings_from: first_added.map_or(SimTime::ZERO, |step| step.at),
+        };
+
+        let mut typed_at = FlatMap::new();
+        // Whether the moment before says that the command which now exits has changed nothing.
+        let mut follows_reading = false;
+        // When the last plain container that has ended was started.
+        let mut plain_started_at = None;
+        for moment in run.moments.list() {
+            match moment.event {
+                MomentEvent::Step(StepEvent::Exited {
+                    process,
+                    code,
+                    stdout,
+                    stderr,
+                }) => {
+                    let ran_container = plain_started_at >= typed_at.get(process).copied();
+                    let end = CommandEnd {
+                        at: moment.at,
+                        code: *code,
+                        stdout: (follows_reading || ran_container).then_some(stdout),
+                        stderr,
+                    };
+                    reader.ends.insert(*process, end);
+                }
+                MomentEvent::Step(event) => {
+                    if let StepEvent::Typed { process, .. } = event {
+                        typed_at.insert(*process, moment.at);
+                    }
+                    reader.events.push((moment.at, event));
+                }
+                MomentEvent::ProcessEnded {
+                    container,
+                    started_at,
+                    ..
+                } if container.task().is_none() => {
+                    plain_started_at = Some(started_at);
+                }
+                _ => {}
+            }
+            follows_reading = matches!(moment.event, MomentEvent::Read { .. });
+        }
+        reader
+    }
+
+    /// Describes steps that are told as one. The next step begins at `next_at`.
+    fn event(
+        &self,
+        group: &[(SimTime, &StepEvent)],
+        next_at: Option<SimTime>,
+    ) -> Option<TimetableEvent<'r>> {
+        let (at, first) = group[0];
+        let mut output = Vec::new();
+        let text = match first {
+            StepEvent::Typed {
+                process,
+                host,
+                line,
+            } => {
+                let end = self.ends.get(process);
+                if !self.is_shown(at, end) {
+                    return None;
+                }
+                output.extend(
+                    end.and_then(|it| it.stdout)
+                        .into_iter()
+                        .flat_map(|it| self.lines(it)),
+                );
+                output.extend(end.into_iter().flat_map(|it| self.lines(it.stderr)));
+                self.command(host, line, end) + &remark(at, end, next_at)
+            }
+            StepEvent::Acted(_) => {
+                let actions = group.iter().filter_map(|(_, event)| match event {
+                    StepEvent::Acted(action) => Some(action),
+                    _ => None,
+                });
+                whole_event(self.run.scenario, &actions.collect::<Vec<_>>())
+            }
+            StepEvent::Idle(_, why) => format!("the step changes nothing: {why}"),
+            StepEvent::Refused(why) => why.to_string(),
+            StepEvent::Exited { .. } => return None,
+        };
+        Some(TimetableEvent::Step { text, output })
+    }
+
+    /// Whether a command gets a row. One of the set-up does if it fails, or has been asked to read.
+    fn is_shown(&self, typed_at: SimTime, end: Option<&CommandEnd<'_>>) -> bool {
+        let is_set_up = self.run.first_event_at.is_none_or(|at| typed_at < at);
+        !is_set_up
+            || end.is_some_and(|end| {
+                end.code != 0 || (end.stdout.is_some() && typed_at >= self.readings_from)
+            })
+    }
+
+    /// Returns a command behind a prompt, which names its machine unless that is the first one.
+    fn command(&self, host: &str, line: &str, end: Option<&CommandEnd<'_>>) -> String {
+        let scenario = self.run.scenario;
+        let action = Action::Run {
+            on: host.to_owned(),
+            line: line.to_owned(),
+        };
+        if action.availability_change().is_some() && end.is_some_and(|it| it.code == 0) {
+            return whole_event(scenario, &[&action]);
+        }
+
+        let line = scenario.mask.text(line.trim());
+        match scenario.nodes.first() {
+            Some(first) if first.name != host => format!("{host}$ {line}"),
+            _ => format!("$ {line}"),
+        }
+    }
+
+    fn lines(&self, output: &KeptOutput) -> Vec<String> {
+        let text = self.run.scenario.mask.text(&output.text);
+        let mut lines: Vec<String> = text.lines().map(|it| it.trim_end().to_owned()).collect();
+
+        let cut_count = output.cut_count + lines.len().saturating_sub(LINE_COUNT_MAX);
+        if cut_count > 0 {
+            lines.truncate(LINE_COUNT_MAX);
+            lines.push(format!("… (cut: {})", counted(cut_count, "more line")));
+        }
+        lines
+    }
+}
+
+/// Says whether a command fails, or still waits when the next step begins.
+fn remark(typed_at: SimTime, end: Option<&CommandEnd<'_>>, next_at: Option<SimTime>) -> String {
+    let Some(end) = end else {
+        return " (does not return)".to_owned();
+    };
+
+    // Each command takes a moment, and steps may have the same time.
+    let lasting_ns = end.at.since(typed_at);
+    let has_waited = lasting_ns >= SECOND;
+    let lasting = format_duration(briefly(lasting_ns));
+
+    let mut remark = String::new();
+    if has_waited && next_at.is_some_and(|at| at < end.at) {
+        remark.push_str(" (still waits at the next step)");
+    }
+    if end.code != 0 && has_waited {
+        let _ = write!(remark, " (fails after {lasting})");
+    } else if end.code != 0 {
+        remark.push_str(" (fails)");
+    }
+    remark
+}

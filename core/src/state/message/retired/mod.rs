@@ -1,0 +1,17 @@
+//! The messages that a release has written and that this version no longer writes. They are only
+//! read, so that stored results still open, and their codes cannot get another meaning.
+
+#![expect(
+    dead_code,
+    unreachable_pub,
+    reason = "`messages!` declares public functions"
+)]
+
+mod answer;
+mod experiment;
+
+use super::CatalogueEntry;
+
+pub(super) fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
+    answer::CATALOG.iter().chain(experiment::CATALOG)
+}

@@ -1,0 +1,233 @@
+//! The parts of a report that every reader gets: the answers, and the runs with their rules and
+//! other endings.
+
+use std::fmt::Write as _;
+
+use super::reply::{EndingLine, ShownRun, VariantReply, limits_answer};
+use super::{ExperimentResult, VariantOutcome};
+use crate::base::collections::FlatSet;
+use crate::base::plural::counted;
+use crate::run::report::document::{DocumentPart, ListItem};
+use crate::run::report::steps::with_and;
+use crate::shell::quoted;
+use crate::state::message::{Message, answer};
+
+/// Text indents a timetable by this much.
+const MARGIN: usize = 2;
+
+/// A variant that the report prints.
+#[derive(Clone, Copy)]
+pub(super) struct PrintedVariant<'r> {
+    pub(super) variant: &'r VariantOutcome,
+    pub(super) reply: &'r VariantReply,
+}
+
+impl ExperimentResult {
+    pub(super) fn printed(&self) -> Vec<PrintedVariant<'_>> {
+        self.variants
+            .iter()
+            .zip(&self.replies)
+            .filter(|(_, reply)| reply.is_printed())
+            .map(|(variant, reply)| PrintedVariant { variant, reply })
+            .collect()
+    }
+
+    /// Lists the answers, and the assumptions that can turn them around. A variant that is not
+    /// among the `told` ones gets the harms of its other endings here.
+    pub(super) fn answer_part(&self, told: &[Vec<PrintedVariant<'_>>]) -> DocumentPart {
+        let printed = self.printed();
+        let mut items = Vec::new();
+        for PrintedVariant { variant, reply } in &printed {
+            let mut item = ListItem::judged(reply.rating, joined(reply.printed()));
+            if told
+                .iter()
+                .flatten()
+                .all(|it| it.variant.name != variant.name)
+            {
+                item = item.with(self.ending_texts(reply, |ending| ending.adds_harm));
+            }
+            items.push(item);
+        }
+
+        if items.iter().all(|item| *item == items[0])
+            && printed.iter().all(|it| it.reply.group == Some(0))
+        {
+            items.truncate(1);
+        } else {
+            for (item, printed) in items.iter_mut().zip(&printed) {
+                item.text = format!("{}: {}", printed.variant.label, item.text);
+            }
+        }
+
+        let limiting = self.verdict.assumed.iter().filter(|it| limits_answer(it));
+        items.extend(limiting.map(|it| ListItem::new(format!("Assumed: {it} → {}", it.remedy))));
+        DocumentPart::List(items)
+    }
+
+    /// Groups the variants that go alike, and so share a timetable.
+    pub(super) fn alike_variants(&self) -> Vec<Vec<PrintedVariant<'_>>> {
+        let mut groups: Vec<Vec<PrintedVariant<'_>>> = Vec::new();
+        for printed in self.printed() {
+            let Some(run) = &printed.variant.shown_run else {
+                continue;
+            };
+            let goes_alike = |first: PrintedVariant<'_>| {
+                first.reply.group == printed.reply.group
+                    && first
+                        .variant
+                        .shown_run
+                        .as_ref()
+                        .is_some_and(|it| it.timetable.goes_like(&run.timetable))
+            };
+            match groups.iter_mut().find(|group| goes_alike(group[0])) {
+                Some(group) => group.push(printed),
+                None => groups.push(vec![printed]),
+            }
+        }
+        groups
+    }
+
+    /// Returns a timetable for each group, with its rules and other endings. A rule is said once.
+    pub(super) fn run_parts(&self, groups: &[Vec<PrintedVariant<'_>>]) -> Vec<DocumentPart> {
+        let mut parts = Vec::new();
+        if !groups.is_empty() && !self.story.is_empty() {
+            parts.push(DocumentPart::Paragraph(self.story.join(" ")));
+        }
+
+        let has_labels = self.printed().len() > 1;
+        let mut said_rules = FlatSet::new();
+        for (group, run) in groups.iter().zip(shown_runs(groups)) {
+            if has_labels {
+                parts.push(DocumentPart::Heading(self.heading(group, run)));
+            }
+            let lines = run.timetable.lines(self.width.saturating_sub(MARGIN));
+            parts.push(DocumentPart::Commands(lines));
+
+            let new_rules = run.rules.iter().filter(|rule| said_rules.insert(rule.id));
+            let mut items: Vec<ListItem> = new_rules.map(|rule| ListItem::new(&rule.en)).collect();
+            items.extend(
+                self.ending_texts(group[0].reply, |_| true)
+                    .into_iter()
+                    .map(ListItem::new),
+            );
+            for other in &group[1..] {
+                let texts = self.ending_texts(other.reply, |ending| ending.adds_harm);
+                items.extend(
+                    texts
+                        .iter()
+                        .map(|text| ListItem::new(format!("{}: {text}", other.variant.label))),
+                );
+            }
+            if !items.is_empty() {
+                parts.push(DocumentPart::List(items));
+            }
+        }
+        parts
+    }
+
+    fn heading(&self, group: &[PrintedVariant<'_>], run: &ShownRun) -> String {
+        let labels: Vec<String> = group.iter().map(|it| it.variant.label.clone()).collect();
+        let mut remarks = Vec::new();
+        if labels.len() > 1 {
+            remarks.push(format!("much the same with {}", with_and(&labels[1..])));
+        }
+        if run.similar_runs < self.runs {
+            remarks.push(format!(
+                "{} of {} runs end this way",
+                run.similar_runs, self.runs
+            ));
+        }
+
+        if remarks.is_empty() {
+            return labels[0].clone();
+        }
+        format!("{} ({})", labels[0], remarks.join("; "))
+    }
+
+    fn ending_texts(
+        &self,
+        reply: &VariantReply,
+        is_selected: fn(&EndingLine) -> bool,
+    ) -> Vec<String> {
+        let mut texts = Vec::new();
+        for ending in reply.endings.iter().filter(|it| is_selected(it)) {
+            let mut text = if ending.run_count < self.runs {
+                format!("In {} of {} runs: ", ending.run_count, self.runs)
+            } else {
+                "In every run: ".to_owned()
+            };
+            text.push_str(&joined(&ending.sentences));
+            if let Some(name) = &ending.replay {
+                let _ = write!(text, " ({})", self.replay_hint(name));
+            }
+            texts.push(text);
+        }
+
+        if reply.has_more_harm
+            && let Some(last) = texts.last_mut()
+        {
+            let _ = write!(last, " {}.", answer::more_harm());
+        }
+        texts
+    }
+
+    fn replay_hint(&self, run_name: &str) -> String {
+        match self.command {
+            Some(_) => format!("`--replay {}`", quoted(run_name)),
+            None => format!("a replay of `{run_name}`"),
+        }
+    }
+
+    /// Explains the timetables of the `told` groups, and says how common their runs are.
+    pub(super) fn legend(&self, told: &[Vec<PrintedVariant<'_>>]) -> Option<DocumentPart> {
+        let first = shown_runs(told).next()?;
+        let mut sentences = Vec::new();
+        if shown_runs(told).any(|run| run.timetable.has_new_task) {
+            sentences.push("* is a new task.".to_owned());
+        }
+
+        let runs = self.runs;
+        let printed_count = self.printed().len();
+        sentences.push(if runs <= 1 {
+            "This is one run, and a real swarm may decide otherwise.".to_owned()
+        } else if shown_runs(told).all(|run| run.similar_runs == runs) {
+            format!("All {runs} runs end this way.")
+        } else if printed_count == 1 {
+            format!("{} of {runs} runs end this way.", first.similar_runs)
+        } else {
+            format!("Each variant has {runs} runs.")
+        });
+        if self.command.is_some() {
+            sentences.push(format!(
+                "{} has every event.",
+                self.replay_hint(&first.replay)
+            ));
+        }
+
+        let untold_count = printed_count - told.iter().flatten().count();
+        if untold_count > 0 {
+            let whole = if self.command.is_some() {
+                "`--all`"
+            } else {
+                "The full report"
+            };
+            sentences.push(format!(
+                "{whole} has the runs of {}.",
+                counted(untold_count, "more variant")
+            ));
+        }
+        Some(DocumentPart::Paragraph(sentences.join(" ")))
+    }
+}
+
+/// Returns the run that stands for each group.
+fn shown_runs<'r>(groups: &[Vec<PrintedVariant<'r>>]) -> impl Iterator<Item = &'r ShownRun> {
+    groups
+        .iter()
+        .filter_map(|group| group[0].variant.shown_run.as_ref())
+}
+
+fn joined(sentences: &[Message]) -> String {
+    let sentences = sentences.iter().map(|it| format!("{it}."));
+    sentences.collect::<Vec<_>>().join(" ")
+}
