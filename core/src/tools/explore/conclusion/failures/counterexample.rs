@@ -138,11 +138,11 @@ impl Findings {
 
         let likeliest = indexes.min_by_key(|&index| {
             let failures = &self.failure_set(index).mishaps;
-            // Rank a zone failure after a node failure, because it takes down several nodes.
+            // With equal odds, a node comes before a zone, whose failure takes several nodes.
             let has_zone = failures.iter().any(|it| it.kind.target() == Target::Zone);
             let is_unsure = self.failure_set_origins[&index].is_unsure;
             let broken_count = self.odds_of(index).map(|odds| odds.broken);
-            (failures.len(), has_zone, is_unsure, Reverse(broken_count))
+            (failures.len(), is_unsure, Reverse(broken_count), has_zone)
         });
         likeliest.map_or(0, |index| index.way)
     }

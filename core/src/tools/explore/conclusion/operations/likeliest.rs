@@ -1,7 +1,7 @@
 //! Finds the likeliest of the shortest counterexamples to a requirement.
 //!
-//! [`CounterexampleFinder`] reduces a violating run, and measures its odds. If the violation is
-//! rare, the finder compares it with equally short ones.
+//! [`CounterexampleFinder`] reduces a violating run, and measures its odds. If the violation
+//! depends on chance, the finder compares it with equally short ones.
 
 use std::borrow::Cow;
 
@@ -28,8 +28,8 @@ impl<'s> CounterexampleFinder<'s> {
         Self { runner, meter }
     }
 
-    /// Returns the counterexample for the first of some equally long runs. If fewer than half of
-    /// the random runs repeat it, a limited search of `runs` looks for a likelier one.
+    /// Returns the counterexample for the first of some equally long runs. Unless all random runs
+    /// repeat it, a limited search of `runs` looks for a likelier one.
     pub(crate) fn counterexample(
         &mut self,
         runs: &[Cow<'_, TreeRun>],
@@ -37,7 +37,7 @@ impl<'s> CounterexampleFinder<'s> {
     ) -> Counterexample {
         let recipe = self.first_violating_run(&runs[0], requirement);
         let first = self.reduced(recipe, requirement);
-        let Some(first_odds) = first.odds.filter(|odds| 2 * odds.broken < odds.runs) else {
+        let Some(first_odds) = first.odds.filter(|odds| odds.broken < odds.runs) else {
             return first;
         };
 
