@@ -33,10 +33,12 @@ pub enum OperationKind {
     Grow,
     /// Drains a node for good.
     Drain,
+    /// Cuts a node off from all others, and repairs the network. It is tried only if it is named.
+    Partition,
 }
 
 impl OperationKind {
-    const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 10] = [
         Self::Maintain,
         Self::Outage,
         Self::Update,
@@ -46,6 +48,7 @@ impl OperationKind {
         Self::Run,
         Self::Grow,
         Self::Drain,
+        Self::Partition,
     ];
 
     /// Reads the word of a kind. Any name of a power failure means an outage.
@@ -68,6 +71,7 @@ impl OperationKind {
             Self::Run => "run",
             Self::Grow => "grow",
             Self::Drain => "drain",
+            Self::Partition => "partition",
         }
     }
 }
@@ -146,6 +150,11 @@ impl Operation {
         Self::new(OperationKind::Drain, node)
     }
 
+    /// See [`OperationKind::Partition`].
+    pub fn partition(node_or_label: &str) -> Self {
+        Self::new(OperationKind::Partition, node_or_label)
+    }
+
     /// Whether this operation changes for good what the operator asks of the cluster.
     pub(crate) const fn is_lasting(&self) -> bool {
         matches!(self.kind, OperationKind::Grow | OperationKind::Drain)
@@ -169,14 +178,17 @@ impl Operation {
 
     /// Whether this operation takes a node or a zone away.
     pub(crate) const fn is_on_nodes(&self) -> bool {
-        matches!(
-            self.kind,
-            OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain
-        )
+        self.is_node_failure()
+            || matches!(self.kind, OperationKind::Maintain | OperationKind::Drain)
+    }
+
+    /// Whether the managers lose a node or a zone without warning.
+    pub(crate) const fn is_node_failure(&self) -> bool {
+        matches!(self.kind, OperationKind::Outage | OperationKind::Partition)
     }
 
     /// Whether this operation selects another one. Without a subject, it selects all of its kind.
-    fn selects(&self, other: &Self) -> bool {
+    pub(crate) fn selects(&self, other: &Self) -> bool {
         self == other || (self.kind == other.kind && self.subject.is_empty())
     }
 }
@@ -220,7 +232,8 @@ impl From<Operation> for String {
 #[serde(default, deny_unknown_fields)]
 pub(super) struct OperationsFile {
     /// Try only these: a kind (`maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `grow`,
-    /// `drain`), or one operation such as `outage zone=a`. By default all.
+    /// `drain`, `partition`), or one operation such as `outage zone=a`. By default all but
+    /// `partition`.
     #[serde(skip_serializing_if = "Option::is_none")]
     only: Option<Vec<String>>,
     /// Leave these out.
@@ -317,6 +330,17 @@ impl OperationFilter {
     /// Whether the filter lists the operations to try.
     pub(crate) const fn has_only(&self) -> bool {
         self.only.is_some()
+    }
+
+    /// Returns the entries of `only`.
+    pub(crate) fn named(&self) -> impl Iterator<Item = &Operation> {
+        self.only.iter().flatten().map(|entry| &entry.operation)
+    }
+
+    /// Whether `only` asks for all operations of a kind.
+    pub(crate) fn names_kind(&self, kind: OperationKind) -> bool {
+        self.named()
+            .any(|it| it.kind == kind && it.subject.is_empty())
     }
 
     /// Whether the scenario may leave out some of the usual operations.

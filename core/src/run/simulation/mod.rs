@@ -291,6 +291,13 @@ impl Simulation {
         self.history.world().expectations.doubts.iter().copied()
     }
 
+    /// Names the tasks that expectations have not counted, or would not count if the run ended now,
+    /// because their nodes lack the label of `per`.
+    pub(crate) fn uncounted_tasks(&self) -> Vec<String> {
+        let stage = self.history.world();
+        stage.expectations.uncounted_tasks(stage)
+    }
+
     /// Processes the next event. False if there is none.
     pub fn step(&mut self) -> bool {
         self.history.step()

@@ -139,7 +139,7 @@ impl PlacementCases {
     }
 
     /// Gives each case up to `most` operations of these kinds, such as [`DrawnOperation::ALL`]. The
-    /// limit is 100.
+    /// limit is 100. The test fails if no case can have any of them.
     pub fn operations(mut self, most: usize, kinds: &[DrawnOperation]) -> Self {
         self.operation_count_max = most;
         self.operation_kinds = kinds.into();
@@ -202,6 +202,53 @@ impl PlacementCases {
         Ok(case)
     }
 
+    /// Fails if operations are asked for, and no case can have one.
+    fn check_operations(&self) -> Result<(), String> {
+        let kinds = self.operation_kinds.iter();
+        let obstacles: Option<Vec<&str>> = kinds.map(|&kind| self.obstacle_to(kind)).collect();
+        let Some(mut obstacles) = obstacles else {
+            return Ok(());
+        };
+
+        // The services of a lab that cannot be played are unknown, and each case reports its error.
+        let is_unplayable = |lab: &Arc<Lab>| lab.play(&[]).is_err();
+        if self.operation_count_max == 0 || self.user_lab.as_ref().is_some_and(is_unplayable) {
+            return Ok(());
+        }
+        if obstacles.is_empty() {
+            obstacles.push("the list of kinds is empty");
+        }
+        Err(format!(
+            "cannot draw any operation: {}",
+            obstacles.join("; ")
+        ))
+    }
+
+    /// Returns why no case can begin with an operation of this kind.
+    fn obstacle_to(&self, kind: DrawnOperation) -> Option<&'static str> {
+        let draws_services = *self.services.end() > 0;
+        let draws_replicas =
+            draws_services && !self.features.required.contains(&ServiceFeature::Global);
+        let user_services = self.user_services.iter().flatten();
+        let most_replicas = user_services.filter_map(|it| it.replicas).max();
+
+        match kind {
+            DrawnOperation::ScaleUp if !draws_replicas && most_replicas.is_none() => {
+                Some("no service is replicated, so none can be scaled up")
+            }
+            DrawnOperation::ScaleDown if !draws_replicas && most_replicas < Some(2) => {
+                Some("no service has two replicas, so none can be scaled down")
+            }
+            DrawnOperation::Update if !draws_services && self.user_services.is_empty() => {
+                Some("there is no service to update")
+            }
+            DrawnOperation::Relabel if self.label_keys.is_empty() => {
+                Some("no node has a label to change")
+            }
+            _ => None,
+        }
+    }
+
     /// Rolls the rows of a case: the seed, the machines, the services and the operations.
     fn roll(&self, dice: &mut CaseDice<'_>) -> Result<CaseSlots<'_>, String> {
         let operation_counts = 0..=self.operation_count_max;
@@ -210,6 +257,7 @@ impl PlacementCases {
         check_counts("operations", &operation_counts)?;
         self.features
             .check(self.label_keys.len(), *self.services.end())?;
+        self.check_operations()?;
 
         let fewest_services = self
             .features

@@ -27,10 +27,12 @@ pub enum DrawnOperation {
     Outage,
     /// A node moves to another zone of the cluster, or loses its zone.
     Relabel,
+    /// A node is cut off from all others for a minute.
+    Partition,
 }
 
 impl DrawnOperation {
-    /// All kinds.
+    /// All kinds but [`Self::Partition`], which is drawn only if it is named.
     pub const ALL: &[Self] = &[
         Self::ScaleUp,
         Self::ScaleDown,
@@ -88,6 +90,7 @@ impl OperationTargets<'_> {
             DrawnOperation::Maintain => Some(Operation::maintain(&self.machine(drawn)?.name)),
             DrawnOperation::Outage => Some(Operation::outage(&self.machine(drawn)?.name)),
             DrawnOperation::Relabel => self.relabel(drawn),
+            DrawnOperation::Partition => Some(Operation::partition(&self.machine(drawn)?.name)),
         }
     }
 

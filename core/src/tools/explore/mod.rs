@@ -80,6 +80,7 @@ pub mod sequences {
     pub use super::operations::batch::SequenceBatch;
     pub use super::operations::play::{LevelRun, SequencePlayer, SequenceResult};
     pub use super::operations::tree::Coverage;
+    pub use super::operations::tried::TriedOperations;
     pub use super::scheduler::GoOn;
     pub use crate::run::report::finding::Advice;
 }

@@ -1,14 +1,17 @@
 //! Applies operations, such as drains and updates, to a test session, and checks the test's
 //! invariants.
 
-use super::{ClusterSnapshot, Error, Operation, OperationKind, Outcome, Problem, Session, Verdict};
+use super::{
+    ClusterSnapshot, Error, Operation, OperationKind, Outcome, Problem, Session, TriedOperations,
+    Verdict,
+};
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
 use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, FailedLine, RunLimit, Simulation};
-use crate::tools::explore::operations::derive;
 use crate::tools::explore::operations::perform::perform;
+use crate::tools::explore::operations::{derive, left_out};
 use crate::tools::explore::sequences::StoryStep;
 use crate::tools::rehearse::{ConvergenceRule, PATIENCE_NS, SwarmOperator, live_nodes};
 
@@ -107,6 +110,7 @@ impl Session {
         let first_input = self.simulation().inputs().count();
         let failed_count = self.simulation().failed_lines().len();
         self.perform_and_wait(operation);
+        self.omitted.retain(|it| !it.operation.selects(operation));
         self.story.push(StoryStep {
             inputs: first_input..self.simulation().inputs().count(),
             ..StoryStep::of(self.simulation().swarm(), Some(operation))
@@ -116,6 +120,13 @@ impl Session {
             Some(line) => Err(Error::Command(Box::new(FailedLine::clone(line)))),
             None => self.check_properties(),
         }
+    }
+
+    /// Returns how many operations of each kind were applied to this session.
+    pub fn tried(&self) -> TriedOperations {
+        let operations = self.story.iter().flat_map(|step| &step.operation);
+        let sequence_count = operations.clone().count().min(1);
+        TriedOperations::new(operations, sequence_count)
     }
 
     /// Performs an operation and waits for its end. If that does not come, `cut_short` gets a note.
@@ -130,7 +141,7 @@ impl Session {
             self.cut_short.push(format!(
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
-        } else if operation.kind == OperationKind::Outage {
+        } else if operation.is_node_failure() {
             // Wait until all nodes are back. If a service is in a restart loop, the outage of a
             // leader can end before the other nodes have registered again.
             let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;
@@ -150,9 +161,15 @@ impl Session {
             Outcome::of(&self.saved(), &end, End::Until, Vec::new(), Vec::new()).verdict;
         verdict.fail(self.console.invariants().report_violations());
         verdict.cut_short.extend_from_slice(&self.cut_short);
+        if let Some(summary) = left_out::summary(&self.omitted) {
+            verdict
+                .cut_short
+                .push(format!("these operations were left out: {summary}"));
+        }
 
         let unplaced = never_placed::services(&end, &self.initial_scenario().expectations);
         verdict.note_never_placed(&end, &unplaced);
+        verdict.note_uncounted_tasks(self.uncounted.iter());
         verdict
     }
 
@@ -203,6 +220,14 @@ impl Session {
             self.wait(limit, &|run| !run.has_tolerated_violation());
         }
 
+        // A list with errors is reported by the calls that draw from it.
+        let scenario = self.initial_scenario();
+        if scenario.operations.has_only()
+            && let Ok(derived) = derive::operations(self.simulation().swarm(), scenario)
+        {
+            self.omitted = derived.omitted;
+        }
+
         let initial_state = StoryStep::of(self.simulation().swarm(), None);
         self.story.push(initial_state);
         self.check_properties()
@@ -216,6 +241,7 @@ impl Session {
 
         let mut end = self.simulation().fork();
         end.finish();
+        self.uncounted.extend(end.uncounted_tasks());
 
         let mut violations = Vec::new();
         let mut services_to_show: Vec<&str> = Vec::new();

@@ -69,7 +69,9 @@ pub use crate::state::model::{
 };
 pub use crate::tools::explore::check::Search;
 pub use crate::tools::explore::findings::Findings;
-pub use crate::tools::explore::sequences::{Counterexample, SequenceFindings, SequenceSearch};
+pub use crate::tools::explore::sequences::{
+    Counterexample, SequenceFindings, SequenceSearch, TriedOperations,
+};
 use crate::tools::plan::PlanOptions;
 pub use crate::tools::sizing::Lose;
 
@@ -302,7 +304,8 @@ impl Lab {
 
     /// Restricts [`search`](Self::search) and the proptest strategies to these operations, as in
     /// `lab.only([Operation::update("web"), "maintain".parse().unwrap()])`. A kind without a
-    /// subject stands for all of its kind.
+    /// subject stands for all of its kind, whatever the properties say, except those that
+    /// [the specs rule out](Self::left_out).
     #[must_use]
     pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
         self.edited(|it| it.operations = OperationFilter::only(operations))

@@ -156,6 +156,12 @@ impl Property {
         Self(Claim::Placement(PlacementClaim::about_nodes(nodes, limits)))
     }
 
+    /// Requires that the swarm has a leader that reaches a majority of the managers. An election
+    /// takes a while, so under `always` this usually needs [`tolerate`](Self::tolerate).
+    pub const fn quorum() -> Self {
+        Self(Claim::Quorum(true))
+    }
+
     /// Restricts the property to some nodes, as in
     /// `Property::running("shop_*", ..=0).on("node.role=manager")`.
     ///

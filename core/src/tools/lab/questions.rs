@@ -8,7 +8,8 @@ use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::{Percent, ScenarioVariant};
 use crate::state::model::{Availability, TaskState};
 use crate::tools::experiment::{Experiment, ExperimentResult};
-use crate::tools::explore::operations::derive;
+use crate::tools::explore::operations::derive::{self, DerivedOperations};
+use crate::tools::explore::operations::left_out;
 use crate::tools::explore::sequences::SequenceBatch;
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::plan::{Deployment, DeploymentPlan, PlanOptions, SettledCluster};
@@ -23,6 +24,19 @@ pub(super) fn deployment(file: &str) -> Deployment {
 impl Lab {
     /// Returns the operations that can be applied to the lab's cluster.
     pub fn operations(&self) -> Result<Vec<Operation>, Error> {
+        Ok(self.derive_operations()?.operations)
+    }
+
+    /// Says which operations [`only`](Self::only) asks for that the cluster or the specs rule out,
+    /// with the reasons. None if there is no such operation.
+    pub fn left_out(&self) -> Result<Option<String>, Error> {
+        if matches!(&self.scenario, Ok(scenario) if !scenario.operations.has_only()) {
+            return Ok(None);
+        }
+        Ok(left_out::summary(&self.derive_operations()?.omitted))
+    }
+
+    pub(crate) fn derive_operations(&self) -> Result<DerivedOperations, Error> {
         let mut session = self.start()?;
         session.finish_setup()?;
         let swarm = session.simulation().swarm();

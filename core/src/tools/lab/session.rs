@@ -19,6 +19,7 @@ use crate::run::scenario::{Action, NodeTerm, ParsedScenario};
 use crate::run::simulation::{FailedLine, Simulation};
 use crate::run::view::picture;
 use crate::state::model::{SlotKey, TaskState};
+use crate::tools::explore::operations::left_out::OmittedOperation;
 use crate::tools::explore::sequences::StoryStep;
 
 /// A simulated cluster at a point in time.
@@ -38,6 +39,10 @@ pub struct Session {
     /// did not come back.
     pub(super) cut_short: Vec<String>,
     pub(super) unfinished_update: Option<UnfinishedUpdate>,
+    /// The operations that the lab names and its cluster rules out, unless they were applied.
+    pub(super) omitted: Vec<OmittedOperation>,
+    /// The tasks that the properties have not counted after some operation.
+    pub(super) uncounted: FlatSet<String>,
 }
 
 /// What a command printed.
@@ -78,6 +83,8 @@ impl Session {
             story: Vec::new(),
             cut_short: Vec::new(),
             unfinished_update: None,
+            omitted: Vec::new(),
+            uncounted: FlatSet::new(),
         })
     }
 

@@ -2,7 +2,7 @@
 //! races.
 
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -13,14 +13,51 @@ use proptest::test_runner::TestRunner;
 use super::chance;
 use super::machines::FullClusterBias;
 use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
+use crate::tools::explore::operations::left_out;
 use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChance, Operation, Session};
+
+/// If a drawn cluster has no operation, this many others are drawn to see whether any has one.
+const PROBED_CLUSTER_COUNT: usize = 200;
 
 /// Generates up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab
 /// with an error has none, and `play` returns that error. [`stories_on`] also generates ties,
 /// delays and races.
+///
+/// If no operation is possible, the strategy fails with the reason.
 pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>> + use<> {
-    let possible = lab.operations().unwrap_or_default();
-    vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&possible, &picks))
+    FallibleStrategy(match possible_operations(lab) {
+        Err(reason) if most > 0 => Err(reason),
+        possible => {
+            let possible = possible.unwrap_or_default();
+            Ok(vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&possible, &picks)))
+        }
+    })
+}
+
+/// Returns the operations of a lab, or why a test of it would be empty. A lab with an error has
+/// neither, because `play` returns that error.
+fn possible_operations(lab: &Lab) -> Result<Vec<Operation>, String> {
+    match lab.derive_operations() {
+        Ok(derived) if derived.operations.is_empty() => Err(format!(
+            "nothing would be tested, because {}",
+            left_out::why_none(&derived.omitted)
+        )),
+        Ok(derived) => Ok(derived.operations),
+        Err(_) => Ok(Vec::new()),
+    }
+}
+
+/// A strategy, or the reason with which its test is aborted.
+#[derive(Clone, Debug)]
+struct FallibleStrategy<S>(Result<S, String>);
+
+impl<S: Strategy> Strategy for FallibleStrategy<S> {
+    type Tree = S::Tree;
+    type Value = S::Value;
+
+    fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
+        self.0.as_ref().map_err(String::clone)?.new_tree(runner)
+    }
 }
 
 /// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, its
@@ -29,6 +66,9 @@ pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>
 ///
 /// If the lab reserves resources, a third of the cases use the fullest of several clusters that
 /// have room for its tasks.
+///
+/// If no operation is possible on any cluster, the strategy fails with the reason. What only some
+/// clusters rule out is in [`Lab::left_out`], and in the verdict of the session.
 pub fn stories(
     clusters: impl Strategy<Value = ClusterBuilder>,
     lab_of: impl Fn(ClusterBuilder) -> Lab,
@@ -44,6 +84,7 @@ pub fn stories(
         clusters,
         stage_of: Arc::new(stage_of),
         most,
+        has_testable_cluster: OnceLock::new(),
     }
 }
 
@@ -54,6 +95,7 @@ pub fn stories_on(lab: &Lab, most: usize) -> impl Strategy<Value = LabStory> + u
         clusters: Just(ClusterBuilder::new()),
         stage_of: Arc::new(move |_| Arc::clone(&stage)),
         most,
+        has_testable_cluster: OnceLock::new(),
     }
 }
 
@@ -271,14 +313,18 @@ struct StoryStage {
     lab: Lab,
     machines: Vec<String>,
     operations: Vec<Operation>,
+    /// Why no operation is possible, if none is.
+    why_empty: Option<String>,
     open: OpenChance,
 }
 
 impl StoryStage {
     fn new(lab: Lab, cluster: ClusterBuilder) -> Arc<Self> {
+        let possible = possible_operations(&lab);
         Arc::new(Self {
             machines: lab.machine_names(),
-            operations: lab.operations().unwrap_or_default(),
+            why_empty: possible.as_ref().err().cloned(),
+            operations: possible.unwrap_or_default(),
             open: lab.open_chance().unwrap_or_default(),
             cluster,
             lab,
@@ -300,6 +346,22 @@ struct Stories<S, F> {
     clusters: S,
     stage_of: Arc<F>,
     most: usize,
+    /// Whether any cluster has an operation. It is only found out once a drawn one has none.
+    has_testable_cluster: OnceLock<bool>,
+}
+
+impl<S, F> Stories<S, F>
+where
+    S: Strategy<Value = ClusterBuilder>,
+    F: Fn(ClusterBuilder) -> Arc<StoryStage>,
+{
+    fn finds_testable_cluster(&self) -> bool {
+        // With a runner of its own, the answer neither depends on the test's seed nor shifts it.
+        let mut runner = TestRunner::deterministic();
+        (0..PROBED_CLUSTER_COUNT)
+            .filter_map(|_| self.clusters.new_tree(&mut runner).ok())
+            .any(|cluster| (self.stage_of)(cluster.current()).why_empty.is_none())
+    }
 }
 
 impl<S: fmt::Debug, F> fmt::Debug for Stories<S, F> {
@@ -324,6 +386,15 @@ where
         let (picks, seed) = picks_and_seed.new_tree(runner)?.current();
 
         let stage = (self.stage_of)(clusters.current());
+        if self.most > 0
+            && let Some(reason) = &stage.why_empty
+            && !self
+                .has_testable_cluster
+                .get_or_init(|| self.finds_testable_cluster())
+        {
+            return Err(reason.clone().into());
+        }
+
         let operations = picked(&stage.operations, &picks);
         let shrinker = StoryShrinker {
             clusters,

@@ -7,4 +7,5 @@ mod lab;
 mod lab_operations;
 mod lab_strategies;
 mod released;
+mod tried_operations;
 mod tutorial;

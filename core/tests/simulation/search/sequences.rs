@@ -309,7 +309,7 @@ steps: [{at: 1s, run: docker service create -d --name web nginx}, {at: 1m, run: 
             without_remedies(1),
         ),
         (
-            format!("{WEB}- {{at: end, service: web, running: 4}}\noperations: {{only: [grow]}}"),
+            format!("{WEB}operations: {{only: [grow], except: [grow web]}}"),
             without_remedies(1),
         ),
         (WEB.to_owned(), without_remedies(0)),

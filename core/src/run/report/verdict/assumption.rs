@@ -199,6 +199,9 @@ assumptions! {
     UnknownTag "unknown-tag",
         "these tags exist, although they are not among the usual ones of their images",
         "`--set images.NAME:TAG.missing=true` for a tag that cannot be pulled";
+    Uncounted "uncounted",
+        "it is intended that expectations did not count these tasks, whose nodes lack the label of `per`",
+        "give the nodes that label, or keep the tasks off them with a constraint";
 }
 
 impl AssumptionKind {
@@ -326,6 +329,15 @@ impl Verdict {
             None => self
                 .assumed
                 .push(Assumption::new(kind, subjects.into_iter().collect())),
+        }
+    }
+
+    /// Adds the tasks that expectations have not counted. Many runs can name the same ones.
+    pub(crate) fn note_uncounted_tasks<'t>(&mut self, tasks: impl Iterator<Item = &'t String>) {
+        let tasks: FlatSet<&String> = tasks.collect();
+        if !tasks.is_empty() {
+            let subjects = tasks.into_iter().cloned().collect();
+            Assumption::new(AssumptionKind::Uncounted, subjects).merge_into(&mut self.assumed);
         }
     }
 

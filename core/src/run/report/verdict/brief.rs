@@ -411,6 +411,7 @@ impl Verdict {
             .certainty
             .is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
         (is_exhaustive && assumption.is(AssumptionKind::Straggler))
+            || (self.passes && assumption.is(AssumptionKind::Uncounted))
             || NEVER_FOLDED.iter().any(|&kind| assumption.is(kind))
     }
 

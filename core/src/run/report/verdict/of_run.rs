@@ -38,6 +38,7 @@ impl Verdict {
         verdict.note_ignored_input(context);
         verdict.note_service_assumptions(swarm);
         verdict.note_gaps(swarm);
+        verdict.assume(AssumptionKind::Uncounted, simulation.uncounted_tasks());
         verdict.assume(
             AssumptionKind::EngineBug,
             engine_bugs::assumed_absent(context),

@@ -29,7 +29,7 @@ pub struct PlacementClaim {
     pub distinct: Option<Count>,
     /// A service that has a task in each of these groups.
     pub together_with: Option<String>,
-    /// A service that has a task in none of them.
+    /// A service that has a task in none of them, and on none of the same nodes.
     pub apart_from: Option<String>,
     /// The largest difference between the numbers of tasks in two groups.
     pub(crate) max_skew: Option<u64>,
@@ -148,6 +148,22 @@ impl PlacementClaim {
     /// Whether a group counts that has no task but could take one.
     pub(crate) fn counts_empty_groups(&self) -> bool {
         self.max_skew.is_some() || self.serving.is_some_and(|it| !it.holds(0))
+    }
+
+    /// Returns the label without which the tasks of a node are not counted. Totals count all tasks,
+    /// and for `stays` such a node is a group of its own.
+    pub(crate) fn required_label(&self) -> Option<&str> {
+        let compares_groups = self.serving.is_some()
+            || self.distinct.is_some()
+            || self.max_skew.is_some()
+            || self.together_with.is_some()
+            || self.apart_from.is_some();
+        match self.grouping() {
+            NodeGrouping::NodeLabel(key) | NodeGrouping::EngineLabel(key) if compares_groups => {
+                Some(key)
+            }
+            _ => None,
+        }
     }
 
     /// Whether the claim can distinguish two machines that differ only in their names.

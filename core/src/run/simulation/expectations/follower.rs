@@ -90,6 +90,16 @@ impl PlacementFollower {
         Some(report.holds)
     }
 
+    /// Takes the tasks that an expectation has not counted since the last call.
+    pub(super) fn take_uncounted(&mut self, index: usize) -> FlatSet<String> {
+        match self.tallies.get_mut(&index) {
+            Some(tally) if !tally.uncounted.is_empty() => {
+                std::mem::take(&mut Arc::make_mut(tally).uncounted)
+            }
+            _ => FlatSet::new(),
+        }
+    }
+
     /// Drops the counts for an expectation that is no longer watched.
     pub(super) fn forget(&mut self, index: usize) {
         self.tallies.remove(&index);

@@ -105,6 +105,8 @@ pub(super) struct Expectations {
     /// The indexes of the expectations whose tolerance was enough in this run, but may not be in
     /// one that is much alike.
     pub(super) doubts: FlatSet<(usize, ToleranceDoubt)>,
+    /// Names the tasks that an evaluation has not counted, because their nodes lack a label.
+    uncounted: CopyOnWrite<FlatSet<String>>,
     watched: WatchedExpectations,
     follower: PlacementFollower,
 }
@@ -337,6 +339,7 @@ impl Expectations {
             failed_until: FlatMap::new(),
             tolerated: FlatMap::new(),
             doubts: FlatSet::new(),
+            uncounted: CopyOnWrite::default(),
             follower: PlacementFollower::default(),
             watched: WatchedExpectations {
                 dirty: (0..expectations.len()).collect(),
@@ -347,6 +350,24 @@ impl Expectations {
 
     pub(super) fn judgements(&self) -> &[Judgement] {
         &self.judgements
+    }
+
+    /// Names the tasks that were not counted so far, and those that `at: end` would not count now.
+    pub(super) fn uncounted_tasks(&self, stage: &Stage) -> Vec<String> {
+        let mut tasks = FlatSet::clone(&self.uncounted);
+        for (expectation, judgement) in self.list.iter().zip(self.judgements()) {
+            if expectation.when == When::End && judgement.outcome == ExpectationOutcome::Open {
+                tasks.extend(placement::uncounted_tasks(stage, &expectation.claim));
+            }
+        }
+        tasks.into_iter().collect()
+    }
+
+    fn note_uncounted(&mut self, tasks: FlatSet<String>) {
+        // Forks share the set until one of them writes to it.
+        if !tasks.is_subset(&self.uncounted) {
+            self.uncounted.extend(tasks);
+        }
     }
 
     pub(super) fn next_at(&self) -> Option<SimTime> {
@@ -381,6 +402,7 @@ impl Expectations {
 
     /// Whether an `always` fails or a `within` holds, before the end of its period.
     fn is_decided_early(&mut self, stage: &Stage, index: usize, now: SimTime) -> bool {
+        self.note_uncounted(placement::uncounted_tasks(stage, &self.list[index].claim));
         let claim_holds = holds(stage, &self.list[index].claim);
         let counts_as_holding = self.apply_tolerance(index, now, claim_holds, stage);
         match self.list[index].when {
@@ -431,6 +453,8 @@ impl Expectations {
             WatchPhase::Beginning => self.watched.dirty.push(index),
             WatchPhase::UnderWay => {
                 let claim_holds = self.evaluate_watched(stage, index);
+                let uncounted = self.follower.take_uncounted(index);
+                self.note_uncounted(uncounted);
                 self.apply_watched_result(stage, index, claim_holds);
             }
             WatchPhase::Over => self.follower.forget(index),
@@ -678,6 +702,8 @@ impl Expectations {
     /// Decides an expectation by the current state and records the observed values. For a failed
     /// `always`, starts to count how long its claim is false.
     fn decide(&mut self, stage: &mut Stage, index: usize) {
+        self.note_uncounted(placement::uncounted_tasks(stage, &self.list[index].claim));
+
         let now = stage.swarm.kernel.now;
         let claim = &self.list[index].claim;
         let is_traced = !stage.swarm.kernel.trace.is_off();

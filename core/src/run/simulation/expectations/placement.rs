@@ -6,6 +6,7 @@ use super::claims::ClaimReport;
 use super::load;
 use super::sums::TaskFact;
 use super::tally::{GroupTally, PlacementTally};
+use crate::base::collections::FlatSet;
 use crate::run::scenario::{Claim, SelectorTerm, TaskTotals};
 use crate::run::simulation::stage::Stage;
 use crate::state::message::{Message, expect as message};
@@ -21,6 +22,24 @@ pub(super) fn has_unmatched_selector(stage: &Stage, claim: &Claim) -> bool {
     };
     (claim.services.is_some() || claim.nodes.is_some())
         && PlacementTally::new(stage, Arc::new(claim.clone())).lacks_subject()
+}
+
+/// Names the tasks that a claim does not count now, because their nodes lack its label.
+pub(super) fn uncounted_tasks(stage: &Stage, claim: &Claim) -> FlatSet<String> {
+    let context = &stage.swarm.kernel;
+    let store = &context.store;
+
+    // A search asks after each run, so count only if a node without the label has any task.
+    if let Claim::Placement(claim) = claim.strict()
+        && claim.required_label().is_some()
+        && store.nodes().any(|node| {
+            claim.grouping().group_of(node, &context.ids).is_none()
+                && store.tasks_of_node(node.id).next().is_some()
+        })
+    {
+        return PlacementTally::new(stage, Arc::new(claim.clone())).uncounted;
+    }
+    FlatSet::new()
 }
 
 impl PlacementTally {
@@ -41,7 +60,7 @@ impl PlacementTally {
         } else if let Some(total) = &claim.total {
             self.compare_totals(stage, total, report);
         } else {
-            self.compare_groups(report);
+            self.compare_groups(&stage.swarm.kernel.store, report);
         }
 
         if claim.stays {
@@ -144,14 +163,14 @@ impl PlacementTally {
             && (has_groups || claim.serving.is_none_or(|it| it.holds(0)))
     }
 
-    fn compare_groups(&self, report: &mut ClaimReport) {
+    fn compare_groups(&self, store: &Store, report: &mut ClaimReport) {
         let claim = &self.claim;
         let holds = self.groups_meet_claim();
 
         report.value(holds, || {
             // The count of the claim decides which of the two numbers of a group is shown.
             let wanted = claim.serving.or(claim.distinct);
-            self.spread(&claim.service_text(), &|group| {
+            self.spread(store, &claim.service_text(), &|group| {
                 let count = group.sums.serving();
                 let shown = wanted.map_or(count.healthy, |wanted| count.seen_by(wanted));
                 group.counts().then_some(shown)
@@ -164,7 +183,7 @@ impl PlacementTally {
         ] {
             let Some(name) = name else { continue };
             report.value(holds, || {
-                self.spread(name, &|group| {
+                self.spread(store, name, &|group| {
                     let count = group.sums.count(fact);
                     (count > 0).then_some(count)
                 })
@@ -172,12 +191,30 @@ impl PlacementTally {
         }
     }
 
-    /// Lists the groups for which `count` has a number, as in `web a×2 b×0`.
-    fn spread(&self, service: &str, count: &dyn Fn(&GroupTally) -> Option<u64>) -> Message {
-        let counts: Vec<String> = self
+    /// Lists the groups for which `count` has a number, as in `web a×2 b×0`. A node without the
+    /// label is listed like a group if it breaks the claim.
+    fn spread(
+        &self,
+        store: &Store,
+        service: &str,
+        count: &dyn Fn(&GroupTally) -> Option<u64>,
+    ) -> Message {
+        let mut counts: Vec<String> = self
             .groups()
             .filter_map(|(name, group)| Some(format!("{name}×{}", count(group)?)))
             .collect();
+        for (&id, tally) in self
+            .nodes
+            .iter()
+            .filter(|(_, it)| it.has_ungrouped_rivals())
+        {
+            if let Some(node) = id.and_then(|id| store.node(id))
+                && let Some(count) = count(&GroupTally::of_node(tally))
+            {
+                counts.push(format!("{}×{count}", node.hostname()));
+            }
+        }
+
         if counts.is_empty() {
             message::nothing(service)
         } else {

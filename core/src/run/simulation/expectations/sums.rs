@@ -100,6 +100,11 @@ impl TaskSums {
         }
     }
 
+    /// Whether these tasks include two that `apart_from` wants to keep apart.
+    pub(super) const fn has_rivals(&self) -> bool {
+        self.count(TaskFact::NeedsDistance) > 0 && self.count(TaskFact::Rival) > 0
+    }
+
     /// Returns what counts on a node that the claim does not select.
     pub(super) fn of_other_services(mut self) -> Self {
         self.0[..TaskFact::Companion as usize].fill(0);

@@ -41,6 +41,8 @@ pub(super) struct PlacementTally {
     group_indexes: BTreeMap<String, usize>,
     groups: Vec<GroupTally>,
     pub(super) summary: GroupSummary,
+    /// Names the serving tasks that were seen on a node without the label, until they are taken.
+    pub(super) uncounted: FlatSet<String>,
 }
 
 /// The services that a claim compares its own with, if they exist.
@@ -82,7 +84,8 @@ pub(super) struct GroupSummary {
     pub(super) places: ServingCount,
     /// For each number of healthy tasks, how many of the groups that count have it.
     pub(super) sizes: FlatMap<u64, u64>,
-    /// The groups that break what the claim asks of each.
+    /// The groups that break what the claim asks of each, and the nodes in no group that break
+    /// `apart_from`.
     pub(super) broken_count: u64,
 }
 
@@ -101,6 +104,12 @@ impl RelatedServices {
 }
 
 impl NodeTally {
+    /// Whether a node without the label breaks `apart_from`. Whatever its zone is, two tasks on one
+    /// machine are in the same.
+    pub(super) const fn has_ungrouped_rivals(&self) -> bool {
+        self.group.is_none() && self.is_selected && self.sums.has_rivals()
+    }
+
     fn change(&mut self, how: SumChange, share: &TaskShare) {
         self.sums.change(how, &TaskSums::of(share));
         how.apply_signed(&mut self.reserved_cpu_nano, share.reserved_cpu_nano);
@@ -109,6 +118,13 @@ impl NodeTally {
 }
 
 impl GroupTally {
+    pub(super) fn of_node(node: &NodeTally) -> Self {
+        Self {
+            sums: node.sums,
+            ..Self::default()
+        }
+    }
+
     /// Whether the group has a task or could take one.
     pub(super) const fn counts(&self) -> bool {
         self.sums.count(TaskFact::Healthy) > 0 || self.eligible_count > 0
@@ -121,10 +137,9 @@ impl GroupTally {
                 .serving
                 .is_some_and(|wanted| !self.sums.serving().meets(wanted));
         let lacks_companion = has(TaskFact::NeedsCompany) && !has(TaskFact::Companion);
-        let has_rival = has(TaskFact::NeedsDistance) && has(TaskFact::Rival);
         let breaks_node_limits = self.members.values().next_back() == Some(&false);
 
-        misses_count || lacks_companion || has_rival || breaks_node_limits
+        misses_count || lacks_companion || self.sums.has_rivals() || breaks_node_limits
     }
 }
 
@@ -167,6 +182,7 @@ impl PlacementTally {
             group_indexes: BTreeMap::new(),
             groups: Vec::new(),
             summary: GroupSummary::default(),
+            uncounted: FlatSet::new(),
             claim,
         };
 
@@ -357,6 +373,12 @@ impl PlacementTally {
             Some(new) => self.tasks.insert(id, new),
             None => self.tasks.remove(&id),
         };
+        // A task also stops counting if only its node changes, by losing the label.
+        if let (Some(task), Some(share)) = (task, &new)
+            && let Some(text) = self.describe_if_uncounted(&stage.swarm.kernel.store, task, share)
+        {
+            self.uncounted.insert(text);
+        }
         if old == new {
             return;
         }
@@ -369,6 +391,26 @@ impl PlacementTally {
         if let Some(new) = new {
             self.change_node(stage, new.node, &|node| node.change(SumChange::Add, &new));
         }
+    }
+
+    /// Names the service and the node of a task that would count if that node had the label.
+    fn describe_if_uncounted(
+        &self,
+        store: &Store,
+        task: &Task,
+        share: &TaskShare,
+    ) -> Option<String> {
+        let label = self.claim.required_label()?;
+        let would_count = (share.has(TaskFact::Healthy) && self.covers(share.node))
+            || share.has(TaskFact::Companion)
+            || share.has(TaskFact::Rival);
+        if !would_count || self.nodes.get(&share.node)?.group.is_some() {
+            return None;
+        }
+
+        let service = store.service(task.service_id?)?.name();
+        let hostname = store.node(share.node?)?.hostname();
+        Some(format!("{service} on {hostname} (no {label})"))
     }
 
     /// Returns what a task adds to the sums of its node. A companion is a task of the service in
@@ -447,7 +489,11 @@ impl PlacementTally {
         };
         self.summary.total.change(how, &sums);
 
-        // Tasks without a node, and nodes without a group, count only in the total.
+        if node.has_ungrouped_rivals() {
+            how.apply(&mut self.summary.broken_count, 1);
+        }
+
+        // Tasks without a node, and nodes without a group, count for nothing else.
         let (Some(id), Some(index)) = (id, node.group) else {
             return;
         };

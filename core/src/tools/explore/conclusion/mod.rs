@@ -338,9 +338,17 @@ impl SearchReport for SequenceFindings {
             text += ZONE_BOUND;
         }
         if self.fault_count_max == 0 {
-            text += " Partitions, frozen engines and failing processes need `--faults 1`.";
+            let mut kinds = self.operations.iter().map(|it| it.kind);
+            text += if kinds.any(|kind| kind == OperationKind::Partition) {
+                " Frozen engines and failing processes need `--faults 1`."
+            } else {
+                " Partitions, frozen engines and failing processes need `--faults 1`."
+            };
         }
-        text
+
+        let mut lines = vec![text];
+        lines.extend(self.tried_and_left_out());
+        lines.join("\n")
     }
 
     fn verdict(&self) -> &Verdict {

@@ -9,6 +9,7 @@ use super::cases::CaseList;
 use super::check::{CaseDraws, CaseResult, Check, Search, Violations};
 use super::player::{CaseProgress, CheckPlayer};
 use super::random_runs::{BLOCK_RUN_COUNT, RandomBlock};
+use crate::base::collections::BTreeSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::mask::ValueMask;
 use crate::run::report::finding::SwarmFinding;
@@ -62,6 +63,8 @@ struct CheckRecord<'c> {
     findings: &'c Option<Vec<SwarmFinding>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     draws: &'c Option<CaseDraws>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    uncounted: &'c BTreeSet<String>,
 }
 
 /// The fields that are read from a stored record. Another version may derive different cases and
@@ -77,6 +80,8 @@ struct StoredCheckRun {
     /// The findings of the run. Records from versions before 0.3 have none.
     findings: Option<Vec<SwarmFinding>>,
     draws: Option<CaseDraws>,
+    #[serde(default)]
+    uncounted: BTreeSet<String>,
 }
 
 /// A violated requirement in a record. It is generic so that writing can borrow the fields that
@@ -342,6 +347,7 @@ impl Batch for CaseBatch {
                 broken_by_fewer: self.stored(&result.broken_by_fewer),
                 findings: &result.findings,
                 draws: &result.draws,
+                uncounted: &result.uncounted,
             }));
         }
         Ok(result)
@@ -355,6 +361,7 @@ impl Batch for CaseBatch {
             broken_by_fewer,
             findings,
             mut draws,
+            uncounted,
             batch,
         } = from_line(record)?;
 
@@ -374,6 +381,7 @@ impl Batch for CaseBatch {
             broken_by_fewer: self.restored(broken_by_fewer)?,
             findings,
             draws,
+            uncounted,
         })
     }
 }

@@ -13,7 +13,7 @@ use super::client_groups::ClientGroups;
 use super::clients::{self, GeneratedClients};
 use super::lanes::CaseLanes;
 use super::player::CheckPlayer;
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
@@ -149,6 +149,8 @@ pub struct CaseResult {
     pub findings: Option<Vec<SwarmFinding>>,
     /// Which choices of ties and timing were tried. None if the seed decided them.
     pub draws: Option<CaseDraws>,
+    /// The tasks that an expectation has not counted in some run, because their node lacks a label.
+    pub(crate) uncounted: BTreeSet<String>,
 }
 
 /// A summary of the runs of one case, each of which made different choices of ties and timing.

@@ -3,7 +3,7 @@
 use super::check::{CaseDraws, CaseResult, Check, Violations, violations};
 use super::initial_states::{InitialStates, explorer};
 use super::random_runs::RandomBlock;
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatMap, StableSort as _};
 use crate::base::time::SimTime;
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::simulation::{End, Simulation};
@@ -84,6 +84,7 @@ struct CaseTally {
     worst: FlatMap<usize, WorstViolation>,
     findings: Vec<SwarmFinding>,
     draws: CaseDraws,
+    uncounted: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -167,6 +168,7 @@ impl CaseProgress {
             worst,
             findings,
             mut draws,
+            uncounted,
         } = self.tally;
         draws.count = self.queue.count();
         draws.is_whole = self.queue.is_whole();
@@ -189,6 +191,7 @@ impl CaseProgress {
             broken_by_fewer: Vec::new(),
             findings: Some(findings),
             draws: check.draws.is_some().then_some(draws),
+            uncounted,
         }
     }
 }
@@ -221,6 +224,7 @@ impl CaseTally {
             CaseDraw::Directed(_) => coverage::note_doubts(&mut self.draws.doubts, &played.run),
             CaseDraw::Random(_) => self.draws.random_count += 1,
         }
+        self.uncounted.extend(played.run.uncounted_tasks());
         let explorer = played.run.explorer();
         self.draws.has_bystander |= explorer.is_some_and(|it| it.pace.has_bystander);
     }
@@ -264,6 +268,7 @@ impl CaseResult {
         let Some(block_draws) = &block.draws else {
             return false;
         };
+        self.uncounted.extend(block.uncounted.iter().cloned());
         draws.random_count += block_draws.random_count;
         draws.merge_by_chance(&self.broken, block_draws, &block.broken);
 

@@ -1,9 +1,13 @@
 //! Derives the operations that can be done to a cluster.
 
+use super::lasting::LastingTargets;
+use super::left_out::{OmissionReason, OmittedOperation};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, quoted_list};
-use crate::run::scenario::{Claim, Operation, OperationKind, ParsedScenario, Scenario, When};
-use crate::state::model::{Availability, Node, Service, ServiceMode};
+use crate::run::scenario::{
+    Claim, Operation, OperationFilter, OperationKind, ParsedScenario, Scenario, When,
+};
+use crate::state::model::{Availability, Node, NodeRole, Service, ServiceMode};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
 
@@ -14,12 +18,69 @@ pub(super) enum PermanentOperations {
     Excluded,
 }
 
+/// The operations to try on a cluster, and those that were left out without the user's asking.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct DerivedOperations {
+    pub(crate) operations: Vec<Operation>,
+    pub(crate) omitted: Vec<OmittedOperation>,
+}
+
+impl DerivedOperations {
+    /// Adds an operation to those to try, unless there is a reason to leave it out.
+    fn add(&mut self, operation: Operation, obstacle: Option<OmissionReason>) {
+        match obstacle {
+            None => self.operations.push(operation),
+            Some(reason) => self.omitted.push(OmittedOperation::new(operation, reason)),
+        }
+    }
+
+    /// Returns the `selected` operations, with all that `filter` asks for and that they lack.
+    fn narrowed(self, selected: Vec<Operation>, filter: &OperationFilter) -> Self {
+        let (mut omitted, unwanted): (Vec<_>, Vec<_>) = self
+            .omitted
+            .into_iter()
+            .filter(|it| !selected.contains(&it.operation))
+            .partition(|it| filter.allows(&it.operation));
+
+        // Each entry of `only` has to lead to an operation or to a reason.
+        for named in filter.named() {
+            let mut known = selected
+                .iter()
+                .chain(omitted.iter().map(|it| &it.operation));
+            if known.any(|it| named.selects(it)) {
+                continue;
+            }
+
+            let mut candidates = self
+                .operations
+                .iter()
+                .chain(unwanted.iter().map(|it| &it.operation));
+            let reason = if !filter.allows(named) || candidates.any(|it| named.selects(it)) {
+                OmissionReason::Excepted
+            } else {
+                OmissionReason::NoSubject
+            };
+            // A command can have secrets, so only its kind is named.
+            let shown = match named.kind {
+                OperationKind::Run => Operation::run(""),
+                _ => named.clone(),
+            };
+            omitted.push(OmittedOperation::new(shown, reason));
+        }
+
+        Self {
+            operations: selected,
+            omitted,
+        }
+    }
+}
+
 /// Returns the operations that can be done to a cluster, sorted by kind. Those on a machine outside
 /// the swarm are only possible after it has joined: see [`Operation::can_follow`].
 pub(crate) fn operations(
     swarm: &Swarm,
     scenario: &ParsedScenario,
-) -> Result<Vec<Operation>, Diagnostics> {
+) -> Result<DerivedOperations, Diagnostics> {
     // Include the permanent operations `grow` and `drain` only if the scenario picks its operations
     // with `only`. This function serves lab sessions and strategies, not the search.
     let permanent = if scenario.operations.has_only() {
@@ -36,27 +97,34 @@ pub(super) fn operations_with(
     swarm: &Swarm,
     scenario: &ParsedScenario,
     permanent: PermanentOperations,
-) -> Result<Vec<Operation>, Diagnostics> {
+) -> Result<DerivedOperations, Diagnostics> {
     let joins: Vec<Operation> = unjoined_machines(swarm, scenario)
         .map(Operation::join)
         .filter(|join| scenario.operations.allows(join))
         .collect();
 
-    let mut candidates = on_nodes(swarm, scenario);
+    let mut candidates = DerivedOperations {
+        operations: on_nodes(swarm, scenario),
+        omitted: Vec::new(),
+    };
     for join in &joins {
-        candidates.extend([
+        candidates.operations.extend([
             Operation::maintain(&join.subject),
             Operation::outage(&join.subject),
             join.clone(),
         ]);
     }
-    candidates.extend(on_services(swarm, scenario));
+    add_on_services(&mut candidates, swarm, scenario);
     if permanent == PermanentOperations::Included {
-        candidates.extend(super::lasting::derive(swarm, scenario, &candidates));
+        add_permanent(&mut candidates, swarm, scenario);
+    }
+    if scenario.operations.names_kind(OperationKind::Partition) {
+        candidates.operations.extend(partitions(swarm, &joins));
     }
 
     // An operation on a machine that has yet to join cannot be checked against this swarm.
-    let mut operations = scenario.operations.select(candidates, |operation| {
+    let filter = &scenario.operations;
+    let mut operations = filter.select(candidates.operations.clone(), |operation| {
         let needs_join = !operation.is_lasting() && !operation.can_follow([], &joins);
         if needs_join {
             Ok(())
@@ -65,7 +133,7 @@ pub(super) fn operations_with(
         }
     })?;
     operations.order_by_key(|it| it.kind);
-    Ok(operations)
+    Ok(candidates.narrowed(operations, filter))
 }
 
 fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
@@ -86,28 +154,77 @@ fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
     operations
 }
 
-fn on_services(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
-    let mut operations = Vec::new();
+/// Returns a partition of each node, and of each machine that joins. A lone node has none.
+fn partitions(swarm: &Swarm, joins: &[Operation]) -> Vec<Operation> {
+    // Workers come first, because their partitions make the simpler counterexamples.
+    let mut nodes: Vec<&Node> = live_nodes(swarm).collect();
+    nodes.order_by_key(|node| node.role == NodeRole::Manager);
+
+    let mut names: Vec<&str> = nodes.into_iter().map(Node::hostname).collect();
+    names.extend(joins.iter().map(|join| join.subject.as_str()));
+    if names.len() < 2 {
+        return Vec::new();
+    }
+    names.into_iter().map(Operation::partition).collect()
+}
+
+fn add_on_services(candidates: &mut DerivedOperations, swarm: &Swarm, scenario: &ParsedScenario) {
     for service in swarm.kernel.store.services() {
         let name = service.name();
         let count = replicas(service);
         if !service.spec.mode.is_job() && count != Some(0) {
-            operations.extend([Operation::update(name), Operation::rollback(name)]);
+            candidates
+                .operations
+                .extend([Operation::update(name), Operation::rollback(name)]);
         }
-
-        // Do not scale a single replica with a mount. It is most likely a database, which must not
-        // run twice.
-        let may_double =
-            service.spec.task.container.mounts.is_empty() && !must_be_single(scenario, name);
-        if count > Some(1) || (count == Some(1) && may_double) {
-            operations.push(Operation::scale(name));
+        if count > Some(0) {
+            let obstacle = obstacle_to_second_replica(service, scenario, OperationKind::Scale);
+            candidates.add(Operation::scale(name), obstacle);
         }
     }
-    operations
 }
 
-/// Whether the scenario expects that a service never has two tasks. It then gets no `scale`
-/// operation.
+/// Adds `grow` and `drain`, the permanent forms of `scale` and `maintain`.
+fn add_permanent(candidates: &mut DerivedOperations, swarm: &Swarm, scenario: &ParsedScenario) {
+    let targets = LastingTargets::find(swarm, scenario);
+
+    for service in swarm.kernel.store.services() {
+        if replicas(service) > Some(0) {
+            let obstacle = obstacle_to_second_replica(service, scenario, OperationKind::Grow)
+                .or_else(|| targets.obstacle_to_growth(service.name()));
+            candidates.add(Operation::grow(service.name()), obstacle);
+        }
+    }
+
+    for node in live_nodes(swarm).filter(|it| it.spec.availability != Availability::Drain) {
+        match targets.omitted_drain(node.hostname()) {
+            Some(omitted) => candidates.omitted.push(omitted),
+            None => candidates
+                .operations
+                .push(Operation::drain(node.hostname())),
+        }
+    }
+}
+
+/// Returns why an operation of this kind must not give a service with one replica another.
+fn obstacle_to_second_replica(
+    service: &Service,
+    scenario: &ParsedScenario,
+    kind: OperationKind,
+) -> Option<OmissionReason> {
+    if replicas(service) != Some(1) {
+        None
+    } else if !service.spec.task.container.mounts.is_empty() {
+        Some(OmissionReason::SingleWithMount)
+    } else if !scenario.operations.names_kind(kind) && must_be_single(scenario, service.name()) {
+        Some(OmissionReason::Expectation)
+    } else {
+        None
+    }
+}
+
+/// Whether the scenario expects that a service never has two tasks. By default, it then gets no
+/// `scale` and no `grow`.
 fn must_be_single(scenario: &Scenario, service: &str) -> bool {
     scenario
         .expectations
@@ -138,7 +255,10 @@ pub(crate) fn check_subject(
     let (noun, names): (_, Vec<&str>) = match operation.kind {
         // The subject of `run` is a command line, which can be anything.
         OperationKind::Run => return Ok(()),
-        OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain => {
+        OperationKind::Maintain
+        | OperationKind::Outage
+        | OperationKind::Drain
+        | OperationKind::Partition => {
             // A label qualifies too, although the error lists only hostnames.
             if nodes_named(swarm, subject).next().is_some() {
                 return Ok(());
@@ -215,7 +335,7 @@ pub(crate) fn sequence_count(operations: &[Operation], depth: usize) -> u64 {
     let mut counts = OperationCounts {
         repeatable: (operations.len() - permanent_count) as u64,
         permanent: permanent_count as u64,
-        joins: [0; 3],
+        joins: [0; 4],
     };
 
     for join in operations
@@ -240,8 +360,8 @@ struct OperationCounts {
     /// The operations of which a sequence has at most one.
     permanent: u64,
     /// At index `n`, the machines that can still join, and then each enable `n` more operations:
-    /// `maintain`, `outage` or both.
-    joins: [u64; 3],
+    /// any of `maintain`, `outage` and `partition`.
+    joins: [u64; 4],
 }
 
 impl OperationCounts {

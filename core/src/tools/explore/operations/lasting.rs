@@ -6,13 +6,14 @@ use std::cell::OnceCell;
 
 use super::branch::{FaultSource, SequenceBranch};
 use super::derive::replicas;
+use super::left_out::{OmissionReason, OmittedOperation};
 use super::space::{ChoiceRecording, SearchSpace};
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::run::report::verdict::AssumptionKind;
-use crate::run::scenario::{Claim, Count, NodeGrouping, Operation, OperationKind, Scenario};
+use crate::run::scenario::{Claim, Count, NodeGrouping, Operation, OperationKind, ParsedScenario};
 use crate::state::chance::Tape;
 use crate::state::message::listed;
-use crate::state::model::{Node, PublishMode, Service};
+use crate::state::model::{Availability, Node, PublishMode, Service};
 use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::explore::requirements::requirement::{
     MonitoredRequirement, Requirement, is_lasting,
@@ -20,85 +21,102 @@ use crate::tools::explore::requirements::requirement::{
 use crate::tools::explore::requirements::unrelated::eligible_nodes;
 use crate::tools::explore::scheduler::draws::DrawQueue;
 
-/// A drain must leave each service this many nodes. With fewer, the next outage would obviously
-/// stop the service.
-const NODE_COUNT_MIN: u64 = 2;
-
 /// A `grow` or `drain` is tried in one draw for so many repetitions that measure odds.
 const REPEATS_PER_TRIAL_DRAW: usize = 8;
 
-/// Returns `grow` and `drain`, the permanent forms of `scale` and `maintain`, wherever they
-/// contradict no spec or expectation. `temporary` has the operations to take these forms of.
-pub(crate) fn derive(
-    swarm: &Swarm,
-    scenario: &Scenario,
-    temporary: &[Operation],
-) -> Vec<Operation> {
-    // Only the expectations with `always` or `at: end` still apply after an operation.
-    let claims: Vec<&Claim> = scenario
-        .expectations
-        .iter()
-        .filter(|it| is_lasting(it))
-        .map(|it| it.claim.strict())
-        .collect();
-
-    let LastingTargets {
-        drainable_nodes,
-        growable_services,
-    } = LastingTargets::find(swarm, &claims);
-
-    let permanent = temporary.iter().filter_map(|operation| {
-        let name = operation.subject.as_str();
-        match operation.kind {
-            OperationKind::Scale if growable_services.contains(&name) => {
-                Some(Operation::grow(name))
-            }
-            OperationKind::Maintain if drainable_nodes.contains(&name) => {
-                Some(Operation::drain(name))
-            }
-            _ => None,
-        }
-    });
-    permanent.collect()
-}
-
-/// The nodes and services that can change for good without contradicting a spec or a claim.
-struct LastingTargets<'s> {
-    drainable_nodes: FlatSet<&'s str>,
-    growable_services: FlatSet<&'s str>,
+/// What keeps nodes and services from changing for good.
+#[derive(Default)]
+pub(super) struct LastingTargets<'s> {
+    /// The nodes that some service can use.
+    used_nodes: FlatSet<&'s str>,
+    /// For each node that has to stay, the first reason that was found.
+    omitted_drains: FlatMap<&'s str, OmittedOperation>,
+    growth_obstacles: FlatMap<&'s str, OmissionReason>,
 }
 
 impl<'s> LastingTargets<'s> {
-    fn find(swarm: &'s Swarm, claims: &[&'s Claim]) -> Self {
-        // A node is drained only if some service can do without it, and nothing needs it.
-        let mut needed_nodes: FlatSet<&str> =
-            claims.iter().copied().filter_map(named_node).collect();
-        let mut drainable_nodes = FlatSet::new();
-        let mut growable_services = FlatSet::new();
+    pub(super) fn find(swarm: &'s Swarm, scenario: &'s ParsedScenario) -> Self {
+        let growth_claims = limiting_claims(scenario, OperationKind::Grow);
+        let drain_claims = limiting_claims(scenario, OperationKind::Drain);
+        let are_drains_named = scenario.operations.names_kind(OperationKind::Drain);
+
+        let mut targets = Self::default();
         for service in swarm.kernel.store.services() {
             if service.spec.mode.is_job() {
                 continue;
             }
 
             let capacity = ServiceCapacity::new(swarm, service);
-            if capacity.can_grow(claims) {
-                growable_services.insert(service.name());
+            if let Some(reason) = capacity.obstacle_to_growth(&growth_claims) {
+                targets.growth_obstacles.insert(service.name(), reason);
             }
-            for &(hostname, room) in &capacity.room_by_node {
-                if capacity.can_lose_node(room, claims) {
-                    drainable_nodes.insert(hostname);
-                } else {
-                    needed_nodes.insert(hostname);
-                }
-            }
-        }
-        drainable_nodes.retain(|hostname| !needed_nodes.contains(hostname));
 
-        Self {
-            drainable_nodes,
-            growable_services,
+            let mut nodes = capacity.room_by_node.clone();
+            if are_drains_named {
+                // A paused node has no room, but its drain moves the tasks that it still has.
+                nodes.extend(paused_hosts(swarm, service).map(|hostname| (hostname, 0)));
+            }
+            for (hostname, room) in nodes {
+                if let Some(reason) = capacity.obstacle_to_drain(room, &drain_claims)
+                    && !(are_drains_named && reason == OmissionReason::LastButOneNode)
+                {
+                    targets.keep_node(hostname, reason, Some(service.name()));
+                }
+                targets.used_nodes.insert(hostname);
+            }
         }
+
+        for hostname in drain_claims.into_iter().filter_map(named_node) {
+            targets.keep_node(hostname, OmissionReason::Expectation, None);
+        }
+        targets
     }
+
+    fn keep_node(&mut self, hostname: &'s str, reason: OmissionReason, service: Option<&str>) {
+        self.omitted_drains
+            .entry(hostname)
+            .or_insert_with(|| OmittedOperation {
+                operation: Operation::drain(hostname),
+                reason,
+                service: service.map(str::to_owned),
+            });
+    }
+
+    pub(super) fn obstacle_to_growth(&self, service: &'s str) -> Option<OmissionReason> {
+        self.growth_obstacles.get(&service).copied()
+    }
+
+    /// Returns why a node is not drained. None if some service can use it, and nothing needs it.
+    pub(super) fn omitted_drain(&self, hostname: &'s str) -> Option<OmittedOperation> {
+        if !self.used_nodes.contains(&hostname) {
+            let drain = Operation::drain(hostname);
+            return Some(OmittedOperation::new(drain, OmissionReason::NodeIsUnused));
+        }
+        self.omitted_drains.get(&hostname).cloned()
+    }
+}
+
+/// Returns the claims that operations of a kind must not contradict. A user who names the kind
+/// wants to know whether they do, so then there are none.
+fn limiting_claims(scenario: &ParsedScenario, kind: OperationKind) -> Vec<&Claim> {
+    if scenario.operations.names_kind(kind) {
+        return Vec::new();
+    }
+
+    // Only the expectations with `always` or `at: end` still apply after an operation.
+    let lasting = scenario.expectations.iter().filter(|it| is_lasting(it));
+    lasting.map(|it| it.claim.strict()).collect()
+}
+
+/// Returns the hostnames of the paused nodes that have a task of a service.
+fn paused_hosts<'s>(swarm: &'s Swarm, service: &Service) -> impl Iterator<Item = &'s str> {
+    let store = &swarm.kernel.store;
+    store
+        .tasks_of_service(service.id)
+        .filter(|task| task.is_wanted())
+        .filter_map(|task| store.node(task.node_id?))
+        .filter(|node| node.spec.availability == Availability::Pause)
+        .map(|node| node.hostname())
 }
 
 fn named_node(claim: &Claim) -> Option<&str> {
@@ -131,23 +149,37 @@ impl<'s> ServiceCapacity<'s> {
         }
     }
 
-    fn can_grow(&self, claims: &[&Claim]) -> bool {
-        let Some(replicas) = replicas(self.service) else {
-            return false;
-        };
-        let task_count = replicas.saturating_add(1);
+    fn obstacle_to_growth(&self, claims: &[&Claim]) -> Option<OmissionReason> {
+        let task_count = replicas(self.service)?.saturating_add(1);
         let node_count = self.room_by_node.len() as u64;
-        task_count <= self.total_room && self.can_meet(claims, task_count, node_count)
+        if task_count > self.total_room {
+            Some(OmissionReason::NoRoomToGrow)
+        } else if self.can_meet(claims, task_count, node_count) {
+            None
+        } else {
+            Some(OmissionReason::Expectation)
+        }
     }
 
-    /// Whether the service can do without one of its nodes, which has `lost_room`.
-    fn can_lose_node(&self, lost_room: u64, claims: &[&Claim]) -> bool {
-        let node_count = self.room_by_node.len() as u64 - 1;
+    /// Returns why the service cannot do without one of its nodes, which has `lost_room`.
+    fn obstacle_to_drain(&self, lost_room: u64, claims: &[&Claim]) -> Option<OmissionReason> {
+        let mut node_count = self.room_by_node.len() as u64;
+        if lost_room > 0 {
+            node_count -= 1;
+        }
         // A global service has a task on each node.
         let task_count = replicas(self.service).unwrap_or(node_count);
-        node_count >= NODE_COUNT_MIN
-            && task_count <= self.total_room - lost_room
-            && self.can_meet(claims, task_count, node_count)
+
+        if node_count == 0 || task_count > self.total_room - lost_room {
+            Some(OmissionReason::NodeIsNeeded)
+        } else if node_count == 1 {
+            // The next outage would obviously stop the service.
+            Some(OmissionReason::LastButOneNode)
+        } else if self.can_meet(claims, task_count, node_count) {
+            None
+        } else {
+            Some(OmissionReason::Expectation)
+        }
     }
 
     fn can_meet(&self, claims: &[&Claim], task_count: u64, node_count: u64) -> bool {

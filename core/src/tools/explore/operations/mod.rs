@@ -8,13 +8,14 @@
 // operations and the requirements, which `best_start` tightens. `tree` lists the runs, and uses
 // `state` to skip known states. `lanes` ranks them for the scheduler, and `random_runs` adds the
 // random ones. `play` simulates one run under each choice, `batch` drives all runs, and `runner`
-// plays them again for the conclusion.
+// plays them again for the conclusion. `left_out` and `tried` say what a result rests on.
 pub(crate) mod batch;
 pub(crate) mod best_start;
 pub(crate) mod branch;
 pub(crate) mod derive;
 pub(crate) mod lanes;
 pub(crate) mod lasting;
+pub(crate) mod left_out;
 pub(crate) mod perform;
 pub(crate) mod play;
 pub(crate) mod random_runs;
@@ -25,6 +26,7 @@ pub(crate) mod state;
 #[cfg(test)]
 mod tests;
 pub(crate) mod tree;
+pub(crate) mod tried;
 
 use serde::Serialize;
 

@@ -14,7 +14,7 @@ use crate::tools::rehearse::{ConvergenceRule, NodeTurn, SwarmOperator, nodes_nam
 const AT_ONCE: SimTime = SimTime::ZERO;
 
 /// Does an operation and waits for its end. Returns false if the cluster has not settled, or a node
-/// has not come back. `lasting_ns` is how long a node is away for maintenance or an outage.
+/// has not come back. `lasting_ns` is how long a node is away before it comes back.
 pub(crate) fn perform(
     operator: &mut dyn SwarmOperator,
     operation: &Operation,
@@ -43,6 +43,16 @@ pub(crate) fn perform(
             operator.act_at(at, Action::Crash { node });
             let back_at = operator.next_moment().max(at + lasting_ns);
             operator.act_at(back_at, Action::Recover { node: subject });
+        }
+        OperationKind::Partition => {
+            lost_nodes.extend(nodes_named(swarm, &subject).map(|it| it.id));
+            let cut = Action::Partition {
+                nodes: vec![subject],
+                one_way: false,
+            };
+            operator.act_at(at, cut);
+            let back_at = operator.next_moment().max(at + lasting_ns);
+            operator.act_at(back_at, Action::Heal);
         }
         OperationKind::Update => operator.type_at(at, force_update),
         OperationKind::Rollback => {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::branch::{FaultSource, SequenceBranch};
 use super::space::{ChoiceRecording, SearchSpace};
 use super::tree::{TreeRun, narrow_index};
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::simulation::ToleranceDoubt;
 use crate::state::chance::{DrawScript, Tape};
@@ -59,6 +59,9 @@ pub struct SequenceResult {
     /// tried, with the reasons.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) doubts: Vec<(usize, ToleranceDoubt)>,
+    /// The tasks that an expectation has not counted in some run, because their node lacks a label.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) uncounted: BTreeSet<String>,
 }
 
 const fn one() -> usize {
@@ -362,6 +365,10 @@ impl SearchSpace {
         // The closure returns whether to play another draw. A random run has only one.
         self.each_further_draw(player, run, &mut queue, &mut |branch| {
             self.note_violations(&mut progress.result, branch);
+            progress
+                .result
+                .uncounted
+                .extend(branch.run.uncounted_tasks());
             if run.random.is_some() {
                 return false;
             }

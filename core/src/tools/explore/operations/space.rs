@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use super::SequenceSearch;
 use super::branch::{FaultSource, SequenceBranch, possible_failures};
-use super::derive::{self, PermanentOperations};
+use super::derive::{self, DerivedOperations, PermanentOperations};
+use super::left_out::OmittedOperation;
 use super::play::SequenceResult;
 use super::set_up::{
     SearchStart, SetUpAnalysis, SetUpPlayer, is_exempt, is_violated, untraced_options,
@@ -69,6 +70,7 @@ pub(crate) struct SearchSpace {
     pub(crate) unrelated: Unrelated,
 
     pub(crate) operations: Vec<Operation>,
+    pub(crate) omitted: Vec<OmittedOperation>,
     pub(crate) requirements: Vec<MonitoredRequirement>,
     /// Expectations whose period is over before the first operation.
     pub(crate) untested: Vec<MonitoredRequirement>,
@@ -105,7 +107,10 @@ impl SearchSpace {
 
         // Find out what can happen to the initial cluster.
         let swarm = start.branch.run.swarm();
-        let operations = operations_to_try(&start, &user_scenario)?;
+        let DerivedOperations {
+            operations,
+            omitted,
+        } = operations_to_try(&start, &user_scenario)?;
         let zones = zone_labels(swarm, &start.scenario);
         let first_failures = match search.fault_count_max {
             0 => Vec::new(),
@@ -147,6 +152,7 @@ impl SearchSpace {
             user_scenario,
             search,
             operations,
+            omitted,
             zones,
             first_failures,
             unrelated,
@@ -480,7 +486,7 @@ fn check_run_count(search: &SequenceSearch) -> Result<(), Diagnostics> {
 fn operations_to_try(
     start: &SearchStart,
     user_scenario: &ParsedScenario,
-) -> Result<Vec<Operation>, Diagnostics> {
+) -> Result<DerivedOperations, Diagnostics> {
     let scenario = start
         .scenario
         .edited(|it| it.expectations.clone_from(&user_scenario.expectations));

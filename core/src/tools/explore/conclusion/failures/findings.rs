@@ -442,6 +442,7 @@ fn note_limits_of_search(
         ));
     }
 
+    verdict.note_uncounted_tasks(results.iter().flat_map(|result| &result.uncounted));
     let mut draws = results.iter().flat_map(|result| &result.draws);
     if draws.any(|it| it.has_bystander) {
         verdict.assume_in_general(AssumptionKind::Straggler);

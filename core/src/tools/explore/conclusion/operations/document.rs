@@ -14,6 +14,7 @@ use crate::tools::explore::conclusion::counterexample::Counterexample;
 use crate::tools::explore::conclusion::report::{
     Extent, RequirementResult, SearchSummary, is_problem, rare_item,
 };
+use crate::tools::explore::operations::left_out;
 use crate::tools::explore::requirements::requirement::Requirement;
 
 /// The width of the findings as text.
@@ -75,7 +76,10 @@ impl SequenceFindings {
             // Each counterexample has its own causes and remedies.
             causes: Vec::new(),
             remedies: Vec::new(),
-            scope: vec![scope],
+            scope: [scope]
+                .into_iter()
+                .chain(self.tried_and_left_out())
+                .collect(),
         };
         summary.document(file, extent)
     }
@@ -118,16 +122,37 @@ impl SequenceFindings {
         items
     }
 
-    /// Says how many sequences the search has covered, or why it has ended early.
-    pub(crate) fn covered(&self) -> String {
-        let coverage = self.coverage;
-        let are_all_broken = !self.requirements.is_empty()
+    fn are_all_broken(&self) -> bool {
+        !self.requirements.is_empty()
             && self
                 .requirements
                 .iter()
-                .all(|it| it.counterexample.is_some());
+                .all(|it| it.counterexample.is_some())
+    }
+
+    /// Returns a line on what a passing search has played, and one on the operations that were left
+    /// out and might have broken a further requirement.
+    pub(crate) fn tried_and_left_out(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        if self.hold() {
+            lines.push(format!("Tried: {}.", self.tried));
+        }
+
+        // If no operation is left, the verdict gives the reasons.
+        if !self.operations.is_empty()
+            && !self.are_all_broken()
+            && let Some(summary) = left_out::summary(&self.omitted)
+        {
+            lines.push(format!("Left out: {summary}."));
+        }
+        lines
+    }
+
+    /// Says how many sequences the search has covered, or why it has ended early.
+    pub(crate) fn covered(&self) -> String {
+        let coverage = self.coverage;
         let has_sequences_left = coverage.depth == 0 || coverage.covered < coverage.sequences;
-        if !are_all_broken || !has_sequences_left {
+        if !self.are_all_broken() || !has_sequences_left {
             return format!("The search covers {coverage}.");
         }
 

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::likeliest::CounterexampleFinder;
 use super::remedy::RemedyTrial;
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::run::report::certainty::grouped;
 use crate::run::report::json::SCHEMA_VERSION;
 use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
@@ -21,9 +21,11 @@ use crate::tools::explore::conclusion::counterexample::{Counterexample, FindingD
 use crate::tools::explore::conclusion::report::Extent;
 use crate::tools::explore::conclusion::{conclude_in_full, leading_findings};
 use crate::tools::explore::operations::batch::SequenceBatch;
+use crate::tools::explore::operations::left_out::{self, OmittedOperation};
 use crate::tools::explore::operations::play::SequenceResult;
 use crate::tools::explore::operations::runner::SequenceRunner;
 use crate::tools::explore::operations::tree::{Coverage, TreeRun};
+use crate::tools::explore::operations::tried::TriedOperations;
 use crate::tools::explore::requirements::coverage::{self, CoverageGap, SearchEvidence};
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
@@ -44,6 +46,10 @@ pub struct SequenceFindings {
     /// The operations that were combined.
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
     pub operations: Vec<Operation>,
+    /// The operations that were left out although `operations` allows them, with the reasons.
+    pub left_out: Vec<String>,
+    /// The operations and sequences that the directed and random runs have played.
+    pub tried: TriedOperations,
     /// How long a node was drained or down.
     pub lasting_ns: u64,
     /// The maximum number of failures in a sequence.
@@ -66,6 +72,8 @@ pub struct SequenceFindings {
     pub verdict: Verdict,
     #[serde(skip)]
     pub(crate) origins: Vec<FindingOrigin>,
+    #[serde(skip)]
+    pub(crate) omitted: Vec<OmittedOperation>,
 }
 
 /// A requirement and the shortest sequence that breaks it.
@@ -329,6 +337,8 @@ impl SequenceBatch {
             schema_version: SCHEMA_VERSION,
             title: space.scenario.title.clone(),
             operations: operations.collect(),
+            left_out: left_out::describe(&space.omitted),
+            tried: self.tried(played.results.len()),
             lasting_ns: space.search.lasting_ns,
             fault_count_max: space.search.fault_count_max,
             kinds,
@@ -339,7 +349,24 @@ impl SequenceBatch {
             requirements,
             verdict,
             origins: played.origins,
+            omitted: space.omitted.clone(),
         }
+    }
+
+    /// Counts the different operations and sequences of the first `played_count` runs.
+    fn tried(&self, played_count: usize) -> TriedOperations {
+        let mut sequences = BTreeSet::new();
+        let mut indexes = FlatSet::<usize>::new();
+        for number in 0..played_count {
+            let sequence = self.tree.run(&self.space, number).operations();
+            if !sequence.is_empty() {
+                indexes.extend(&sequence);
+                sequences.insert(sequence);
+            }
+        }
+
+        let operations = indexes.iter().map(|&index| &self.space.operations[index]);
+        TriedOperations::new(operations, sequences.len())
     }
 
     fn sum_up<'r>(&'r self, results: &'r [SequenceResult]) -> PlayedSequences<'r> {
@@ -368,6 +395,7 @@ impl SequenceBatch {
         self.rate_violations(&mut verdict, requirements, &played.origins);
         self.note_gaps(&mut verdict, requirements, played);
         self.note_spare_node(&mut verdict, requirements);
+        verdict.note_uncounted_tasks(played.results.iter().flat_map(|it| &it.uncounted));
 
         // The certainty depends on the rated findings, and on whether a gap has aborted the search.
         let evidence_by_requirement = requirements.iter().map(|it| &it.requirement).zip(evidence);
@@ -559,9 +587,9 @@ impl SequenceBatch {
     }
 
     /// Says why a search that was not interrupted has tested no requirement.
-    fn why_untested(&self) -> &'static str {
+    fn why_untested(&self) -> String {
         let space = &self.space;
-        if space.requirements.is_empty() && !space.untested.is_empty() {
+        let reason = if space.requirements.is_empty() && !space.untested.is_empty() {
             "every requirement applies only before the first operation"
         } else if space.requirements.is_empty() {
             why_no_requirement(space.search.only_expected)
@@ -570,10 +598,11 @@ impl SequenceBatch {
         } else if !space.operations.is_empty() {
             "the set-up has used all runs, so raise `--runs` to test more"
         } else if space.scenario.operations.is_narrowed() {
-            "the key `operations` leaves none that suits this cluster and its expectations"
+            return left_out::why_none(&space.omitted);
         } else {
             "the set-up leaves no node or service to operate on"
-        }
+        };
+        reason.to_owned()
     }
 
     /// Adds the violated requirements and the worst findings of the runs to the verdict.

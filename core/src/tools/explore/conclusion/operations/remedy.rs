@@ -231,16 +231,16 @@ impl RemedySearch for SearchedSequences<'_> {
     }
 
     fn add_cause<'n>(&'n self, need: &mut RemedyNeed<'n>, index: Option<usize>, _: &Swarm) {
-        use OperationKind::{Outage, Rollback, Run, Update};
+        use OperationKind::{Rollback, Run, Update};
 
         let Some(counterexample) = index.and_then(|it| self.counterexample(it)) else {
             return;
         };
         let Counterexample { steps, played, .. } = counterexample;
 
-        let outages = played.iter().filter(|it| it.kind == Outage);
+        let node_failures = played.iter().filter(|it| it.is_node_failure());
         let faults = steps.iter().flat_map(|it| &it.faults);
-        need.lost = outages.map(|it| it.subject.as_str()).collect();
+        need.lost = node_failures.map(|it| it.subject.as_str()).collect();
         need.lost
             .extend(faults.map(|it| it.mishap.subject.as_str()));
 
