@@ -17,7 +17,7 @@ Places = Sequence[str | None]
 
 _ZONES = ("a", "b", "c")
 _MEMORY = ("4GiB", "8GiB", "16GiB")
-_ON_NODES = ("outage", "maintain")
+_ON_NODES = ("outage", "maintain", "partition")
 # How much likelier each kind in `_ON_NODES` is than an operation on one service.
 _NODE_WEIGHT = 3
 
@@ -106,6 +106,9 @@ def draw_operations(
     dice: Dice, operations: Sequence[str], places: Places, max_size: int, workers: Places
 ) -> list[str]:
     """Up to `max_size` operations in a valid order. `workers` are likelier than other machines."""
+    if not operations:
+        return []
+
     rows = _operation_rows(operations, places)
     machines = [place for place, name in enumerate(places) if name]
     likely = machines + [place for place in machines if places[place] in workers] * 2

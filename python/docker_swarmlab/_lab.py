@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Literal, Self, TypedDict, Unpack
 
-from . import _native
+from . import _native, _statistics
 from ._cluster import Nodes, absent_drawn_labels, cluster_text
 from ._document import Document
 from ._frames import decode
@@ -185,9 +185,15 @@ class Lab:
         """The operations that can be done to its cluster, such as `maintain w1`."""
         return self._core.operations()
 
+    def left_out(self) -> str | None:
+        """The operations that `only` asks for and the cluster or the specs rule out, and why."""
+        return self._core.left_out()
+
     def play(self, operations: Iterable[str] = ()) -> Session:
         """Run the steps, and then these operations. Raises `ViolationError`."""
-        return Session(self._core.play(_listed(operations, "play")))
+        session = Session(self._core.play(_listed(operations, "play")))
+        _statistics.record(session)
+        return session
 
     def transcript(self, operations: Iterable[str] = ()) -> str:
         """The cluster, the commands and the placements of `play`, and its error if it fails."""

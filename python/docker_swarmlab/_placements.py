@@ -29,7 +29,7 @@ ServiceFeature = Literal[
 ]
 """A group of settings that drawn services may have."""
 DrawnOperation = Literal[
-    "scale-up", "scale-down", "update", "drain", "maintain", "outage", "relabel"
+    "scale-up", "scale-down", "update", "drain", "maintain", "outage", "relabel", "partition"
 ]
 """A kind of operation that a drawn case may have."""
 
@@ -91,8 +91,8 @@ def placements(
     """Clusters of any shape with services that fit them, and operations. All shrink together.
 
     The services have only the given `features`, and the operations are of the given kinds. `None`
-    allows all. `max_operations` is 3 if `operations` is given, and 0 otherwise. The counts go up
-    to 100.
+    allows all but `partition`. `max_operations` is 3 if `operations` is given, and 0 otherwise. The
+    counts go up to 100.
 
     Every drawn service has all features in `require`, which need not be among `features`.
     """

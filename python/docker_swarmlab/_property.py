@@ -39,6 +39,7 @@ class Property:
         "stays",
         "tasks",
         "max_reserved",
+        "quorum",
     ]
     service: str
     per: str = "node"
@@ -52,7 +53,7 @@ class Property:
 
     def __post_init__(self) -> None:
         limits = [limit for limit in (self.at_least, self.at_most) if limit is not None]
-        needs_limit = not self.other and self.kind not in ("stays", "max_reserved")
+        needs_limit = not self.other and self.kind not in ("stays", "max_reserved", "quorum")
         if needs_limit and not limits:
             raise ValueError("expected at_least, at_most or both")
         if limits != sorted(limits) or any(limit < 0 for limit in limits):
@@ -149,6 +150,14 @@ class Property:
             cpu_percent=cpu_percent,
             memory_percent=memory_percent,
         )
+
+    @classmethod
+    def quorum(cls) -> Self:
+        """The swarm has a leader that reaches a majority of the managers.
+
+        An election takes a while, so under `Lab.always` this usually needs `tolerate`.
+        """
+        return cls("quorum", "")
 
     def on(self, nodes: Selector) -> Self:
         """Look only at these nodes."""

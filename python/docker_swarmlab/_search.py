@@ -11,7 +11,7 @@ from ._frames import Rows, decode
 from ._lab import Lab
 from ._questions import Answer
 from ._source import Duration, StrPath, check_count, written
-from .results import Counterexample, Coverage
+from .results import Counterexample, Coverage, TriedOperations
 
 
 @dataclass(frozen=True)
@@ -60,6 +60,9 @@ class SequenceFindings(Answer):
         super().__init__(native)
         data = self.data()
         self.coverage = decode(Coverage, data["coverage"])
+        self.tried = decode(TriedOperations, data["tried"])
+        self.left_out: list[str] = data["left_out"]
+        """The operations that were left out although the lab allows them, with the reasons."""
 
         findings = zip(data["requirements"], native.scenarios(), strict=True)
         counterexamples = (

@@ -10,7 +10,7 @@ from ._frames import Rows, decode, decode_rows
 from ._service import ServicePlacement
 from ._source import Duration, written
 from .errors import ViolationError
-from .results import ClusterSnapshot, Event, NodeSnapshot, Output, Task, Verdict
+from .results import ClusterSnapshot, Event, NodeSnapshot, Output, Task, TriedOperations, Verdict
 
 
 class Session:
@@ -75,6 +75,10 @@ class Session:
         Raises `ViolationError` if an invariant or an expectation is broken.
         """
         self._core.apply(operation)
+
+    def tried(self) -> TriedOperations:
+        """How many operations of each kind were applied to this session."""
+        return decode(TriedOperations, json.loads(self._core.tried()))
 
     def invariant(self, name: str, holds: Callable[[ClusterSnapshot], object]) -> None:
         """Check a condition now and after every event. It must not use this session.

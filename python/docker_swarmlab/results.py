@@ -461,6 +461,17 @@ class Coverage:
 
 @stored
 @dataclass(frozen=True, slots=True)
+class TriedOperations:
+    """What a search or a session has played."""
+
+    counts: dict[str, int]
+    """The number of operations of each kind that was played, such as `drain`. A search counts the
+    different operations, and a session also counts repetitions."""
+    sequences: int
+
+
+@stored
+@dataclass(frozen=True, slots=True)
 class Counterexample:
     """Operations that break a requirement."""
 

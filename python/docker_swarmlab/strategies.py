@@ -5,7 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import _native
+from . import _native, _statistics
 from ._cluster import Machines, describe
 from ._frames import require
 from ._lab import Lab
@@ -16,7 +16,7 @@ from .errors import NotFoundError, ViolationError
 require("hypothesis", "hypothesis")
 
 # These imports come after `require`, whose error says how to install Hypothesis.
-from hypothesis import note, stateful  # noqa: E402
+from hypothesis import event, note, stateful  # noqa: E402
 from hypothesis import strategies as st  # noqa: E402
 
 from ._choices import draw_choices  # noqa: E402
@@ -28,6 +28,7 @@ from ._draws import (  # noqa: E402
     places_of,
     valid,
 )
+from ._left_out import OperationCheck  # noqa: E402
 from ._placements import (  # noqa: E402
     DrawnOperation,
     PlacementCase,
@@ -59,18 +60,13 @@ __all__ = [
 _CANDIDATE_COUNT = 4
 
 
-def _operations_of(lab: Lab) -> list[str]:
-    if operations := lab.operations():
-        return operations
-    raise ValueError(f"no operation can be done to {lab!r}")
-
-
 def sequences(lab: Lab, max_size: int = 3) -> st.SearchStrategy[list[str]]:
     """Up to `max_size` of the lab's operations in a valid order, for `Lab.play`.
 
     `stories_on` draws ties, delays and races too.
     """
-    operations = _operations_of(lab)
+    operations = lab.operations()
+    OperationCheck().check(lab, operations)
     drawn = st.lists(st.sampled_from(operations), max_size=max_size)
     return drawn.map(lambda drawn: valid(drawn, operations))
 
@@ -146,13 +142,19 @@ class Story:
         printer.text(")")
 
 
-def _stories(lab: Lab, cluster: Machines, max_size: int) -> st.SearchStrategy[Story]:
-    operations = _operations_of(lab)
+def _stories(
+    lab: Lab, cluster: Machines, max_size: int, checker: OperationCheck
+) -> st.SearchStrategy[Story]:
+    operations = lab.operations()
+    left_out = checker.check(lab, operations)
     chance = lab._core.open_chance()
     places = places_of(lab, cluster["workers"])
 
     @st.composite
     def story(draw: st.DrawFn) -> Story:
+        if left_out:
+            event("left out", left_out)
+
         dice = Dice(draw)
         drawn = draw_operations(
             dice, operations, places, max_size, drawn_places(cluster["workers"])
@@ -170,7 +172,11 @@ def stories(
 
     If the lab reserves resources, every third story is on the fullest of several clusters that
     have room for its tasks.
+
+    If no operation is possible on any cluster, drawing raises `ValueError`. What only some clusters
+    rule out gives a warning, and is in the statistics.
     """
+    checker = OperationCheck(clusters.map(lab_of))
 
     @st.composite
     def story(draw: st.DrawFn) -> Story:
@@ -181,7 +187,7 @@ def stories(
         # The index is a draw of its own, so it stays while the clusters shrink.
         index = _fullest(candidates, lab_of) if count > 1 and dice.dictates else 0
         cluster = candidates[dice.below(len(candidates), [index])]
-        return draw(_stories(lab_of(cluster), cluster, max_size))
+        return draw(_stories(lab_of(cluster), cluster, max_size, checker))
 
     return story()
 
@@ -201,7 +207,7 @@ def _fullest(candidates: list[Machines], lab_of: Callable[[Machines], Lab]) -> i
 
 def stories_on(lab: Lab, max_size: int = 3) -> st.SearchStrategy[Story]:
     """Like `stories`, for a lab that has its own machines."""
-    return _stories(lab, {"managers": [], "workers": []}, max_size)
+    return _stories(lab, {"managers": [], "workers": []}, max_size, OperationCheck())
 
 
 class LabMachine(stateful.RuleBasedStateMachine):
@@ -219,6 +225,9 @@ class LabMachine(stateful.RuleBasedStateMachine):
         if not isinstance(getattr(self, "lab", None), Lab):
             raise TypeError(f"{type(self).__name__} needs a Lab as its attribute `lab`")
         self._operations = self.lab.operations()
+        # A machine may have only rules of its own, so a lab that names no operation needs none.
+        if self.lab.left_out():
+            OperationCheck().check(self.lab, self._operations)
         self._done: list[str] = []
         self._swarm: Session | None = None
 
@@ -263,8 +272,9 @@ class LabMachine(stateful.RuleBasedStateMachine):
         self.swarm.settle()
 
     def teardown(self) -> None:
-        """Add the scenario to the report of a failure."""
+        """Add the scenario to the report of a failure, and the operations to the statistics."""
         if self._swarm:
+            _statistics.record(self._swarm)
             note(f"# The run as a scenario file:\n{self._swarm.scenario()}")
             # A violation can only be unreported if a rule has raised an error, and must not hide
             # that error.

@@ -183,6 +183,10 @@ impl Lab {
         Ok(operations.into_iter().map(String::from).collect())
     }
 
+    fn left_out(&self, py: Python<'_>) -> PyResult<Option<String>> {
+        py.detach(|| self.lab().left_out().map_err(error::of_lab))
+    }
+
     /// How full the cluster is after the steps; none if a task has found no node.
     fn reserved_percent(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         py.detach(|| self.lab().reserved_percent().map_err(error::of_lab))

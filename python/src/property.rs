@@ -57,9 +57,10 @@ impl PropertyFields {
             "pending" => narrowed(Property::pending(service, count)),
             "max_skew" => narrowed(Property::max_skew(service, per, self.at_most.unwrap_or(0))),
             "stays" => narrowed(Property::stays(service, per)),
-            // These two are properties of the nodes themselves.
+            // These are properties of the nodes themselves.
             "tasks" => Property::tasks(nodes, count),
             "max_reserved" => Property::max_reserved(nodes, self.cpu_percent, self.memory_percent),
+            "quorum" => Property::quorum(),
             kind => return Err(error::of_value(format!("there is no property `{kind}`"))),
         };
 

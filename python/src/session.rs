@@ -124,6 +124,10 @@ impl Session {
         self.with(py, |session| Ok(json!(session.verdict()).to_string()))
     }
 
+    fn tried(&self, py: Python<'_>) -> PyResult<String> {
+        self.with(py, |session| Ok(json!(session.tried()).to_string()))
+    }
+
     fn explain(&self, py: Python<'_>, task: &str) -> PyResult<String> {
         self.with(py, |session| {
             Ok(session.explain_with_causes(task)?.to_string())
