@@ -8,6 +8,7 @@
 mod inputs;
 mod library;
 mod model;
+mod premise;
 mod results;
 mod scheduler;
 mod search;

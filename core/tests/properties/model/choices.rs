@@ -12,7 +12,7 @@ use swarmlab_core::model::TaskState;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
-use crate::cases;
+use crate::premise::{assert_premise, cases};
 
 const FLAGS: [&str; 8] = [
     "--reserve-memory 1g",
@@ -162,6 +162,7 @@ proptest! {
         let text = format!("{text}seed: {seed}\nchoices:\n- {{choice: crash, is: runs}}\n");
         let usual = played(&text);
         let verdict = Outcome::of_run(&parsed(&text), &RunOptions::default()).expect("a run").verdict;
+        assert_premise!(verdict.races.is_empty());
         for made in usual.choices_made().iter().filter(|_| verdict.races.is_empty()) {
             let Some(race) = Race::ALL.iter().find(|it| it.kind == made.choice.kind) else { continue };
             for outcome in race.outcomes {

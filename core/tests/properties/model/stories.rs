@@ -19,7 +19,7 @@ use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::time::{MINUTE, SimTime};
 
-use crate::cases;
+use crate::premise::{assert_premise, cases};
 
 const WORKERS: usize = 4;
 const SERVICES: usize = 4;
@@ -283,6 +283,7 @@ proptest! {
     fn a_swarm_at_rest_is_as_desired_or_says_why_not(story in story()) {
         let (run, is_quiet) = play(&story);
         // If containers keep failing, there is no final state to check.
+        assert_premise!(is_quiet);
         if !is_quiet {
             return Ok(());
         }
@@ -347,6 +348,7 @@ proptest! {
     #[test]
     fn no_slot_keeps_more_of_its_past_than_the_limit(story in story()) {
         let (run, is_quiet) = play(&story);
+        assert_premise!(is_quiet);
         if !is_quiet {
             return Ok(());
         }
@@ -387,6 +389,7 @@ proptest! {
     #[test]
     fn nothing_runs_where_it_must_not(story in story()) {
         let (run, is_quiet) = play(&story);
+        assert_premise!(is_quiet);
         if !is_quiet {
             return Ok(());
         }

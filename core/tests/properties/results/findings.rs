@@ -17,7 +17,7 @@ use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::time::SECOND;
 
-use crate::cases;
+use crate::premise::{assert_premise, cases};
 
 const MANAGERS: [&str; 3] = [
     "{name: m, availability: drain}",
@@ -258,7 +258,9 @@ proptest! {
         (seed_count, fault_count_max) in (1..=2_u64, 0..=1_usize),
     ) {
         let text = format!("expect: [{}]\n{text}{mistake}", expected.join(", "));
-        if !run(&parsed(&text)).verdict.passes {
+        let has_failed = !run(&parsed(&text)).verdict.passes;
+        assert_premise!(has_failed);
+        if has_failed {
             // Fewer requirements and faults make it easier to pass.
             let search = Search { seed_count, fault_count_max, only_expected: true, ..faults(&[Kind::Engine]) };
             let mut sequences = one_operation().only_expected();

@@ -8,7 +8,7 @@ use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 use swarmlab_core::report::verdict::{CertaintyKind, Verdict};
 
-use crate::cases;
+use crate::premise::{assert_premise, cases};
 
 /// A cluster whose expectations each break only with some ties or timings, so that it takes luck to find them. Its
 /// spare nodes are drained during the set-up, so only a failure or an operation can move a task there.
@@ -101,6 +101,7 @@ proptest! {
             facts(&findings.verdict, &findings.certainties)
         });
         prop_assert!(lost(&answers).is_empty(), "{:?}\n{text}", lost(&answers));
+        assert_premise!(!answers[3].is_empty());
     }
 
     #[test]
@@ -120,5 +121,6 @@ proptest! {
             facts(&findings.verdict, &certainties)
         });
         prop_assert!(lost(&answers).is_empty(), "{:?}\n{text}", lost(&answers));
+        assert_premise!(!answers[3].is_empty());
     }
 }

@@ -11,7 +11,7 @@ use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 use swarmlab_core::report::verdict::CertaintyKind;
 
-use crate::cases;
+use crate::premise::{assert_premise, cases};
 
 const FLAGS: [&str; 4] = [
     "--replicas-max-per-node 1",
@@ -140,7 +140,9 @@ proptest! {
     fn no_failure_during_an_update_breaks_a_proof_of_check(cluster in cluster(1), moments in select(&[2, 100][..]), runs in runs(16)) {
         let claim = format!("service: web, serving: {{at_least: {}}}", cluster.replicas);
         let text = cluster.text + UPDATE;
-        assert_runs_meet(&text, &proved_by_check(&text, &claim, moments, 3_000), &cluster.nodes, &runs);
+        let proved = proved_by_check(&text, &claim, moments, 3_000);
+        assert_runs_meet(&text, &proved, &cluster.nodes, &runs);
+        assert_premise!(!proved.is_empty());
     }
 
     #[test]
@@ -148,14 +150,18 @@ proptest! {
         let claim = format!("service: web, serving: {{at_least: {}}}", cluster.replicas);
         let proved = proved_by_sequences(&cluster.text, &claim, "update", 1);
         assert_runs_meet(&(cluster.text + UPDATE), &proved, &cluster.nodes, &runs);
+        assert_premise!(!proved.is_empty());
     }
 
     #[test]
     fn no_election_breaks_a_proof(cluster in cluster(3), runs in runs(60)) {
+        let mut has_proof = false;
         for claim in ["quorum: true", "service: web, serving: {at_least: 1}"] {
             let proved = proved_by_sequences(&cluster.text, claim, "outage m1", 0);
             assert_runs_meet(&cluster.text, &proved, &["m1".to_owned()], &runs);
+            has_proof |= !proved.is_empty();
         }
+        assert_premise!(has_proof);
     }
 
     #[test]
@@ -163,6 +169,7 @@ proptest! {
         let claim = "service: web, serving: {at_least: 1}";
         let [before, after] = [few, few + more].map(|it| proved_by_check(&cluster.text, claim, 16, it));
         prop_assert!(before.iter().all(|it| after.contains(it)), "{before:?} {after:?}");
+        assert_premise!(!before.is_empty());
     }
 
     #[test]
@@ -176,6 +183,7 @@ proptest! {
             proved(limits.clone(), findings.requirements.iter().map(|it| it.certainty).collect())
         });
         prop_assert!(before.iter().all(|it| after.contains(it)), "{before:?} {after:?}");
+        assert_premise!(!before.is_empty());
     }
 
     #[test]

@@ -12,6 +12,8 @@ use swarmlab_core::report::verdict::CertaintyKind;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{ExpectationOutcome, RunOptions, Simulation};
 
+use crate::premise::{assert_premise, cases};
+
 const FLAGS: [&str; 8] = [
     "--replicas-max-per-node 1",
     "--restart-delay 12s",
@@ -215,7 +217,7 @@ fn plain_run() -> impl Strategy<Value = PlainRun> {
 }
 
 fn config() -> ProptestConfig {
-    let mut config = crate::cases(10);
+    let mut config = cases(10);
     if let Some(count) = std::env::var_os("SWARMLAB_PROOF_CASES") {
         config.cases = count
             .to_string_lossy()
@@ -247,5 +249,6 @@ proptest! {
                 prop_assert_eq!(judgement.outcome, ExpectationOutcome::Holds, "{} in {:?}:\n{}", claim, bounds, text);
             }
         }
+        assert_premise!(!proved.is_empty());
     }
 }

@@ -9,6 +9,8 @@ use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{ExpectationOutcome, RunOptions, Simulation};
 
+use crate::premise::{assert_premise, cases};
+
 const IMAGES: [&str; 4] = [
     "{size: 300MB}",
     "{size: 2GB, warm_up: 5s}",
@@ -101,7 +103,7 @@ fn often_broken(
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { max_shrink_iters: 0, ..crate::cases(12) })]
+    #![proptest_config(ProptestConfig { max_shrink_iters: 0, ..cases(12) })]
 
     #[test]
     fn a_search_finds_what_a_third_of_the_plain_runs_break(
@@ -114,12 +116,15 @@ proptest! {
         let mut search = SequenceSearch::new(1).only_expected();
         search.tries_remedies = false;
         let outages = lab.search(&search).expect("a search");
+        let mut is_any_broken = false;
         for (failure, node) in FAILURES.into_iter().flat_map(|it| [(it, "m1"), (it, "w1")]) {
             for index in often_broken(&text, failure, node, &runs) {
+                is_any_broken = true;
                 let is_found = check.promises[index].broken > 0
                     && (failure != FAILURES[0] || outages.requirements[index].counterexample.is_some());
                 prop_assert!(is_found, "{} after {:?} of {}:\n{}", expectations()[index], failure, node, text);
             }
         }
+        assert_premise!(is_any_broken);
     }
 }

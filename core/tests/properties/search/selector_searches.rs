@@ -5,7 +5,7 @@ use proptest::sample::select;
 use swarmlab_core::lab::{Lab, SequenceSearch};
 use swarmlab_core::report::verdict::CertaintyKind;
 
-use crate::cases;
+use crate::premise::{assert_premise, cases};
 
 const CLAIMS: [&str; 10] = [
     "service: s0, stays: true",
@@ -49,12 +49,14 @@ expect: [{{{when}, {claim}}}]"));
         let mut search = SequenceSearch::new(2);
         (search.only_expected, search.tries_remedies) = (true, false);
         let findings = lab.search(&search)?;
-        if findings.hold() && findings.verdict.certainty.is_some_and(|it| it.kind == CertaintyKind::EveryChoice) {
+        let is_proved = findings.hold() && findings.verdict.certainty.is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
+        if is_proved {
             let all = lab.operations()?;
             let pairs = all.iter().flat_map(|a| all.iter().map(move |b| [a.clone(), b.clone()]));
             for (number, pair) in (0..32).zip(pairs.cycle()) {
                 lab.clone().seed(u64::from(seed) + number).play(&pair)?;
             }
         }
+        assert_premise!(is_proved);
     }
 }

@@ -10,7 +10,7 @@ use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
 use swarmlab_core::report::verdict::CertaintyKind;
 
-use crate::cases;
+use crate::premise::{assert_premise, cases};
 
 const MANAGERS: [&str; 4] = [
     "{name: m, count: 3}",
@@ -153,6 +153,7 @@ proptest! {
                 prop_assert!(own.is_some_and(|it| it <= length), "{requirement}: {searched:?} {drawn:?}");
             }
         }
+        assert_premise!(searched.has_every_choice);
     }
 
     #[test]
@@ -184,6 +185,7 @@ proptest! {
             }
             prop_assert!(!plain.has_every_choice || skipping.depths == plain.depths, "{skipping:?} {plain:?}");
         }
+        assert_premise!(skipping.has_every_choice);
     }
 
     #[test]
@@ -194,5 +196,6 @@ proptest! {
         prop_assert!(before.is_subset(&after), "{before:?} {after:?}");
         let (before, after) = (found(&fewer, 2, |_| {}).depths, found(&more, 2, |_| {}).depths);
         prop_assert!(before.keys().all(|it| after.contains_key(it)), "{before:?} {after:?}");
+        assert_premise!(!before.is_empty());
     }
 }

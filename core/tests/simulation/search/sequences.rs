@@ -79,6 +79,11 @@ fn a_search_says_what_it_has_covered() {
         outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is drained or
         down for 1m0s.
 
+        Tried: 3 maintenances, 4 outages, 1 update, 1 rollback, 1 scaling and 1 join, in 89 sequences.
+
+        Left out: grow web (no node has room for another replica); drain w1, w2 (web would lack a node or
+        room). To try one, name it in `operations.only`, such as `grow web`.
+
         Search for sequences of operations
 
         ! No requirement broke in 30 directed runs (a sample of placements and timings) and 10 random runs
@@ -88,6 +93,11 @@ fn a_search_says_what_it_has_covered() {
         The search covers 343 of 847 sequences (40.4 %) of up to 3 operations. Its operations: maintain w1,
         w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
         is drained or down for 1m0s.
+
+        Tried: 2 maintenances, 3 outages, 1 update, 1 rollback, 1 scaling and 1 join, in 29 sequences.
+
+        Left out: grow web (no node has room for another replica); drain w1, w2 (web would lack a node or
+        room). To try one, name it in `operations.only`, such as `grow web`.
 
         Not known:
           ! only a sample of the sequences was tested, so raise `--runs` to test more
@@ -102,6 +112,11 @@ fn a_search_says_what_it_has_covered() {
         The search covers all 273 sequences of up to 2 operations. Its operations: maintain w1, w2,
         new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is
         drained or down for 1m0s. The scheduler's ties are broken by the seeds 1 to 3.
+
+        Tried: 3 maintenances, 4 outages, 1 update, 1 rollback, 1 scaling and 1 join, in 91 sequences.
+
+        Left out: grow web (no node has room for another replica); drain w1, w2 (web would lack a node or
+        room). To try one, name it in `operations.only`, such as `grow web`.
 
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
@@ -134,7 +149,7 @@ fn the_scenario_selects_operations_and_adds_commands() {
         [maintain w1, maintain w2, update web, scale web, grow web]
         [outage new-node, join new-node, run docker service scale -d web=1]
         line 5, column 21: outage new-node: `new-node` is not a node or label of a node that is ready: expected `m`, `w1` or `w2`
-        scenario:5:21: error[E0006]: there is no operation `maintian`: expected `maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `run`, `grow` or `drain`
+        scenario:5:21: error[E0006]: there is no operation `maintian`: expected `maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `run`, `grow`, `drain` or `partition`
         line 5, column 23: scale wbe: `wbe` is not a replicated service: expected `web`
     "#]]
     .assert_eq(&told);
@@ -260,16 +275,24 @@ fn a_permanent_operation_breaks_no_expectation_by_doing_what_it_is_meant_to() {
 steps: [{{at: 1s, run: docker service create -d --name web {flags} nginx}}]
 expect: [{{{claim}}}]\n"
         );
-        let verdict =
-            |operations: &str| search(&format!("{text}{operations}"), &without_remedies(1)).verdict;
+        let findings =
+            |operations: &str| search(&format!("{text}{operations}"), &without_remedies(1));
         assert!(
-            verdict("operations: {except: [grow, drain]}").passes,
+            findings("operations: {except: [grow, drain]}").hold(),
             "{text}"
         );
-        let usual = verdict("");
-        assert!(usual.passes, "{text}{:?}", usual.failed);
-        let is_broken = !verdict("operations: {only: [grow, drain, update]}").passes;
-        let is_named = usual.assumed.iter().any(|it| it.kind == "superseded");
+        let usual = findings("");
+        assert!(usual.hold(), "{text}{:?}", usual.verdict.failed);
+        let is_broken = !findings("operations: {only: [grow, drain, update]}").hold();
+        let is_named = usual
+            .verdict
+            .assumed
+            .iter()
+            .any(|it| it.kind == "superseded")
+            || usual
+                .left_out
+                .iter()
+                .any(|it| it.contains("contradicts an expectation"));
         assert_eq!(is_broken, is_named, "{text}");
     }
 }
@@ -293,7 +316,7 @@ expect:
             .flat_map(swarmlab_core::lab::Counterexample::operations);
         operations.map(ToString::to_string).collect::<String>()
     });
-    assert_eq!(broken.collect::<Vec<_>>(), ["grow web", "drain manager1"]);
+    assert_eq!(broken.collect::<Vec<_>>(), ["grow web", "drain worker1"]);
 }
 
 #[test]
@@ -328,8 +351,8 @@ steps: [{at: 1s, run: docker service create -d --name web nginx}, {at: 1m, run: 
         let _ = writeln!(told, "{}", why.map_or("-", String::as_str));
     }
     expect![[r#"
-        nothing was tested, because the key `operations` leaves none that suits this cluster and its expectations
-        nothing was tested, because the key `operations` leaves none that suits this cluster and its expectations
+        nothing was tested, because `only` or `except` leaves no operation
+        nothing was tested, because every operation was left out: grow (`except` excludes it)
         nothing was tested, because the depth of the search is 0
         nothing was tested, because the set-up has used all runs, so raise `--runs` to test more
         nothing was tested, because no service keeps running, and the scenario has no expectation with `always` or `at: end`
