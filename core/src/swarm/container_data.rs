@@ -223,6 +223,15 @@ fn holding_mount<'c>(image: &WellKnownImage, container: &'c ContainerSpec) -> Op
         .or_else(|| writable().find(|it| is_within(&it.target, path)))
 }
 
+/// Returns the mount that holds the whole data directory of a well-known image.
+pub(crate) fn mount_with_all_data<'c>(
+    image: &WellKnownImage,
+    container: &'c ContainerSpec,
+) -> Option<&'c Mount> {
+    let path = chosen_path(image, container).or(image.data_path(container))?;
+    holding_mount(image, container).filter(|mount| is_within(path, &mount.target))
+}
+
 /// Returns the data directory that a variable such as `PGDATA` names.
 fn chosen_path<'c>(image: &WellKnownImage, container: &'c ContainerSpec) -> Option<&'c str> {
     variable(container, image.data_variable()?).filter(|it| it.starts_with('/'))

@@ -7,12 +7,20 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
 use swarmlab_core::lab::Lab;
+use swarmlab_core::project::lint::LintView;
 
 use crate::stack_files::projects::Project;
 use crate::{law_case_count, run_in};
 
 /// Images with their mounts. `OWN` stands for a volume that no other service has.
-const PROGRAMS: [&str; 8] = [
+const PROGRAMS: [&str; 15] = [
+    "image: 'redis:7'",
+    "image: '${IMAGE}', ports: [6379]",
+    "image: nginx, volumes: ['/files']",
+    "image: nginx, volumes: ['OWN:/files', '/more']",
+    "image: nginx, volumes: ['/opt:/files']",
+    "image: nginx, volumes: ['slots:/files']",
+    "image: nginx, volumes: ['OWN:/files']",
     "image: 'redis:7', volumes: ['OWN:/data']",
     "image: 'redis:7', volumes: ['shared:/data']",
     "image: 'redis:7', volumes: ['shared:/dumps', 'OWN:/data']",
@@ -23,16 +31,30 @@ const PROGRAMS: [&str; 8] = [
     "image: 'traefik:v3.6', command: [--providers.swarm], \
      volumes: ['OWN:/certs', '/var/run/docker.sock:/var/run/docker.sock']",
 ];
-const DEPLOY_KEYS: [&str; 8] = [
+const DEPLOY_KEYS: [&str; 9] = [
     "",
     "",
     "replicas: 2",
-    "restart_policy: {condition: none}",
+    "replicas: '${COUNT}'",
+    "placement: {constraints: [node.labels.disk==ssd]}",
     "update_config: {order: start-first}",
     "placement: {constraints: [node.hostname==manager1]}",
     "placement: {constraints: [node.role==worker]}",
     "placement: {constraints: [node.labels.shop_shared==true]}",
 ];
+
+/// A mistake whose fix replaces the tasks of its service.
+const NEVER_RESTARTS: &str = "restart_policy: {condition: none}";
+
+fn deploy_keys() -> impl Strategy<Value = String> {
+    (select(&DEPLOY_KEYS[..]), any::<bool>()).prop_map(|(keys, needs_restart)| {
+        if needs_restart {
+            format!("{NEVER_RESTARTS}, {keys}")
+        } else {
+            keys.to_owned()
+        }
+    })
+}
 
 /// Returns a stack of the services s0, s1 and so on, each from a program and its `deploy` keys.
 fn stack_of(services: &[(&str, &str)]) -> String {
@@ -41,7 +63,8 @@ fn stack_of(services: &[(&str, &str)]) -> String {
         let program = program.replace("OWN", &format!("own{index}"));
         lines.push(format!("  s{index}: {{{program}, deploy: {{{deploy}}}}}"));
     }
-    lines.push("volumes: {shared: {}, own0: {}, own1: {}, own2: {}}\n".to_owned());
+    lines.push("volumes: {shared: {}, own0: {}, own1: {}, own2: {},".to_owned());
+    lines.push("  slots: {name: '{{.Service.Name}}-{{.Task.Slot}}'}}\n".to_owned());
     lines.join("\n")
 }
 
@@ -64,17 +87,22 @@ fn patched(old: &str) -> String {
 }
 
 /// Deploys each file in turn, after the commands in its comments. Returns for each the volumes
-/// that running tasks have, as `SERVICE has VOLUME on NODE`.
+/// that running tasks have, as `SERVICE has VOLUME on NODE`. The owner has variables and labels
+/// that `lint` does not know.
 fn data_in_use(files: [&str; 2], seed: u64) -> [BTreeSet<String>; 2] {
     let scenario = json!({
         "seed": seed,
         "ties": "seeded",
         "cluster": {"managers": 1, "workers": 2},
+        "environment": {"COUNT": "2", "IMAGE": "redis:7"},
         "files": {"0.yml": files[0], "1.yml": files[1]},
     });
     let lab = Lab::new(scenario.to_string().as_str());
     let mut session = lab.start().expect("a lab");
     let mut docker = |line: &str| session.docker(line).expect(line).stdout;
+    for node in ["manager1", "worker1", "worker2"] {
+        docker(&format!("docker node update --label-add disk=ssd {node}"));
+    }
     if files[0].contains("labels.shop_shared") {
         docker("docker node update --label-add shop_shared=true worker2");
     }
@@ -100,11 +128,16 @@ fn data_in_use(files: [&str; 2], seed: u64) -> [BTreeSet<String>; 2] {
             };
             let task: Value =
                 serde_json::from_str(&docker(&format!("docker inspect {id}"))).expect("JSON");
-            for mount in task[0]["Spec"]["ContainerSpec"]["Mounts"]
-                .as_array()
-                .expect("mounts")
-            {
-                in_use.insert(format!("{service} has {} on {node}", mount["Source"]));
+            let container = &task[0]["Spec"]["ContainerSpec"];
+            let Some(mounts) = container["Mounts"].as_array() else {
+                // Only Redis runs without a mount, and then its container has the data.
+                in_use.insert(format!("{service} has {id} on {node}"));
+                continue;
+            };
+            for mount in mounts {
+                // An anonymous volume belongs to its task.
+                let volume = mount["Source"].as_str().unwrap_or(id);
+                in_use.insert(format!("{service} has {volume} on {node}"));
             }
         }
         in_use
@@ -124,9 +157,10 @@ proptest! {
 
     #[test]
     fn a_patch_leaves_each_service_with_the_data_that_it_had(
-        services in prop::collection::vec((select(&PROGRAMS[..]), select(&DEPLOY_KEYS[..])), 1..=3),
+        services in prop::collection::vec((select(&PROGRAMS[..]), deploy_keys()), 1..=3),
         seed in any::<u32>(),
     ) {
+        let services: Vec<_> = services.iter().map(|(program, keys)| (*program, keys.as_str())).collect();
         let old = stack_of(&services);
         assert_data_is_kept(&old, &patched(&old), seed.into());
     }
@@ -336,4 +370,80 @@ fn a_pass_says_that_it_takes_a_label_for_a_pin() {
             .contains("only one node has the labels")
     );
     assert!(!project.words("lint --nodes 1+0").contains("Assumed"));
+}
+
+#[test]
+fn a_patch_restarts_a_service_only_if_its_files_prove_that_it_has_one_node() {
+    for (constraint, options, is_restarted) in [
+        ("node.hostname==db1", "", true),
+        ("node.labels.disk==ssd", "", false),
+        ("node.labels.disk==ssd", " --nodes 1+2", false),
+        ("node.labels.disk==ssd", " --nodes 1+0", true),
+        ("node.role==manager", " --nodes 1+2", true),
+    ] {
+        let keys = format!("{NEVER_RESTARTS}, placement: {{constraints: [{constraint}]}}");
+        let stack = stack_of(&[("image: redis, volumes: ['OWN:/data']", &keys)]);
+        let report = Project::of(&[("shop.yml", &stack)]).words(&format!("lint{options}"));
+
+        assert_eq!(report.contains("Fix:"), is_restarted, "{report}");
+        assert_eq!(
+            report.contains("if several nodes can run it"),
+            !is_restarted,
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_variable_keeps_only_the_edits_that_it_decides_out_of_a_patch() {
+    let with_volume = "image: app, volumes: ['OWN:/files']";
+    for (program, keys, is_patched) in [
+        (with_volume, "replicas: '${UNSET}'", false),
+        (
+            with_volume,
+            "resources: {limits: {memory: '${UNSET}'}}",
+            true,
+        ),
+        ("image: app, volumes: ['OWN:${UNSET}']", "", false),
+        ("image: '${UNSET}', ports: [80]", NEVER_RESTARTS, false),
+        (
+            "image: '${UNSET}/redis', ports: [80]",
+            NEVER_RESTARTS,
+            false,
+        ),
+        ("image: 'app:${UNSET}', ports: [80]", NEVER_RESTARTS, true),
+        (
+            "image: nginx, environment: ['A=${UNSET}']",
+            NEVER_RESTARTS,
+            true,
+        ),
+    ] {
+        let stack = stack_of(&[(program, keys)]);
+        assert_eq!(patched(&stack) != stack, is_patched, "{stack}");
+    }
+}
+
+#[test]
+fn a_single_fix_keeps_its_edit_and_states_its_risk() {
+    for (program, keys, risk) in [
+        ("image: redis", NEVER_RESTARTS, "no volume holds it"),
+        (
+            "image: nginx, volumes: [/files]",
+            NEVER_RESTARTS,
+            "each new task gets empty",
+        ),
+        (
+            "image: app, volumes: ['OWN:/files']",
+            "replicas: '${COUNT}'",
+            "the unset COUNT",
+        ),
+    ] {
+        let files = [("shop.yml".to_owned(), stack_of(&[(program, keys)]))];
+        let view = LintView::of("shop", &files, true).expect("a stack");
+        let mistake = json!(view.findings[0]);
+
+        assert!(mistake["fixed_files"]["shop.yml"].is_string(), "{mistake}");
+        let fix = mistake["finding"]["review"]["change"].to_string();
+        assert!(fix.contains(risk), "{fix}");
+    }
 }

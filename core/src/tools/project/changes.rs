@@ -11,7 +11,9 @@ use crate::run::simulation::{RunOptions, Simulation};
 use crate::swarm::Swarm;
 use crate::tools::explore::conclusion::ReviewedInput;
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
-use crate::tools::remedy::{RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure};
+use crate::tools::remedy::{
+    NodeKnowledge, RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure,
+};
 use crate::tools::sizing::{Lose, ResizableCluster, Sizing};
 
 impl RemedyInput for StackReview<'_> {
@@ -52,6 +54,17 @@ impl RemedyInput for StackReview<'_> {
             .guessed_names
             .contains(stack)
             .then(|| stack.clone())
+    }
+
+    fn node_knowledge(&self, service: &str) -> NodeKnowledge {
+        let has_generated_nodes = self.project.node_size.is_some();
+        if !has_generated_nodes || self.pinned_by_fix.iter().any(|it| it == service) {
+            NodeKnowledge::Exact
+        } else if self.project.has_fitted_node_count {
+            NodeKnowledge::Guessed
+        } else {
+            NodeKnowledge::Counts
+        }
     }
 
     fn stack_edits(&self, change: &RemedyChange, shown: &RemedyChange) -> Vec<StackEdit> {

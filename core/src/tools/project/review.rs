@@ -65,6 +65,8 @@ pub struct StackReview<'p> {
     pub(super) services: FlatMap<String, WrittenService<'p>>,
     /// Whether the review is for `plan`, which examines the deployment itself.
     pub(super) is_of_deployment: bool,
+    /// The services that an earlier fix has pinned. Its command gives the label to one node only.
+    pub(super) pinned_by_fix: Vec<String>,
 }
 
 /// A service's name in its stack files, and the stack that it belongs to.
@@ -158,6 +160,7 @@ impl<'p> StackReview<'p> {
             outlines,
             services,
             is_of_deployment: false,
+            pinned_by_fix: Vec::new(),
         }
     }
 

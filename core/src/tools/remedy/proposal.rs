@@ -9,7 +9,9 @@ use crate::run::simulation::Simulation;
 /// A change of stack files that has not been tested yet.
 pub(crate) struct ProposedFix {
     pub(crate) advice: Advice,
-    pub(crate) restart_risk: Option<RestartRisk>,
+    /// Whether it replaces, moves or removes a task that may run now.
+    pub(crate) stops_tasks: bool,
+    pub(crate) restart_risks: Vec<RestartRisk>,
 }
 
 impl TrialCluster<'_> {
@@ -40,7 +42,8 @@ impl TrialCluster<'_> {
 
         ProposedFix {
             advice,
-            restart_risk: self.restart_risk(change),
+            stops_tasks: self.stops_tasks(change),
+            restart_risks: self.restart_risks(change),
         }
     }
 }

@@ -5,36 +5,12 @@
 
 use std::sync::Arc;
 
+use super::restart::{RestartRisk, may_have_data_on_node, risk_of_losing};
 use super::{RemedyChange, TrialCluster};
 use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
 use crate::swarm::ServiceStatus;
 use crate::swarm::local_data::{has_local_data, is_written_storage};
-use crate::tools::rehearse::{mount_fits_only_new_versions, unsaved_data};
-
-/// Why the new task of a service may lack the data of the old one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum RestartRisk {
-    NoVolume,
-    /// The spec does not show whether a mount holds the data.
-    DoubtfulVolume,
-    Unpinned,
-}
-
-impl RestartRisk {
-    pub(super) fn warning(self, service: &str) -> String {
-        match self {
-            Self::NoVolume => {
-                format!("{service} loses any data that it has, since no volume holds it")
-            }
-            Self::DoubtfulVolume => {
-                format!("{service} loses its data, unless its mount really holds it")
-            }
-            Self::Unpinned => {
-                format!("unless {service} is pinned first, a new task may start away from its data")
-            }
-        }
-    }
-}
+use crate::tools::rehearse::replicas;
 
 impl TrialCluster<'_> {
     /// Whether a change of placement or mounts can take a running task away from its data, or give
@@ -109,20 +85,30 @@ impl TrialCluster<'_> {
         })
     }
 
-    /// Returns how a change can lose data by replacing the tasks of its service.
-    pub(super) fn restart_risk(&self, change: &RemedyChange) -> Option<RestartRisk> {
-        let running = self.running(change.service()?)?;
-        if !self.replaces_tasks(change) {
-            return None;
+    /// Whether a change replaces, moves or removes a task that may run now.
+    pub(super) fn stops_tasks(&self, change: &RemedyChange) -> bool {
+        let removes_tasks = self.versions(change).is_some_and(|(old, new)| {
+            let running = ServiceStatus::of(self.swarm(), old).running;
+            replicas(&new).is_some_and(|count| count < running)
+        });
+        removes_tasks || self.replaces_tasks(change) || self.excludes_nodes(change)
+    }
+
+    /// Returns the ways in which a change may lose data by stopping tasks of its service.
+    pub(super) fn restart_risks(&self, change: &RemedyChange) -> Vec<RestartRisk> {
+        let Some(running) = change.service().and_then(|it| self.running(it)) else {
+            return Vec::new();
+        };
+        if !self.stops_tasks(change) {
+            return Vec::new();
         }
 
-        match unsaved_data(running) {
-            Some(unsaved) if unsaved.is_certain => Some(RestartRisk::NoVolume),
-            // A path such as /mnt/data counts too: its name does not prove that nodes share it.
-            _ if self.can_leave_data(running) => Some(RestartRisk::Unpinned),
-            Some(_) => Some(RestartRisk::DoubtfulVolume),
-            None => mount_fits_only_new_versions(running).then_some(RestartRisk::DoubtfulVolume),
-        }
+        let leaving = if self.excludes_nodes(change) {
+            may_have_data_on_node(running).then_some(RestartRisk::Unpinned)
+        } else {
+            self.risk_of_leaving(running)
+        };
+        risk_of_losing(running).into_iter().chain(leaving).collect()
     }
 
     /// Returns a service as it runs when the owner applies a fix.

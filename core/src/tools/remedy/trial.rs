@@ -2,6 +2,7 @@
 //! change, and no longer reported the finding.
 
 use super::probe::{self, ServiceProbe};
+use super::restart::NodeKnowledge;
 use super::{RemedyChange, RemedyNeed};
 use crate::base::collections::FlatSet;
 use crate::node::proxy::ProxyRoutes;
@@ -38,6 +39,11 @@ pub(crate) trait RemedyInput: Sync {
     /// Returns the name of a service's stack, if it is only a guess from a file or a folder.
     fn guessed_stack(&self, _service: &str) -> Option<String> {
         None
+    }
+
+    /// Returns how much is known about the real nodes on which a service can run.
+    fn node_knowledge(&self, _service: &str) -> NodeKnowledge {
+        NodeKnowledge::Exact
     }
 
     /// Returns the edits that make a change in the stack files. `shown` is the change with
@@ -98,10 +104,10 @@ impl TrialCluster<'_> {
     /// Describes a change, with the costs that are known before it is tested.
     pub(super) fn describe(&self, change: &RemedyChange) -> Advice {
         let mut advice = change.masked(self.swarm()).advice(self.swarm());
-        if let Some(service) = change.service()
-            && let Some(risk) = self.restart_risk(change)
-        {
-            advice.costs.push(risk.warning(service));
+        if let Some(service) = change.service() {
+            for risk in self.restart_risks(change) {
+                advice.costs.push(risk.warning(service));
+            }
         }
         advice.guessed_stack = change.service().and_then(|it| self.input.guessed_stack(it));
         advice

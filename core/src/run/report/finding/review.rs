@@ -33,6 +33,9 @@ pub(crate) struct FindingReview {
     pub(crate) odds: Option<Odds>,
     /// A change that was tested and removes the finding. Only the three worst findings get one.
     pub(crate) change: Option<Advice>,
+    /// Why the patch of `lint` leaves out a change that might remove the finding.
+    #[serde(skip)]
+    pub(crate) patch_obstacle: Option<String>,
     /// The changes that were tested and do not remove the finding.
     pub(crate) rejected: Vec<String>,
     /// Report lines with the operations that lead to the finding and how often they do, if its own

@@ -6,6 +6,7 @@
 
 use super::deploy::{DeployedStack, LoneStack};
 use super::neighbours::CrossStackContext;
+use super::variables::FixSubject;
 use super::{FixedFile, LintOptions, Weakness, redeploy, weakness};
 use crate::base::collections::FlatMap;
 use crate::docker::compose;
@@ -13,13 +14,24 @@ use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit};
 use crate::run::report::verdict::Verdict;
 use crate::run::simulation::Simulation;
 use crate::shell::absolute;
-use crate::tools::remedy::{ProposedFix, RestartRisk, TrialCluster, updates_and_drains};
+use crate::state::message::listed;
+use crate::state::model::Service;
+use crate::tools::rehearse::unsaved_data;
+use crate::tools::remedy::{ProposedFix, TrialCluster, updates_and_drains};
 
 /// A change, and the mistake that it is meant to remove.
 #[derive(Clone, PartialEq)]
 struct FixAttempt {
     mistake: Weakness,
     advice: Advice,
+}
+
+/// A change that has not been tested yet.
+struct FixCandidate {
+    attempt: FixAttempt,
+    /// Why it is not known to be safe. A patch is piped into git unread, so it leaves such a change
+    /// out. A single fix is shown with its costs and assumptions.
+    patch_obstacle: Option<String>,
 }
 
 /// What a batch has at most one attempt for.
@@ -80,11 +92,16 @@ pub(super) fn test_selected(
     };
     let fixed = original.fix_all(&|mistake| only.is_none_or(|it| it == mistake), options);
 
+    let obstacles = fixed.patch_obstacles();
     for finding in findings.iter_mut().filter(|it| it.fails) {
-        if let Some(advice) = fixed.advice_against(&weakness(finding))
-            && let Some(review) = &mut finding.review
-        {
+        let mistake = weakness(finding);
+        let Some(review) = &mut finding.review else {
+            continue;
+        };
+        if let Some(advice) = fixed.advice_against(&mistake) {
             review.change = Some(advice.clone());
+        } else if let Some((_, obstacle)) = obstacles.iter().find(|(it, _)| *it == mistake) {
+            review.patch_obstacle = Some(stack.lone.as_written(obstacle));
         }
     }
     changed_files(&stack.lone, &fixed.stack().lone)
@@ -200,15 +217,15 @@ impl<'s> StackVersion<'s> {
         exact.or(of_service).map(|fix| &fix.advice)
     }
 
-    /// Whether a fix may be offered. A patch is piped into git unread, so it must risk no data. A
-    /// single fix is shown with its costs.
-    fn may_offer(&self, fix: &ProposedFix, finding: &RatedFinding) -> bool {
-        match fix.restart_risk {
-            None => true,
-            // Without a volume, a database that exits has never had any data.
-            Some(RestartRisk::NoVolume) if finding.kind == FindingKind::Exits => true,
-            Some(_) => !self.is_for_patch,
+    /// Returns the remaining mistakes for which a patch leaves a change out, each with the reason.
+    fn patch_obstacles(&self) -> Vec<(Weakness, String)> {
+        if !self.is_for_patch || self.mistakes.is_empty() {
+            return Vec::new();
         }
+        self.candidates(&|_| true)
+            .into_iter()
+            .filter_map(|it| Some((it.attempt.mistake, it.patch_obstacle?)))
+            .collect()
     }
 
     /// Whether this version can be deployed over the files as they were given.
@@ -223,60 +240,102 @@ impl<'s> StackVersion<'s> {
     }
 
     /// Returns the next change to try for each service that has one of the selected mistakes.
-    /// There is none for a stack that cannot be deployed.
     fn next_attempts(
         &self,
         is_selected: &dyn Fn(&Weakness) -> bool,
         rejected: &[FixAttempt],
     ) -> Vec<FixAttempt> {
-        let Ok(deployed) = &self.stack().swarm else {
-            return Vec::new();
-        };
-
-        // The cluster only proposes changes here. They are tested by linting the edited files.
-        let review = self.stack().review(deployed);
-        let verdict = Verdict::empty();
-        let cluster = TrialCluster {
-            input: &review,
-            scenario: &deployed.cluster,
-            settled: &deployed.simulation,
-            before: deployed.simulation.swarm(),
-            verdict: &verdict,
-        };
+        let mut candidates = self.candidates(is_selected);
+        if self.is_for_patch {
+            candidates.retain(|it| it.patch_obstacle.is_none());
+        }
 
         let mut attempts: FlatMap<AttemptScope<'_>, FixAttempt> = FlatMap::new();
-        for finding in self.mistakes.iter().filter(|it| is_selected(&weakness(it))) {
-            let service = finding.subject.name.as_str();
-            let scope = if finding.kind == FindingKind::SharedData {
+        for FixCandidate { attempt, .. } in &candidates {
+            let service = attempt.mistake.subject.as_str();
+            let scope = if attempt.mistake.kind == FindingKind::SharedData {
                 AttemptScope::SharedData
             } else {
                 AttemptScope::Service(service)
             };
             let has_attempt = attempts.contains_key(&scope)
                 || attempts.values().any(|it| it.mistake.subject == service);
-            if !has_attempt && let Some(attempt) = self.untried_fix(&cluster, finding, rejected) {
-                attempts.insert(scope, attempt);
+            if !has_attempt && !rejected.contains(attempt) {
+                attempts.insert(scope, attempt.clone());
             }
         }
         attempts.into_values().collect()
     }
 
-    /// Returns the first proposal for a mistake that may be offered and has not been rejected.
-    fn untried_fix(
-        &self,
-        cluster: &TrialCluster<'_>,
-        mistake: &RatedFinding,
-        rejected: &[FixAttempt],
-    ) -> Option<FixAttempt> {
-        cluster
-            .proposals(mistake)
-            .into_iter()
-            .filter(|fix| self.may_offer(fix, mistake))
-            .map(|fix| FixAttempt {
-                mistake: weakness(mistake),
-                advice: fix.advice,
-            })
-            .find(|attempt| !rejected.contains(attempt))
+    /// Returns the changes for each selected mistake, the smallest first. There are none for a
+    /// stack that cannot be deployed.
+    fn candidates(&self, is_selected: &dyn Fn(&Weakness) -> bool) -> Vec<FixCandidate> {
+        let Ok(deployed) = &self.stack().swarm else {
+            return Vec::new();
+        };
+        let swarm = deployed.simulation.swarm();
+
+        // Only a pin has a command that prepares for it.
+        let pins = self
+            .fixes
+            .iter()
+            .filter(|fix| fix.advice.preparation.is_some());
+        let mut review = self.stack().review(deployed);
+        review.pinned_by_fix = pins.map(|fix| fix.mistake.subject.clone()).collect();
+
+        // The cluster only proposes changes here. They are tested by linting the edited files.
+        let verdict = Verdict::empty();
+        let cluster = TrialCluster {
+            input: &review,
+            scenario: &deployed.cluster,
+            settled: &deployed.simulation,
+            before: swarm,
+            verdict: &verdict,
+        };
+
+        let mut candidates = Vec::new();
+        for finding in self.mistakes.iter().filter(|it| is_selected(&weakness(it))) {
+            let Some(service) = swarm.kernel.store.service_by_name(&finding.subject.name) else {
+                continue;
+            };
+            for fix in cluster.proposals(finding) {
+                candidates.push(self.candidate(fix, weakness(finding), service));
+            }
+        }
+        candidates
+    }
+
+    /// Decides whether a proposal is known to be safe, and adds its guesses to its assumptions.
+    fn candidate(&self, fix: ProposedFix, mistake: Weakness, service: &Service) -> FixCandidate {
+        let subject = FixSubject {
+            stack: &self.stack().lone,
+            service,
+            kind: mistake.kind,
+            stops_tasks: fix.stops_tasks,
+        };
+        let guessed = subject.guessed_variables();
+        // Without a volume, a database that exits has never had any data.
+        let has_never_run = mistake.kind == FindingKind::Exits
+            && unsaved_data(service).is_some_and(|it| it.is_certain);
+
+        let mut advice = fix.advice;
+        let patch_obstacle = if !guessed.is_empty() {
+            let names = listed(&guessed);
+            add_assumption(
+                &mut advice,
+                format!("the guess for the unset {names} is right"),
+            );
+            Some(format!("it depends on the unset {names}"))
+        } else if has_never_run {
+            None
+        } else {
+            let risk = fix.restart_risks.first();
+            risk.map(|it| format!("it stops a task, and {}", it.warning(service.name())))
+        };
+        FixCandidate {
+            attempt: FixAttempt { mistake, advice },
+            patch_obstacle,
+        }
     }
 
     /// Returns the attempts that have not ended their restart loop. The fixes of other services are
@@ -391,10 +450,16 @@ fn append_advice(advice: &mut Advice, more: Advice) {
     advice.preparation = advice.preparation.take().or(more.preparation);
     advice.edits.extend(more.edits);
     advice.costs.extend(more.costs);
-    advice.assumes = match (advice.assumes.take(), more.assumes) {
-        (Some(first), Some(second)) => Some(format!("{first}, and that {second}")),
-        (first, second) => first.or(second),
-    };
+    if let Some(assumption) = more.assumes {
+        add_assumption(advice, assumption);
+    }
+}
+
+fn add_assumption(advice: &mut Advice, assumption: String) {
+    advice.assumes = Some(match advice.assumes.take() {
+        Some(first) => format!("{first}, and that {assumption}"),
+        None => assumption,
+    });
 }
 
 /// Returns what the reader of a patch has to know about a fix: what it costs and assumes, and what

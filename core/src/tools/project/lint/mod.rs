@@ -6,7 +6,8 @@
 //! files and lints them again, and `redeploy` deploys them over the running stack. `report` and
 //! `explain` write the text, and `view` has the findings for the playground. The rules about specs
 //! are in `tools::rehearse::specs`. `doubts` turns the warnings of docker and the doubts of the run
-//! into findings, and `guesses` says what the owner could state.
+//! into findings, and `guesses` says what the owner could state. `variables` finds the fixes that
+//! rest on a guessed value.
 
 mod deploy;
 mod doubts;
@@ -19,6 +20,7 @@ mod rating;
 mod redeploy;
 mod report;
 mod routes;
+mod variables;
 mod view;
 
 use serde::Serialize;

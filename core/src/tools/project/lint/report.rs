@@ -83,6 +83,14 @@ fn advice(finding: &RatedFinding) -> Option<String> {
     })
 }
 
+/// Says why the patch leaves a mistake alone. Whoever follows the hint runs the same risk.
+fn patch_caution(finding: &RatedFinding) -> Option<String> {
+    let obstacle = finding.review.as_ref()?.patch_obstacle.as_ref()?;
+    Some(format!(
+        "The patch leaves a possible fix out because {obstacle}."
+    ))
+}
+
 /// Returns what warnings have in common if one can stand for the others. An ignored `restart` must
 /// not hide an ignored `devices`.
 fn topic(finding: &RatedFinding) -> (FindingKind, Phrasing, Option<&str>) {
@@ -189,6 +197,7 @@ impl LintReport {
             {
                 item.details.push(advice);
             }
+            item.details.extend(patch_caution(finding));
             items.push(item);
         }
         items
@@ -412,6 +421,7 @@ impl LintReport {
     fn finding_case(&self, finding: &RatedFinding) -> TestCase {
         let mut lines = vec![sentence(&finding.text)];
         lines.extend(advice(finding));
+        lines.extend(patch_caution(finding));
         lines.extend(self.note_on_nodes_for(finding));
 
         TestCase {
