@@ -619,3 +619,16 @@ services:
     let told = Project::of(&[("s.yml", stack), ("run.yaml", scenario)]).words("run run.yaml");
     assert!(told.contains(" 503 "), "{told}");
 }
+
+#[test]
+fn a_run_fails_if_its_stack_lacks_the_file_of_a_secret_or_a_config() {
+    let scenario = "cluster: {managers: 1}\nsteps: [run: docker stack deploy -d -c shop.yml shop]";
+    for key in ["secrets", "configs"] {
+        let stack = format!("services: {{web: {{image: nginx}}}}\n{key}: {{a: {{file: a.txt}}}}");
+        let project = Project::of(&[("s.yaml", scenario), ("shop.yml", &stack)]);
+
+        let (report, code) = project.run("run -q s.yaml");
+        assert_eq!(code, Some(1), "{report}");
+        assert!(report.contains("a.txt"), "{report}");
+    }
+}
