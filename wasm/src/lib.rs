@@ -12,6 +12,7 @@ pub mod lint;
 pub mod page;
 pub mod play;
 mod search;
+pub mod secrets;
 mod stories;
 
 use serde::Serialize;

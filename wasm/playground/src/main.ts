@@ -4,6 +4,7 @@ import App from "./App.svelte";
 import { isEmbedded } from "./frame/preferences.svelte";
 import { language } from "./messages";
 import { Opened } from "./works/opened.svelte";
+import { checkValuesWith } from "./works/values";
 import { Player } from "./simulation/player.svelte";
 import { settled } from "./simulation/sim";
 import { begun } from "./simulation/start";
@@ -14,6 +15,7 @@ const HEAD_START_MS = 250;
 
 // The worker computes the first picture while this thread builds the page for it.
 const player = new Player();
+checkValuesWith(player.sim);
 const opened = new Opened(player);
 opened.listen();
 

@@ -4,3 +4,4 @@ mod quotes;
 #[cfg(unix)]
 mod safety;
 mod secrets;
+mod sharing;

@@ -9,8 +9,13 @@
 //! typed line, a field of a spec or what a program has printed, and never to its own words. The run
 //! itself does not read the mask. `finished` is for results that were made without one.
 //!
+//! A link or an export cannot be masked, because it has to run. `held` says which secrets it has,
+//! with the patterns in `assignments`.
+//!
 //! Left out: a value that a program has encoded or computed with.
 
+mod assignments;
+mod held;
 mod ordinary;
 mod scenario;
 mod stack;
@@ -19,6 +24,7 @@ mod tests;
 mod unparsed;
 mod values;
 
+pub use held::{HeldSecrets, SharedContent, find_secrets};
 pub(crate) use stack::{StackWords, is_word_separator};
 pub use values::KnownValues;
 pub(crate) use values::mask_for_field;

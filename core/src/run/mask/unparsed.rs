@@ -51,7 +51,7 @@ impl KnownValues {
     }
 
     /// Adds the credentials in each list of YAML or JSON, since it may hold the words of a command.
-    fn add_lists(&mut self, text: &str) {
+    pub(super) fn add_lists(&mut self, text: &str) {
         let unquoted = |item: &str| item.trim().trim_matches(['"', '\'', '\\']).to_owned();
 
         // Lists in brackets.

@@ -121,6 +121,13 @@ impl KnownValues {
         ValueMask::new(needles)
     }
 
+    /// Returns the text before each value, and the value.
+    pub(super) fn with_texts_before(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.values
+            .iter()
+            .map(|it| (it.before.as_str(), it.value.as_str()))
+    }
+
     /// Returns the words that reports contain anyway, sorted and in lower case.
     fn public_words(&self, values: &[&KnownValue]) -> Vec<String> {
         let variables = values

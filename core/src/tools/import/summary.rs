@@ -2,9 +2,10 @@
 
 use std::fmt;
 
-use crate::base::credentials::{TextKind, found_in, is_password, masked};
+use crate::base::credentials::is_password;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::scenario::{Action, Existing, ParsedScenario, Scenario, SpecPatch};
+use crate::run::mask::{SharedContent, find_secrets};
+use crate::run::scenario::{Existing, ParsedScenario, Scenario};
 use crate::state::api::ServiceSpec;
 use crate::state::model::{NodeRole, TaskState};
 
@@ -103,46 +104,10 @@ fn passwords(service: &ServiceSpec) -> impl Iterator<Item = String> {
 /// Whether the file of a scenario may hold secrets or the values of environment variables, so that
 /// only its owner should read it.
 pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
-    !scenario.environment.is_empty()
-        || has_variables_or_data(&scenario.existing)
-        || mentions_secrets(scenario)
-        || !found_in(&[scenario.to_yaml()]).is_empty()
-}
-
-/// Whether an earlier or current spec has variables, or a config or a secret has its content.
-fn has_variables_or_data(existing: &Existing) -> bool {
-    let mut histories = existing.snapshot.iter().flat_map(|it| it.services.values());
-    let mut specs = existing.services.iter().map(|it| &it.what.task_template);
-    let mut objects = existing.configs.iter().chain(&existing.secrets);
-
-    histories.any(|it| it.specs.iter().any(SpecPatch::has_variables))
-        || specs.any(|spec| !spec.container_spec.env.is_empty())
-        || objects.any(|object| !object.what.data.is_empty())
-}
-
-/// Whether a command or a file of a scenario seems to set a secret or a variable.
-fn mentions_secrets(scenario: &ParsedScenario) -> bool {
-    const SIGNS: [&str; 6] = [
-        "secret",
-        "environment",
-        "env_file",
-        "--env",
-        " -e",
-        "export ",
-    ];
-
-    let lines = scenario.steps.iter().filter_map(|step| match &step.action {
-        Action::Run { line, .. } => Some(line),
-        _ => None,
-    });
-    let mut texts = lines
-        .chain(scenario.files.values())
-        .map(String::as_str)
-        .chain(scenario.operations.commands());
-    texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))
+    find_secrets(&[SharedContent::Scenario(scenario)]).is_possible()
 }
 
 /// Whether a text, such as a report, has something that looks like a credential.
 pub fn shows_credentials(text: &str) -> bool {
-    masked(text, TextKind::Prose) != text
+    find_secrets(&[SharedContent::Report(text)]).is_possible()
 }

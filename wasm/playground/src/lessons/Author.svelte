@@ -43,10 +43,10 @@
     player.isPlaying = false;
     end = moment();
 
+    values = await valuesIn(await player.sim.ask("session", end));
     possibleGoals = await player.sim.ask("differences", begins ?? 0, end);
     chosen = possibleGoals.map((_, index) => index === 0);
     reasons = possibleGoals.map(() => "");
-    values = valuesIn(await player.sim.ask("session", end));
   }
 
   async function lessonYaml(): Promise<string> {

@@ -7,12 +7,12 @@ import { language } from "../messages";
 import { Reader } from "../pages/reader.svelte";
 import type { Player } from "../simulation/player.svelte";
 import { saveText } from "../works/save";
-import { digest } from "../works/storage";
+import { digest } from "../works/digest";
 import { storeProgress } from "./store-progress";
 import { texts as common } from "../works/texts";
 import { demonstration } from "./demonstration";
 import { files } from "./files";
-import { KEEP, kept, merge, type Attempt, type Help, type Progress } from "./progress";
+import { kept, merge, type Attempt, type Help, type Progress } from "./progress";
 import { texts } from "./texts";
 
 /** How long the swarm is watched after a line that changed it, and after any other. Then the clock stands. */
@@ -473,7 +473,7 @@ export class Course {
   #keep() {
     this.#refresh();
     const choices = () => [{ label: common.saveToFile, act: () => this.download() }];
-    if (storeProgress(KEEP, this.progress, choices)) this.#unstored = {};
+    if (storeProgress(this.progress, choices, () => this.#keep())) this.#unstored = {};
   }
 
   download() {

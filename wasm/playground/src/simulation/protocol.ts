@@ -220,6 +220,8 @@ export interface Questions {
   setNumber(yaml: string, variant: number, change: number, value: number): string;
   /** The mistakes and warnings in stack files. */
   lint(name: string, files: [string, string][], testsFixes: boolean): LintView;
+  /** The names of the variables, secrets and options whose values some texts hold, likely credentials first. */
+  secretNames(texts: string[]): string[];
   /** Reads a Markdown page. */
   page(markdown: string): MarkdownPage;
   /** Reads a page on the scenario that was stored with it. Version 0.3 stored none. */

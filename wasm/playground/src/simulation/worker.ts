@@ -20,6 +20,7 @@ import {
   fitStoredPage,
   readPage,
   readStoredPage,
+  secretNames,
   setVariantNumber,
   variantNumbers,
   variants,
@@ -382,6 +383,8 @@ const questions: Questions = {
   numbers: (yaml) => JSON.parse(variantNumbers(yaml)),
   setNumber: setVariantNumber,
   lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),
+  // The core refuses half of a surrogate pair, which a text that was cut off can end with.
+  secretNames: (texts) => JSON.parse(secretNames(JSON.stringify(texts.map((text) => text.replace(/\p{Cs}/gu, ""))))),
 
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),

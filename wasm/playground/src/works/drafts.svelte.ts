@@ -2,8 +2,9 @@
  * Edits that are not saved or run yet: of a file under `/NAME`, of a scenario under `#DIGEST`. They belong to the
  * browser's tab, and outlast its reload.
  */
+import { isLocalFile } from "./local-file";
 import { guard } from "./storage";
-import { mayStore } from "./values";
+import { valuesIn } from "./values";
 
 const DRAFTS_KEY = "swarmlab.drafts";
 
@@ -20,6 +21,9 @@ function storedDrafts(): Drafts {
 
 export const drafts = $state(storedDrafts());
 
+/** The drafts for the storage. In a local file, an edit gets here only after the core has checked it. */
+const storable = storedDrafts();
+
 // Closing the tab would end them, and so would a reload if the store is full.
 guard(() => Object.keys(drafts).length > 0);
 
@@ -28,9 +32,22 @@ export function keepDraft(key: string, text: string | null) {
   if (text === null) Reflect.deleteProperty(drafts, key);
   else drafts[key] = text;
 
-  const storable = Object.entries(drafts).filter(([, draft]) => mayStore(draft));
+  if (text !== null && isLocalFile) void storeIfHarmless(key, text);
+  else storeDraft(key, text);
+}
+
+async function storeIfHarmless(key: string, text: string) {
+  const values = await valuesIn(text);
+  const isCurrent = drafts[key] === text;
+  if (isCurrent) storeDraft(key, values.length === 0 ? text : null);
+}
+
+function storeDraft(key: string, text: string | null) {
+  if (text === null) Reflect.deleteProperty(storable, key);
+  else storable[key] = text;
+
   try {
-    sessionStorage.setItem(DRAFTS_KEY, JSON.stringify(Object.fromEntries(storable)));
+    sessionStorage.setItem(DRAFTS_KEY, JSON.stringify(storable));
   } catch {
     // The page still has them, and the browser asks before it is left.
   }

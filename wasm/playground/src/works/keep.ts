@@ -5,7 +5,7 @@ import { savePlayground, saveText } from "./save";
 import { pack } from "./share";
 import { guard, store } from "./storage";
 import { texts } from "./texts";
-import { mayStore, valuesInData } from "./values";
+import { unstorableValuesIn } from "./values";
 import { storedWorks, tabWorks, works, WORKS_KEY, type Work } from "./works";
 
 const TAB_ALERT = "tab-work";
@@ -18,15 +18,19 @@ const storedWorksWithout = (id: number) => storedWorks().filter((work) => work.i
  * Keeps a work in the place of its earlier state. If another tab has changed that meanwhile, it becomes a
  * work of its own. `onkept` gets the work as it is stored, which may be later, when the user has made room.
  */
-export function keep(changed: Work, earlierYaml: string | null, onkept: (work: Work) => void) {
-  const work = { ...changed, id: freeId(changed, earlierYaml) };
-  if (!mayStore(work)) {
-    keepInTab(work);
+export async function keep(changed: Work, earlierYaml: string | null, onkept: (work: Work) => void) {
+  // The work may be edited while the core checks it, and only what was checked may be stored.
+  const checked = JSON.parse(JSON.stringify(changed)) as Work;
+  const values = await unstorableValuesIn(checked);
+
+  const work = { ...checked, id: freeId(checked, earlierYaml) };
+  if (values.length > 0) {
+    keepInTab(work, values);
     onkept(work);
     return;
   }
 
-  const choices = () => waysOutOfFullStore(work, () => keep(changed, earlierYaml, onkept));
+  const choices = () => waysOutOfFullStore(work, () => void keep(changed, earlierYaml, onkept));
   if (!store(WORKS_KEY, [work, ...storedWorksWithout(work.id)], choices)) return;
 
   const wasInTab = tabWorks.delete(work.id);
@@ -42,13 +46,13 @@ function freeId(work: Work, earlierYaml: string | null): number {
 }
 
 /** Keeps a work until the page is left, and says so the first time. */
-function keepInTab(work: Work) {
+function keepInTab(work: Work, values: string[]) {
   const isAnnounced = tabWorks.has(work.id);
   tabWorks.set(work.id, work);
   if (isAnnounced) return;
 
   const saveLatest = async () => savePlayground(await pack(tabWorks.get(work.id) ?? work));
-  alert(TAB_ALERT, texts.onlyInTab(valuesInData(work)), [{ label: texts.saveToFile, act: saveLatest }]);
+  alert(TAB_ALERT, texts.onlyInTab(values), [{ label: texts.saveToFile, act: saveLatest }]);
 }
 
 function waysOutOfFullStore(work: Work, tryAgain: () => void): Choice[] {

@@ -3,7 +3,7 @@ import { load, OWN, PAGE } from "../examples/scenarios";
 import type { Player } from "../simulation/player.svelte";
 import type { Opened } from "./opened.svelte";
 import { pack, unpack } from "./share";
-import { valuesInData } from "./values";
+import { valuesIn } from "./values";
 
 export interface Link {
   fragment: string;
@@ -15,7 +15,7 @@ export interface Link {
 export async function link(player: Player, opened: Opened): Promise<Link> {
   if (player.isLesson) {
     const fragment = opened.lessonFragment;
-    return { fragment, values: valuesInData(await unpack(fragment)) };
+    return { fragment, values: await valuesIn(await unpack(fragment)) };
   }
 
   const page = opened.reader?.reading;
@@ -28,7 +28,7 @@ export async function link(player: Player, opened: Opened): Promise<Link> {
   if (isUnchangedExample) return { fragment: `${name}@${at / 1e9}`, values: [] };
 
   const shared = { yaml, at, page, stack: opened.stack?.files, showsCluster: opened.stack?.showsCluster };
-  return { fragment: await pack(shared), values: valuesInData(shared) };
+  return { fragment: await pack(shared), values: await valuesIn(shared) };
 }
 
 /** The address of the page with a fragment, as a page of its own or as a part of another. */

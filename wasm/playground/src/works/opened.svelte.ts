@@ -12,6 +12,7 @@ import { address, first, load, OWN, PAGE, wanted } from "../examples/scenarios";
 import { settled } from "../simulation/sim";
 import { areFiles, OwnStack } from "../stack/own.svelte";
 import type { Named } from "./files";
+import { isLocalFile } from "./local-file";
 import { t } from "../messages";
 import type { Destination } from "./start-document";
 import { keepMoment, setAbandoned, tabWorks, takeMoment, works, type Work } from "./works";
@@ -172,8 +173,9 @@ export class Opened {
     addEventListener("pagehide", () => keepMoment(entryName(), this.#player.now));
     addEventListener("storage", () => (this.works = works()));
     addEventListener("beforeunload", (event) => {
-      // A lesson is saved as the page is left.
-      const isAtRisk = this.#saving || (this.#isUnsaved && !this.course?.current);
+      // A lesson is saved as the page is left, but a local file has no time then to check its new lines.
+      const isSavedOnLeaving = this.course?.current && !isLocalFile;
+      const isAtRisk = this.#saving || (this.#isUnsaved && !isSavedOnLeaving);
       if (isAtRisk && !isEmbedded) event.preventDefault();
     });
   }
@@ -394,7 +396,7 @@ export class Opened {
       yaml: await this.#player.file(),
     };
 
-    keep(work, this.#storedYaml, (kept) => {
+    await keep(work, this.#storedYaml, (kept) => {
       this.works = works();
       if (this.#workId !== id) return;
 

@@ -2,6 +2,8 @@
  * Works: edited scenarios, stored in the browser. Each one has its own entry, so opening a link or another
  * scenario never overwrites it.
  */
+import { digest } from "./digest";
+import { isLocalFile } from "./local-file";
 import type { Shared } from "./share";
 
 export interface Work extends Shared {
@@ -49,10 +51,13 @@ export function setAbandoned(id: number, isAbandoned: boolean) {
 
 const MOMENT_KEY = "swarmlab.moment";
 
+/** The name of an entry can hold a whole link, whose values a local file must not store. */
+const storedName = (entryName: string) => (isLocalFile ? digest(entryName) : entryName);
+
 /** Keeps the moment at which something was left, for when the page is loaded again. */
 export function keepMoment(entryName: string, at: number) {
   try {
-    sessionStorage.setItem(MOMENT_KEY, JSON.stringify([entryName, Math.round(at)]));
+    sessionStorage.setItem(MOMENT_KEY, JSON.stringify([storedName(entryName), Math.round(at)]));
   } catch {
     // The page begins where the scenario does.
   }
@@ -66,7 +71,7 @@ export function takeMoment(entryName: string): number | null {
   try {
     const [leftEntryName, at] = JSON.parse(sessionStorage.getItem(MOMENT_KEY) ?? "[]") as unknown[];
     sessionStorage.removeItem(MOMENT_KEY);
-    return leftEntryName === entryName && typeof at === "number" ? at : null;
+    return leftEntryName === storedName(entryName) && typeof at === "number" ? at : null;
   } catch {
     return null;
   }

@@ -202,6 +202,16 @@ test.describe("values stay out of the storage that local files share", () => {
     await expect(page.getByText("This was shared with you.")).toBeVisible();
   });
 
+  test("in the command of a service", async ({ page }) => {
+    await openFile(page, `${PLAIN_FILE}#playground`);
+    await type(page, "docker service create --detach --name cache redis --requirepass hunter2");
+    await expect(notice(page)).toContainText("--requirepass");
+    expect(await storage(page)).not.toContain("hunter2");
+
+    await button(page, "Share").click();
+    await expect(page.locator(".share")).toContainText("The file would hold the values of --requirepass. Everyone");
+  });
+
   test("in a pasted stack", async ({ page }) => {
     await openFile(page, PLAIN_FILE);
     await paste(page, "services:\n  db:\n    image: redis\n    environment:\n      token: hunter2\n");

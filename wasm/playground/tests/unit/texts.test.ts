@@ -5,7 +5,6 @@ import { cells } from "../../src/console/table";
 import { PREMISES } from "../../src/experiment/premises";
 import { menu } from "../../src/examples/topics";
 import { freeName, isInspected, isScenario, isStack } from "../../src/works/files";
-import { valuesIn, valuesInData } from "../../src/works/values";
 import { withoutFlags } from "../../src/search/advice";
 import { ko, texts } from "../../src/search/texts";
 
@@ -26,24 +25,6 @@ test("placeholders are told from redirections and quoted text", () => {
 test("commands are told from words", () => {
   expect(["docker ps", "$ ls", "ls\npwd"].map(isCommands)).toEqual([true, true, true]);
   expect(["node2\n", "SWMTKN-1-a", "--replicas 2"].map(isCommands)).toEqual([false, false, false]);
-});
-
-test.each([
-  ["run: docker service create -e a=1 --env=b=2 --env-add 'c=3' --label d=4 -e E nginx", ["a", "b", "c"]],
-  ["run: docker service scale web=3 --constraint node.role==worker; T=$(date)", []],
-  ["run: |-\n    printf %s 'user=me\n    PASS=x\n    ' > .env", ["user", "PASS"]],
-  ["    web:\n      environment:\n      - a=1\n      - b\n      image: x\n", ["a"]],
-  ["    web:\n      environment:\n        a: 1\n\n        b: 2\n      image: x\n", ["a", "b"]],
-  ["  web: {environment: {a: 1, b: 2}, image: x}\n  db: {image: y}", ["a", "b"]],
-  ['run: "printf %s \'s:\\r\\n  environment:\\r\\n    a: \\"1\\"\\r\\n  image: x\' > a"', ["a"]],
-  ["run: echo x | docker secret create pw -", ["pw"]],
-  ["secrets:\n  pw:\n    file: pw.txt\n", ["pw"]],
-])("the values in %j", (yaml, names) => {
-  expect(valuesIn(yaml)).toEqual(names);
-});
-
-test("credentials are named before other values", () => {
-  expect(valuesInData("DB_HOST=db DB_USER=me DB_PASSWORD=x")).toEqual(["DB_PASSWORD", "DB_HOST", "DB_USER"]);
 });
 
 test("the output of docker inspect is told from commands that hold JSON", () => {

@@ -6,7 +6,7 @@
   import type { Handle } from "./editor";
   import { drafts, keepDraft } from "../../works/drafts.svelte";
   import { t } from "../../messages";
-  import { digest } from "../../works/storage";
+  import { digest } from "../../works/digest";
   import { texts } from "../../works/texts";
 
   interface Props {

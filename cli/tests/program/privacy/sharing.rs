@@ -1,0 +1,155 @@
+//! What the core finds in something that is about to be shared or stored.
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use serde_json::json;
+use swarmlab_core::console::Console;
+use swarmlab_core::import::may_hold_secrets;
+use swarmlab_core::mask::{SharedContent, find_secrets};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::Budget;
+
+use crate::law_case_count;
+
+/// Lines that hold the secret `VALUE`, each with the name under which a warning lists it.
+const LINES: [(&str, &str); 8] = [
+    ("docker service create -d -e TOKEN=VALUE nginx", "TOKEN"),
+    ("docker service create -d --env='word=VALUE' nginx", "word"),
+    (
+        "docker service create -d redis --requirepass VALUE",
+        "--requirepass",
+    ),
+    (
+        "docker service create -d app postgres://u:VALUE@db",
+        "postgres://u",
+    ),
+    ("docker service create -d app mysql -pVALUE", "-p"),
+    ("echo VALUE | docker secret create -l a=b word -", "word"),
+    ("echo word=VALUE > app.env", "word"),
+    (
+        "echo 'command: [app, \"--password\", \"VALUE\"]' > a.yml",
+        "--password",
+    ),
+];
+
+fn names_in(text: &str) -> Vec<String> {
+    find_secrets(&[SharedContent::Text(text)]).names
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(law_case_count(96)) })]
+
+    #[test]
+    fn a_secret_is_found_wherever_its_line_stands(
+        (line, name) in select(&LINES[..]),
+        value in "[a-z]{6}[0-9]{2}",
+        place in 0..4_usize,
+    ) {
+        let line = line.replace("VALUE", &value);
+        let mut file = [
+            json!({"steps": [{"run": line}]}),
+            json!({"files": {"setup.sh": line}}),
+            json!({"variants": [{"name": "a"}, {"name": "b", "steps": [{"run": line}]}]}),
+            json!({"variants": [{"name": "a"}, {"name": "b", "set": [format!("run={line}")]}]}),
+        ][place].take();
+        file["cluster"] = json!({"managers": 1});
+
+        let json = file.to_string();
+        let (scenario, _) = ParsedScenario::parse(&json).expect(&json);
+        prop_assert!(may_hold_secrets(&scenario), "{}", json);
+
+        let draft = format!("{}]: [", scenario.to_yaml());
+        for text in [line, json, scenario.to_yaml(), draft] {
+            let names = names_in(&text);
+            prop_assert!(names.iter().any(|it| it == name), "{:?} in {}", names, text);
+        }
+    }
+
+    #[test]
+    fn no_text_makes_the_search_panic(
+        text in r#"(env:|secrets:|secret create|-e|token|A|수|\x{a0}|://|[-\[\]{}=:,'"\\ \n@]){0,24}"#,
+    ) {
+        names_in(&text);
+    }
+}
+
+#[test]
+fn values_are_listed_by_name_and_credentials_come_first() {
+    for (text, names) in [
+        (
+            "run: docker service create -e a=1 --env=b=2 --env-add 'c=3' --label d=4 -e E nginx",
+            "a b c",
+        ),
+        (
+            "run: |-\n    printf %s 'user=me\n    PASS=x\n    ' > .env",
+            "PASS user",
+        ),
+        ("web:\n  environment:\n  - a=1\n  - b\n  image: x\n", "a"),
+        (
+            "web:\n  environment:\n    a: 1\n\n# more\n    b: 2\n  image: x\n",
+            "a b",
+        ),
+        (
+            "web: {environment: {a: 1, b: 2}, image: x}\ndb: {image: y}",
+            "a b",
+        ),
+        ("x-env: &shared\n  a: 1\nservices: {}", "a"),
+        (
+            r#"run: "printf %s 's:\r\n  environment:\r\n    a: \"1\"\r\n  image: x' > a""#,
+            "a",
+        ),
+        (
+            "secrets:\n  a: {external: true}\n  b:\n    name: c\n    file: b.txt\n",
+            "b",
+        ),
+        (
+            "cluster: {managers: 1, configs: [{Name: site, Data: cGx1bQ==}]}",
+            "Data site",
+        ),
+        (
+            "cluster: {managers: 1, configs: [{Name: site, Data: cGx1bQ==",
+            "Data",
+        ),
+        ("command:\n- --requirepass\n- plum\n", "--requirepass"),
+        (
+            "DB_HOST=db DB_USER=me DB_PASSWORD=x",
+            "DB_PASSWORD DB_HOST DB_USER",
+        ),
+    ] {
+        assert_eq!(names_in(text).join(" "), names, "{text}");
+    }
+}
+
+#[test]
+fn references_and_the_tokens_of_the_simulation_are_no_values() {
+    for text in [
+        "docker service scale web=3 --constraint node.role==worker; T=$(date)",
+        "docker secret ls; docker service create --secret word -p 3306:3306 mysql",
+        "services: {web: {secrets: [word]}}\nsecrets: {word: {external: true}}",
+        "docker swarm join --token SWMTKN-1-0123456789abcdef-0123 10.0.0.1:2377",
+        "docker login --password <yours>",
+    ] {
+        assert_eq!(names_in(text), [""; 0], "{text}");
+    }
+}
+
+#[test]
+fn a_session_holds_only_the_values_that_were_typed() {
+    let yaml = include_str!("../../../../scenarios/playground.yaml");
+    let (scenario, _) = ParsedScenario::parse(yaml).expect("a scenario");
+    let mut console = Console::start(scenario, Budget::RUN).expect("a console");
+    console.type_line("docker-machine create extra");
+    console.type_line("@extra docker swarm join --token {token:worker} 192.168.56.10:2377");
+    assert_eq!(names_in(&console.saved().to_yaml()), [""; 0]);
+
+    console.write_file(
+        "a.yml",
+        "services:\n  db:\n    environment:\n      api_key: abc\n    image: redis\n",
+    );
+    console.type_line("docker service create -d -e POSTGRES_PASSWORD=hunter2 postgres");
+    console.type_line("docker service create -d redis --requirepass hunter2");
+    assert_eq!(
+        names_in(&console.saved().to_yaml()),
+        ["POSTGRES_PASSWORD", "api_key", "--requirepass"]
+    );
+}

@@ -1,0 +1,187 @@
+//! Finds the secrets that something holds before it is shared or stored. Links, exports, saved
+//! files and the storage of a local page all ask [`find_secrets`].
+//!
+//! It goes by patterns, so it cannot find a password that nothing points to.
+
+use super::assignments::{is_name_letter, names_with_values};
+use super::values::KnownValues;
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::credentials::{self, MASK, TextKind};
+use crate::run::scenario::{Action, Existing, ParsedScenario, SpecPatch};
+
+/// Words of a command or a file that may set a value in a way that no pattern knows.
+const SIGNS: [&str; 6] = [
+    "secret",
+    "environment",
+    "env_file",
+    "--env",
+    " -e",
+    "export ",
+];
+/// Docker's words that are followed by the name of a secret, and not by its content.
+const REFERENCES: &str =
+    "--secret --secret-add --secret-rm --with-registry-auth SecretID SecretName Secrets secrets";
+/// Parts of the names that are listed first, since a warning cuts a long list short.
+const URGENT_NAME_PARTS: [&str; 6] = ["credential", "key", "pass", "pwd", "secret", "token"];
+
+/// Something that is about to be shared or stored.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum SharedContent<'c> {
+    /// A scenario with its files and variants.
+    Scenario(&'c ParsedScenario),
+    /// What a user has written, such as a scenario, a stack file or a line. It need not parse.
+    Text(&'c str),
+    /// A report. Its variables are masked already, and IDs and words such as `secret:` are usual.
+    Report(&'c str),
+}
+
+/// What [`find_secrets`] has found.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct HeldSecrets {
+    /// The variables, secrets, configs and options that have values, the likely credentials first.
+    pub names: Vec<String>,
+    /// Whether anything else suggests a secret, such as a mere mention of one.
+    has_sign: bool,
+}
+
+/// Finds the values of variables, the contents of secrets and configs, and what looks like a
+/// credential.
+pub fn find_secrets(contents: &[SharedContent<'_>]) -> HeldSecrets {
+    let mut held = HeldSecrets::default();
+    for content in contents {
+        match *content {
+            SharedContent::Scenario(scenario) => {
+                held.add_text(&scenario.to_yaml());
+                held.add_scenario(scenario);
+            }
+            SharedContent::Text(text) => {
+                held.add_text(text);
+                if let Ok((scenario, _)) = ParsedScenario::parse(text) {
+                    held.add_scenario(&scenario);
+                }
+            }
+            SharedContent::Report(text) => {
+                held.has_sign |= credentials::masked(text, TextKind::Prose) != text;
+            }
+        }
+    }
+
+    let mut seen = FlatSet::new();
+    held.names.retain(|name| seen.insert(name.clone()));
+    held.names.order_by_key(|name| {
+        let name = name.to_ascii_lowercase();
+        !URGENT_NAME_PARTS.iter().any(|part| name.contains(part))
+    });
+    held
+}
+
+impl HeldSecrets {
+    /// Whether there is a value, or any sign of one.
+    pub const fn is_possible(&self) -> bool {
+        self.has_sign || !self.names.is_empty()
+    }
+
+    /// Adds what the YAML of a scenario can hide from the patterns, by its quotes or its layout.
+    fn add_scenario(&mut self, scenario: &ParsedScenario) {
+        self.add_existing(&scenario.existing);
+        for text in scenario.files.values() {
+            self.add_command_or_file(text);
+        }
+        for command in scenario.operations.commands() {
+            self.add_command_or_file(command);
+        }
+
+        self.add_variables_and_steps(scenario);
+        for variant in scenario.plain_variants() {
+            self.add_variables_and_steps(&variant);
+        }
+    }
+
+    fn add_variables_and_steps(&mut self, scenario: &ParsedScenario) {
+        self.names.extend(scenario.environment.keys().cloned());
+        for step in &scenario.steps {
+            if let Action::Run { line, .. } = &step.action {
+                self.add_command_or_file(line);
+            }
+        }
+        for spec in &scenario.overrides.specs {
+            if let Some(flags) = &spec.update_flags {
+                self.add_command_or_file(flags);
+            }
+        }
+    }
+
+    fn add_existing(&mut self, existing: &Existing) {
+        for service in &existing.services {
+            for variable in &service.what.task_template.container_spec.env {
+                self.names
+                    .extend(variable.split('=').next().map(str::to_owned));
+            }
+        }
+        for object in existing.configs.iter().chain(&existing.secrets) {
+            if !object.what.data.is_empty() {
+                self.names.push(object.what.name.clone());
+            }
+        }
+
+        let mut histories = existing.snapshot.iter().flat_map(|it| it.services.values());
+        self.has_sign |= histories.any(|it| it.specs.iter().any(SpecPatch::has_variables));
+    }
+
+    fn add_command_or_file(&mut self, text: &str) {
+        self.has_sign |= SIGNS.iter().any(|sign| text.contains(sign));
+        self.add_text(text);
+    }
+
+    fn add_text(&mut self, text: &str) {
+        // A file that a line writes may stand in one quoted string.
+        let text = text
+            .replace("\\r", "")
+            .replace("\\\"", "\"")
+            .replace("\\n", "\n")
+            .replace('\r', "");
+        self.names
+            .extend(names_with_values(&text).into_iter().map(str::to_owned));
+
+        // A command may go on in the next line, or be a list of words.
+        let mut values = KnownValues::default();
+        values.add_credentials_in(&[text.replace("\\\n", " ")]);
+        values.add_lists(&text);
+        values.add_json(&text);
+
+        for (before, value) in values.with_texts_before() {
+            self.has_sign = true;
+            let name = credential_name(before);
+            if !is_public(name, before, value) {
+                self.names.push(name.to_owned());
+            }
+        }
+    }
+}
+
+/// Returns the word that points to a credential: its option, its key, or the start of its URL.
+fn credential_name(before: &str) -> &str {
+    let line = before.rsplit('\n').next().unwrap_or_default();
+    let mut words = line.rsplit(|letter: char| !is_name_letter(letter) && !":/".contains(letter));
+    let word = words.find(|word| word.contains(char::is_alphanumeric));
+    word.map_or(MASK, |it| it.trim_end_matches(':'))
+}
+
+/// Whether something only looks like a credential. A mask may hide too much, but a page that took
+/// these for secrets could store hardly any lesson.
+fn is_public(name: &str, before: &str, value: &str) -> bool {
+    let is_reference = REFERENCES.split(' ').any(|it| it == name);
+    let is_placeholder = value.starts_with('<') && value.ends_with('>');
+    let is_port = name == "-p"
+        && value
+            .split_once(':')
+            .is_some_and(|(port, _)| port.parse::<u16>().is_ok());
+    // A simulated swarm takes only the join tokens and unlock keys that it has generated itself.
+    let is_of_simulation = value.starts_with("SWMTKN-")
+        || value.starts_with("SWMKEY-")
+        || name == "--token" && before.contains("swarm join")
+        || before.ends_with("{token:");
+    is_reference || is_placeholder || is_port || is_of_simulation
+}
