@@ -3,22 +3,27 @@
 //! The page's build has packed that file. This module only puts a start document into it, which the
 //! page reads in `works/start-document.ts`.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::io::{self, Write as _};
 use std::path::Path;
 
 use serde::Serialize;
 use swarmlab_core::console::Console;
-use swarmlab_core::import::{may_hold_secrets, shows_credentials};
+use swarmlab_core::diagnostic::Diagnostics;
+use swarmlab_core::experiment::Experiment;
+use swarmlab_core::mask::{SharedContent, find_secrets};
+use swarmlab_core::pages::{BlockFailure, MarkdownPage, PlayedPage};
+use swarmlab_core::report::problems::{self, Problem};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::Budget;
+use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
 
 use crate::args::Color;
 use crate::commands::run::page;
 use crate::exit_code::ExitCode;
 use crate::files::{self, Readers};
-use crate::input;
 use crate::output::{self, complain};
+use crate::{input, mask};
 
 /// The name of the packed file among the files of the page.
 const PACKED_FILE: &str = "swarmlab.html";
@@ -47,6 +52,8 @@ struct Start {
     /// The names of the other files whose content it includes.
     included_files: Vec<String>,
     may_hold_secrets: bool,
+    /// What will fail for whoever opens it. It is no error, as a class may be meant to repair it.
+    failures: Vec<String>,
 }
 
 /// Writes the packed file of the page in `from`, or of the built-in page, to `target`.
@@ -79,6 +86,9 @@ pub(super) fn export(
     if !start.included_files.is_empty() {
         let names = start.included_files.join(", ");
         writeln!(output::stdout(color), "It includes {names}.")?;
+    }
+    for failure in &start.failures {
+        complain!("swarmlab: warning: {}: {failure}", start_path.display());
     }
     if start.may_hold_secrets {
         complain!(
@@ -129,6 +139,14 @@ fn read_scenario(path: &Path, color: Color) -> io::Result<Option<Start>> {
         return Ok(None);
     };
 
+    let failures = match scenario_failures(&cluster.scenario) {
+        Ok(failures) => failures,
+        Err(mistakes) => {
+            input::eprint_diagnostics(&mistakes, &text, &path.to_string_lossy(), color);
+            return Ok(None);
+        }
+    };
+
     // The author's own text keeps its comments.
     let yaml = if cluster.brought_files.is_empty() {
         text
@@ -136,10 +154,89 @@ fn read_scenario(path: &Path, color: Color) -> io::Result<Option<Start>> {
         cluster.scenario.to_yaml()
     };
     Ok(Some(Start {
-        may_hold_secrets: may_hold_secrets(&cluster.scenario) || shows_credentials(&yaml),
+        may_hold_secrets: find_secrets(&[SharedContent::Text(&yaml)]).is_possible(),
+        failures,
         document: StartDocument::Scenario { yaml },
         included_files: cluster.brought_files,
     }))
+}
+
+/// Runs a scenario or each of its variants, and describes what does not run as written. Fails if
+/// `run` would refuse the scenario.
+fn scenario_failures(scenario: &ParsedScenario) -> Result<Vec<String>, Diagnostics> {
+    let options = RunOptions::default();
+    if scenario.variant_names().next().is_none() {
+        return failed_commands(vec![(scenario.clone(), options)]);
+    }
+
+    let experiment = Experiment::of(scenario, &options)?.seeds(0);
+    let runs = scenario
+        .variant_names()
+        .filter_map(|name| experiment.replay(name, None));
+    let failures = failed_commands(runs.collect())?;
+    if failures.is_empty() {
+        // The verdict does not list missing files, but it knows of a change that cannot be made.
+        return Ok(experiment.run().verdict.failed);
+    }
+    Ok(failures)
+}
+
+/// Describes the commands of some runs that are invalid or lack a file, each once.
+fn failed_commands(runs: Vec<(ParsedScenario, RunOptions)>) -> Result<Vec<String>, Diagnostics> {
+    let mut failures = Vec::new();
+    for (mut variant, mut options) in runs {
+        variant.set_mask(mask::current());
+        options.forget_past = true;
+        let mut simulation = Simulation::start(&variant, &options)?;
+        simulation.run_to_end();
+
+        for failure in problems::of(&simulation, &[])
+            .iter()
+            .filter_map(describe_mistake)
+        {
+            if !failures.contains(&failure) {
+                failures.push(failure);
+            }
+        }
+    }
+    Ok(failures)
+}
+
+fn describe_mistake(problem: &Problem) -> Option<String> {
+    match problem {
+        Problem::Line(line) if !line.missing_files.is_empty() => {
+            let names = line.missing_files.join(", ");
+            Some(format!("{problem}\n  The export lacks {names}."))
+        }
+        _ => problem.is_mistake().then(|| problem.to_string()),
+    }
+}
+
+/// Describes the blocks of a page that fail, each with the output of its failed command.
+fn failed_blocks(played: PlayedPage) -> Vec<String> {
+    mask::update(|values| {
+        values.add_scenario(&played.session);
+        played.page.show_in(values);
+    });
+
+    let mut failures = Vec::new();
+    for (block, mut run) in played.page.blocks.iter().zip(played.runs) {
+        run.hide_values(&mask::current());
+        // The playground asks its reader for the value of a placeholder.
+        let failure = match &run.failure {
+            None | Some(BlockFailure::Unfilled(_) | BlockFailure::NotReached) => continue,
+            Some(failure) => failure,
+        };
+
+        let mut lines = vec![format!("line {}: {failure}", block.line)];
+        if let BlockFailure::Fails(line) = failure
+            && let Some(command) = run.commands.iter().rfind(|it| it.line == *line)
+        {
+            lines.extend(command.text.lines().map(str::to_owned));
+        }
+        failures.push(lines.join("\n  "));
+    }
+    failures
 }
 
 /// Reads a course page with its files. `None` if it is invalid; the errors have been printed.
@@ -147,7 +244,7 @@ fn read_page(path: &Path, color: Color) -> io::Result<Option<Start>> {
     let (markdown, page) = page::parse_file(path)?;
     let name = format!("the cluster of {}", path.display());
     let yaml = page::cluster_yaml(&page, path)?;
-    let Some(mut cluster) = Cluster::start(yaml, &name, path, color)? else {
+    let Some(cluster) = Cluster::start(yaml, &name, path, color)? else {
         return Ok(None);
     };
     if let Some(file) = cluster.brought_files.first() {
@@ -156,35 +253,64 @@ fn read_page(path: &Path, color: Color) -> io::Result<Option<Start>> {
         )));
     }
 
-    // Only a run tells which files the commands read.
-    let loader = input::loader().beside(path);
-    let mut files = BTreeMap::new();
-    let mut refusal = None;
-    page.play(&mut cluster.console, &mut |console, line| {
-        let names = page::bring_line_files(&loader, console, line)
-            .inspect_err(|why| refusal = Some(why.clone()))?;
-        for name in names {
-            let is_folder = name.ends_with('/');
-            if !is_folder && let Ok(Some(text)) = loader.read(&name) {
-                files.insert(name, text);
-            }
-        }
-        Ok(())
-    });
-    if let Some(why) = refusal {
-        return Err(io::Error::other(format!("{}: {why}", path.display())));
-    }
+    let mut failures = scenario_failures(&cluster.scenario).map_err(mask::error_of)?;
+    let begins_ns = page.begins_ns;
+    let (played, files) = play_page(page, &markdown, cluster.console, path)?;
 
-    let session = cluster.console.saved();
+    let mut contents = vec![
+        SharedContent::Scenario(&played.session),
+        SharedContent::Text(&markdown),
+    ];
+    contents.extend(files.values().map(|text| SharedContent::Text(text)));
+    let may_hold_secrets = find_secrets(&contents).is_possible();
+
+    failures.extend(failed_blocks(played));
     Ok(Some(Start {
         included_files: files.keys().cloned().collect(),
-        may_hold_secrets: may_hold_secrets(&session) || shows_credentials(&markdown),
+        may_hold_secrets,
+        failures,
         document: StartDocument::Page {
             markdown,
             files,
-            begins_ns: page.begins_ns,
+            begins_ns,
         },
     }))
+}
+
+/// Plays a page as `run` does. Also returns the files that its commands read, which only a run
+/// tells.
+fn play_page(
+    page: MarkdownPage,
+    markdown: &str,
+    console: Console,
+    path: &Path,
+) -> io::Result<(PlayedPage, BTreeMap<String, String>)> {
+    let loader = input::loader().beside(path);
+    let files = RefCell::new(BTreeMap::new());
+    let refusal = RefCell::new(None);
+
+    let start_on = |yaml: &str| {
+        let (scenario, _) = input::parse_beside(yaml, &[], path).ok()?.ok()?;
+        Console::start(scenario, Budget::RUN).ok()
+    };
+    let played = page.play_with_fallback(Some(markdown), console, &start_on, &|page, console| {
+        page.play(console, &mut |console, line| {
+            let names = page::bring_line_files(&loader, console, line)
+                .inspect_err(|why| *refusal.borrow_mut() = Some(why.clone()))?;
+            for name in names {
+                let is_folder = name.ends_with('/');
+                if !is_folder && let Ok(Some(text)) = loader.read(&name) {
+                    files.borrow_mut().insert(name, text);
+                }
+            }
+            Ok(())
+        })
+    });
+
+    match refusal.into_inner() {
+        Some(why) => Err(io::Error::other(format!("{}: {why}", path.display()))),
+        None => Ok((played, files.into_inner())),
+    }
 }
 
 /// A scenario that is known to start.

@@ -124,6 +124,53 @@ fn values_of_variables_get_a_warning() {
 }
 
 #[test]
+fn the_secret_of_a_variant_gets_a_warning() {
+    let yaml = "cluster: {managers: 1}
+variants: [{name: a}, {name: b, set: ['if=printf plum | docker secret create word -']}]";
+    let printed = Folder::with(&[("a.yaml", yaml)]).export("class.html a.yaml", 0);
+    assert!(printed.contains("may hold the values"), "{printed}");
+}
+
+#[test]
+fn a_file_that_the_export_lacks_is_named() {
+    let deploy = "docker stack deploy -d -c shop.yml shop";
+    let steps = format!("steps: [{{run: {deploy}}}]");
+    let folder = Folder::with(&[
+        (
+            "shop.yml",
+            &format!("{STACK}configs: {{site: {{file: site.conf}}}}"),
+        ),
+        ("a.yaml", &format!("cluster: {{managers: 1}}\n{steps}")),
+        (
+            "b.yaml",
+            &format!("cluster: {{managers: 1}}\nvariants: [{{name: a}}, {{name: b, {steps}}}]"),
+        ),
+        ("a.md", &format!("```sh\n{deploy}\n```\n")),
+        (
+            "meant.md",
+            &format!("<!-- swarmlab fails -->\n```sh\n{deploy}\n```\n"),
+        ),
+    ]);
+
+    for (name, is_named) in [
+        ("a.yaml", true),
+        ("b.yaml", true),
+        ("a.md", true),
+        ("meant.md", false),
+    ] {
+        let printed = folder.export(&format!("class.html {name}"), 0);
+        assert_eq!(printed.contains("site.conf"), is_named, "{printed}");
+    }
+}
+
+#[test]
+fn a_change_that_cannot_be_made_gets_a_warning() {
+    let yaml = "cluster: {managers: 1}\nvariants: [{name: a}, {name: b, set: [web.replicas=3]}]";
+    let printed = Folder::with(&[("a.yaml", yaml)]).export("class.html a.yaml", 0);
+    assert!(printed.contains("no service `web`"), "{printed}");
+}
+
+#[test]
 fn nothing_is_written_after_a_mistake() {
     let long_text = "word\n".repeat(600_001);
     let folder = Folder::with(&[
