@@ -124,7 +124,7 @@ fn operations_overlap_only_with_faults() {
 fn a_single_replica_is_scaled_unless_it_has_data_or_must_stay_single() {
     let lab = Lab::new(
         "cluster: {managers: [{name: m, availability: drain}], workers: 2}
-operations: {only: [scale]}
+operations: {except: [maintain, outage, update, rollback, join, grow]}
 expect: [{always: {from: 10s}, service: cron, serving: {at_most: 1}}]
 steps:
 - run: for name in api cron; do docker service create -d --name $name nginx; done
@@ -133,6 +133,14 @@ steps:
     let findings = search(&lab, 1, |it| it.only_expected = false);
     assert_eq!(format!("{:?}", findings.operations), "[scale api]");
     assert!(findings.hold(), "{findings}");
+
+    // Once the kind is named, only the mount keeps a replica single.
+    let findings = search(&lab.only(["scale".parse().expect("a kind")]), 1, |_| {});
+    assert_eq!(
+        format!("{:?}", findings.operations),
+        "[scale api, scale cron]"
+    );
+    assert!(!findings.hold(), "{findings}");
 }
 
 #[test]
