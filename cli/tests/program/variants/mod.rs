@@ -6,6 +6,7 @@ mod compare;
 mod events;
 mod experiments;
 pub(crate) mod questions;
+mod rules;
 mod sweep;
 mod true_causes;
 pub(crate) mod what_if;

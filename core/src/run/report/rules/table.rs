@@ -37,7 +37,7 @@ macro_rules! rules {
                 match self { $(Self::$name => $korean,)* }
             }
 
-            /// Where Docker's manual or SwarmKit has the rule.
+            /// Where Docker's manual, SwarmKit or Moby has the rule.
             pub const fn source(self) -> &'static str {
                 match self { $(Self::$name => $source,)* }
             }
@@ -53,232 +53,232 @@ macro_rules! rules {
 rules! {
     Autolock "autolock" in "Managers",
         en: "With autolock, a manager that restarts takes no part until somebody unlocks it.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "자동 잠금을 켜면, 재시작한 매니저는 잠금을 풀 때까지 스웜에 참여하지 않습니다.",
+        source: "Docker's manual, Lock your swarm to protect its encryption key > Unlock a swarm",
+        question: "--if 'docker swarm update --autolock; reboot manager1'";
     NewCluster "new-cluster" in "Managers",
         en: "`--force-new-cluster` makes one manager the only one, and keeps the services.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "`--force-new-cluster`는 매니저를 하나만 남기고, 서비스는 그대로 둡니다.",
+        source: "Docker's manual, Administer and maintain a swarm of Docker Engines > Recover from losing the quorum",
+        question: "--nodes 2+1 --if 'crash manager2; @manager1 docker swarm init --force-new-cluster'";
     Quorum "quorum" in "Managers",
         en: "A change needs more than half of the managers, but running tasks need none.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "변경에는 매니저 과반수가 필요하지만, 태스크는 매니저 없이도 계속 실행됩니다.",
+        source: "Docker's manual, Administer and maintain a swarm of Docker Engines > Maintain the quorum of managers",
+        question: "--nodes 3+2 --if 'crash manager1+manager2'";
     LocalVolume "local-volume" in "Data",
-        en: "A local volume stays on its node, so a task that moves does not find its data.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "A local volume stays on its node, so a new task on another node does not find the data.",
+        ko: "로컬 볼륨은 원래 노드에 남으므로, 다른 노드의 새 태스크는 그 데이터를 볼 수 없습니다.",
+        source: "Docker's manual, Deploy services to a swarm > Data volumes",
+        question: "--set web.mount=src=data,dst=/data --if 'drain worker1'";
     ContainerData "container-data" in "Data",
-        en: "Data outside of a named volume or a bind mount is lost when its task is replaced.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Data is lost with its task, unless it is in a named volume or a bind mount.",
+        ko: "이름 있는 볼륨이나 바인드 마운트에 두지 않은 데이터는 태스크와 함께 사라집니다.",
+        source: "Docker's manual, Deploy services to a swarm > Give a service access to volumes or bind mounts",
+        question: "--set web.mount=dst=/data --if 'kill web.1'";
     VolumesStay "volumes-stay" in "Data",
         en: "Removing a service or a stack removes its containers, but not its named volumes.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "서비스나 스택을 제거하면 컨테이너는 사라지지만, 이름 있는 볼륨은 남습니다.",
+        source: "Docker's manual, Deploy services to a swarm > Data volumes",
+        question: "--set web.mount=src=data,dst=/data --if 'docker service rm web'";
     PlainContainers "plain-containers" in "Tasks",
-        en: "Swarm looks after its tasks only, and neither moves nor stops any other container.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Swarm looks after its own tasks only, and does not stop or replace other containers.",
+        ko: "스웜은 자신의 태스크만 관리하며, 다른 컨테이너는 중지하거나 교체하지 않습니다.",
+        source: "Docker's manual, Drain a node on the swarm",
+        question: "--if '@worker1 docker run -d nginx; drain worker1'";
     RestartAttempts "restart-attempts" in "Tasks",
-        en: "Each replacement uses one of the restart attempts, and after the last, none follows.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Once a replica has used up its restart attempts, Swarm no longer replaces its task.",
+        ko: "레플리카가 재시작 횟수를 다 쓰면, 스웜은 그 태스크를 더 이상 교체하지 않습니다.",
+        source: "SwarmKit, `shouldRestart` in `manager/orchestrator/restart/restart.go`",
+        question: "--set web.restart-max-attempts=1 --if 'kill web.1; tick 20s; kill web.1'";
     RestartCondition "restart-condition" in "Tasks",
-        en: "The restart condition `on-failure` replaces no task that exits with 0, and `none` no task at all.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "With `on-failure`, a task that exits with 0 is not restarted, and with `none`, no task is.",
+        ko: "`on-failure`는 코드 0으로 끝난 태스크를, `none`은 어떤 태스크도 재시작하지 않습니다.",
+        source: "SwarmKit, `shouldRestart` in `manager/orchestrator/restart/restart.go`",
+        question: "--set web.restart-condition=none --if 'kill web.1'";
     UpdatePauses "update-pauses" in "Updates",
-        en: "By default, an update pauses when a new task fails, and undoes nothing.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "By default, an update pauses when a new task fails early, and undoes nothing.",
+        ko: "새 태스크가 곧 실패하면 업데이트는 기본적으로 멈추며, 되돌리지는 않습니다.",
+        source: "Docker's manual, Deploy services to a swarm > Configure a service's update behavior",
+        question: "--if 'docker service update --entrypoint false web'";
     UpdateRollsBack "update-rolls-back" in "Updates",
-        en: "With the failure action `rollback`, a failed new task brings the previous version back.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "With the failure action `rollback`, a failed update goes back to the previous version.",
+        ko: "실패 시 동작이 `rollback`이면, 실패한 업데이트는 이전 버전으로 돌아갑니다.",
+        source: "Docker's manual, Deploy services to a swarm > Automatically roll back if an update fails",
+        question: "--if 'docker service update --entrypoint false --update-failure-action rollback web'";
     UpdateContinues "update-continues" in "Updates",
         en: "With the failure action `continue`, an update replaces good tasks although the new ones fail.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "실패 시 동작이 `continue`이면, 새 태스크가 실패해도 정상 태스크를 계속 교체합니다.",
+        source: "SwarmKit, `Run` in `manager/orchestrator/update/updater.go`",
+        question: "--if 'docker service update --entrypoint false --update-failure-action continue web'";
     Reservations "reservations" in "Placement",
         en: "A task stays pending until a node has room for what it reserves, whatever its limits are.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "태스크는 자원 제한과 상관없이, 예약량만큼 여유가 있는 노드가 생길 때까지 대기합니다.",
+        source: "SwarmKit, `ResourceFilter.Check` in `manager/scheduler/filter.go`",
+        question: "--if 'docker service create --reserve-memory 1T nginx'";
     HostPorts "host-ports" in "Placement",
-        en: "Only one task on each node can publish a port in host mode.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Two tasks on one node cannot publish the same port in host mode.",
+        ko: "한 노드의 두 태스크는 같은 포트를 호스트 모드로 공개할 수 없습니다.",
+        source: "SwarmKit, `HostPortFilter.Check` in `manager/scheduler/filter.go`",
+        question: "--if 'docker service create --replicas 4 -p mode=host,published=81,target=80 nginx'";
     MaxPerNode "max-per-node" in "Placement",
-        en: "A task stays pending while each suitable node has its maximum of replicas.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "A task stays pending while every suitable node already has as many replicas as allowed.",
+        ko: "조건에 맞는 노드가 모두 노드당 최대 레플리카 수를 채우면 태스크는 대기합니다.",
+        source: "SwarmKit, `MaxReplicasFilter.Check` in `manager/scheduler/filter.go`",
+        question: "--set web.replicas-max-per-node=1 --if 'docker service scale web=4'";
     Constraints "constraints" in "Placement",
         en: "A task runs only on a node that meets its constraints, and otherwise stays pending.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "태스크는 제약 조건에 맞는 노드에서만 실행되며, 그런 노드가 없으면 대기합니다.",
+        source: "Docker's manual, Deploy services to a swarm > Placement constraints",
+        question: "--if 'docker service create --constraint node.labels.disk==ssd nginx'";
     Pending "pending" in "Placement",
         en: "A task stays pending until a node meets all its needs.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "조건에 맞는 노드가 생길 때까지 태스크는 대기합니다.",
+        source: "Docker's manual, How services work > Pending services",
+        question: "--nodes 1+0 --if 'drain manager1'";
     UpdateWaits "update-waits" in "Updates",
         en: "An update waits, without a time limit, until its new task runs or fails.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "업데이트는 새 태스크가 실행되거나 실패할 때까지 시간 제한 없이 기다립니다.",
+        source: "SwarmKit, `updateTask` in `manager/orchestrator/update/updater.go`",
+        question: "--if 'docker service update --reserve-memory 1T web'";
     StaleCount "stale-count" in "Nodes",
-        en: "Docker lists the tasks of a lost node as running, until that node is back or removed.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Docker lists a lost node's tasks as running for a day, unless the node returns or is removed.",
+        ko: "연결이 끊긴 노드가 돌아오거나 제거되지 않으면, 그 태스크는 하루 동안 실행 중으로 표시됩니다.",
+        source: "SwarmKit, `moveTasksToOrphaned` in `manager/dispatcher/dispatcher.go`",
+        question: "--if 'crash worker1; tick 1m; docker service ls'";
     NoHealthCheck "no-health-check" in "Requests",
-        en: "Without a health check, Swarm takes a task to work as soon as its process runs.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Without a health check, a task gets requests as soon as it starts, even if it cannot answer.",
+        ko: "헬스 체크가 없으면, 태스크는 응답할 수 없어도 시작하자마자 요청을 받습니다.",
+        source: "Moby, `Start` in `daemon/cluster/executor/container/controller.go`",
+        question: "--set images.nginx.warm_up=5s --if 'kill web.1'";
     Unhealthy "unhealthy" in "Tasks",
-        en: "A task that fails its health check is stopped, and counts as failed.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Swarm stops a task once its health check marks it as unhealthy.",
+        ko: "헬스 체크에서 비정상으로 판정되면 스웜은 그 태스크를 중지합니다.",
+        source: "Moby, `Wait` in `daemon/cluster/executor/container/controller.go`",
+        question: "--set web.health-check=on --if 'unhealthy web.1'";
     NoAutoscaling "no-autoscaling" in "Requests",
         en: "Swarm never adds replicas by itself, however busy the tasks are.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "태스크가 아무리 바빠도 스웜은 스스로 레플리카를 늘리지 않습니다.",
+        source: "SwarmKit, `reconcile` in `manager/orchestrator/replicated/services.go`",
+        question: "--set images.nginx.capacity=1 --vary traffic=100x";
     Overlay "overlay" in "Requests",
-        en: "Requests cross the overlay network, but only heartbeats decide whether a node is Ready.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "A node stays Ready while its heartbeats arrive, even if its overlay network is broken.",
+        ko: "오버레이 네트워크가 끊겨도 하트비트가 도착하는 한 노드는 Ready 상태입니다.",
+        source: "Docker's manual, Manage swarm service networks > Swarm and types of traffic",
+        question: "--if 'block-data worker1'";
     HostMode "host-mode" in "Requests",
-        en: "A port in host mode is open only on the nodes that run a task.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "A port in host mode is open only on the nodes that run a task of the service.",
+        ko: "호스트 모드의 포트는 그 서비스의 태스크가 실행 중인 노드에서만 열립니다.",
+        source: "Docker's manual, Use Swarm mode routing mesh > Bypass the routing mesh",
+        question: "--measure requests --set web.publish=mode=host,published=81,target=80 --if 'docker service scale web=1'";
     OutOfReach "out-of-reach" in "Nodes",
-        en: "The managers replace the tasks of a node that they cannot reach, but cannot stop its containers.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "The managers give up the tasks of a node that they cannot reach, but cannot stop its containers.",
+        ko: "매니저는 연결되지 않는 노드의 태스크를 포기하지만, 그 컨테이너를 중지하지는 못합니다.",
+        source: "SwarmKit, `Restart` in `manager/orchestrator/restart/restart.go`",
+        question: "--if 'partition worker1'";
     Drain "drain" in "Nodes",
-        en: "A drain stops all tasks of the node at once, and only then starts their replacements elsewhere.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "A drain stops all tasks of the node at once, without waiting for their replacements.",
+        ko: "드레인은 대체 태스크를 기다리지 않고 노드의 모든 태스크를 한꺼번에 중지합니다.",
+        source: "Docker's manual, Drain a node on the swarm",
+        question: "--if 'drain worker1'";
     Pause "pause" in "Nodes",
         en: "A paused node keeps its tasks, but gets no new ones.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "일시 중지된 노드는 기존 태스크를 유지하지만, 새 태스크는 받지 않습니다.",
+        source: "Docker's manual, Manage nodes in a swarm > List nodes",
+        question: "--if 'docker node update --availability pause worker1; docker service scale web=6'";
     Leave "leave" in "Nodes",
         en: "A node that leaves the swarm stays listed as Down until somebody removes it.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "스웜을 떠난 노드는 제거할 때까지 목록에 Down으로 남습니다.",
+        source: "Docker's manual, Manage nodes in a swarm > Leave the swarm",
+        question: "--if '@worker1 docker swarm leave'";
     Election "election" in "Managers",
-        en: "When the leader is lost, nothing can be changed until the other managers have elected a new one.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Without a leader, nothing can be changed until the managers elect one.",
+        ko: "리더가 없으면 새 리더를 뽑을 때까지 아무것도 바꿀 수 없습니다.",
+        source: "Docker's manual, Manage nodes in a swarm > List nodes",
+        question: "--nodes 3+2 --if 'crash leader'";
     Majority "majority" in "Managers",
         en: "A leader needs the votes of more than half of all managers.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "리더가 되려면 전체 매니저 과반수의 표가 필요합니다.",
+        source: "Docker's manual, Raft consensus in swarm mode",
+        question: "--nodes 3+2 --if 'crash manager2'";
     Heartbeats "heartbeats" in "Nodes",
         en: "Swarm notices a dead node only by its missing heartbeats.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "스웜은 하트비트가 끊겨야 노드 장애를 알아챕니다.",
+        source: "SwarmKit, `register` in `manager/dispatcher/dispatcher.go`",
+        question: "--if 'crash worker1'";
     NoRebalancing "no-rebalancing" in "Placement",
         en: "Running tasks do not move to a node that becomes available.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "쓸 수 있는 노드가 늘어도 실행 중인 태스크는 옮겨지지 않습니다.",
+        source: "Docker's manual, Administer and maintain a swarm of Docker Engines > Force the swarm to rebalance",
+        question: "--if 'drain worker1; activate worker1'";
     Global "global" in "Placement",
         en: "A global service has one task on each available node that suits it.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "글로벌 서비스는 조건에 맞고 쓸 수 있는 노드마다 태스크를 하나씩 둡니다.",
+        source: "Docker's manual, Deploy services to a swarm > Replicated or global services",
+        question: "--if 'docker service create --mode global nginx'";
     Rollback "rollback" in "Updates",
-        en: "A rollback is one more update, back to the spec before the last change.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "A rollback is one more update, back to the settings before the last change.",
+        ko: "롤백은 마지막 변경 전의 설정으로 돌아가는 또 한 번의 업데이트입니다.",
+        source: "Docker's manual, Deploy services to a swarm > Roll back to the previous version of a service",
+        question: "--if 'docker service update --env-add A=1 web; docker service rollback web'";
     Jobs "jobs" in "Tasks",
-        en: "The tasks of a job run until they exit with 0, and are not started again after that.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "A task of a job is done once it exits with 0, and is not started again.",
+        ko: "잡의 태스크는 코드 0으로 끝나면 완료되며, 다시 시작되지 않습니다.",
+        source: "SwarmKit, `shouldRestart` in `manager/orchestrator/restart/restart.go`",
+        question: "--if 'docker service create --mode replicated-job alpine true'";
     Restart "restart" in "Tasks",
-        en: "When the container of a task ends, Swarm starts a new task after the restart delay.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "By default, when a task's container ends, Swarm starts a new task after the restart delay.",
+        ko: "태스크의 컨테이너가 끝나면, 스웜은 기본적으로 재시작 지연 후에 새 태스크를 시작합니다.",
+        source: "SwarmKit, `Restart` in `manager/orchestrator/restart/restart.go`",
+        question: "--if 'kill web.1'";
     StopFirst "stop-first" in "Updates",
         en: "By default, an update stops each old task before it starts the new one.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "업데이트는 기본적으로 이전 태스크를 중지한 뒤에 새 태스크를 시작합니다.",
+        source: "SwarmKit, `updateTask` in `manager/orchestrator/update/updater.go`",
+        question: "--if 'docker service update --force web'";
     StartFirst "start-first" in "Updates",
         en: "With `start-first`, an old task is stopped only once its replacement runs.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "`start-first`에서는 새 태스크가 실행된 뒤에야 이전 태스크를 중지합니다.",
+        source: "SwarmKit, `updateTask` in `manager/orchestrator/update/updater.go`",
+        question: "--if 'docker service update --force --update-order start-first web'";
     Batches "batches" in "Updates",
-        en: "An update replaces as many tasks at once as its parallelism says, with its delay in between.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Parallelism sets how many tasks are updated at once, and the delay sets the wait in between.",
+        ko: "병렬 수는 한 번에 업데이트할 태스크 수를, 지연은 그 사이에 기다릴 시간을 정합니다.",
+        source: "Docker's manual, Deploy services to a swarm > Configure a service's update behavior",
+        question: "--set update=web --vary web.update-parallelism=1,3";
     HealthGate "health-gate" in "Requests",
-        en: "A task with a health check gets requests only once the check has passed.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Swarm sends requests to a task with a health check only once that check has passed.",
+        ko: "헬스 체크가 있으면, 스웜은 이를 통과한 뒤에야 태스크에 요청을 보냅니다.",
+        source: "Moby, `Start` in `daemon/cluster/executor/container/controller.go`",
+        question: "--set kill=web.1 --vary web.health-check=on";
     MeshDelay "mesh-delay" in "Requests",
-        en: "Requests still go to a dead node until the other nodes or the load balancer notice.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Requests still go to a lost node until the other nodes or the load balancer notice.",
+        ko: "다른 노드나 로드 밸런서가 알아챌 때까지 요청은 연결이 끊긴 노드로도 갑니다.",
+        source: "Moby, `NotifyLeave` in `libnetwork/networkdb/event_delegate.go`",
+        question: "--measure requests --if 'crash worker1'";
     ScaleDown "scale-down" in "Placement",
-        en: "Scaling down removes tasks from the nodes that have the most of that service.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Scaling down takes running tasks first from the nodes that have the most of that service.",
+        ko: "레플리카를 줄이면, 그 서비스의 태스크가 가장 많은 노드부터 실행 중인 태스크를 제거합니다.",
+        source: "SwarmKit, `reconcile` in `manager/orchestrator/replicated/services.go`",
+        question: "--set web.replicas=4 --if 'docker service scale web=3'";
     Preferences "preferences" in "Placement",
         en: "A spread preference divides the tasks evenly among the values of a label, as far as it can.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "분산 선호는 레이블 값마다 태스크를 가능한 한 고르게 나눕니다.",
+        source: "Docker's manual, Deploy services to a swarm > Placement preferences",
+        question: "--set node-label=worker1:zone=a --set web.placement-pref=spread=node.labels.zone --if 'docker service scale web=8'";
     Spread "spread" in "Placement",
         en: "The scheduler spreads tasks over the nodes that can take them.",
-        ko: "",
-        source: "",
-        question: "";
+        ko: "스케줄러는 조건에 맞는 노드에 태스크를 분산합니다.",
+        source: "SwarmKit, `scheduleTaskGroup` in `manager/scheduler/scheduler.go`",
+        question: "--if 'docker service scale web=6'";
     RoutingMesh "routing-mesh" in "Requests",
-        en: "Every node answers on a published port, and forwards to a task wherever it runs.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "By default, every node answers on a published port, and forwards to a task wherever it runs.",
+        ko: "기본적으로 모든 노드가 공개 포트로 요청을 받아, 태스크가 어디에 있든 전달합니다.",
+        source: "Docker's manual, Use Swarm mode routing mesh > Publish a port for a service",
+        question: "--set web.replicas=1 --if 'curl worker1'";
     Replacement "replacement" in "Tasks",
-        en: "A task never moves or changes, but a new one takes its place.",
-        ko: "",
-        source: "",
-        question: "";
+        en: "Swarm never moves or changes a task, but replaces it with a new one.",
+        ko: "스웜은 태스크를 옮기거나 바꾸지 않고, 새 태스크로 교체합니다.",
+        source: "Docker's manual, Swarm mode key concepts > Services and tasks",
+        question: "--if 'docker service update --env-add A=1 web'";
 }

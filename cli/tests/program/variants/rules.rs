@@ -1,0 +1,228 @@
+//! A report states a rule of Swarm if its run has followed that rule, and not otherwise.
+
+use serde_json::Value;
+use swarmlab_core::experiment::SwarmRule;
+
+use crate::run;
+use crate::variants::what_if::words;
+
+/// For each rule, a run that resembles its question, but that the rule does not explain.
+const NEAR_MISSES: &[(SwarmRule, &str)] = &[
+    (SwarmRule::Autolock, "--if 'reboot manager1'"),
+    (
+        SwarmRule::NewCluster,
+        "--nodes 2+1 --if 'crash manager2; @manager1 docker swarm init'",
+    ),
+    (
+        SwarmRule::Quorum,
+        "--nodes 5+2 --if 'crash manager1+manager2'",
+    ),
+    (
+        SwarmRule::LocalVolume,
+        "--nodes 1+0 --set web.mount=src=data,dst=/data --set web.replicas=1 --if 'kill web.1'",
+    ),
+    (
+        SwarmRule::ContainerData,
+        "--set web.mount=src=data,dst=/data --if 'kill web.1'",
+    ),
+    (
+        SwarmRule::VolumesStay,
+        "--set web.mount=dst=/data --if 'docker service rm web'",
+    ),
+    (
+        SwarmRule::PlainContainers,
+        "--if '@worker2 docker run -d nginx; drain worker1'",
+    ),
+    (
+        SwarmRule::RestartAttempts,
+        "--set web.restart-max-attempts=2 --if 'kill web.1; tick 20s; kill web.1'",
+    ),
+    (
+        SwarmRule::RestartCondition,
+        "--set web.restart-condition=on-failure --if 'kill web.1'",
+    ),
+    (
+        SwarmRule::UpdatePauses,
+        "--if 'docker service update --entrypoint false --update-failure-action rollback web'",
+    ),
+    (
+        SwarmRule::UpdateRollsBack,
+        "--if 'docker service update --force --update-failure-action rollback web'",
+    ),
+    (
+        SwarmRule::UpdateContinues,
+        "--if 'docker service update --force --update-failure-action continue web'",
+    ),
+    (
+        SwarmRule::Reservations,
+        "--if 'docker service create --limit-memory 1T nginx'",
+    ),
+    (
+        SwarmRule::HostPorts,
+        "--if 'docker service create --replicas 4 -p mode=host,target=80 nginx'",
+    ),
+    (
+        SwarmRule::MaxPerNode,
+        "--set web.replicas-max-per-node=2 --if 'docker service scale web=4'",
+    ),
+    (
+        SwarmRule::Constraints,
+        "--if 'docker service create --placement-pref spread=node.labels.disk nginx'",
+    ),
+    (SwarmRule::Pending, "--nodes 1+1 --if 'drain manager1'"),
+    (
+        SwarmRule::UpdateWaits,
+        "--if 'docker service update --reserve-memory 1G web'",
+    ),
+    (
+        SwarmRule::StaleCount,
+        "--if 'drain worker1; tick 1m; docker service ls'",
+    ),
+    (
+        SwarmRule::NoHealthCheck,
+        "--set images.nginx.warm_up=5s --set web.health-check=on --if 'kill web.1'",
+    ),
+    (
+        SwarmRule::Unhealthy,
+        "--set web.health-check=on --if 'kill web.1'",
+    ),
+    (
+        SwarmRule::NoAutoscaling,
+        "--set images.nginx.capacity=1 --vary traffic=2x",
+    ),
+    (SwarmRule::Overlay, "--if 'crash worker1'"),
+    (
+        SwarmRule::HostMode,
+        "--measure requests --set web.publish=81:80 --if 'docker service scale web=1'",
+    ),
+    (SwarmRule::OutOfReach, "--if 'crash worker1'"),
+    (
+        SwarmRule::Drain,
+        "--if 'docker node update --availability pause worker1'",
+    ),
+    (SwarmRule::Pause, "--if 'freeze worker1'"),
+    (SwarmRule::Leave, "--if 'stop-engine worker1'"),
+    (SwarmRule::Election, "--nodes 3+2 --if 'crash manager2'"),
+    (SwarmRule::Majority, "--nodes 3+2 --if 'crash worker2'"),
+    (SwarmRule::Heartbeats, "--if 'drain worker1'"),
+    (
+        SwarmRule::NoRebalancing,
+        "--set web.mode=global --if 'drain worker1; activate worker1'",
+    ),
+    (
+        SwarmRule::Global,
+        "--if 'docker service create --replicas 3 nginx'",
+    ),
+    (SwarmRule::Rollback, "--if 'docker service rollback web'"),
+    (SwarmRule::Jobs, "--if 'docker service create alpine true'"),
+    (
+        SwarmRule::Restart,
+        "--set web.restart-condition=none --if 'kill web.1'",
+    ),
+    (
+        SwarmRule::StopFirst,
+        "--if 'docker service update --force --update-order start-first web'",
+    ),
+    (
+        SwarmRule::StartFirst,
+        "--if 'docker service update --update-order start-first web'",
+    ),
+    (
+        SwarmRule::Batches,
+        "--set web.update-parallelism=2 --if 'docker service scale web=6'",
+    ),
+    (
+        SwarmRule::HealthGate,
+        "--set kill=web.1 --vary images.nginx.warm_up=5s",
+    ),
+    (
+        SwarmRule::MeshDelay,
+        "--measure requests --if 'drain worker1'",
+    ),
+    (SwarmRule::ScaleDown, "--if 'docker service scale web=0'"),
+    (
+        SwarmRule::Preferences,
+        "--set node-label=worker1:zone=a --if 'docker service scale web=8'",
+    ),
+    (
+        SwarmRule::Spread,
+        "--set web.constraint=node.hostname==worker1 --if 'docker service scale web=6'",
+    ),
+    (
+        SwarmRule::RoutingMesh,
+        "--set web.publish=mode=host,published=81,target=80 --if 'curl worker1:81'",
+    ),
+    (
+        SwarmRule::Replacement,
+        "--if 'docker service update --label-add a=1 web'",
+    ),
+];
+
+/// Returns the sentence with which a report states the rule or bug `id`, in any of its variants.
+fn stated(id: &str, question: &str, input: &str) -> Option<String> {
+    let line = format!("run --seeds 3 --format json {question}");
+    let (out, error, code) = run(&words(&line), input);
+    assert_eq!(code, Some(0), "{question}: {error}{out}");
+
+    let report: Value = serde_json::from_str(&out).expect("JSON");
+    let variants = report["variants"].as_array().expect("variants");
+    assert!(
+        variants.iter().any(|it| it["shown_run"].is_object()),
+        "{question} shows no run"
+    );
+
+    let rule = variants
+        .iter()
+        .filter_map(|it| it["shown_run"]["rules"].as_array())
+        .flatten()
+        .find(|it| it["id"] == id)?;
+    Some(rule["en"].as_str().expect("a sentence").to_owned())
+}
+
+#[test]
+fn each_rule_is_stated_for_its_question() {
+    for rule in SwarmRule::ALL {
+        let question = rule.question();
+        let sentence = stated(rule.id(), question, "");
+        assert_eq!(sentence.as_deref(), Some(rule.english()), "{question}");
+    }
+}
+
+#[test]
+fn no_rule_is_stated_for_its_near_miss() {
+    for &rule in SwarmRule::ALL {
+        let Some(&(_, question)) = NEAR_MISSES.iter().find(|it| it.0 == rule) else {
+            panic!("{rule:?} needs an entry in NEAR_MISSES");
+        };
+        assert_eq!(stated(rule.id(), question, ""), None, "{question}");
+    }
+}
+
+#[test]
+fn each_rule_fits_a_line_and_has_korean_and_a_source() {
+    for rule in SwarmRule::ALL {
+        let has_hangul = rule.korean().chars().any(|it| ('가'..='힣').contains(&it));
+        assert!(has_hangul, "{rule:?} lacks Korean");
+        assert!(rule.english().len() <= 96, "{rule:?} is too long");
+        assert!(!rule.source().is_empty(), "{rule:?} lacks a source");
+    }
+}
+
+/// The bug is moby/moby#51657.
+#[test]
+fn a_bug_is_named_until_the_version_that_mends_it() {
+    let stated_with = |version: &str| {
+        let scenario = format!(
+            "cluster:
+  managers: [{{name: manager1, engine_version: {version}}}]
+  workers: [{{name: worker1, engine_version: {version}}}]
+steps: [run: docker service create -d --name web --replicas 2 -p 80:80 nginx]"
+        );
+        let question = "- --if 'docker service update --publish-add 81:80 web'";
+        stated("port-change-loses-tasks", question, &scenario)
+    };
+
+    let sentence = stated_with("28.2.2").expect("the bug is named");
+    assert!(sentence.contains("Docker 29.7.0"), "{sentence}");
+    assert_eq!(stated_with("29.7.0"), None);
+}
