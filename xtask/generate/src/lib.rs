@@ -11,6 +11,7 @@ mod findings_page;
 mod message_codes;
 mod programs_page;
 mod proxy_keys_page;
+mod rules_page;
 mod scenario_page;
 mod typescript;
 
@@ -79,6 +80,7 @@ pub fn pages() -> Vec<Page> {
         Page::new("docs/reference/findings.md", findings_page::text()),
         Page::new("docs/reference/choices.md", choices_page::text()),
         Page::new("docs/reference/engine-bugs.md", engine_bugs_page::text()),
+        Page::new("docs/reference/rules.md", rules_page::text()),
         Page::new("docs/reference/proxy-keys.md", proxy_keys_page::text()),
         Page::new("docs/reference/programs.md", programs_page::text()),
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
