@@ -1,13 +1,12 @@
 <script lang="ts">
   /** What the narrator says. A line that teaches is the large one, and what has just happened then stands small beside it. */
   import { first, shownTitle } from "../examples/scenarios";
-  import { eventText, t } from "../messages";
+  import { eventText, language, t } from "../messages";
   import Content from "../pages/Content.svelte";
   import type { Reader } from "../pages/reader.svelte";
   import type { Player } from "../simulation/player.svelte";
   import Prose from "../widgets/Prose.svelte";
   import Headline from "./Headline.svelte";
-  import { ruleBehind } from "./rules";
   import { lastStop, noteAt } from "./sentences";
 
   let { player, reader, hasMore }: { player: Player; reader: Reader | null; hasMore: boolean } = $props();
@@ -42,11 +41,11 @@
   /** Each headline once. It names its variants, unless all of them have it. */
   let captions = $derived.by(() => {
     if (!stop || opening) return [];
-    if (!experiment) return [{ swarm: player, message: stop.headline, names: "" }];
+    if (!experiment) return [{ swarm: player, message: stop.headline, rule: stop.rule, names: "" }];
 
     const told = experiment.columns.flatMap((column) => {
       const latest = lastStop(column.stops, stop.at_ns);
-      return latest?.at_ns === stop.at_ns ? { swarm: column, message: latest.headline } : [];
+      return latest?.at_ns === stop.at_ns ? { swarm: column, message: latest.headline, rule: latest.rule } : [];
     });
     return told.flatMap((caption) => {
       const alike = told.filter(({ message }) => message.text === caption.message.text);
@@ -56,12 +55,12 @@
   });
 
   /** Variants that differ need the room for their captions. */
-  let rule = $derived(captions.length === 1 && captions[0] ? ruleBehind(captions[0].message) : undefined);
+  let rule = $derived(captions.length === 1 ? captions[0]?.rule : undefined);
 
   let lastAnswer = $derived(tour?.answers[tour.runs.at(-1)?.start ?? -1]);
 </script>
 
-<div class="happened" class:small={lead.length > 0 || note !== undefined || rule !== undefined} aria-live="polite">
+<div class="happened" class:small={lead.length > 0 || note !== undefined || Boolean(rule)} aria-live="polite">
   {#each captions as { swarm, message, names }, index (index)}
     <p>
       {#if names}<span class="small names">{names}</span>{/if}
@@ -79,7 +78,7 @@
 {:else if note}
   <p><Prose text={eventText(note)} /></p>
 {:else if rule}
-  <p>{rule}</p>
+  <p>{rule[language] ?? rule.en}</p>
 {/if}
 
 <style>
