@@ -88,7 +88,7 @@ const NEAR_MISSES: &[(SwarmRule, &str)] = &[
     ),
     (
         SwarmRule::NoAutoscaling,
-        "--set images.nginx.capacity=1 --vary traffic=2x",
+        "--set images.nginx.capacity=2 --set images.nginx.service_time=200ms --vary traffic=2x",
     ),
     (SwarmRule::Overlay, "--if 'crash worker1'"),
     (

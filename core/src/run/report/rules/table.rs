@@ -160,7 +160,7 @@ rules! {
         en: "Swarm never adds replicas by itself, however busy the tasks are.",
         ko: "태스크가 아무리 바빠도 스웜은 스스로 레플리카를 늘리지 않습니다.",
         source: "SwarmKit, `reconcile` in `manager/orchestrator/replicated/services.go`",
-        question: "--set images.nginx.capacity=1 --vary traffic=100x";
+        question: "--set images.nginx.capacity=1 --set images.nginx.service_time=200ms --vary traffic=2x";
     Overlay "overlay" in "Requests",
         en: "A node stays Ready while its heartbeats arrive, even if its overlay network is broken.",
         ko: "오버레이 네트워크가 끊겨도 하트비트가 도착하는 한 노드는 Ready 상태입니다.",
