@@ -148,7 +148,12 @@ pub(super) fn replay(
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    let wanted = arguments.replay.as_deref().unwrap_or_default();
+    // A name that was copied from a Markdown report has a word joiner after each `#` and `@`.
+    let wanted = &arguments
+        .replay
+        .as_deref()
+        .unwrap_or_default()
+        .replace('\u{2060}', "");
     // The whole text is tried as a name before it is read as `VARIANT#SEED`.
     let replayed = experiment.replay(wanted, None).or_else(|| {
         let (name, seed) = wanted.rsplit_once('#')?;

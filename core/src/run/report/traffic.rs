@@ -313,21 +313,19 @@ struct CountedReason {
 /// in a proxy or in a call counts for the service at the end of its path. Returns `None` if no
 /// request failed.
 pub(crate) fn why_requests_failed(clients: &[TrafficView]) -> Option<Message> {
+    main_reasons(clients, REASON_COUNT_MAX)
+}
+
+/// Names the `count_max` most frequent reasons for failed requests, and counts the others.
+pub(super) fn main_reasons(clients: &[TrafficView], count_max: usize) -> Option<Message> {
     let mut reasons: Vec<CountedReason> = direct_reasons(clients)
         .chain(upstream_reasons(clients))
         .collect();
     reasons.order_by_key(|reason| Reverse(reason.count));
 
-    let other_count: u64 = reasons
-        .iter()
-        .skip(REASON_COUNT_MAX)
-        .map(|it| it.count)
-        .sum();
+    let other_count: u64 = reasons.iter().skip(count_max).map(|it| it.count).sum();
     let others = (other_count > 0).then(|| message::other_reasons(other_count));
-    let named = reasons
-        .into_iter()
-        .take(REASON_COUNT_MAX)
-        .map(|it| it.message);
+    let named = reasons.into_iter().take(count_max).map(|it| it.message);
     joined(named.chain(others), message::reasons)
 }
 

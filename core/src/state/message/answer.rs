@@ -121,7 +121,7 @@ messages! {
     /// All requests are answered.
     no_requests_fail(requests: Message) = "No {requests} fail";
     /// The added clients have sent nothing during an outage.
-    outage_without_requests(requests: Message) = "The {requests} were not tested during an outage";
+    outage_without_requests(requests: Message) = "No {requests} were sent during an outage";
     /// The response times of a client.
     answers_within(client: Message, latency: Message) = "99% of the answers to {client} take at most {latency}";
     /// A command works, fails, or does not return.
@@ -186,12 +186,14 @@ messages! {
     tasks_of(count: Message, most: u64, service: &str) = "{count} {most?task|tasks} of {service}";
     /// The task of a service that has one.
     only_task_of(service: &str) = "The task of {service}";
+    /// The tasks of a service that had two before the events.
+    both_tasks_of(service: &str) = "Both tasks of {service}";
     /// Every task that a service had before the events.
     all_tasks_of(total: u64, service: &str) = "All {total} tasks of {service}";
     /// A part of the tasks that a service had before the events.
     some_tasks_of(count: Message, total: u64, service: &str) = "{count} of the {total} tasks of {service}";
     /// Every task that was there before the events is kept.
-    none_replaced() = "No task is moved or replaced";
+    none_replaced() = "No running task is moved or replaced";
     /// A replacement, with the time in which its slot has no container.
     after_gap(sentence: Message, lasting: Message) = "{sentence}, after {lasting}";
     /// Tasks, or what happens to them, with their nodes.

@@ -557,29 +557,35 @@ impl Experiment {
             result.story = story::sentences(&variants, &self.shared_changes);
         }
 
+        self.add_notes(&mut result, played);
+        result
+    }
+
+    /// Adds the notes of the variants that are printed.
+    fn add_notes(&self, result: &mut ExperimentResult, played: &[VariantOutcome]) {
+        let mut minor_notes = Vec::new();
         let printed = self
             .columns()
             .zip(&result.variants)
             .filter(|(_, it)| it.shown_run.is_some());
-        for note in printed.flat_map(|(column, variant)| self.notes_of(column, &variant.label)) {
-            if !result.notes.contains(&note) {
-                result.notes.push(note);
+        for (column, variant) in printed {
+            // A change that is idle in only one variant is usually the default among its values.
+            let (shared, own): (Vec<_>, Vec<_>) = column
+                .idle_notes
+                .iter()
+                .partition(|note| self.columns().all(|it| it.idle_notes.contains(note)));
+            minor_notes.extend(own.iter().map(|note| format!("{}: {note}", variant.label)));
+
+            for note in column.notes.iter().chain(shared) {
+                if !result.notes.contains(note) {
+                    result.notes.push(note.clone());
+                }
             }
         }
-        result.notes.extend(self.note_on_favourite(played));
-        result
-    }
 
-    /// Returns the notes of a variant. One on an idle change has its label, unless all have it.
-    fn notes_of(&self, column: &ExperimentColumn, label: &str) -> Vec<String> {
-        let idle_notes = column.idle_notes.iter().map(|note| {
-            if self.columns().all(|it| it.idle_notes.contains(note)) {
-                note.clone()
-            } else {
-                format!("{label}: {note}")
-            }
-        });
-        column.notes.iter().cloned().chain(idle_notes).collect()
+        result.main_note_count = result.notes.len();
+        result.notes.extend(minor_notes);
+        result.notes.extend(self.note_on_favourite(played));
     }
 
     /// Performs all runs one after the other, and returns the result.

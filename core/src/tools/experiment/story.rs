@@ -27,12 +27,15 @@ pub(super) fn sentences(variants: &[PlayedVariant<'_>], shared_changes: &[String
 
 /// Returns a sentence on the shared changes that hold from the start.
 fn settings(variants: &[PlayedVariant<'_>], shared_changes: &[String]) -> Option<String> {
-    let scenario = variants.first()?.scenario;
+    let PlayedVariant { scenario, run } = variants.first()?;
+    let has_few_services =
+        run.simulation.swarm().kernel.store.services().count() <= SERVICE_COUNT_MAX;
     let clauses = shared_changes.iter().filter_map(|text| {
         let setting: Setting = text.parse().ok()?;
         match setting.as_edit(scenario) {
-            // The timetable has the steps, and the sentence before the numbers of nodes.
+            // The timetable has the steps, and the sentence before the numbers.
             Some(edit) if edit.adds_steps() || edit.total_of().is_some() => None,
+            Some(_) if setting.name.ends_with(".replicas") && has_few_services => None,
             Some(edit) => Some(edit.clause(&setting.value)),
             None => Some(format!("{} is {}", setting.name, setting.value)),
         }

@@ -122,16 +122,20 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
             answer.add_best(need, &|it| it.is_on(FactTopic::Quorum));
         }
         answer.add_best(Required, &|it| it.fact().is_some_and(is_removed_service));
-        answer.add_services_up();
+        // That services stay up is no news if the events leave their tasks alone.
+        if !is_harmless || !sample.always_keeps_tasks() {
+            answer.add_services_up(need);
+        }
         if let Some(key) = contrast.from_others.first() {
-            answer.add_key(Required, key);
+            answer.add_key(need, key);
         }
         if is_harmless {
             answer.add_best(Required, &|it| it.is_on(FactTopic::Failed));
         }
 
         answer.add_task_change(need);
-        answer.add_other_changes(contrast);
+        answer.add_other_changes(need, contrast);
+        answer.add_services_up(IfRoom);
         // Failed requests are always told.
         answer.add_best(Required, &|it| {
             it.is_on(FactTopic::Requests)
@@ -157,10 +161,10 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     /// Says which services stay up, unless the answer is about one that does not.
-    fn add_services_up(&mut self) {
+    fn add_services_up(&mut self, need: SentenceNeed) {
         if !self.states(&|it| it.is_on(FactTopic::Outage)) {
             let is_up = |it: &OutcomeFact| it.meaning == FactValue::StaysUp && !it.exits_with_zero;
-            self.add_best(SentenceNeed::Required, &|it| it.fact().is_some_and(is_up));
+            self.add_best(need, &|it| it.fact().is_some_and(is_up));
         }
     }
 
@@ -173,7 +177,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     /// Adds what else is different at the end, as far as there is room.
-    fn add_other_changes(&mut self, contrast: &VariantContrast<'f>) {
+    fn add_other_changes(&mut self, need: SentenceNeed, contrast: &VariantContrast<'f>) {
         use NodeFate::{BackUnnoticed, Left, ReturnsEmpty};
         use SentenceNeed::{IfRoom, Required};
 
@@ -192,14 +196,11 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         for (rank, key @ (topic, ..)) in contrast.from_baseline.iter().enumerate() {
             let is_main_change =
                 rank == 0 && !matches!(topic, FactTopic::Workers | FactTopic::Update);
-            self.add_key(if is_main_change { Required } else { IfRoom }, key);
+            self.add_key(if is_main_change { need } else { IfRoom }, key);
         }
         self.add_task_change(IfRoom);
-        for key @ (topic, ..) in &contrast.from_others {
-            // The cells of the timetables show where tasks run.
-            if *topic != FactTopic::Nodes {
-                self.add_key(IfRoom, key);
-            }
+        for key in &contrast.from_others {
+            self.add_key(IfRoom, key);
         }
 
         // The fate of a node is news only if the question does not say it, or if nothing else is.

@@ -87,12 +87,12 @@ impl SlotGroup<'_> {
             Some(&total) if totals.len() == 1 && self.all(|it| it.old_node.is_some()) => total,
             _ => return (answer::tasks_of(count, most, service), most),
         };
-        let tasks = if total == 1 {
-            answer::only_task_of(service)
-        } else if self.0.iter().all(|it| it.slots.len() == total) {
-            answer::all_tasks_of(total as u64, service)
-        } else {
-            answer::some_tasks_of(count, total as u64, service)
+        let are_all = self.0.iter().all(|it| it.slots.len() == total);
+        let tasks = match total {
+            1 => answer::only_task_of(service),
+            2 if are_all => answer::both_tasks_of(service),
+            _ if are_all => answer::all_tasks_of(total as u64, service),
+            _ => answer::some_tasks_of(count, total as u64, service),
         };
         (tasks, most)
     }

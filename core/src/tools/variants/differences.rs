@@ -70,11 +70,22 @@ fn differences_among<'r>(
 ) -> Vec<FactKey<'r>> {
     use FactTopic as Topic;
 
+    let has_other_task_counts = |service: &str| {
+        rows.iter()
+            .any(|it| it.row.key() == (Topic::Tasks, service, 0) && it.row.gap == OutcomeGap::Clear)
+    };
     let is_notable = |RowFacts { row, is_shown, .. }: &&RowFacts<'_>| match row.topic {
         // The statements on tasks and nodes cover these topics.
         Topic::Replaced | Topic::Removed | Topic::NodeStatus | Topic::Failed => false,
         Topic::Requests => {
             !row.is_of_one_client() && variants.iter().any(|it| it.request_loss.matters())
+        }
+        // Another number of tasks is placed otherwise as a matter of course.
+        Topic::Nodes if has_other_task_counts(&row.subject) => false,
+        Topic::Update
+            if !row.has_harm && printed.iter().any(|&it| row.cells[it].usual().is_absent) =>
+        {
+            false
         }
         _ => *is_shown && !row.is_as_created && (row.has_harm || row.is_prominent()),
     };
@@ -115,10 +126,12 @@ fn last_own_reading<'r>(
     variant: &'r VariantOutcome,
     variants: &[VariantOutcome],
 ) -> Option<FactKey<'r>> {
+    // The place of an output is the time of its command.
+    let first_event_ns = variant.first_event_at.unwrap_or_default().as_nanos();
     let key = variant
         .facts
         .iter()
-        .rfind(|it| it.topic == FactTopic::Output)?
+        .rfind(|it| it.topic == FactTopic::Output && it.place >= first_event_ns)?
         .key();
     let is_shared = variants
         .iter()

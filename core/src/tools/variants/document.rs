@@ -68,7 +68,9 @@ impl ExperimentResult {
         let mut told = self.alike_variants();
         told.truncate(length.timetable_count_max);
 
-        let failures = self.verdict.failed.iter();
+        let failures = self
+            .labelled_lines(&|index| &self.variants[index].failed)
+            .into_iter();
         let problems = failures.map(|line| ListItem::judged(Rating::Bad, line));
         let mut parts = vec![self.answer_part(&told)];
         parts.extend(titled("Problems", problems.collect()));
@@ -77,15 +79,15 @@ impl ExperimentResult {
 
         // The assumptions that limit an answer are shown beside it in any case.
         let mut verdict = self.verdict.clone();
+        verdict.cut_short = self.labelled_lines(&|index| &self.open_questions[index]);
+        let mut notes: Vec<ListItem> = self.notes.iter().map(ListItem::new).collect();
         if length.has_evidence {
             parts.extend(self.evidence());
         } else {
             verdict.assumed.clear();
+            notes.truncate(self.main_note_count);
         }
-        parts.extend(titled(
-            "Notes",
-            self.notes.iter().map(ListItem::new).collect(),
-        ));
+        parts.extend(titled("Notes", notes));
 
         // The verdict appends its open questions and assumptions, and rates a failure as bad.
         let question = self.stated_question.as_ref().or(self.question.as_ref());
@@ -110,6 +112,23 @@ impl ExperimentResult {
                 .extend(paragraphs.map(|it| DocumentPart::Paragraph(in_one_line(it))));
         }
         document
+    }
+
+    /// Returns the lines of the printed variants, with their labels if they are several.
+    fn labelled_lines<'r>(&self, lines_of: &dyn Fn(usize) -> &'r [String]) -> Vec<String> {
+        let has_labels = self.printed().len() > 1;
+        let mut lines = Vec::new();
+        for (index, (variant, reply)) in self.variants.iter().zip(&self.replies).enumerate() {
+            if reply.is_printed() {
+                let prefix = if has_labels {
+                    format!("{}: ", variant.label)
+                } else {
+                    String::new()
+                };
+                lines.extend(lines_of(index).iter().map(|line| format!("{prefix}{line}")));
+            }
+        }
+        lines
     }
 
     /// Returns a test case for each variant, and for each row in which the variants differ.

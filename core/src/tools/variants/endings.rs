@@ -71,12 +71,14 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     fn decides_ending(&self, index: usize) -> bool {
         let statement = &self.sample.statements[index];
         let is_stated = self.indexes().any(|it| it == index);
-        statement.harm.is_some()
-            || statement.is_task_change()
+        let is_change = statement.is_task_change()
             || matches!(
                 statement.basis,
                 StatementBasis::Nodes(NodeFate::MissedHeartbeats)
-            )
+            );
+        // Beside a harm, an answer has no room for what else becomes of the tasks.
+        statement.harm.is_some()
+            || (is_change && !self.states(&|it| it.harm.is_some()))
             || (is_stated && !statement.is_on(FactTopic::Requests))
     }
 
@@ -138,10 +140,11 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         let sample = self.sample;
         let shown_ending = self.ending_of(shown);
         let contradicts_shown = |statement: &Statement<'_>| {
-            matches!(statement.basis, StatementBasis::Tasks(TaskFate::Kept))
-                || shown_ending
-                    .iter()
-                    .any(|&it| !sample.statements[it].keys.is_disjoint(&statement.keys))
+            let keeps_tasks = matches!(statement.basis, StatementBasis::Tasks(TaskFate::Kept));
+            let mut of_shown = shown_ending.iter().map(|&index| &sample.statements[index]);
+            of_shown.any(|it| {
+                !it.keys.is_disjoint(&statement.keys) || (keeps_tasks && it.is_task_change())
+            })
         };
         let states_harm = self.states(&|it| it.harm.is_some());
 

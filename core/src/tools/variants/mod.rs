@@ -292,6 +292,9 @@ pub struct ExperimentResult {
     pub shared_changes: Vec<String>,
     /// Notes on the variants' changes that had no effect, and on the variants that were left out.
     pub notes: Vec<String>,
+    /// How many of the first `notes` a short report has.
+    #[serde(skip)]
+    pub(crate) main_note_count: usize,
     /// The command line that started the experiment. If it is set, the document shows how to replay
     /// the runs that it quotes.
     #[serde(skip)]
@@ -305,6 +308,9 @@ pub struct ExperimentResult {
     /// What the scenario concludes from its experiment.
     #[serde(skip)]
     pub(crate) conclusion: Option<String>,
+    /// For each variant, its lines in the verdict's `cut_short`, without its name.
+    #[serde(skip)]
+    open_questions: Vec<Vec<String>>,
     /// One for each variant.
     #[serde(skip)]
     replies: Vec<VariantReply>,
@@ -331,9 +337,15 @@ impl ExperimentResult {
             .map(|it| it.row)
             .collect();
 
+        let open_questions: Vec<_> = (0..variants.len())
+            .map(|it| open_questions(&runs, it, &rows))
+            .collect();
+
         Self {
             question,
-            verdict: verdict(&variants, runs.sampled, &rows),
+            verdict: verdict(&runs, &open_questions),
+            open_questions,
+            main_note_count: 0,
             story: Vec::new(),
             conclusion: None,
             replies,
@@ -479,36 +491,35 @@ pub(crate) fn variant_runs<'r>(
         .collect()
 }
 
-/// Returns the verdict of an experiment. The runs with other seeds in `sampled` do not decide
-/// whether it passes, but their additional failures are noted in `cut_short`.
-fn verdict(
-    variants: &[VariantOutcome],
-    sampled: &[VariantOutcome],
-    rows: &[OutcomeRow],
-) -> Verdict {
+/// Returns the verdict of an experiment. The runs with other seeds do not decide whether it passes.
+fn verdict(runs: &ExperimentRuns<'_>, open_questions: &[Vec<String>]) -> Verdict {
     let mut verdict = Verdict::empty();
-    for (index, variant) in variants.iter().enumerate() {
+    for (index, variant) in runs.first.iter().enumerate() {
         let named = |line: &String| format!("{}: {line}", variant.name);
         verdict.fail(variant.failed.iter().map(named));
-        let unknown = variant
+        verdict
             .cut_short
-            .iter()
-            .filter(|it| !variant.failed.contains(it));
-        verdict.cut_short.extend(unknown.map(named));
+            .extend(open_questions[index].iter().map(named));
 
-        let other_runs: Vec<_> = runs_of_variant(sampled, index, variants.len()).collect();
-        let table_shows_odds = rows
-            .iter()
-            .any(|row| row.cells[index].same_runs < other_runs.len());
-        let notes = notes_on_other_runs(variant, &other_runs, table_shows_odds);
-        verdict.cut_short.extend(notes.iter().map(named));
-
-        let runs = [variant].into_iter().chain(other_runs);
-        for assumption in runs.flat_map(|run| &run.assumed) {
+        for assumption in runs.of_variant(index).flat_map(|run| &run.assumed) {
             assumption.clone().merge_into(&mut verdict.assumed);
         }
     }
     verdict
+}
+
+/// Returns what the first run of a variant leaves open, and the further failures of its other runs.
+fn open_questions(runs: &ExperimentRuns<'_>, index: usize, rows: &[OutcomeRow]) -> Vec<String> {
+    let variant = &runs.first[index];
+    let mut lines = variant.cut_short.clone();
+    lines.retain(|line| !variant.failed.contains(line));
+
+    let other_runs: Vec<_> = runs.of_variant(index).skip(1).collect();
+    let table_shows_odds = rows
+        .iter()
+        .any(|row| row.cells[index].same_runs < other_runs.len());
+    lines.extend(notes_on_other_runs(variant, &other_runs, table_shows_odds));
+    lines
 }
 
 /// Returns up to two notes on a variant's runs with other seeds: how many have more failures than

@@ -132,6 +132,14 @@ impl<'f> VariantSample<'f> {
         is_frequent(self.count(runs), self.total())
     }
 
+    /// Whether the variant has events, and they cost no task in any run.
+    pub(super) fn always_keeps_tasks(&self) -> bool {
+        self.statements.iter().any(|it| {
+            matches!(it.basis, StatementBasis::Tasks(TaskFate::Kept))
+                && self.count(&it.runs) == self.total()
+        })
+    }
+
     /// Returns the values of the counted runs. If only the own run has any, it returns those.
     pub(super) fn counted_values<'v, T>(&self, values: &'v [(usize, T)]) -> Vec<&'v T> {
         let has_counted = values.iter().any(|(run, _)| self.is_counted(*run));

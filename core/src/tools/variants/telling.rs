@@ -191,7 +191,7 @@ impl ExperimentResult {
         sentences.push(if runs <= 1 {
             "This is one run, and a real swarm may decide otherwise.".to_owned()
         } else if shown_runs(told).all(|run| run.similar_runs == runs) {
-            format!("All {runs} runs end this way.")
+            format!("All {runs} runs end this way, apart from nodes and times.")
         } else if printed_count == 1 {
             format!("{} of {runs} runs end this way.", first.similar_runs)
         } else {

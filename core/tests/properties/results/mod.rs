@@ -10,4 +10,5 @@ mod findings;
 mod history_limit;
 mod moments;
 mod selectors;
-mod task_line;
+mod task_changes;
+mod timetables;

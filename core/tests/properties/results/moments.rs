@@ -97,7 +97,7 @@ impl DrawnEvent {
 }
 
 #[derive(Clone, Debug)]
-struct DrawnRun {
+pub(super) struct DrawnRun {
     seed: u16,
     manager_count: u8,
     program: &'static str,
@@ -106,8 +106,8 @@ struct DrawnRun {
 }
 
 impl DrawnRun {
-    /// Starts the run without the steps from `cut_ms` on.
-    fn start(&self, cut_ms: u64, options: &RunOptions) -> Simulation {
+    /// Returns the scenario without the steps from `cut_ms` on.
+    pub(super) fn scenario(&self, cut_ms: u64) -> ParsedScenario {
         let Self {
             seed,
             manager_count,
@@ -132,7 +132,11 @@ impl DrawnRun {
         }
 
         let (scenario, _) = ParsedScenario::parse(text.as_str()).unwrap();
-        Simulation::start(&scenario, options).unwrap()
+        scenario
+    }
+
+    fn start(&self, cut_ms: u64, options: &RunOptions) -> Simulation {
+        Simulation::start(&self.scenario(cut_ms), options).unwrap()
     }
 
     fn play(&self, cut_ms: u64) -> Simulation {
@@ -154,7 +158,7 @@ prop_compose! {
 }
 
 prop_compose! {
-    fn runs()(
+    pub(super) fn runs()(
         seed in any::<u16>(),
         manager_count in select(&[1, 3][..]),
         program in select(&PROGRAMS[..]),
@@ -166,7 +170,7 @@ prop_compose! {
 }
 
 /// Types a command into a copy of a run. Returns its lines if Docker answers at once.
-fn ask(run: &Simulation, host: &str, line: &str) -> Option<BTreeSet<String>> {
+pub(super) fn ask(run: &Simulation, host: &str, line: &str) -> Option<BTreeSet<String>> {
     let mut copy = run.fork();
     let asked = copy.type_line(host, line);
 

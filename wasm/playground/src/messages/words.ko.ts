@@ -1221,6 +1221,7 @@ export const ko: Wording = {
   "answer.tasks": ({ count }) => `태스크 ${say(count)}개`,
   "answer.tasks_of": ({ count, service }) => `${service} 태스크 ${say(count)}개`,
   "answer.only_task_of": ({ service }) => `${service} 태스크`,
+  "answer.both_tasks_of": ({ service }) => `${service} 태스크 2개 모두`,
   "answer.all_tasks_of": ({ total, service }) => `${service} 태스크 ${total}개 모두`,
   "answer.some_tasks_of": ({ count, total, service }) => `${service} 태스크 ${total}개 중 ${say(count)}개`,
   "answer.none_replaced": () => "옮겨지거나 교체된 태스크 없음",

@@ -65,7 +65,7 @@ test("one key leads through a lost quorum and a failed update", async ({ page })
   await open(page, "#quorum-lost@0");
   await goOnTo(page, /lost their quorum/);
   await goOnTo(page, /became the leader/);
-  await expect(narrator(page)).toContainText("A leader needs the votes of more than half");
+  await expect(narrator(page)).toContainText("A leader needs more than half");
   await open(page, "?lang=en#bad-image@0");
   await goOnTo(page, /An update of \S+ began/);
   await goOnTo(page, /paused the update/);

@@ -44,16 +44,22 @@ impl From<SwarmRule> for StatedRule {
 }
 
 impl FollowedRules {
+    /// Whether another run has other settings for a rule, or lacks a rule that has none.
+    fn differs_from(&self, other: &Self, rule: SwarmRule) -> bool {
+        let settings = &self.rules[&rule];
+        match other.rules.get(&rule) {
+            Some(other_settings) => other_settings != settings,
+            None => settings.iter().all(Vec::is_empty),
+        }
+    }
+
     /// Returns what has decided this run, given one run of each variant. Bugs come first, and then
     /// the rules which the variants do not all follow with the same settings.
     pub(crate) fn deciding(&self, variants: &[Self]) -> Vec<StatedRule> {
-        let is_varied = |rule: &SwarmRule| {
-            variants
-                .iter()
-                .any(|it| it.rules.get(rule) != self.rules.get(rule))
-        };
+        let is_varied = |rule: &SwarmRule| variants.iter().any(|it| self.differs_from(it, *rule));
 
         let mut rules: Vec<SwarmRule> = self.rules.keys().copied().collect();
+        rules.retain(|rule| !self.superseded.contains(rule));
         rules.retain(|rule| self.decisive.contains(rule) || is_varied(rule));
         rules.order_by_key(|rule| !is_varied(rule));
 

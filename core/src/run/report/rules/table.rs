@@ -197,8 +197,8 @@ rules! {
         source: "Docker's manual, Manage nodes in a swarm > List nodes",
         question: "--nodes 3+2 --if 'crash leader'";
     Majority "majority" in "Managers",
-        en: "A leader needs the votes of more than half of all managers.",
-        ko: "리더가 되려면 전체 매니저 과반수의 표가 필요합니다.",
+        en: "A leader needs more than half of all managers behind it.",
+        ko: "리더에게는 전체 매니저 과반수의 지지가 필요합니다.",
         source: "Docker's manual, Raft consensus in swarm mode",
         question: "--nodes 3+2 --if 'crash manager2'";
     Heartbeats "heartbeats" in "Nodes",

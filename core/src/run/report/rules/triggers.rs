@@ -2,7 +2,7 @@
 
 use super::{SwarmRule as Rule, bugs};
 use crate::base::collections::{FlatMap, FlatSet};
-use crate::base::ids::ServiceId;
+use crate::base::ids::{ServiceId, TaskId};
 use crate::base::time::SECOND;
 use crate::manager::scheduler::filters::{
     ConstraintFilter, HostPortFilter, MaxReplicasFilter, ResourceFilter,
@@ -30,6 +30,13 @@ use crate::swarm::cause_log::{NodeSetback, ShutdownReason, SpecEvent};
 /// A task that is pending for no longer than this only waits for its predecessor to stop.
 const PENDING_MIN_NS: u64 = 3 * SECOND;
 
+/// Where the first rule of a pair applies, the second adds nothing, or does not hold throughout.
+const SUPERSEDED: [(Rule, Rule); 3] = [
+    (Rule::Election, Rule::Majority),
+    (Rule::NewCluster, Rule::Quorum),
+    (Rule::UpdateRollsBack, Rule::StopFirst),
+];
+
 /// The rules and the bugs that have had a part in one run.
 #[derive(Default)]
 pub(crate) struct FollowedRules {
@@ -37,6 +44,7 @@ pub(crate) struct FollowedRules {
     pub(super) rules: FlatMap<Rule, FlatSet<Vec<u64>>>,
     /// The rules that are worth saying even if all variants follow them alike.
     pub(super) decisive: FlatSet<Rule>,
+    pub(super) superseded: FlatSet<Rule>,
     pub(super) bugs: Vec<EngineBug>,
 }
 
@@ -44,14 +52,19 @@ struct RuleFinder<'r> {
     run: &'r FinishedRun<'r>,
     /// The state after the moment that is being read.
     state: RunState<'r>,
+    /// The tasks whose containers have run beside those of their replacements.
+    duplicated: FlatSet<TaskId>,
     followed: FollowedRules,
 }
 
 impl FollowedRules {
     pub(crate) fn new(run: &FinishedRun<'_>) -> Self {
+        let services = run.moments.past.names.keys();
+        let duplicates = services.flat_map(|&service| run.moments.duplicates(service));
         let mut finder = RuleFinder {
             run,
             state: RunState::default(),
+            duplicated: duplicates.map(|it| it.old.last.id()).collect(),
             followed: Self::default(),
         };
         for (id, moment) in run.moments.numbered() {
@@ -65,6 +78,12 @@ impl FollowedRules {
         finder.read_nodes();
         finder.read_data();
         finder.read_requests();
+
+        for (rule, superseded) in SUPERSEDED {
+            if finder.followed.rules.contains_key(&rule) {
+                finder.followed.superseded.insert(superseded);
+            }
+        }
         Self {
             bugs: bugs::in_run(run),
             ..finder.followed
@@ -214,7 +233,11 @@ impl<'r> RuleFinder<'r> {
             {
                 self.follow(Rule::OutOfReach);
             }
-            TaskTransition::Ended(_) if service.spec.mode.is_job() => self.follow(Rule::Jobs),
+            TaskTransition::Ended(_) if service.spec.mode.is_job() => {
+                if task.last.listing.state == TaskState::Complete {
+                    self.follow(Rule::Jobs);
+                }
+            }
             TaskTransition::Ended(_) if moments.has_ended_by_itself(task) => {
                 let is_updating = service
                     .update_status
@@ -276,6 +299,8 @@ impl<'r> RuleFinder<'r> {
 
         if self.run.is_new(task) {
             self.follow(rule);
+        } else if rule == Rule::Spread {
+            self.follow_routinely(rule, &[task.last.created.slot]);
         } else {
             self.follow_routinely(rule, &[]);
         }
@@ -301,7 +326,7 @@ impl<'r> RuleFinder<'r> {
             Reason::NodeDown => {
                 let setback = moments.blamed_setback(id);
                 let own_setback = setback.filter(|it| Some(it.node.id) == task.last.listing.node);
-                if moments.lost_sight_of(task).is_some() && own_setback.is_some() {
+                if own_setback.is_some() && self.duplicated.contains(&task.last.id()) {
                     self.follow(Rule::OutOfReach);
                 } else if own_setback.is_none_or(|it| it.kind != NodeSetback::Left) {
                     self.follow(Rule::Heartbeats);
@@ -434,11 +459,6 @@ impl<'r> RuleFinder<'r> {
                 BackUnnoticed if self.keeps_quorum() => self.follow(Rule::Heartbeats),
                 _ => {}
             }
-        }
-
-        // An election says more than the majority that it needs.
-        if self.followed.rules.contains_key(&Rule::Election) {
-            self.followed.rules.remove(&Rule::Majority);
         }
     }
 

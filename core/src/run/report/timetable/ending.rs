@@ -6,10 +6,12 @@ use crate::docker::cli::print::familiar_image;
 use crate::run::moments::comparison::{NodeFate, SlotFate, TaskFate};
 use crate::run::report::finished_run::FinishedRun;
 use crate::run::report::steps::with_and;
-use crate::run::report::traffic::why_requests_failed;
+use crate::run::report::traffic::main_reasons;
 
 /// Untouched tasks are named if they are at most this many.
 const NAMED_COUNT_MAX: usize = 3;
+/// The row gives this many reasons for failed requests.
+const REASON_COUNT_MAX: usize = 2;
 
 /// Without columns, the text says where the untouched tasks run.
 pub(super) fn text(run: &FinishedRun<'_>, has_columns: bool) -> String {
@@ -100,7 +102,10 @@ fn on_images(run: &FinishedRun<'_>) -> Vec<String> {
             .collect();
         if !images.is_empty() {
             let name = run.moments.past.service_name(Some(service));
-            clauses.push(format!("{name} runs {}", with_and(&images)));
+            clauses.push(format!(
+                "the running tasks of {name} have {}",
+                with_and(&images)
+            ));
         }
     }
     clauses
@@ -137,7 +142,7 @@ fn on_requests(run: &FinishedRun<'_>) -> Option<String> {
     let sent: u64 = clients.iter().map(|it| it.counts.sent).sum();
     let failed: u64 = clients.iter().map(|it| it.counts.failed()).sum();
 
-    let reasons = why_requests_failed(clients)?;
+    let reasons = main_reasons(clients, REASON_COUNT_MAX)?;
     Some(if run.loses_requests {
         format!("{failed} of {sent} requests failed ({reasons})")
     } else {

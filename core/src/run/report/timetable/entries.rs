@@ -15,8 +15,8 @@ use crate::swarm::cause_log::{NodeSetback, SpecEvent, TaskEvent};
 use crate::swarm::log_details::ContainerKey;
 use crate::swarm::{Degradation, TaskObstacle};
 
-/// A state of a task that lasts no longer than this gets no row of its own.
-const BRIEF_NS: u64 = 3 * SECOND;
+/// A state of a task that lasts no longer than this needs no row of its own.
+pub(super) const BRIEF_NS: u64 = 3 * SECOND;
 
 /// What a row tells.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +46,8 @@ pub(super) enum TimetableEvent<'r> {
     Container(ContainerNews<'r>),
     /// The rows before repeat for other tasks. It names their model if several were told.
     Same(Option<String>),
+    /// Folded rounds begin, and will change the cells of the rows that follow.
+    SameBegins,
     /// Further rows on containers are left out.
     MoreChanges,
     /// This many rows of any kind are left out.
@@ -101,6 +103,9 @@ pub(super) struct TimetableEntry<'r> {
     pub(super) hosts: FlatSet<&'r str>,
     /// How many later tasks end in the same way, without entries of their own.
     pub(super) repeat_count: usize,
+    /// The mean time between those ends, in the slowest of the slots.
+    pub(super) period_ns: u64,
+    pub(super) begins_outage: bool,
     pub(super) is_folded: bool,
 }
 
@@ -113,6 +118,8 @@ impl<'r> TimetableEntry<'r> {
             subjects: subject.into_iter().collect(),
             hosts: FlatSet::new(),
             repeat_count: 0,
+            period_ns: 0,
+            begins_outage: false,
             is_folded: false,
         }
     }
@@ -327,17 +334,26 @@ impl<'r> EntryPicker<'r> {
             return;
         };
 
-        let repeat_count = self.loops.repeat_counts.get(&task_id).copied();
+        let repeats = self.loops.repeats.get(&task_id).copied();
+        let begins_outage = self
+            .outages
+            .contains(&(task.last.created.service_id, moments[id].at));
         let subject = RowSubject {
             name: moments.task_name(task_id),
             is_new: self.run.is_new(task),
         };
         let entry = self.add_container_news(id, news, subject);
-        if matches!(
-            news,
-            ContainerNews::Exits(_) | ContainerNews::Rejected(_) | ContainerNews::StopsAsUnhealthy
-        ) {
-            entry.repeat_count = repeat_count.unwrap_or(0);
+        entry.begins_outage = begins_outage;
+        if let Some(LoopRepeats { count, last_at }) = repeats
+            && matches!(
+                news,
+                ContainerNews::Exits(_)
+                    | ContainerNews::Rejected(_)
+                    | ContainerNews::StopsAsUnhealthy
+            )
+        {
+            entry.repeat_count = count;
+            entry.period_ns = last_at.max(entry.at).since(entry.at) / count as u64;
         }
     }
 
@@ -369,8 +385,7 @@ impl<'r> EntryPicker<'r> {
             }
             MomentEvent::Container(_, ContainerTransition::CeasesToServe(obstacle)) => {
                 let has_ended = task.process_ended.is_some_and(|it| moments[it].at <= at);
-                let begins_outage = self.outages.contains(&(task.last.created.service_id, at));
-                if has_ended || (is_soon(task.process_ended) && !begins_outage) {
+                if has_ended {
                     return None;
                 }
                 ContainerNews::CeasesToServe(obstacle)
@@ -384,10 +399,14 @@ impl<'r> EntryPicker<'r> {
         let moments = self.run.moments;
         moments.causes(id).next().is_some_and(|cause| {
             cause.at == moments[id].at
-                && matches!(
-                    cause.event,
-                    MomentEvent::Setback(..) | MomentEvent::Repair(..) | MomentEvent::Healed
-                )
+                && match cause.event {
+                    // Nobody would guess that these commands end containers.
+                    MomentEvent::Setback(_, NodeSetback::NewCluster | NodeSetback::Left) => false,
+                    MomentEvent::Setback(..) | MomentEvent::Repair(..) | MomentEvent::Healed => {
+                        true
+                    }
+                    _ => false,
+                }
         })
     }
 
@@ -441,8 +460,14 @@ impl<'r> EntryPicker<'r> {
 #[derive(Default)]
 struct LoopRounds {
     later_tasks: FlatSet<TaskId>,
-    /// For the first task of each loop, how many later ones have ended like it.
-    repeat_counts: FlatMap<TaskId, usize>,
+    /// For the first task of each loop, the later ones that have ended like it.
+    repeats: FlatMap<TaskId, LoopRepeats>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct LoopRepeats {
+    count: usize,
+    last_at: SimTime,
 }
 
 impl LoopRounds {
@@ -466,17 +491,19 @@ impl LoopRounds {
             let mut first: Option<&TaskMoments<'_>> = None;
             for task in tasks {
                 let has_ended = moments.has_ended_by_itself(task);
+                let end = task.process_ended.or(task.ended);
                 let id = task.last.id();
                 match first {
                     Some(first) if has_ended && ends_alike(first, task) => {
-                        *rounds.repeat_counts.entry(first.last.id()).or_default() += 1;
+                        let repeats = rounds.repeats.entry(first.last.id()).or_default();
+                        repeats.count += 1;
+                        repeats.last_at = end.map_or(repeats.last_at, |it| moments[it].at);
                         rounds.later_tasks.insert(id);
                     }
                     Some(_) if interrupted.contains(&id) => {
                         rounds.later_tasks.insert(id);
                     }
                     _ => {
-                        let end = task.process_ended.or(task.ended);
                         first =
                             (has_ended && end.is_some_and(|it| run.is_told(it))).then_some(task);
                     }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::entries::{ContainerNews, TimetableEntry, TimetableEvent};
+use super::entries::{BRIEF_NS, ContainerNews, TimetableEntry, TimetableEvent};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::swarm::TaskObstacle;
@@ -10,7 +10,7 @@ use crate::swarm::TaskObstacle;
 /// Equal events within this time share a row.
 const TOGETHER_NS: u64 = SECOND;
 /// Rows on containers are summed up if a timetable has more than this many.
-const CONTAINER_ROW_COUNT_MAX: usize = 10;
+const CONTAINER_ROW_COUNT_MAX: usize = 12;
 /// Rows on containers that are summed up keep this many of their first.
 const KEPT_ROW_COUNT: usize = 2;
 /// A timetable is cut after this many rows.
@@ -20,7 +20,8 @@ const ROW_COUNT_MAX: usize = 40;
 pub(super) fn fold<'r>(entries: &[TimetableEntry<'r>]) -> Vec<TimetableEntry<'r>> {
     // Any event of another kind, such as a step, begins a new story.
     let stories = entries.chunk_by(|a, b| a.is_part_of_round() && b.is_part_of_round());
-    let rows = merge_simultaneous(stories.flat_map(fold_rounds).collect());
+    let mut rows = merge_simultaneous(stories.flat_map(fold_rounds).collect());
+    drop_needless_announcements(&mut rows);
 
     // A stretch has either one row of another kind, or only rows on containers.
     let mut stretches: Vec<_> = rows
@@ -41,7 +42,7 @@ impl TimetableEntry<'_> {
     const fn is_on_containers(&self) -> bool {
         matches!(
             self.event,
-            TimetableEvent::Container(_) | TimetableEvent::Same(_)
+            TimetableEvent::Container(_) | TimetableEvent::Same(_) | TimetableEvent::SameBegins
         )
     }
 
@@ -70,6 +71,8 @@ impl TimetableEntry<'_> {
         self.subjects.extend(later.subjects.iter().cloned());
         self.hosts.extend(later.hosts.iter().copied());
         self.repeat_count += later.repeat_count;
+        self.period_ns = self.period_ns.max(later.period_ns);
+        self.begins_outage |= later.begins_outage;
     }
 }
 
@@ -90,6 +93,21 @@ fn merge_simultaneous(entries: Vec<TimetableEntry<'_>>) -> Vec<TimetableEntry<'_
 
     rows.order_by_key(|row| row.at);
     rows
+}
+
+/// Drops that tasks are told to stop if the next row says that they do, unless an outage begins.
+fn drop_needless_announcements(rows: &mut Vec<TimetableEntry<'_>>) {
+    rows.dedup_by(|next, row| {
+        let is_needless = row.announces_stop()
+            && !row.begins_outage
+            && next.subjects == row.subjects
+            && next.at <= row.at + BRIEF_NS;
+        if is_needless {
+            // `dedup_by` keeps the earlier one.
+            std::mem::swap(next, row);
+        }
+        is_needless
+    });
 }
 
 /// The slots to which the same things happen.
@@ -133,21 +151,22 @@ fn fold_rounds<'r>(story: &[TimetableEntry<'r>]) -> Vec<TimetableEntry<'r>> {
         }
     }
 
-    // The first announcement stays in any case, because an outage may begin with it.
-    let first_announcement = story.iter().position(TimetableEntry::announces_stop);
+    let first_outage = story
+        .iter()
+        .position(|it| it.announces_stop() && it.begins_outage);
     let mut rows = Vec::new();
     for (index, entry) in story.iter().enumerate() {
-        if slot_of(entry).is_none_or(|it| !folded_slots.contains(it))
-            || first_announcement == Some(index)
+        if slot_of(entry).is_none_or(|it| !folded_slots.contains(it)) || first_outage == Some(index)
         {
             rows.push(entry.clone());
         }
     }
-    rows.extend(
-        groups
-            .iter()
-            .filter_map(|group| group.row(groups.len() > 1)),
-    );
+
+    let folded_rows: Vec<_> = groups
+        .iter()
+        .flat_map(|group| group.rows(&rows, groups.len() > 1))
+        .collect();
+    rows.extend(folded_rows);
     rows.order_by_key(|row| row.at);
     rows
 }
@@ -158,15 +177,30 @@ fn slot_of<'e>(entry: &'e TimetableEntry<'_>) -> Option<&'e str> {
 }
 
 impl<'r> RoundGroup<'_, 'r> {
-    /// Returns the row for the later rounds, if there are any.
-    fn row(&self, names_model: bool) -> Option<TimetableEntry<'r>> {
-        let event = match (&self.later[..], &self.events[..]) {
-            ([], _) => return None,
-            ([only], _) => return Some(only.clone()),
-            (_, &[event]) => event.clone(),
-            _ => TimetableEvent::Same(names_model.then(|| self.model.to_owned())),
+    /// Returns the rows for the later rounds. If a `told` row falls within them, their beginning gets
+    /// a row too.
+    fn rows(&self, told: &[TimetableEntry<'r>], has_other_groups: bool) -> Vec<TimetableEntry<'r>> {
+        let [first, _, ..] = &self.later[..] else {
+            return self.later.clone();
         };
-        Some(folded(&self.later, event))
+        if let [event] = self.events[..] {
+            return vec![folded(&self.later, event.clone())];
+        }
+
+        let mut last = folded(&self.later, TimetableEvent::Same(None));
+        let is_interrupted = told.iter().any(|row| (first.at..last.at).contains(&row.at));
+        if is_interrupted || has_other_groups {
+            last.event = TimetableEvent::Same(Some(self.model.to_owned()));
+        }
+        if !is_interrupted {
+            return vec![last];
+        }
+
+        let beginning = TimetableEntry {
+            subjects: last.subjects.clone(),
+            ..TimetableEntry::new(first.at, TimetableEvent::SameBegins, None)
+        };
+        vec![beginning, last]
     }
 }
 

@@ -1,7 +1,7 @@
 //! Fits a timetable into a width.
 //!
 //! If the names of the containers do not fit, the cells count them. If that does not fit either,
-//! the columns are zones or only the nodes that change, and last there are none.
+//! the columns are zones or the nodes that change, and last there are none.
 
 use super::words::{cut_name, starred};
 use super::{Timetable, TimetableCell, TimetableContainer, TimetableRow, TimetableRowKind};
@@ -116,7 +116,7 @@ impl Timetable {
             return Vec::new();
         }
         let all_nodes = self.single_hosts(&|_| true);
-        let changing = self.single_hosts(&|row| !row.has_whole_state());
+        let changing = self.changing_hosts(&all_nodes);
         let mut choices = vec![(&all_nodes, Names), (&all_nodes, Counts)];
         let zones = self.zone_groups(&all_nodes);
         choices.extend(zones.as_ref().map(|zones| (zones, Counts)));
@@ -152,6 +152,24 @@ impl Timetable {
             hosts: vec![host],
         };
         hosts.into_iter().map(group).collect()
+    }
+
+    /// Returns a group for each machine that changes, and one for all others.
+    fn changing_hosts<'t>(&'t self, machines: &[HostGroup<'t>]) -> Vec<HostGroup<'t>> {
+        let mut groups = self.single_hosts(&|row| !row.has_whole_state());
+        let changing: FlatSet<&str> = groups.iter().map(|it| it.title).collect();
+        let hosts: Vec<&str> = machines
+            .iter()
+            .map(|it| it.title)
+            .filter(|it| !changing.contains(it))
+            .collect();
+        if !hosts.is_empty() {
+            groups.push(HostGroup {
+                title: "others",
+                hosts,
+            });
+        }
+        groups
     }
 
     /// Returns `None` unless each machine has a zone.
@@ -279,16 +297,14 @@ fn cell_text(machines: &FlatMap<&str, &TimetableCell>, detail: CellDetail, prefi
     }
 
     match detail {
-        CellDetail::Names => {
+        CellDetail::Names if machines.len() == 1 => {
             let names = containers
                 .iter()
                 .map(|it| container_name(it, machines, prefix));
             names.collect::<Vec<_>>().join(" ")
         }
-        CellDetail::Counts if containers.iter().all(|it| it.service.is_some()) => {
-            counted(containers.len(), "task")
-        }
-        CellDetail::Counts => counted(containers.len(), "container"),
+        _ if containers.iter().all(|it| it.service.is_some()) => counted(containers.len(), "task"),
+        _ => counted(containers.len(), "container"),
     }
 }
 

@@ -201,7 +201,7 @@ fn remark(typed_at: SimTime, end: Option<&CommandEnd<'_>>, next_at: Option<SimTi
 
     let mut remark = String::new();
     if has_waited && next_at.is_some_and(|at| at < end.at) {
-        remark.push_str(" (still waits at the next step)");
+        remark.push_str(" (still running when the next step begins)");
     }
     if end.code != 0 && has_waited {
         let _ = write!(remark, " (fails after {lasting})");

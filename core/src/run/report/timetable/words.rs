@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use super::entries::{ContainerNews, TimetableEntry, TimetableEvent};
 use crate::base::collections::StableSort as _;
+use crate::base::time::{briefly, format_duration};
 use crate::docker::cli::print::natural;
 use crate::run::report::finished_run::FinishedRun;
 use crate::run::report::steps::with_and;
@@ -96,6 +97,7 @@ pub(super) fn text(entry: &TimetableEntry<'_>, run: &FinishedRun<'_>) -> String 
         Event::RequestsFail => "requests begin to fail".to_owned(),
 
         Event::Container(news) => on_containers(news, &who, run) + &details(news, entry),
+        Event::SameBegins => format!("from here on, {} in turn", who.does("follows", "follow")),
         Event::Same(None) => format!("the same for {}", who.listed()),
         Event::Same(Some(ref model)) => format!("the same for {} as for {model}", who.listed()),
         Event::MoreChanges => format!("more happens to {}", who.listed()),
@@ -175,6 +177,9 @@ fn details(news: ContainerNews<'_>, entry: &TimetableEntry<'_>) -> String {
     match entry.repeat_count {
         0 => text,
         1 => format!("{text}; the same for 1 replacement"),
-        count => format!("{text}; the same for {count} replacements"),
+        count => {
+            let period = format_duration(briefly(entry.period_ns));
+            format!("{text}; the same for {count} replacements, about every {period}")
+        }
     }
 }

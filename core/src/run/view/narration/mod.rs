@@ -207,8 +207,8 @@ impl NarratedKind<'_> {
     const fn rule(self) -> Option<SwarmRule> {
         Some(match self {
             Self::QuorumLost => SwarmRule::Quorum,
-            Self::LeaderLost | Self::Campaigned => SwarmRule::Election,
-            Self::Voted { .. } | Self::Elected | Self::Refused(..) => SwarmRule::Majority,
+            Self::LeaderLost | Self::Refused(..) => SwarmRule::Election,
+            Self::Voted { .. } | Self::Elected | Self::Campaigned => SwarmRule::Majority,
             Self::Trigger(TriggerKind::Node(NodeSetback::PowerLost)) => SwarmRule::Heartbeats,
             Self::Trigger(TriggerKind::Unplaced(_)) => SwarmRule::Pending,
             Self::UpdatePaused => SwarmRule::UpdatePauses,

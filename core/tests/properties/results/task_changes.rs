@@ -1,4 +1,4 @@
-//! The line on tasks in an answer agrees with `docker service ps` before and after the events.
+//! What an answer says of tasks agrees with `docker service ps` before and after the events.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,6 +9,7 @@ use swarmlab_core::context::RecordKind;
 use swarmlab_core::experiment::Experiment;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
+use crate::premise::assert_premise;
 use crate::results::experiments::parsed;
 
 const SEED_COUNT: u16 = 6;
@@ -110,7 +111,6 @@ fn listed_slots(story: &str, changes: &[&str], seed: u16) -> Vec<ListedSlot> {
 fn stated_change(sentence: &str) -> Option<ListedChange> {
     let phrases = [
         ("added and removed", None),
-        (" kept", Some(ListedChange::Kept)),
         ("not replaced", Some(ListedChange::Gone)),
         ("not restarted", Some(ListedChange::Gone)),
         (" removed", Some(ListedChange::Gone)),
@@ -119,7 +119,7 @@ fn stated_change(sentence: &str) -> Option<ListedChange> {
         (" added", Some(ListedChange::Added)),
         (" pending", Some(ListedChange::Pending)),
     ];
-    if !sentence.starts_with(|it: char| it.is_ascii_digit()) || !sentence.contains(" of web") {
+    if !sentence.contains("task of web") && !sentence.contains("tasks of web") {
         return None;
     }
     phrases
@@ -132,12 +132,19 @@ fn stated_change(sentence: &str) -> Option<ListedChange> {
 fn assert_agrees(sentence: &str, runs: &[Vec<&ListedSlot>]) {
     let least = runs.iter().map(Vec::len).min().unwrap();
     let most = runs.iter().map(Vec::len).max().unwrap();
-    let count = if least == most {
-        format!("{most} task")
-    } else {
-        format!("{least} to {most} tasks")
+    let words: Vec<&str> = sentence.split(' ').collect();
+    let stated = match words[..] {
+        ["The", ..] => ["1"; 2],
+        ["Both", ..] => ["2"; 2],
+        [from, "to", to, ..] => [from, to],
+        ["All", count, ..] | [count, ..] => [count; 2],
+        [] => unreachable!("a sentence has words"),
     };
-    assert!(sentence.starts_with(&count), "{sentence}: {runs:?}");
+    assert_eq!(
+        [least, most].map(|it| it.to_string()),
+        stated,
+        "{sentence}: {runs:?}"
+    );
 
     if runs.len() == usize::from(SEED_COUNT) {
         assert!(!sentence.ends_with(" runs"), "{sentence}: {runs:?}");
@@ -164,10 +171,10 @@ fn assert_agrees(sentence: &str, runs: &[Vec<&ListedSlot>]) {
 }
 
 proptest! {
-    #![proptest_config(crate::cases(160))]
+    #![proptest_config(crate::premise::cases(160))]
 
     #[test]
-    fn the_line_on_tasks_agrees_with_service_ps(
+    fn the_counts_of_tasks_and_runs_agree_with_service_ps(
         settings in vec(select(&SETTINGS[..]), 0..3),
         events in vec(select(&EVENTS[..]), 1..4),
         is_imported in any::<bool>(),
@@ -189,17 +196,19 @@ proptest! {
         let runs: Vec<_> = (1..=SEED_COUNT).map(|seed| listed_slots(&story, &changes, seed)).collect();
         let listed: BTreeSet<_> = runs.iter().flatten().map(|it| it.change).collect();
         let stated: BTreeSet<_> = answer.split(". ").filter_map(stated_change).collect();
-        prop_assert_eq!(&stated, &listed, "{}", answer);
+        prop_assert!(stated.is_subset(&listed), "{answer}");
 
-        for change in listed {
-            let sentences: Vec<&str> =
-                answer.split(". ").filter(|it| stated_change(it) == Some(change)).collect();
-            let mut slots: Vec<Vec<_>> =
-                runs.iter().map(|run| run.iter().filter(|it| it.change == change).collect()).collect();
-            slots.retain(|it| !it.is_empty());
-
-            // An answer can tell apart more than a listing, such as whose container still runs.
-            if let [sentence] = sentences[..] {
+        // An answer splits what a listing joins: whose container still runs, and why a task is gone.
+        let splits_changes = changes.iter().any(|it| it.starts_with("partition="));
+        assert_premise!(!stated.is_empty() && !splits_changes);
+        for sentence in answer.split(". ") {
+            if let Some(change) = stated_change(sentence)
+                && !splits_changes
+                && change != ListedChange::Gone
+            {
+                let mut slots: Vec<Vec<_>> =
+                    runs.iter().map(|run| run.iter().filter(|it| it.change == change).collect()).collect();
+                slots.retain(|it| !it.is_empty());
                 assert_agrees(sentence, &slots);
             }
         }
