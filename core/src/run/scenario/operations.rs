@@ -182,6 +182,11 @@ impl Operation {
             || matches!(self.kind, OperationKind::Maintain | OperationKind::Drain)
     }
 
+    /// Whether it is a maintenance, a drain or an outage, after which an operator can rebalance.
+    pub(crate) const fn takes_nodes_out(&self) -> bool {
+        self.is_on_nodes() && !matches!(self.kind, OperationKind::Partition)
+    }
+
     /// Whether the managers lose a node or a zone without warning.
     pub(crate) const fn is_node_failure(&self) -> bool {
         matches!(self.kind, OperationKind::Outage | OperationKind::Partition)

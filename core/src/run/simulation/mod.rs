@@ -71,7 +71,7 @@ pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
 pub(crate) use endless::LoopCutoff;
 pub use expectations::{ExpectationOutcome, Judgement};
-pub(crate) use expectations::{SeenValue, ToleranceDoubt};
+pub(crate) use expectations::{PeakValues, SeenValue, ToleranceDoubt};
 pub(crate) use explain::DecisionReplay;
 pub use explain::Subject;
 pub use files::{bring_files, missing_files};
@@ -296,6 +296,20 @@ impl Simulation {
     pub(crate) fn uncounted_tasks(&self) -> Vec<String> {
         let stage = self.history.world();
         stage.expectations.uncounted_tasks(stage)
+    }
+
+    /// Returns the longest tolerated violation of each expectation so far.
+    pub(crate) fn longest_tolerated_ns(&self) -> PeakValues {
+        let stage = self.history.world();
+        stage
+            .expectations
+            .longest_tolerated_ns(stage.swarm.kernel.now)
+    }
+
+    /// Returns the most healthy tasks that each expectation with a limit per group has seen.
+    pub(crate) fn most_limited_tasks(&self) -> PeakValues {
+        let stage = self.history.world();
+        stage.expectations.most_limited_tasks(stage)
     }
 
     /// Processes the next event. False if there is none.

@@ -81,7 +81,9 @@ impl fmt::Display for Error {
             }
             Self::Violated(counterexample) => {
                 let indented = counterexample.to_string().replace('\n', "\n  ");
-                write!(f, "a property is broken:\n  {indented}")
+                // proptest puts a full stop of its own after an error.
+                let text = indented.strip_suffix('.').unwrap_or(&indented);
+                write!(f, "a property is broken:\n  {text}")
             }
             Self::Fault(text) | Self::Unknown(text) | Self::Limit(text) => f.write_str(text),
         }

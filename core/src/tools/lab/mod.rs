@@ -27,6 +27,7 @@
 mod apply;
 mod chance;
 mod choices;
+mod empty_properties;
 mod error;
 mod fault;
 mod placement;

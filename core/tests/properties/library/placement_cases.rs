@@ -348,7 +348,7 @@ fn a_transcript_shows_the_cluster_the_commands_and_the_placement() -> Result<(),
           web has had 2/3 replicas available since 1m6.9s because w2 was drained at 1m5s.
           350ms  so far, and web.2 is pending with "no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)"
           web stays stuck until an operator acts.
-          What would help web: set the availability of m to active, or set the availability of w2 to active."#]].assert_eq(&lab.transcript(&operations));
+          What would help web: set the availability of m to active, or set the availability of w2 to active"#]].assert_eq(&lab.transcript(&operations));
     let replay = Lab::new(lab.replay(&operations)?).run();
     assert!(matches!(replay, Err(Error::Failed(_))));
     Ok(())

@@ -268,7 +268,7 @@ fn an_update_that_does_not_finish_fails_the_test_and_its_file() -> Result<(), Er
           the update of web is stuck because the scheduler answered "no suitable node (insufficient resources on 1 node)" for web.1 at 2s.
           web stays stuck until an operator acts.
           web has the update order start-first, so an old task keeps running, with all that it holds, until the new one runs.
-          What would help web: use the update order stop-first, so that the old task makes room.
+          What would help web: use the update order stop-first, so that the old task makes room
         a property is broken:
           at first web on manager1
           1. update web, then web on manager1, 1 pending
@@ -285,12 +285,12 @@ fn an_update_that_does_not_finish_fails_the_test_and_its_file() -> Result<(), Er
           web stays stuck until an operator acts.
           web: web.1 fails every 5.7s, indefinitely: task: non-zero exit (1).
           web has the update order stop-first, Docker's default, so an old task stops before the new one starts.
-          web has the failure action pause, Docker's default, so a failed update neither goes on nor rolls back.
+          web has the failure action pause, Docker's default, so a failed update neither goes on nor rolls back
         a property is broken:
           at first web on manager1
           1. run docker service update -d --entrypoint false web, then web on manager1
           at 11.450s: web has a problem: a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back
-          the update of web was rolled back because web.1 failed with "task: non-zero exit (1)" at 4.2s."#]].assert_eq(&texts.join("\n"));
+          the update of web was rolled back because web.1 failed with "task: non-zero exit (1)" at 4.2s"#]].assert_eq(&texts.join("\n"));
     Ok(())
 }
 

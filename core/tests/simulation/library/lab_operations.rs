@@ -82,7 +82,7 @@ fn an_invariant_is_checked_after_every_event() -> Result<(), Error> {
            2.1s  until the old container of shop_web.1 had stopped
           500ms  until shop_web.1 had started on w1
           shop_web has the update order stop-first, Docker's default, so an old task stops before the new one starts.
-          shop_web is spread evenly over its 2 eligible nodes since it was updated at 2s: it has 1 task on w1, 1 on w2. shop_web.1 goes to w1, because it has fewer tasks of the service (0) than w2 (1)."#]]
+          shop_web is spread evenly over its 2 eligible nodes since it was updated at 2s: it has 1 task on w1, 1 on w2. shop_web.1 goes to w1, because it has fewer tasks of the service (0) than w2 (1)"#]]
     .assert_eq(&format!("{error:?}"));
 
     let updated = waited.docker("docker service update --force shop_web");
@@ -230,7 +230,7 @@ fn a_time_limit_runs_out_even_if_no_operation_follows() {
           1m1s  so far, and shop_web.3 is pending with "no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)"
           shop_web stays stuck until an operator acts.
           What would help shop_web: set the availability of m to active, or free 2 GiB of memory on w1.
-          Not shown: shop_log. Any task can affect which node the next one gets."#]].assert_eq(&violation(stack, two_workers(), property));
+          Not shown: shop_log. Any task can affect which node the next one gets"#]].assert_eq(&violation(stack, two_workers(), property));
 }
 
 #[test]
@@ -245,7 +245,7 @@ fn an_uneven_start_names_the_nodes_without_the_label() {
         a property is broken:
           at first shop_web on a×3 b×2 c
           at 2.000s: expected shop_web per zone: task counts differ by at most 1; seen shop_web a×3 b×2 c×1
-          shop_web is uneven since it was created at 0s: it has 3 of its 6 tasks in zone=a and 1 in zone=c. shop_web.6 goes to a, because the scheduler gives a share to the group without the label zone, which cannot take it, and then hands it on by outdated counts. So zone=a gets more although it has 2, and zone=c stays at 1. To prevent that, give m one of the existing values of the label zone, even if no task is to run there."#]].assert_eq(&violation(stack, cluster, property));
+          shop_web is uneven since it was created at 0s: it has 3 of its 6 tasks in zone=a and 1 in zone=c. shop_web.6 goes to a, because the scheduler gives a share to the group without the label zone, which cannot take it, and then hands it on by outdated counts. So zone=a gets more although it has 2, and zone=c stays at 1. To prevent that, give m one of the existing values of the label zone, even if no task is to run there"#]].assert_eq(&violation(stack, cluster, property));
 }
 
 #[test]
@@ -269,6 +269,6 @@ fn a_failed_story_has_the_commands_of_its_test_without_their_secrets() -> Result
           shop_web was down for 2.6s because w1 was drained at 15s (which moved shop_web.1) and w2 was drained at 1m15s.
            2.1s  until the old container of shop_web.1 had stopped
           500ms  until shop_web.1 had started on w1
-          shop_web is on its only eligible node since w2 was drained at 1m15s: it has 2 tasks on w1. shop_web.2 goes to w1, because it is the only node that passes the filters."#]].assert_eq(&error.to_string());
+          shop_web is on its only eligible node since w2 was drained at 1m15s: it has 2 tasks on w1. shop_web.2 goes to w1, because it is the only node that passes the filters"#]].assert_eq(&error.to_string());
     Ok(())
 }

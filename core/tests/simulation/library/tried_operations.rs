@@ -73,6 +73,8 @@ fn a_pass_says_what_it_tried_and_left_out() -> Result<(), Error> {
         Tried: 3 maintenances, 4 outages, 2 updates, 2 rollbacks, 2 scalings, 1 join, 1 added replica and 2
         drains, in 17 sequences.
 
+        `at: end` was checked only after each operation had settled. `always` also checks during it.
+
         Left out: grow web (it contradicts an expectation); drain w1 (db would lack a node or room). To try
         one, name it in `operations.only`, such as `grow web`.
     "#]].assert_eq(&search(&lab, 1)?.to_string());
@@ -204,7 +206,7 @@ fn a_singleton_runs_twice_after_one_partition() -> Result<(), Error> {
           at first web on w1
           1. partition w1, then web on w2
           at 18.435s: expected web: serving at most 1; seen serving 2
-          web.1 was replaced because w1 was cut off at 3s, but kept running, since the managers could not stop its container on w1."#]].assert_eq(&error.to_string());
+          web.1 was replaced because w1 was cut off at 3s, but kept running, since the managers could not stop its container on w1"#]].assert_eq(&error.to_string());
     Ok(())
 }
 
@@ -290,5 +292,120 @@ fn a_pass_names_the_tasks_that_any_run_did_not_count() -> Result<(), Error> {
         let there_and_back = [Operation::maintain("racked"), Operation::maintain("bare")];
         assert_eq!(uncounted(&lab.play(&there_and_back)?.verdict()), expected);
     }
+    Ok(())
+}
+
+/// Returns what the report of a pass says after the line `Tried`, on one line.
+fn caveats(lab: &Lab) -> Result<String, Error> {
+    let report = search(lab, 1)?.to_string();
+    let (_, rest) = report.split_once("Tried: ").expect("a pass");
+    let lines: Vec<&str> = rest.lines().skip(1).filter(|it| !it.is_empty()).collect();
+    Ok(lines.join(" "))
+}
+
+fn with_commands(commands: &str) -> Lab {
+    Lab::new(format!(
+        "cluster: {{managers: 1, workers: 1}}\noperations: {{only: [], commands: [{commands}]}}\n"
+    ))
+}
+
+#[test]
+fn a_pass_says_if_a_limit_was_out_of_reach() -> Result<(), Error> {
+    let lab = |replicas, kind| {
+        let lab = on_workers(2).service(&web(replicas));
+        only(lab, &[kind]).always(Property::serving_per("web", "node", ..=1))
+    };
+
+    expect!["`web per node: serving at most 1` could not be exceeded, with at most 1 task serving in all."].assert_eq(&caveats(&lab(1, "maintain"))?);
+    assert_eq!(caveats(&lab(2, "update"))?, "");
+    // The second task exists only in the middle of the operation.
+    assert_eq!(caveats(&lab(1, "scale"))?, "");
+    Ok(())
+}
+
+#[test]
+fn a_pass_says_what_it_tolerated_or_did_not_watch() -> Result<(), Error> {
+    let lab = |replicas| only(on_workers(2).service(&web(replicas)), &["update"]);
+    let served = || Property::serving("web", 1..).tolerate(Duration::from_secs(50));
+
+    expect!["`web: serving at least 1` was false for up to 600ms, which `tolerate` allows."]
+        .assert_eq(&caveats(&lab(1).always(served()))?);
+    expect!["`at: end` was checked only after each operation had settled. `always` also checks during it."].assert_eq(&caveats(&lab(1).at_end(served()))?);
+    assert_eq!(caveats(&lab(3).always(served()).at_end(served()))?, "");
+    Ok(())
+}
+
+#[test]
+fn a_pass_names_the_commands_that_changed_nothing() -> Result<(), Error> {
+    let lab = with_commands("docker service scale -d web=1, docker service scale -d web=2")
+        .service(&web(1))
+        .always(Property::serving("web", 1..));
+    expect![
+        "`docker service scale -d web=1` changed no service, node or task, so it tested no update."
+    ]
+    .assert_eq(&caveats(&lab)?);
+    Ok(())
+}
+
+fn limited_to(lab: Lab, constraint: &str) -> Lab {
+    lab.service(&web(1).constraint(constraint))
+        .always(Property::serving_per("web", "node", ..=2))
+}
+
+#[test]
+fn a_strategy_fails_if_a_property_has_no_task_to_check() {
+    let misspelled = |lab| only(limited_to(lab, "node.labels.zoen==a"), &["update"]);
+    let lab = misspelled(on_workers(2));
+
+    let reason = refusal(&stories_on(&lab, 2));
+    expect![[r#"`web per node: serving at most 2` would check no task, because web asks for `node.labels.zoen==a` and is pending with "no suitable node (scheduling constraints not satisfied on 2 nodes; 1 node not available for new tasks)". If that is intended, add a property about its `pending` tasks"#]].assert_eq(&reason);
+    assert_eq!(refusal(&sequences(&lab, 2)), reason);
+    let drawn = stories(clusters(2..=3), |it| misspelled(Lab::new(it)), 2);
+    assert!(refusal(&drawn).contains("would check no task"));
+}
+
+#[test]
+fn a_strategy_accepts_a_service_that_may_run_or_is_meant_not_to() {
+    let on_w3 = |lab| limited_to(lab, "node.hostname==w3");
+    let with_spare = ClusterBuilder::new()
+        .manager(node("m"))
+        .worker(node("w3").outside());
+    let labelling = with_commands("docker node update --label-add disk=ssd worker1");
+    let labs = [
+        on_w3(on_workers(2)).at_end(Property::pending("web", 1..)),
+        on_w3(on_workers(2)).at_end(Property::running("web", ..=0)),
+        // `play` fails, and explains more than the strategy could.
+        on_w3(on_workers(2)).at_end(Property::serving("web", 1..)),
+        on_w3(Lab::new(with_spare)),
+        limited_to(labelling, "node.labels.disk==ssd"),
+        on_workers(2)
+            .service(&web(0))
+            .always(Property::serving("web", ..=1)),
+    ];
+
+    let mut runner = TestRunner::deterministic();
+    for lab in labs {
+        assert_eq!(stories_on(&lab, 2).new_tree(&mut runner).err(), None);
+    }
+    for _ in 0..8 {
+        let drawn = stories(clusters(2..=3), |it| on_w3(Lab::new(it)), 2);
+        assert_eq!(drawn.new_tree(&mut runner).err(), None);
+    }
+}
+
+#[test]
+fn a_brief_violation_does_not_hide_a_long_one() -> Result<(), Error> {
+    let lab = on_workers(2)
+        .service(&web(1))
+        .always(Property::serving("web", ..=1));
+    let findings = only(lab, &["partition"]).search(&SequenceSearch::new(1).only_expected())?;
+    let report = findings.to_string();
+
+    assert!(
+        report.contains("1. partition w1, then web on w2"),
+        "{report}"
+    );
+    assert!(report.contains("The search has ended after"), "{report}");
+    assert!(!report.contains("maintenance"), "{report}");
     Ok(())
 }

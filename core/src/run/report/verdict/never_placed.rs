@@ -64,7 +64,7 @@ pub(crate) fn was_placed(run: &Simulation, name: &str) -> bool {
 }
 
 /// Says why a service has no task on a node.
-fn reason(run: &Simulation, service: &Service) -> String {
+pub(crate) fn reason(run: &Simulation, service: &Service) -> String {
     let store = &run.swarm().kernel.store;
     let mut tasks = store.tasks_of_service(service.id).peekable();
     let has_tasks = tasks.peek().is_some();

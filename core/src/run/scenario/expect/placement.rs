@@ -150,6 +150,15 @@ impl PlacementClaim {
         self.max_skew.is_some() || self.serving.is_some_and(|it| !it.holds(0))
     }
 
+    /// Returns how many tasks may serve in each group, if the claim limits that on all nodes and
+    /// allows any.
+    pub(crate) fn group_limit(&self) -> Option<u64> {
+        match self.serving? {
+            Count::Between { at_most, .. } if self.nodes.is_none() => at_most.filter(|&it| it > 0),
+            _ => None,
+        }
+    }
+
     /// Returns the label without which the tasks of a node are not counted. Totals count all tasks,
     /// and for `stays` such a node is a group of its own.
     pub(crate) fn required_label(&self) -> Option<&str> {

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use super::claims::ClaimReport;
+use super::sums::TaskFact;
 use super::tally::PlacementTally;
 use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap, FlatSet, order_hot};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -98,6 +99,13 @@ impl PlacementFollower {
             }
             _ => FlatSet::new(),
         }
+    }
+
+    /// Returns the healthy tasks in all groups. None unless the claim has a limit for each group.
+    pub(super) fn limited_task_count(&self, index: usize) -> Option<u64> {
+        let tally = self.tallies.get(&index)?;
+        tally.claim.group_limit()?;
+        Some(tally.summary.total.count(TaskFact::Healthy))
     }
 
     /// Drops the counts for an expectation that is no longer watched.

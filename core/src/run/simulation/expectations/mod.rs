@@ -4,6 +4,7 @@ mod claims;
 mod follower;
 mod homes;
 mod load;
+mod peaks;
 mod placement;
 mod seen;
 mod selection;
@@ -19,6 +20,7 @@ use claims::observe;
 pub(super) use claims::{holds, newest_task};
 use follower::PlacementFollower;
 pub(super) use homes::InitialPlacements;
+pub(crate) use peaks::PeakValues;
 pub(crate) use seen::SeenValue;
 pub(super) use serving::ServingRule;
 
@@ -107,6 +109,10 @@ pub(super) struct Expectations {
     pub(super) doubts: FlatSet<(usize, ToleranceDoubt)>,
     /// Names the tasks that an evaluation has not counted, because their nodes lack a label.
     uncounted: CopyOnWrite<FlatSet<String>>,
+    /// The longest tolerated violation of each expectation.
+    tolerated_ns: PeakValues,
+    /// The most healthy tasks that each expectation with a limit per group has seen in all groups.
+    task_counts: PeakValues,
     watched: WatchedExpectations,
     follower: PlacementFollower,
 }
@@ -340,6 +346,8 @@ impl Expectations {
             tolerated: FlatMap::new(),
             doubts: FlatSet::new(),
             uncounted: CopyOnWrite::default(),
+            tolerated_ns: PeakValues::default(),
+            task_counts: PeakValues::default(),
             follower: PlacementFollower::default(),
             watched: WatchedExpectations {
                 dirty: (0..expectations.len()).collect(),
@@ -403,6 +411,10 @@ impl Expectations {
     /// Whether an `always` fails or a `within` holds, before the end of its period.
     fn is_decided_early(&mut self, stage: &Stage, index: usize, now: SimTime) -> bool {
         self.note_uncounted(placement::uncounted_tasks(stage, &self.list[index].claim));
+        if let Some(count) = peaks::limited_task_count(stage, &self.list[index].claim) {
+            self.task_counts.note(index, count);
+        }
+
         let claim_holds = holds(stage, &self.list[index].claim);
         let counts_as_holding = self.apply_tolerance(index, now, claim_holds, stage);
         match self.list[index].when {
@@ -455,6 +467,9 @@ impl Expectations {
                 let claim_holds = self.evaluate_watched(stage, index);
                 let uncounted = self.follower.take_uncounted(index);
                 self.note_uncounted(uncounted);
+                if let Some(count) = self.follower.limited_task_count(index) {
+                    self.task_counts.note(index, count);
+                }
                 self.apply_watched_result(stage, index, claim_holds);
             }
             WatchPhase::Over => self.follower.forget(index),
@@ -636,6 +651,9 @@ impl Expectations {
     /// the expectation counts as holding: its claim does, or its tolerance has not run out.
     fn apply_tolerance(&mut self, index: usize, now: SimTime, holds: bool, stage: &Stage) -> bool {
         self.note_election_doubt(index, &stage.swarm);
+        if let Some(violation) = self.tolerated.get(&index) {
+            self.tolerated_ns.note(index, now.since(violation.since));
+        }
 
         if holds {
             let deadline = self

@@ -337,14 +337,7 @@ impl SearchReport for SequenceFindings {
         if self.verdict.passes && has_zone_outage {
             text += ZONE_BOUND;
         }
-        if self.fault_count_max == 0 {
-            let mut kinds = self.operations.iter().map(|it| it.kind);
-            text += if kinds.any(|kind| kind == OperationKind::Partition) {
-                " Frozen engines and failing processes need `--faults 1`."
-            } else {
-                " Partitions, frozen engines and failing processes need `--faults 1`."
-            };
-        }
+        text += self.untried_failures();
 
         let mut lines = vec![text];
         lines.extend(self.tried_and_left_out());

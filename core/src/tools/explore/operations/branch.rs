@@ -1,5 +1,6 @@
 //! A copy of the cluster to which operations are done, and the failures that strike meanwhile.
 
+use super::effects::{CommandEffects, CommandTargets};
 use super::perform::{is_back, perform};
 use super::space::SearchSpace;
 use crate::base::collections::FlatSet;
@@ -37,6 +38,7 @@ pub(crate) struct SequenceBranch {
     pub(crate) has_endless_loop: bool,
     /// Whether docker has refused a command of the last operation.
     pub(crate) is_refused: bool,
+    pub(crate) commands: CommandEffects,
     /// The decisions on which failures to inject. Used only if ties and timing are not enumerated,
     /// since the simulation's `Explorer` holds the decisions otherwise.
     fault_tape: Tape,
@@ -82,6 +84,7 @@ impl SequenceBranch {
             has_settled: true,
             has_endless_loop: false,
             is_refused: false,
+            commands: CommandEffects::default(),
             fault_tape: Tape::default(),
         }
     }
@@ -111,8 +114,19 @@ impl SearchSpace {
         index: Option<usize>,
         source: FaultSource<'_>,
     ) {
+        let command = index.filter(|&it| self.operations[it].kind == OperationKind::Run);
+        let before = command.map(|it| (it, CommandTargets::new(branch.run.swarm())));
+        let fault_count = branch.faults.len();
+
         branch.done.extend(index);
         self.perform(branch, index.map(|it| &self.operations[it]), source);
+
+        // What a failure has changed says nothing about the command.
+        if let Some((command, targets)) = before
+            && branch.faults.len() == fault_count
+        {
+            branch.commands.note(command, &targets, branch.run.swarm());
+        }
     }
 
     /// Does an operation, which need not be in the search's list, and lets failures strike during
@@ -176,7 +190,7 @@ impl BusyBranch<'_> {
         let lasting_ns = space.search.lasting_ns;
         let mut has_settled = perform(self, operation, lasting_ns, &space.set_up.patience);
 
-        if operation.is_on_nodes()
+        if operation.takes_nodes_out()
             && let Some(update) = &space.afterwards
         {
             self.mark_idle_state();

@@ -8,11 +8,13 @@
 // operations and the requirements, which `best_start` tightens. `tree` lists the runs, and uses
 // `state` to skip known states. `lanes` ranks them for the scheduler, and `random_runs` adds the
 // random ones. `play` simulates one run under each choice, `batch` drives all runs, and `runner`
-// plays them again for the conclusion. `left_out` and `tried` say what a result rests on.
+// plays them again for the conclusion. `left_out`, `tried` and `effects` say what a result rests
+// on.
 pub(crate) mod batch;
 pub(crate) mod best_start;
 pub(crate) mod branch;
 pub(crate) mod derive;
+pub(crate) mod effects;
 pub(crate) mod lanes;
 pub(crate) mod lasting;
 pub(crate) mod left_out;

@@ -4,11 +4,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::branch::{FaultSource, SequenceBranch};
+use super::effects::CommandEffects;
 use super::space::{ChoiceRecording, SearchSpace};
 use super::tree::{TreeRun, narrow_index};
 use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
-use crate::run::simulation::ToleranceDoubt;
+use crate::run::simulation::{PeakValues, ToleranceDoubt};
 use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
@@ -62,6 +63,25 @@ pub struct SequenceResult {
     /// The tasks that an expectation has not counted in some run, because their node lacks a label.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) uncounted: BTreeSet<String>,
+    /// The longest tolerated violation of each requirement.
+    #[serde(default, skip_serializing_if = "PeakValues::is_empty")]
+    pub(crate) tolerated_ns: PeakValues,
+    /// The most tasks that served at once, for each requirement with a limit per group.
+    #[serde(default, skip_serializing_if = "PeakValues::is_empty")]
+    pub(crate) task_counts: PeakValues,
+    /// Which commands have changed the cluster.
+    #[serde(default, skip_serializing_if = "CommandEffects::is_empty")]
+    pub(crate) commands: CommandEffects,
+}
+
+impl SequenceResult {
+    /// Notes what was at stake in a draw, for the report of a pass.
+    fn note_stakes(&mut self, branch: &SequenceBranch) {
+        self.uncounted.extend(branch.run.uncounted_tasks());
+        self.tolerated_ns.merge(&branch.run.longest_tolerated_ns());
+        self.task_counts.merge(&branch.run.most_limited_tasks());
+        self.commands.merge(&branch.commands);
+    }
 }
 
 const fn one() -> usize {
@@ -365,10 +385,7 @@ impl SearchSpace {
         // The closure returns whether to play another draw. A random run has only one.
         self.each_further_draw(player, run, &mut queue, &mut |branch| {
             self.note_violations(&mut progress.result, branch);
-            progress
-                .result
-                .uncounted
-                .extend(branch.run.uncounted_tasks());
+            progress.result.note_stakes(branch);
             if run.random.is_some() {
                 return false;
             }

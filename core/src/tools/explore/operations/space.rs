@@ -76,7 +76,7 @@ pub(crate) struct SearchSpace {
     pub(crate) untested: Vec<MonitoredRequirement>,
     /// Each `grow` or `drain` whose intended result contradicts expectations, with their claims.
     pub(crate) superseded: FlatMap<Operation, Vec<Claim>>,
-    /// The forced update that a remedy under test adds after each operation on nodes.
+    /// The forced update that a remedy under test adds after each maintenance, drain and outage.
     pub(crate) afterwards: Option<Operation>,
     /// The verdict on the scenario without operations.
     pub(crate) baseline_verdict: Verdict,

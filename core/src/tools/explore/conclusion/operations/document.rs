@@ -8,6 +8,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
 use crate::run::report::document::{Document, ListItem, Rating, text};
+use crate::run::scenario::OperationKind;
 use crate::state::context::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
@@ -57,11 +58,14 @@ impl SequenceFindings {
             },
             details: details(finding),
         });
-        let scope = if extent.has_details {
+        let mut scope = if extent.has_details {
             self.describe_search()
         } else {
             self.covered()
         };
+        if extent == Extent::FULL {
+            scope += self.untried_failures();
+        }
 
         let summary = SearchSummary {
             title: match &self.title {
@@ -130,12 +134,13 @@ impl SequenceFindings {
                 .all(|it| it.counterexample.is_some())
     }
 
-    /// Returns a line on what a passing search has played, and one on the operations that were left
+    /// Returns lines on what a passing search rests on, and one on the operations that were left
     /// out and might have broken a further requirement.
     pub(crate) fn tried_and_left_out(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.hold() {
             lines.push(format!("Tried: {}.", self.tried));
+            lines.extend_from_slice(&self.caveats);
         }
 
         // If no operation is left, the verdict gives the reasons.
@@ -152,7 +157,8 @@ impl SequenceFindings {
     pub(crate) fn covered(&self) -> String {
         let coverage = self.coverage;
         let has_sequences_left = coverage.depth == 0 || coverage.covered < coverage.sequences;
-        if !self.are_all_broken() || !has_sequences_left {
+        let is_partial = has_sequences_left || self.has_stopped_early;
+        if !self.are_all_broken() || !is_partial {
             return format!("The search covers {coverage}.");
         }
 
@@ -161,6 +167,19 @@ impl SequenceFindings {
         format!(
             "The search has ended after {runs} run{plural}, because every requirement was broken."
         )
+    }
+
+    /// Says how to ask for failures, with a leading space. It is empty if the search had some.
+    pub(crate) fn untried_failures(&self) -> &'static str {
+        let mut kinds = self.operations.iter().map(|it| it.kind);
+        if self.fault_count_max > 0 {
+            ""
+        } else if kinds.any(|kind| kind == OperationKind::Partition) {
+            " Frozen engines and failing processes need `--faults 1`."
+        } else {
+            " Partitions, frozen engines and failing processes need `--faults 1`. For partitions \
+             alone, write `operations: {only: [partition]}`."
+        }
     }
 
     /// Says in full what the search has tried.

@@ -5,6 +5,7 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::caveats;
 use super::likeliest::CounterexampleFinder;
 use super::remedy::RemedyTrial;
 use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
@@ -74,6 +75,12 @@ pub struct SequenceFindings {
     pub(crate) origins: Vec<FindingOrigin>,
     #[serde(skip)]
     pub(crate) omitted: Vec<OmittedOperation>,
+    /// The sentences that say where little was at stake, if the search passes.
+    #[serde(skip)]
+    pub(crate) caveats: Vec<String>,
+    /// Whether the search has stopped because every requirement was broken.
+    #[serde(skip)]
+    pub(crate) has_stopped_early: bool,
 }
 
 /// A requirement and the shortest sequence that breaks it.
@@ -350,6 +357,8 @@ impl SequenceBatch {
             verdict,
             origins: played.origins,
             omitted: space.omitted.clone(),
+            caveats: caveats::describe(space, played.results),
+            has_stopped_early: space.early_stop_count(played.results.iter()).is_some(),
         }
     }
 

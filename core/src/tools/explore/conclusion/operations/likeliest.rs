@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 
 use crate::base::collections::FlatSet;
+use crate::base::time::SECOND;
 use crate::run::report::verdict::Odds;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
 use crate::tools::explore::conclusion::odds::OddsMeter;
@@ -15,6 +16,9 @@ use crate::tools::explore::scheduler::recipe::{RecipeDraw, RecipeRunner as _, Ru
 
 /// The search for alternatives gets this many draws for each repetition that measures odds.
 const ALTERNATIVE_DRAWS_PER_REPEAT: usize = 2;
+
+/// A violation that is shorter than this looks harmless.
+const BRIEF_VIOLATION_NS: u64 = SECOND;
 
 /// Builds the counterexamples of one search.
 pub(crate) struct CounterexampleFinder<'s> {
@@ -36,12 +40,18 @@ impl<'s> CounterexampleFinder<'s> {
         requirement: usize,
     ) -> Counterexample {
         let recipe = self.first_violating_run(&runs[0], requirement);
-        let first = self.reduced(recipe, requirement);
+        let first = self.reduced(recipe.clone(), requirement);
         let Some(first_odds) = first.odds.filter(|odds| odds.broken < odds.runs) else {
             return first;
         };
 
-        let alternatives = self.alternatives(runs, &first, requirement);
+        let mut alternatives = self.alternatives(runs, &first, requirement);
+        // A brief violation must not hide a longer one that most runs have.
+        let is_usual = 2 * first_odds.broken > first_odds.runs;
+        if is_usual && !self.is_brief(&recipe, requirement) {
+            alternatives.retain(|it| !self.is_brief(it, requirement));
+        }
+
         let Some(recipe) = self.likeliest(alternatives, first_odds, requirement) else {
             return first;
         };
@@ -51,6 +61,23 @@ impl<'s> CounterexampleFinder<'s> {
             .odds
             .is_none_or(|odds| odds.broken > first_odds.broken);
         if is_likelier { rival } else { first }
+    }
+
+    /// Whether a requirement is an `always` of the user that is false only briefly in a run.
+    fn is_brief(&mut self, recipe: &RunRecipe, requirement: usize) -> bool {
+        let monitored = &self.runner.space.requirements[requirement];
+        if !monitored.requirement.is_expectation() {
+            return false;
+        }
+
+        self.runner
+            .branches(recipe)
+            .pop()
+            .is_some_and(|mut branch| {
+                branch.run.finish();
+                let failing_ns = branch.run.judgements()[requirement].failing_ns;
+                (1..BRIEF_VIOLATION_NS).contains(&failing_ns)
+            })
     }
 
     /// Returns the alternative that breaks the requirement most often. None if none beats the odds

@@ -1,6 +1,7 @@
 //! The findings of `check --depth`: for each requirement, the shortest sequence of operations that
 //! breaks it.
 
+mod caveats;
 pub(crate) mod counterexample;
 pub(crate) mod document;
 pub(crate) mod findings;

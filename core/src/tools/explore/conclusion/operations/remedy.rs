@@ -245,7 +245,7 @@ impl RemedySearch for SearchedSequences<'_> {
             .extend(faults.map(|it| it.mishap.subject.as_str()));
 
         need.others = steps[0].placement.keys().map(String::as_str).collect();
-        need.may_repeat = played.iter().any(Operation::is_on_nodes);
+        need.may_repeat = played.iter().any(Operation::takes_nodes_out);
         need.has_failure = need.may_repeat || !need.lost.is_empty();
         need.has_update = played
             .iter()
