@@ -1,6 +1,7 @@
-"""Keeps a strategy from passing in silence without the operations that its lab names."""
+"""Keeps a strategy from passing in silence without its operations, or without a task to check."""
 
 import warnings
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import cached_property
 
@@ -10,16 +11,17 @@ from hypothesis.errors import NoSuchExample
 
 from ._lab import Lab
 
-# If a drawn lab has no operation, this many others are drawn to see whether any has one.
+# If a drawn lab leaves nothing to test, this many others are drawn to see whether all do.
 _PROBED_LAB_COUNT = 200
 
 
-class OperationCheck:
+class LabCheck:
     """Checks the labs of one strategy. `labs` draws them, unless the strategy has only one."""
 
     def __init__(self, labs: st.SearchStrategy[Lab] | None = None) -> None:
         self._labs = labs
         self._has_warned = False
+        self._empty_properties: list[str] | None = None
 
     def check(self, lab: Lab, operations: list[str]) -> str | None:
         """Return what a lab leaves out, and warn of it once. Raise if no lab has an operation."""
@@ -34,16 +36,33 @@ class OperationCheck:
             warnings.warn(f"operations are left out{where}: {left_out}", stacklevel=2)
         return left_out
 
+    def check_properties(self, lab: Lab) -> None:
+        """Raise if the service of a property can run neither in this lab nor in any other."""
+        if self._empty_properties is None:
+            self._empty_properties = [
+                reason
+                for service, reason in lab._core.empty_properties()
+                if not self._may_run(service)
+            ]
+        if self._empty_properties:
+            raise ValueError(self._empty_properties[0])
+
+    def _may_run(self, service: str) -> bool:
+        return self._has_lab(lambda lab: service not in dict(lab._core.empty_properties()))
+
     @cached_property
     def _has_testable_lab(self) -> bool:
+        return self._has_lab(lambda lab: bool(lab.operations()))
+
+    def _has_lab(self, condition: Callable[[Lab], bool]) -> bool:
         if self._labs is None:
             return False
         # Hypothesis refuses to search within an example, which belongs to the current thread.
         with ThreadPoolExecutor(1) as pool:
-            return pool.submit(_finds_testable_lab, self._labs).result()
+            return pool.submit(_finds_lab, self._labs, condition).result()
 
 
-def _finds_testable_lab(labs: st.SearchStrategy[Lab]) -> bool:
+def _finds_lab(labs: st.SearchStrategy[Lab], condition: Callable[[Lab], bool]) -> bool:
     limits = settings(
         max_examples=_PROBED_LAB_COUNT,
         phases=[Phase.generate],
@@ -52,7 +71,7 @@ def _finds_testable_lab(labs: st.SearchStrategy[Lab]) -> bool:
         deadline=None,
     )
     try:
-        find(labs, lambda lab: bool(lab.operations()), settings=limits)
+        find(labs, condition, settings=limits)
     except NoSuchExample:
         return False
     return True

@@ -28,7 +28,7 @@ from ._draws import (  # noqa: E402
     places_of,
     valid,
 )
-from ._left_out import OperationCheck  # noqa: E402
+from ._left_out import LabCheck  # noqa: E402
 from ._placements import (  # noqa: E402
     DrawnOperation,
     PlacementCase,
@@ -66,7 +66,11 @@ def sequences(lab: Lab, max_size: int = 3) -> st.SearchStrategy[list[str]]:
     `stories_on` draws ties, delays and races too.
     """
     operations = lab.operations()
-    OperationCheck().check(lab, operations)
+    checker = LabCheck()
+    checker.check(lab, operations)
+    if max_size > 0:
+        checker.check_properties(lab)
+
     drawn = st.lists(st.sampled_from(operations), max_size=max_size)
     return drawn.map(lambda drawn: valid(drawn, operations))
 
@@ -143,10 +147,13 @@ class Story:
 
 
 def _stories(
-    lab: Lab, cluster: Machines, max_size: int, checker: OperationCheck
+    lab: Lab, cluster: Machines, max_size: int, checker: LabCheck
 ) -> st.SearchStrategy[Story]:
     operations = lab.operations()
     left_out = checker.check(lab, operations)
+    if max_size > 0:
+        checker.check_properties(lab)
+
     chance = lab._core.open_chance()
     places = places_of(lab, cluster["workers"])
 
@@ -173,10 +180,11 @@ def stories(
     If the lab reserves resources, every third story is on the fullest of several clusters that
     have room for its tasks.
 
-    If no operation is possible on any cluster, drawing raises `ValueError`. What only some clusters
-    rule out gives a warning, and is in the statistics.
+    Drawing raises `ValueError` if no operation is possible on any cluster, or if the service of a
+    property can run on none. An operation that only some clusters rule out gives a warning, and is
+    in the statistics.
     """
-    checker = OperationCheck(clusters.map(lab_of))
+    checker = LabCheck(clusters.map(lab_of))
 
     @st.composite
     def story(draw: st.DrawFn) -> Story:
@@ -207,7 +215,7 @@ def _fullest(candidates: list[Machines], lab_of: Callable[[Machines], Lab]) -> i
 
 def stories_on(lab: Lab, max_size: int = 3) -> st.SearchStrategy[Story]:
     """Like `stories`, for a lab that has its own machines."""
-    return _stories(lab, {"managers": [], "workers": []}, max_size, OperationCheck())
+    return _stories(lab, {"managers": [], "workers": []}, max_size, LabCheck())
 
 
 class LabMachine(stateful.RuleBasedStateMachine):
@@ -227,7 +235,7 @@ class LabMachine(stateful.RuleBasedStateMachine):
         self._operations = self.lab.operations()
         # A machine may have only rules of its own, so a lab that names no operation needs none.
         if self.lab.left_out():
-            OperationCheck().check(self.lab, self._operations)
+            LabCheck().check(self.lab, self._operations)
         self._done: list[str] = []
         self._swarm: Session | None = None
 

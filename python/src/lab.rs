@@ -187,6 +187,11 @@ impl Lab {
         py.detach(|| self.lab().left_out().map_err(error::of_lab))
     }
 
+    /// The services that leave a property without a task to check, each with the reason.
+    fn empty_properties(&self, py: Python<'_>) -> Vec<(String, String)> {
+        py.detach(|| self.lab().empty_properties().into_iter().collect())
+    }
+
     /// How full the cluster is after the steps; none if a task has found no node.
     fn reserved_percent(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         py.detach(|| self.lab().reserved_percent().map_err(error::of_lab))
