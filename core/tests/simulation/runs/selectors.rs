@@ -292,7 +292,7 @@ steps:
           250ms  so far, and db.1 is pending with "no suitable node (insufficient resources on 1 node)"
           db stays stuck until an operator acts.
           What would help db: free 2 GiB of memory on manager1, or lower the memory reservation to 5 GiB.
-          Not shown: bystander. Any task can affect which node the next one gets."#]]
+          Not shown: bystander. Any task can affect which node the next one gets"#]]
     .assert_eq(&error.to_string());
 }
 

@@ -226,9 +226,9 @@ fn it_says_so_if_no_remedy_helps() {
               → No fix was found. Tried: update web after each maintenance and outage (`maintain w1` still
                 breaks it, or that update does).
 
-        The search covers all 8 sequences of up to 1 operation. Its operations: maintain w1, w2, new-node;
-        outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is drained or down for
-        1m0s.
+        The search has ended after 9 runs, because every requirement was broken. Its operations: maintain
+        w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is
+        drained or down for 1m0s.
     "#]].assert_eq(&findings.to_string());
 }
 
