@@ -21,7 +21,7 @@ class LabCheck:
     def __init__(self, labs: st.SearchStrategy[Lab] | None = None) -> None:
         self._labs = labs
         self._has_warned = False
-        self._empty_properties: list[str] | None = None
+        self._has_checked_properties = False
 
     def check(self, lab: Lab, operations: list[str]) -> str | None:
         """Return what a lab leaves out, and warn of it once. Raise if no lab has an operation."""
@@ -37,15 +37,15 @@ class LabCheck:
         return left_out
 
     def check_properties(self, lab: Lab) -> None:
-        """Raise if the service of a property can run neither in this lab nor in any other."""
-        if self._empty_properties is None:
-            self._empty_properties = [
-                reason
-                for service, reason in lab._core.empty_properties()
-                if not self._may_run(service)
-            ]
-        if self._empty_properties:
-            raise ValueError(self._empty_properties[0])
+        """Warn once if the service of a property can run neither in this lab nor in any other."""
+        if self._has_checked_properties:
+            return
+
+        self._has_checked_properties = True
+        for service, reason in lab._core.empty_properties():
+            # It is no error, since the test itself may give the service a node.
+            if not self._may_run(service):
+                warnings.warn(reason, stacklevel=2)
 
     def _may_run(self, service: str) -> bool:
         return self._has_lab(lambda lab: service not in dict(lab._core.empty_properties()))

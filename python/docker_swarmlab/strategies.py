@@ -180,9 +180,8 @@ def stories(
     If the lab reserves resources, every third story is on the fullest of several clusters that
     have room for its tasks.
 
-    Drawing raises `ValueError` if no operation is possible on any cluster, or if the service of a
-    property can run on none. An operation that only some clusters rule out gives a warning, and is
-    in the statistics.
+    Drawing raises `ValueError` if no operation is possible on any cluster. An operation that only
+    some clusters rule out gives a warning, and so does a property whose service can run on none.
     """
     checker = LabCheck(clusters.map(lab_of))
 

@@ -75,10 +75,10 @@ def test_a_property_can_require_the_quorum() -> None:
         lab.play(["outage manager1"])
 
 
-def test_a_strategy_fails_if_a_property_has_no_task_to_check() -> None:
+def test_a_strategy_warns_if_a_property_has_no_task_to_check() -> None:
     db = Service("db", constraints=["node.labels.zoen==a"])
     lab = Lab.cluster().service(db).always(Property.serving("db", at_most=1))
 
-    with pytest.raises(ValueError, match="would check no task"):
+    with pytest.warns(UserWarning, match="would check no task"):
         stories_on(lab)
     stories_on(lab.at_end(Property.pending("db", at_least=1)))

@@ -10,9 +10,8 @@ use crate::tools::explore::requirements::requirement::is_lasting;
 
 impl Lab {
     /// Returns the services that leave a property without any task to check, each with a text that
-    /// says why. Strategies fail with it, so a doubtful service is not listed. A lab whose
-    /// [`play`](Self::play) fails has none.
-    #[doc(hidden)]
+    /// says why. A doubtful service is not listed, and a lab whose [`play`](Self::play) fails has
+    /// none. Strategies do not fail for them, since a test may give a service its node later.
     pub fn empty_properties(&self) -> BTreeMap<String, String> {
         let after = |operations: &[_]| match self.play(operations) {
             Ok(session) => empty_properties(&session),

@@ -16,22 +16,15 @@ use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
 use crate::tools::explore::operations::left_out;
 use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChance, Operation, Session};
 
-/// If a drawn cluster leaves nothing to test, this many others are drawn to see whether all do.
+/// If a drawn cluster has no operation, this many others are drawn to see whether any has one.
 const PROBED_CLUSTER_COUNT: usize = 200;
 
 /// Generates up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab
 /// with an error has none, and `play` returns that error. [`stories_on`] also generates ties,
 /// delays and races.
 ///
-/// The strategy fails with the reason if no operation is possible, or if the service of a property
-/// can run nowhere.
+/// If no operation is possible, the strategy fails with the reason.
 pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>> + use<> {
-    if most > 0
-        && let Some(reason) = common_empty_property(lab, std::iter::empty())
-    {
-        return FallibleStrategy(Err(reason));
-    }
-
     FallibleStrategy(match possible_operations(lab) {
         Err(reason) if most > 0 => Err(reason),
         possible => {
@@ -54,18 +47,6 @@ fn possible_operations(lab: &Lab) -> Result<Vec<Operation>, String> {
     }
 }
 
-/// Says why a property would check no task, if that is so in `lab` and in all `others`.
-fn common_empty_property(lab: &Lab, mut others: impl Iterator<Item = Lab>) -> Option<String> {
-    let mut empty = lab.empty_properties();
-    while !empty.is_empty()
-        && let Some(other) = others.next()
-    {
-        let also_empty = other.empty_properties();
-        empty.retain(|service, _| also_empty.contains_key(service));
-    }
-    empty.into_values().next()
-}
-
 /// A strategy, or the reason with which its test is aborted.
 #[derive(Clone, Debug)]
 struct FallibleStrategy<S>(Result<S, String>);
@@ -86,9 +67,8 @@ impl<S: Strategy> Strategy for FallibleStrategy<S> {
 /// If the lab reserves resources, a third of the cases use the fullest of several clusters that
 /// have room for its tasks.
 ///
-/// The strategy fails with the reason if no operation is possible on any cluster, or if the service
-/// of a property can run on none. The operations that only some clusters rule out are in
-/// [`Lab::left_out`], and in the verdict of the session.
+/// If no operation is possible on any cluster, the strategy fails with the reason. What only some
+/// clusters rule out is in [`Lab::left_out`], and in the verdict of the session.
 pub fn stories(
     clusters: impl Strategy<Value = ClusterBuilder>,
     lab_of: impl Fn(ClusterBuilder) -> Lab,
@@ -104,8 +84,6 @@ pub fn stories(
         clusters,
         stage_of: Arc::new(stage_of),
         most,
-        probe_count: PROBED_CLUSTER_COUNT,
-        empty_property: OnceLock::new(),
         has_testable_cluster: OnceLock::new(),
     }
 }
@@ -117,8 +95,6 @@ pub fn stories_on(lab: &Lab, most: usize) -> impl Strategy<Value = LabStory> + u
         clusters: Just(ClusterBuilder::new()),
         stage_of: Arc::new(move |_| Arc::clone(&stage)),
         most,
-        probe_count: 0,
-        empty_property: OnceLock::new(),
         has_testable_cluster: OnceLock::new(),
     }
 }
@@ -370,10 +346,6 @@ struct Stories<S, F> {
     clusters: S,
     stage_of: Arc<F>,
     most: usize,
-    /// How many other clusters are drawn before the strategy fails. It is 0 for a fixed cluster.
-    probe_count: usize,
-    /// Why a property would check no task on any cluster. It is found out at the first draw.
-    empty_property: OnceLock<Option<String>>,
     /// Whether any cluster has an operation. It is only found out once a drawn one has none.
     has_testable_cluster: OnceLock<bool>,
 }
@@ -383,25 +355,12 @@ where
     S: Strategy<Value = ClusterBuilder>,
     F: Fn(ClusterBuilder) -> Arc<StoryStage>,
 {
-    fn probed_stages(&self) -> impl Iterator<Item = Arc<StoryStage>> {
+    fn finds_testable_cluster(&self) -> bool {
         // With a runner of its own, the answer neither depends on the test's seed nor shifts it.
         let mut runner = TestRunner::deterministic();
-        (0..self.probe_count)
-            .filter_map(move |_| self.clusters.new_tree(&mut runner).ok())
-            .map(|cluster| (self.stage_of)(cluster.current()))
-    }
-
-    /// Says why the test would be empty, both on the drawn `stage` and on all probed ones.
-    fn why_empty(&self, stage: &StoryStage) -> Option<String> {
-        let finds_operation = || self.probed_stages().any(|it| it.why_empty.is_none());
-        if stage.why_empty.is_some() && !self.has_testable_cluster.get_or_init(finds_operation) {
-            return stage.why_empty.clone();
-        }
-
-        let reason = self.empty_property.get_or_init(|| {
-            common_empty_property(&stage.lab, self.probed_stages().map(|it| it.lab.clone()))
-        });
-        reason.clone()
+        (0..PROBED_CLUSTER_COUNT)
+            .filter_map(|_| self.clusters.new_tree(&mut runner).ok())
+            .any(|cluster| (self.stage_of)(cluster.current()).why_empty.is_none())
     }
 }
 
@@ -428,9 +387,12 @@ where
 
         let stage = (self.stage_of)(clusters.current());
         if self.most > 0
-            && let Some(reason) = self.why_empty(&stage)
+            && let Some(reason) = &stage.why_empty
+            && !self
+                .has_testable_cluster
+                .get_or_init(|| self.finds_testable_cluster())
         {
-            return Err(reason.into());
+            return Err(reason.clone().into());
         }
 
         let operations = picked(&stage.operations, &picks);

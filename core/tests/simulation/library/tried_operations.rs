@@ -353,19 +353,14 @@ fn limited_to(lab: Lab, constraint: &str) -> Lab {
 }
 
 #[test]
-fn a_strategy_fails_if_a_property_has_no_task_to_check() {
-    let misspelled = |lab| only(limited_to(lab, "node.labels.zoen==a"), &["update"]);
-    let lab = misspelled(on_workers(2));
-
-    let reason = refusal(&stories_on(&lab, 2));
+fn a_lab_names_a_property_that_has_no_task_to_check() {
+    let lab = limited_to(on_workers(2), "node.labels.zoen==a");
+    let reason: String = lab.empty_properties().into_values().collect();
     expect![[r#"`web per node: serving at most 2` would check no task, because web asks for `node.labels.zoen==a` and is pending with "no suitable node (scheduling constraints not satisfied on 2 nodes; 1 node not available for new tasks)". If that is intended, add a property about its `pending` tasks"#]].assert_eq(&reason);
-    assert_eq!(refusal(&sequences(&lab, 2)), reason);
-    let drawn = stories(clusters(2..=3), |it| misspelled(Lab::new(it)), 2);
-    assert!(refusal(&drawn).contains("would check no task"));
 }
 
 #[test]
-fn a_strategy_accepts_a_service_that_may_run_or_is_meant_not_to() {
+fn a_service_that_may_run_or_is_meant_not_to_leaves_no_property_empty() {
     let on_w3 = |lab| limited_to(lab, "node.hostname==w3");
     let with_spare = ClusterBuilder::new()
         .manager(node("m"))
@@ -374,7 +369,7 @@ fn a_strategy_accepts_a_service_that_may_run_or_is_meant_not_to() {
     let labs = [
         on_w3(on_workers(2)).at_end(Property::pending("web", 1..)),
         on_w3(on_workers(2)).at_end(Property::running("web", ..=0)),
-        // `play` fails, and explains more than the strategy could.
+        // `play` fails, and explains more.
         on_w3(on_workers(2)).at_end(Property::serving("web", 1..)),
         on_w3(Lab::new(with_spare)),
         limited_to(labelling, "node.labels.disk==ssd"),
@@ -383,13 +378,8 @@ fn a_strategy_accepts_a_service_that_may_run_or_is_meant_not_to() {
             .always(Property::serving("web", ..=1)),
     ];
 
-    let mut runner = TestRunner::deterministic();
     for lab in labs {
-        assert_eq!(stories_on(&lab, 2).new_tree(&mut runner).err(), None);
-    }
-    for _ in 0..8 {
-        let drawn = stories(clusters(2..=3), |it| on_w3(Lab::new(it)), 2);
-        assert_eq!(drawn.new_tree(&mut runner).err(), None);
+        assert_eq!(lab.empty_properties().into_values().next(), None);
     }
 }
 
