@@ -126,7 +126,8 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         if !is_harmless || !sample.always_keeps_tasks() {
             answer.add_services_up(need);
         }
-        if let Some(key) = contrast.from_others.first() {
+        let mut differences = contrast.from_others.iter();
+        if let Some(key) = differences.find(|key| !answer.states(&|it| it.keys.contains(*key))) {
             answer.add_key(need, key);
         }
         if is_harmless {
@@ -147,8 +148,17 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     fn add_harms(&mut self) {
+        // Failed requests and broken expectations follow from the other harms.
+        let mut statements: Vec<_> = self.sample.statements.iter().enumerate().collect();
+        statements.order_by_key(|(_, it)| {
+            (
+                it.is_on(FactTopic::Expectation),
+                it.is_on(FactTopic::Requests),
+            )
+        });
+
         let mut count = 0;
-        for (index, statement) in self.sample.statements.iter().enumerate() {
+        for (index, statement) in statements {
             let need = if count < HARM_COUNT_MIN {
                 SentenceNeed::Required
             } else {
@@ -224,6 +234,14 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     fn add_key(&mut self, need: SentenceNeed, key: &FactKey<'_>) {
+        // The replicas that a service lacks on the way add little to how many it ends with.
+        let (topic, ..) = *key;
+        if matches!(topic, FactTopic::Fewest | FactTopic::Shortage)
+            && self.states(&|it| it.is_on(FactTopic::Tasks))
+        {
+            return;
+        }
+
         self.add_best(need, &|it| {
             it.keys.iter().any(|it| it == key) && !it.fact().is_some_and(is_no_news)
         });
@@ -275,7 +293,8 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
 
     /// Whether a statement and the answer so far are together true of a run that can be shown.
     fn fits(&self, statement: &Statement<'f>) -> bool {
-        let is_in_most_runs = self.sample.count(&statement.runs) * 2 > self.sample.total();
+        // A harm of most runs belongs in the answer, even if the run to show happens to lack it.
+        let is_in_most_runs = self.sample.count(&statement.runs) * 3 > self.sample.total() * 2;
         let suits_shown_run =
             !self.follows_own_run || statement.runs.contains(&OWN_RUN) || is_in_most_runs;
         suits_shown_run && self.sample.is_frequent(&self.shared_runs(statement))

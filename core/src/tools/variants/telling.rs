@@ -7,7 +7,7 @@ use super::reply::{EndingLine, ShownRun, VariantReply, limits_answer};
 use super::{ExperimentResult, VariantOutcome};
 use crate::base::collections::FlatSet;
 use crate::base::plural::counted;
-use crate::run::report::document::{DocumentPart, ListItem};
+use crate::run::report::document::{DocumentPart, ListItem, wrapped};
 use crate::run::report::steps::with_and;
 use crate::shell::quoted;
 use crate::state::message::{Message, answer};
@@ -158,7 +158,7 @@ impl ExperimentResult {
             };
             text.push_str(&joined(&ending.sentences));
             if let Some(name) = &ending.replay {
-                let _ = write!(text, " ({})", self.replay_hint(name));
+                text = self.with_unbroken(&text, &format!("({})", self.replay_hint(name)));
             }
             texts.push(text);
         }
@@ -169,6 +169,16 @@ impl ExperimentResult {
             let _ = write!(last, " {}.", answer::more_harm());
         }
         texts
+    }
+
+    /// Appends something to copy, on a line of its own if it would otherwise be wrapped.
+    fn with_unbroken(&self, text: &str, addition: &str) -> String {
+        let width = self.width.saturating_sub(MARGIN);
+        let joined = format!("{text} {addition}");
+        if wrapped(&joined, "  ", width).ends_with(addition) {
+            return joined;
+        }
+        format!("{text}\n{addition}")
     }
 
     fn replay_hint(&self, run_name: &str) -> String {
@@ -197,13 +207,6 @@ impl ExperimentResult {
         } else {
             format!("Each variant has {runs} runs.")
         });
-        if self.command.is_some() {
-            sentences.push(format!(
-                "{} has every event.",
-                self.replay_hint(&first.replay)
-            ));
-        }
-
         let untold_count = printed_count - told.iter().flatten().count();
         if untold_count > 0 {
             let whole = if self.command.is_some() {
@@ -216,7 +219,13 @@ impl ExperimentResult {
                 counted(untold_count, "more variant")
             ));
         }
-        Some(DocumentPart::Paragraph(sentences.join(" ")))
+
+        let mut text = sentences.join(" ");
+        if self.command.is_some() {
+            let hint = format!("{} has every event.", self.replay_hint(&first.replay));
+            text = self.with_unbroken(&text, &hint);
+        }
+        Some(DocumentPart::Paragraph(text))
     }
 }
 

@@ -10,7 +10,7 @@ use swarmlab_core::experiment::{
 };
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::simulation::{RunOptions, Simulation};
-use swarmlab_core::time::SimTime;
+use swarmlab_core::time::{SECOND, SimTime};
 
 use crate::premise::assert_premise;
 use crate::results::moments::{ask, runs};
@@ -46,6 +46,17 @@ fn assert_cell(run: &Simulation, host: &str, cell: &TimetableCell) -> bool {
     assert_eq!(told, listed, "{host} at {:?}", run.moment().time);
     assert!(!cell.is_off, "{host} answers at {:?}", run.moment().time);
     true
+}
+
+/// Whether any manager carries out a change at once.
+fn has_leader(run: &Simulation) -> bool {
+    let mut copy = run.fork();
+    for host in ["m1", "m2", "m3"] {
+        copy.type_line(host, "docker network create -d overlay probe");
+    }
+    copy.run_until(run.moment().time + SECOND / 10);
+    let mut networks = copy.swarm().kernel.store.networks();
+    networks.any(|it| it.spec.annotations.name == "probe")
 }
 
 /// Compares the text of a row with what Docker lists at its time, or just `before` its events.
@@ -90,9 +101,9 @@ fn assert_text(row: &TimetableRow, run: &Simulation, before: &Simulation) {
             }
         }
         ["the", "quorum", "is", "lost:", ..] | ["the", "swarm", "has", "no", "leader"] => {
-            assert!(!run.swarm().has_leader(), "{text}");
+            assert!(!has_leader(run), "{text}");
         }
-        [_, "becomes", "the", "leader"] => assert!(run.swarm().has_leader(), "{text}"),
+        [_, "becomes", "the", "leader"] => assert!(has_leader(run), "{text}"),
         _ => {}
     }
 }

@@ -31,10 +31,12 @@ use crate::swarm::cause_log::{NodeSetback, ShutdownReason, SpecEvent};
 const PENDING_MIN_NS: u64 = 3 * SECOND;
 
 /// Where the first rule of a pair applies, the second adds nothing, or does not hold throughout.
-const SUPERSEDED: [(Rule, Rule); 3] = [
+const SUPERSEDED: [(Rule, Rule); 5] = [
     (Rule::Election, Rule::Majority),
     (Rule::NewCluster, Rule::Quorum),
     (Rule::UpdateRollsBack, Rule::StopFirst),
+    (Rule::UpdateRollsBack, Rule::Restart),
+    (Rule::UpdateRollsBack, Rule::Replacement),
 ];
 
 /// The rules and the bugs that have had a part in one run.
@@ -299,9 +301,7 @@ impl<'r> RuleFinder<'r> {
 
         if self.run.is_new(task) {
             self.follow(rule);
-        } else if rule == Rule::Spread {
-            self.follow_routinely(rule, &[task.last.created.slot]);
-        } else {
+        } else if rule != Rule::Spread {
             self.follow_routinely(rule, &[]);
         }
     }
