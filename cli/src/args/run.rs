@@ -122,10 +122,10 @@ pub(crate) struct Run {
     /// Also write the result to a file: .html, .md, .xml (JUnit), .json or .txt
     #[arg(long, value_name = "FILE", value_parser = report_file)]
     pub(crate) report: Vec<ReportFile>,
-    /// Print only failures and the fingerprint
+    /// Print only failures and the fingerprint; for an experiment, the question and answers
     #[arg(long, short)]
     pub(crate) quiet: bool,
-    /// For variants: print all evidence and assumptions, not only the main ones
+    /// For an experiment: add the table, the causes and all assumptions, also with -q
     #[arg(long)]
     pub(crate) all: bool,
     /// Also fail if the cluster refuses a command, a service lacks tasks at the end, or a page gets
