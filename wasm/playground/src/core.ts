@@ -504,6 +504,8 @@ export interface ExperimentResult {
   runs: number;
   /** The changes that all variants have. */
   shared_changes: string[];
+  /** The `question` of the scenario file. Absent if it has none, or if the user has changed it. */
+  stated_question: string | null;
   /** The run of each variant with the scenario's own seed. */
   variants: VariantOutcome[];
   /** The verdict, which passes if no variant has failed. Each of its lines begins with the name of a variant. */
@@ -3483,9 +3485,6 @@ export interface MessageArgs {
   /** A sentence that is only true of some runs.
    * @example {sentence} in {count} of {runs} runs */
   "answer.in_runs": { sentence: Message; count: number; runs: number };
-  /** A sentence that is true of runs which no earlier sentence has counted.
-   * @example {sentence} in {count} other {count?run|runs} */
-  "answer.in_other_runs": { sentence: Message; count: number };
   /** The variants have the same outcomes.
    * @example The variants do not differ */
   "answer.no_difference": Record<never, never>;
@@ -3495,27 +3494,15 @@ export interface MessageArgs {
   /** A variant has an invalid command, or a change that could not be made.
    * @example The scenario does not run as written */
   "answer.has_errors": Record<never, never>;
-  /** The variants differ, but not in these services.
-   * @example This does not affect {services} */
-  "answer.unaffected": { services: Message };
   /** No run has a harm.
    * @example Nothing goes wrong */
   "answer.nothing_wrong": Record<never, never>;
-  /** The harms that are each too rare to be named.
-   * @example Something else goes wrong */
-  "answer.something_wrong": Record<never, never>;
   /** Several services, of all of which a sentence is true.
    * @example {names} and {last} */
   "answer.each_of": { names: string[]; last: string };
   /** Several services or nodes, among which chance decides.
    * @example {names} */
   "answer.any_of": { names: string[] };
-  /** No service is ever down.
-   * @example All services stay up */
-  "answer.all_stay_up": Record<never, never>;
-  /** The services that no other sentence names are never down.
-   * @example The other services stay up */
-  "answer.others_stay_up": Record<never, never>;
   /** Services are never down.
    * @example {services} {count?stays|stay} up */
   "answer.stay_up": { services: Message; count: number };
@@ -3567,6 +3554,9 @@ export interface MessageArgs {
   /** How long an update takes, or that it has not ended.
    * @example The update of {services} {result} */
   "answer.update_does": { services: Message; result: Message };
+  /** How long a rollback takes that a command has asked for, or that it has not ended.
+   * @example The rollback of {services} {result} */
+  "answer.rollback_does": { services: Message; result: Message };
   /** How long it takes until services are first available.
    * @example The start of {services} {result} */
   "answer.start_does": { services: Message; result: Message };
@@ -3643,7 +3633,7 @@ export interface MessageArgs {
    * @example No {requests} fail */
   "answer.no_requests_fail": { requests: Message };
   /** The added clients have sent nothing during an outage.
-   * @example The {requests} were not tested during an outage */
+   * @example No {requests} were sent during an outage */
   "answer.outage_without_requests": { requests: Message };
   /** The response times of a client.
    * @example 99% of the answers to {client} take at most {latency} */
@@ -3657,11 +3647,29 @@ export interface MessageArgs {
   /** Whether an expectation holds.
    * @example The expectation "{claim}" {result} */
   "answer.expectation": { claim: Message; result: Message };
+  /** Requests fail, and have not ceased to when the run ends.
+   * @example {sentence}, up to the end */
+  "answer.also_at_end": { sentence: Message };
+  /** A topic of `measure` has no fact in any run.
+   * @example The runs have nothing on `{topic}` */
+  "answer.nothing_measured": { topic: string };
+  /** An answer has no room for all harms.
+   * @example The full report has further outages or losses of data */
+  "answer.more_harm": Record<never, never>;
+  /** A plain container whose name differs from run to run.
+   * @example At the end, a container that is no task is {state} */
+  "answer.some_container_is": { state: Message };
+  /** A command that only reads has printed more than a sentence can quote.
+   * @example {command} succeeds */
+  "answer.command_succeeds": { command: string };
+  /** A node to which nothing has happened is marked as down.
+   * @example A healthy node reaches no manager in time */
+  "answer.healthy_node_marked": Record<never, never>;
   /** A baseline has no event.
    * @example Nothing changes */
   "answer.nothing_changes": Record<never, never>;
   /** The runs do not try what was asked.
-   * @example Cannot tell, because {reason} */
+   * @example Cannot tell more, because {reason} */
   "answer.cannot_tell": { reason: Message };
   /** A variant runs as the baseline does.
    * @example the change has no effect in this scenario */
@@ -3678,21 +3686,24 @@ export interface MessageArgs {
   /** The variants differ in settings for updates.
    * @example {service} is never updated, so its update settings are not used */
   "answer.never_updated": { service: string };
-  /** The variants differ in how tasks are stopped or restarted.
-   * @example no task of {service} ever stops, so its settings for that are not used */
+  /** The variants differ in what a failed update does.
+   * @example no new task of {service} fails, so its settings for a failed update are not used */
+  "answer.update_never_fails": { service: string };
+  /** The variants differ in settings for rollbacks.
+   * @example {service} is never rolled back, so its rollback settings are not used */
+  "answer.never_rolled_back": { service: string };
+  /** The variants differ in their restart policy.
+   * @example {service} never loses a task, so its restart policy is not used */
+  "answer.never_restarted": { service: string };
+  /** The variants differ in how tasks are stopped.
+   * @example no task of {service} is told to stop, so its settings for that are not used */
   "answer.never_stopped": { service: string };
-  /** The log of a run is full.
-   * @example Not known, because a run has too many events */
-  "answer.too_long_to_follow": Record<never, never>;
   /** Services are in a restart loop, although their tasks succeed.
    * @example The program of {services} succeeds, but is run again and again */
   "answer.keep_exiting": { services: Message };
   /** The tasks of services have completed.
    * @example {services} {count?runs|run} to completion */
   "answer.finish": { services: Message; count: number };
-  /** The last requests of a client fail.
-   * @example Requests still fail at the end */
-  "answer.requests_keep_failing": Record<never, never>;
   /** A command exits with 0, whatever becomes of the tasks.
    * @example Docker accepts `{command}` */
   "answer.command_accepted": { command: Message };
@@ -3702,21 +3713,30 @@ export interface MessageArgs {
   /** Tasks of any services. `most` is the largest number in `count`.
    * @example {count} {most?task|tasks} */
   "answer.tasks": { count: Message; most: number };
-  /** Tasks of the services that no sentence has named.
-   * @example {count} other {most?task|tasks} */
-  "answer.other_tasks": { count: Message; most: number };
   /** Tasks of one service.
    * @example {count} {most?task|tasks} of {service} */
   "answer.tasks_of": { count: Message; most: number; service: string };
+  /** The task of a service that has one.
+   * @example The task of {service} */
+  "answer.only_task_of": { service: string };
+  /** The tasks of a service that had two before the events.
+   * @example Both tasks of {service} */
+  "answer.both_tasks_of": { service: string };
+  /** Every task that a service had before the events.
+   * @example All {total} tasks of {service} */
+  "answer.all_tasks_of": { total: number; service: string };
+  /** A part of the tasks that a service had before the events.
+   * @example {count} of the {total} tasks of {service} */
+  "answer.some_tasks_of": { count: Message; total: number; service: string };
+  /** Every task that was there before the events is kept.
+   * @example No running task is moved or replaced */
+  "answer.none_replaced": Record<never, never>;
+  /** A replacement, with the time in which its slot has no container.
+   * @example {sentence}, after {lasting} */
+  "answer.after_gap": { sentence: Message; lasting: Message };
   /** Tasks, or what happens to them, with their nodes.
    * @example {what} on {nodes} */
   "answer.on_nodes": { what: Message; nodes: Message };
-  /** Tasks on workers among which chance decides.
-   * @example {tasks} on workers */
-  "answer.on_workers": { tasks: Message };
-  /** Tasks on managers among which chance decides.
-   * @example {tasks} on managers */
-  "answer.on_managers": { tasks: Message };
   /** Each new task is on the node of its predecessor.
    * @example {sentence} on the same {most?node|nodes} */
   "answer.on_same_nodes": { sentence: Message; most: number };
@@ -3726,14 +3746,11 @@ export interface MessageArgs {
   /** No new task is on the node of its predecessor.
    * @example {sentence} on {most?another node|other nodes} */
   "answer.on_other_nodes": { sentence: Message; most: number };
-  /** Tasks are neither restarted nor moved.
-   * @example {tasks} {most?is|are} kept */
-  "answer.are_kept": { tasks: Message; most: number };
   /** The managers still list tasks whose containers are gone.
    * @example {tasks} {most?stops|stop} unnoticed, and {most?is|are} not replaced */
   "answer.stop_unnoticed": { tasks: Message; most: number };
   /** Tasks have successors.
-   * @example {tasks} {most?stops|stop}, and {most?is|are} replaced */
+   * @example {tasks} {most?is|are} replaced */
   "answer.are_replaced": { tasks: Message; most: number };
   /** Tasks have successors, and their containers still run.
    * @example {tasks} {most?keeps|keep} running, but {most?is|are} also replaced */
@@ -3747,7 +3764,7 @@ export interface MessageArgs {
   /** The managers have given tasks up, and their containers run at the end.
    * @example {sentence}, but the old {most?container keeps|containers keep} running */
   "answer.but_still_run": { sentence: Message; most: number };
-  /** New slots are in a restart loop.
+  /** Slots are in a restart loop.
    * @example {tasks} {most?fails|fail} again and again */
   "answer.fail_from_start": { tasks: Message; most: number };
   /** Tasks never reach the scheduler.
@@ -3756,9 +3773,6 @@ export interface MessageArgs {
   /** The successors of tasks have no node.
    * @example {tasks} {most?is|are} given up, and {most?its replacement stays|their replacements stay} pending */
   "answer.await_replacement": { tasks: Message; most: number };
-  /** Slots are in a restart loop.
-   * @example {tasks} {most?is|are} replaced by tasks that fail again and again */
-  "answer.fail_in_loop": { tasks: Message; most: number };
   /** Slots are in a restart loop without an error.
    * @example {tasks} {most?exits|exit} with 0, and {most?is|are} restarted each time */
   "answer.complete_in_loop": { tasks: Message; most: number };
@@ -3969,6 +3983,42 @@ export interface MessageArgs {
   /** Remedies that each place a task.
    * @example {first}, or {others} */
   "reason.either": { first: Message; others: Message };
+  /** A sentence that is true of runs which no earlier sentence has counted.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.in_other_runs": { sentence: Message; count: number };
+  /** The variants differ, but not in these services.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.unaffected": { services: Message };
+  /** The harms that are each too rare to be named.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.something_wrong": Record<never, never>;
+  /** No service is ever down.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.all_stay_up": Record<never, never>;
+  /** The services that no other sentence names are never down.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.others_stay_up": Record<never, never>;
+  /** The log of a run is full.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.too_long_to_follow": Record<never, never>;
+  /** The last requests of a client fail.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.requests_keep_failing": Record<never, never>;
+  /** Tasks of the services that no sentence has named.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.other_tasks": { count: Message; most: number };
+  /** Tasks on workers among which chance decides.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.on_workers": { tasks: Message };
+  /** Tasks on managers among which chance decides.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.on_managers": { tasks: Message };
+  /** Tasks are neither restarted nor moved.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.are_kept": { tasks: Message; most: number };
+  /** Slots are in a restart loop.
+   * @deprecated Only results of earlier versions have it. */
+  "answer.fail_in_loop": { tasks: Message; most: number };
   /** A service always had its tasks.
    * @deprecated Only results of earlier versions have it. */
   "experiment.all_run": Record<never, never>;
@@ -4071,7 +4121,14 @@ type LaterMessageCode =
   | "cause.cache_lost_with_task"
   | "cause.stranded"
   | "cause.until_network_joined"
+  | "answer.rollback_does"
   | "answer.outage_without_requests"
+  | "answer.also_at_end"
+  | "answer.nothing_measured"
+  | "answer.more_harm"
+  | "answer.some_container_is"
+  | "answer.command_succeeds"
+  | "answer.healthy_node_marked"
   | "answer.nothing_changes"
   | "answer.cannot_tell"
   | "answer.change_is_idle"
@@ -4079,23 +4136,26 @@ type LaterMessageCode =
   | "answer.limits_unread"
   | "answer.kernel_options_unread"
   | "answer.never_updated"
+  | "answer.update_never_fails"
+  | "answer.never_rolled_back"
+  | "answer.never_restarted"
   | "answer.never_stopped"
-  | "answer.too_long_to_follow"
   | "answer.keep_exiting"
   | "answer.finish"
-  | "answer.requests_keep_failing"
   | "answer.command_accepted"
   | "answer.prints_hidden"
   | "answer.tasks"
-  | "answer.other_tasks"
   | "answer.tasks_of"
+  | "answer.only_task_of"
+  | "answer.both_tasks_of"
+  | "answer.all_tasks_of"
+  | "answer.some_tasks_of"
+  | "answer.none_replaced"
+  | "answer.after_gap"
   | "answer.on_nodes"
-  | "answer.on_workers"
-  | "answer.on_managers"
   | "answer.on_same_nodes"
   | "answer.back_on_same_nodes"
   | "answer.on_other_nodes"
-  | "answer.are_kept"
   | "answer.stop_unnoticed"
   | "answer.are_replaced"
   | "answer.are_duplicated"
@@ -4105,7 +4165,6 @@ type LaterMessageCode =
   | "answer.fail_from_start"
   | "answer.stay_new"
   | "answer.await_replacement"
-  | "answer.fail_in_loop"
   | "answer.complete_in_loop"
   | "answer.complete_once"
   | "answer.are_not_replaced"
@@ -4160,10 +4219,29 @@ type LaterMessageCode =
   | "reason.correct_constraint"
   | "reason.stop_first"
   | "reason.first_then"
-  | "reason.either";
+  | "reason.either"
+  | "answer.too_long_to_follow"
+  | "answer.requests_keep_failing"
+  | "answer.other_tasks"
+  | "answer.on_workers"
+  | "answer.on_managers"
+  | "answer.are_kept"
+  | "answer.fail_in_loop";
 
 /** The codes that only earlier versions write. Programs and stored results may still have them. */
 export type RetiredMessageCode =
+  | "answer.in_other_runs"
+  | "answer.unaffected"
+  | "answer.something_wrong"
+  | "answer.all_stay_up"
+  | "answer.others_stay_up"
+  | "answer.too_long_to_follow"
+  | "answer.requests_keep_failing"
+  | "answer.other_tasks"
+  | "answer.on_workers"
+  | "answer.on_managers"
+  | "answer.are_kept"
+  | "answer.fail_in_loop"
   | "experiment.all_run"
   | "experiment.on_nodes"
   | "experiment.answer"
@@ -4206,6 +4284,8 @@ export interface NarratorStop {
   headline: Message;
   /** The numbers of the nodes that the details are about. */
   nodes: number[];
+  /** The rule of Swarm behind the headline, if one fits. */
+  rule: StatedRule | null;
   /** What the managers have just done, if it is more than a change of state. */
   scene: StopScene | null;
   /** The votes of the candidates that the stop is about. */
@@ -4960,6 +5040,14 @@ export interface ServiceView {
   wanted: number;
 }
 
+/** How many tasks of a service could answer a client. */
+export interface ServingCount {
+  /** The number of available tasks. */
+  available: number;
+  /** The number of wanted tasks. */
+  desired: number;
+}
+
 /** The findings of a search, in words. */
 export interface Sheet {
   /** `tried` as data. */
@@ -4990,6 +5078,20 @@ export interface ShownLine {
 
 /** Why a line is not run. */
 export type ShownReason = "usage" | "comment" | "output" | "editor" | "machine" | "installation" | "not-simulated" | "drawing" | "dropped" | "excerpt" | "stray-list";
+
+/** The run of a variant that a report shows. */
+export interface ShownRun {
+  /** The name by which `--replay` plays the run. */
+  replay: string;
+  /** The one or two rules of Swarm that have decided the run, if any fit. */
+  rules: StatedRule[];
+  /** The seed, which all variants share. Absent for the run with the scenario's own seed and ties, which is not among the counted runs. */
+  seed: number | null;
+  /** How many of the counted runs end like this one. */
+  similar_runs: number;
+  /** The main events of the run. */
+  timetable: Timetable;
+}
 
 /** A moment of simulated time, in nanoseconds since the start of the run. */
 export type SimTime = number;
@@ -5040,6 +5142,18 @@ export interface StandaloneSight {
   name: string;
   /** The number of the container's node. */
   node: number;
+}
+
+/** A rule of Swarm, or a bug of some of its versions. */
+export interface StatedRule {
+  /** The sentence in English. */
+  en: string;
+  /** The stable name of the rule or the bug, such as `heartbeats`. */
+  id: string;
+  /** Whether the behaviour is a bug of the engines in the run, and not meant. */
+  is_bug: boolean;
+  /** The sentence in Korean. Absent for a bug. */
+  ko: string | null;
 }
 
 /** A step of the managers that gets a stop of its own. */
@@ -5146,6 +5260,47 @@ export interface TestedRemedy {
   what: string;
 }
 
+/** The main events of one run. */
+export interface Timetable {
+  /** The rows, in order of time. */
+  rows: TimetableRow[];
+}
+
+/** The state of one machine. */
+export interface TimetableCell {
+  /** The containers that `docker ps` would list. */
+  containers: TimetableContainer[];
+  /** Whether the machine has no power. */
+  is_off: boolean;
+}
+
+/** A running container. */
+export interface TimetableContainer {
+  /** Whether its task replaces another one, or an event has added it. */
+  is_new: boolean;
+  /** The name of its task, such as `web.1`, or that of a plain container. */
+  name: string;
+  /** The service of its task. Absent for a plain container. */
+  service: string | null;
+}
+
+/** What has happened up to a time, and what runs then. */
+export interface TimetableRow {
+  /** The time of the last event that the row covers. */
+  at_ns: SimTime;
+  /** What sort of row this is. */
+  kind: TimetableRowKind;
+  /** The machines that have changed since the row before, by hostname. The rows `before` and `end` have all that could run a task. */
+  nodes: Record<string, TimetableCell>;
+  /** The services whose counts have changed since the row before, by name. The rows `before` and `end` have all. */
+  services: Record<string, ServingCount>;
+  /** What has happened, in English. */
+  text: string;
+}
+
+/** The sorts of rows of a [`Timetable`]. */
+export type TimetableRowKind = "before" | "step" | "note" | "effect" | "folded" | "end";
+
 /** A moment at which the course of a run changes. */
 export interface TurningPoint {
   /** The time of the last event that this turning point covers. */
@@ -5227,7 +5382,7 @@ export interface VariantNumber {
 
 /** The results of one run of one variant of a scenario. */
 export interface VariantOutcome {
-  /** The worst frequent outcomes of the variant's runs, and how it differs from the other variants. Variants that do not differ have the same answer, which counts the runs of all of them. */
+  /** The short answer, as it is without a `measure`, followed by the other endings of the variant's runs. */
   answer: Message;
   /** The assumptions of the run. */
   assumed: Assumption[];
@@ -5241,10 +5396,14 @@ export interface VariantOutcome {
   failed: string[];
   /** A hash of the events that the run has recorded. */
   fingerprint: Fingerprint;
-  /** Whether `answer` describes a bad outcome. */
+  /** Whether something goes wrong in a run of this variant, or of one that does not differ from it. That includes the few failed requests that `mark` allows. */
   is_bad: boolean;
   /** The machines that this variant adds or removes compared with the first one: `+manager4 (zone=a)`, `-worker3`. */
   machines: string[];
+  /** The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. Only the variants of an [`ExperimentResult`] have one. */
+  mark: string | null;
+  /** The answer that states the topics of `measure`. Absent without a measure. */
+  measured_answer: Message | null;
   /** The variant's name. */
   name: string;
   /** The runs that count for the variant, grouped by the worst thing that goes wrong in each, the worst first. Only the variants of an [`ExperimentResult`] have them. */
@@ -5253,6 +5412,8 @@ export interface VariantOutcome {
   periods: RunPeriod[];
   /** The seed of the run. */
   seed: number;
+  /** The run that the report shows, with the rules that have decided it. Absent for a baseline in which nothing happens, and outside of an experiment. */
+  shown_run: ShownRun | null;
 }
 
 /** One variant of an experiment. */
