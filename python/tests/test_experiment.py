@@ -9,7 +9,7 @@ def test_variants_stand_side_by_side() -> None:
     result = experiment(Lab(LOSS), {"managers": [3, 5]}, seeds=2)
     assert result
     assert result.table == {"managers=3": {"quorum": "lost"}, "managers=5": {"quorum": "kept"}}
-    assert "1 of 3 managers left, 2 needed" in result.render("markdown")
+    assert "it needs 2 of 3 managers, and has 1" in result.render("markdown")
     assert "The quorum is lost" in str(sweep(Lab(LOSS), {"managers": [3]}))
 
 

@@ -38,7 +38,7 @@ fn a_loop_that_ends_later_is_played_to_its_end() {
         ("{missing: true, preloaded_on: [worker2]}", ""),
     ] {
         let report = updated_to(image, flags, "").words(EXPERIMENT);
-        assert!(report.contains("Each variant has 2 runs"), "{report}");
+        assert!(report.contains("All 2 runs end this way"), "{report}");
         assert!(!report.contains("still busy"), "{report}");
     }
 }
@@ -50,7 +50,7 @@ fn until_and_expectations_keep_their_end() {
         "expect: [{at: end, service: web, running: 0}]",
     ] {
         let report = updated_to(MISSING, "", key).words(EXPERIMENT);
-        assert!(report.contains("Each variant has 2 runs"), "{report}");
+        assert!(report.contains("All 2 runs end this way"), "{report}");
         assert!(!report.contains(NOTE), "{report}");
     }
 }

@@ -122,7 +122,11 @@ fn names_are_checked_when_a_variant_is_complete() {
         ],
         "",
     );
-    assert!(report.contains("Then worker4 loses power"), "{report}");
+    assert_eq!(
+        report.matches("10s  worker4 loses power").count(),
+        2,
+        "{report}"
+    );
 
     let (_, stderr, code) = run(&["run", "--set=crash=worker4", "--vary=workers=4,3"], "");
     assert_eq!(code, Some(2));

@@ -27,35 +27,55 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
         &expect![[r#"
             What if the swarm has 3, 2 or 5 workers?
 
+              ✓ workers=3: web stays up. web ends with 3/3 replicas. The tasks of web are spread 1 in a, 1 in b,
+                1 in c. The expectation "web: serving 3" holds.
+              ✗ workers=2: web ends with 2/3 replicas. The expectation "web: serving 3" fails. web stays up. The
+                tasks of web are spread 1 in a, 1 in b.
+              ✓ workers=5: web stays up. web ends with 3/3 replicas. The tasks of web are spread 1 in a, 1 in b,
+                1 in c in 2 of 3 runs.
+
             The swarm has 1 drained manager, 2 to 5 workers and 3 replicas of web.
 
-              ✓ workers=3, workers=5: web ends with 3/3 replicas.
-                  tasks     3 tasks of web are kept.
-                  service   web stays up.
-                  requests  No requests fail.
-                  expected  The expectation "web: serving 3" holds.
-              ✗ workers=2: web ends with 2/3 replicas.
-                  tasks     2 tasks of web on w1 and w2 are kept. 1 task of web stays pending.
-                  service   web stays up.
-                  requests  No requests fail.
-                  expected  The expectation "web: serving 3" fails.
+            workers=3:
+                                                 w1     w2     w3     serving
+               2s  web.1, web.2 and web.3 start  web.3  web.1  web.2  3/3
+              end                                web.3  web.1  web.2  3/3
 
-            Why:
-              workers=2#1: web ends with 2/3 replicas
-                  at the end, web.3 waits for a node: no suitable node (max replicas per node limit exceed; 1
-                    node not available for new tasks)
-              workers=2#1: The expectation "web: serving 3" fails: serving 2
+            workers=2:
+                                                                                           w1     w2     serving
+               1s  web.3 is pending: no suitable node (max replicas per node limit         -      -      0/3
+                     exceed)
+               2s  web.1 and web.2 start                                                   web.2  web.1  2/3
+              end  web.3 is still pending                                                  web.2  web.1  2/3
+
+              A task stays pending while every suitable node already has as many replicas as allowed.
+
+            workers=5 (2 of 3 runs end this way):
+                                                 w1     w2     w3     w4  w5  serving
+               2s  web.1, web.2 and web.3 start  web.3  web.1  web.2  -   -   3/3
+              end                                web.3  web.1  web.2  -   -   3/3
+
+              In 1 of 3 runs: The tasks of web are spread 2 in a, 1 in b. (`--replay 'workers=5#3'`)
+
+            Each variant has 3 runs. `--replay 'workers=3#1'` has every event.
 
             Notes:
               `cluster.workers=3` changes nothing: the scenario says so already
-
-            Each variant has 3 runs. `--replay 'workers=2#1'` plays one. `--all` adds details and 1 assumption.
         "#]],
     );
     assert_eq!(
         run(&[&arguments[..], &["--strict"]].concat(), STORY).2,
         Some(1)
     );
+
+    let (all, ..) = run(&[&arguments[..], &["--all"]].concat(), STORY);
+    for text in [
+        r#"workers=2#1: The expectation "web: serving 3" fails: serving 2"#,
+        "workers=2: -w3 (zone=c)",
+        "workers=5: +w4 (zone=a), +w5 (zone=b)",
+    ] {
+        assert!(all.contains(text), "no `{text}` in: {all}");
+    }
 }
 
 #[test]
@@ -67,15 +87,19 @@ fn more_traffic_says_what_it_does_not_know() {
         &expect![[r#"
             What if the clients send 10x as many requests?
 
-            The swarm has 1 drained manager, 3 workers and 3 replicas of web.
-
-              ! The variants do not differ. web stays up.
-                  requests  No requests fail.
+              ✓ as it is: The variants do not differ. web stays up.
+              ! traffic=10x: The variants do not differ. web stays up.
               Assumed: a task of these images handles any number of requests at once, so more traffic does no
                 harm: nginx:latest → `images.NAME.capacity` and `service_time`
 
-            Each variant has one run, and a real swarm may decide otherwise. `--all` adds details and 1
-            assumption.
+            The swarm has 1 drained manager, 3 workers and 3 replicas of web.
+
+            as it is (much the same with traffic=10x):
+                                                 w1     w2     w3     serving
+               2s  web.1, web.2 and web.3 start  web.1  web.2  web.3  3/3
+              end                                web.1  web.2  web.3  3/3
+
+            This is one run, and a real swarm may decide otherwise. `--replay 'as it is'` has every event.
         "#]],
     );
 }
@@ -183,21 +207,27 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
     expect_test::expect![[r#"
         What if?
 
+          ! The variants do not differ. The expectation "manager1: tasks 1" fails in 2 of 20 runs. web stays
+            up.
+
         The swarm has 1 manager, 1 worker and 1 replica of web.
 
-          ! The variants do not differ. The expectation "manager1: tasks 1" fails in 4 of 40 runs.
-              service   web stays up.
+        a (much the same with b; 2 of 20 runs end this way):
+                                             manager1  worker1  serving
+           1s  web.1 starts on worker1       -         web.1    1/1
+          end                                -         web.1    1/1
 
-        Why:
-          a#11: The expectation "manager1: tasks 1" fails: tasks 0
+        Each variant has 20 runs. `--replay 'a#11'` has every event.
 
         Not known:
           ! b: a slow image was not tested, because no task starts after the first ones. Add an update or a
             failure
-
-        Each variant has 20 runs. `--replay 'a#11'` plays one. `--all` adds details and 1 assumption.
     "#]].assert_eq(&out);
     assert_eq!(code, Some(0));
+
+    let (all, ..) = run(&["run", "-", "--seeds", "20", "--all"], scenario);
+    let cause = r#"a#11, b#11: The expectation "manager1: tasks 1" fails: tasks 0"#;
+    assert!(all.contains(cause), "{all}");
 }
 
 #[test]

@@ -236,7 +236,7 @@ fn parallelism_costs_replicas_and_a_delay_costs_time() {
 }
 
 #[test]
-fn the_cause_the_strip_and_the_replay_of_an_outcome_are_those_of_one_run() {
+fn the_cause_the_ending_and_the_replay_of_an_outcome_are_those_of_one_run() {
     let (out, ..) = run(
         &words("run what-if-a-worker-dies-during-the-update --seeds 20 --all"),
         "",
@@ -249,11 +249,8 @@ fn the_cause_the_strip_and_the_replay_of_an_outcome_are_those_of_one_run() {
         .split([':', ',', ' '])
         .find(|it| it.starts_with("start-first#"))
         .expect(&out);
-    assert!(
-        out.lines()
-            .any(|it| it.trim().starts_with(name) && it.ends_with("=====")),
-        "{out}"
-    );
+    let ending = format!("The update of shop is stuck. (`--replay '{name}'`)");
+    assert!(out.contains(&ending), "{out}");
     let command = out
         .lines()
         .find(|it| it.ends_with(&format!("--replay '{name}'")))
@@ -279,7 +276,7 @@ fn a_stack_is_running_before_its_node_fails_and_a_refused_one_is_an_error() {
     let ask = |line| run_in(&directory, &words(line), &[]);
     let (out, error, code) = ask("run slow.yml --seeds 0 --vary down=worker1");
     assert!(
-        code == Some(0) && out.contains("slow_web was down for"),
+        code == Some(0) && out.contains("slow_web is down for"),
         "{out}{error}"
     );
     assert_eq!(ask("run bad.yml --vary down=worker1").2, Some(2));
@@ -303,7 +300,7 @@ fn a_change_without_an_effect_says_so() {
             "the variants of the file are left out",
         ),
     ] {
-        let (out, error, _) = run(&words(&format!("run -q --seeds 0 {question}")), "");
+        let (out, error, _) = run(&words(&format!("run -q --all --seeds 0 {question}")), "");
         assert!(out.contains(note), "{out}{error}");
     }
 }
@@ -501,7 +498,10 @@ fn an_uneven_placement_has_its_true_cause() {
     let pause = "--vary 'run=docker node update --availability pause worker1@10s'";
     assert_says(
         &table(WEB, &format!("{pause} --set web.replicas=9@20s")),
-        &["worker1 is paused, and gets no new tasks"],
+        &[
+            "worker1 is paused",
+            "A paused node keeps its tasks, but gets no new ones.",
+        ],
         &[no_rebalancing],
     );
 }
@@ -539,7 +539,7 @@ fn a_long_table_keeps_a_service_that_never_runs() {
         &[
             "s7 never up never up",
             "as it is: s7 is never up.",
-            "The other services stay up.",
+            "s0, s1, s2 and 4 more stay up.",
             "s0, s1, s2 and 4 more are down for",
         ],
         &[],
