@@ -139,11 +139,12 @@ fn contains_pattern(mut text: &str, pattern: &str) -> bool {
     true
 }
 
-/// Asserts that the list of answers has each of `answers`, and that the report has `cause`. A `*`
-/// stands for any text within one variant's answer.
+/// Asserts that the list of answers has each of `answers`, and that the report with `--all` has
+/// `cause`. In `answers`, a `*` stands for any text within one variant's answer.
 #[track_caller]
 pub(crate) fn ask(arguments: &str, answers: &[&str], cause: &str) {
-    let report = report(&format!("--seeds 10 {arguments}"));
+    let all = if cause.is_empty() { "" } else { "--all" };
+    let report = report(&format!("--seeds 10 {all} {arguments}"));
     let paragraph = report
         .split("\n\n")
         .find(|paragraph| paragraph.trim_start().starts_with(ANSWER_MARKS))
@@ -163,15 +164,34 @@ pub(crate) fn ask(arguments: &str, answers: &[&str], cause: &str) {
     );
 }
 
+/// Asserts that the report has each of `passages`, apart from whitespace. Here a `*` is the
+/// timetable's sign for a new task.
+#[track_caller]
+pub(crate) fn shows(arguments: &str, passages: &[&str]) {
+    let report = report(&format!("--seeds 10 {arguments}"));
+    let text = in_one_line(report.lines());
+    for passage in passages {
+        assert!(text.contains(passage), "no `{passage}` in:\n{report}");
+    }
+}
+
 #[test]
 fn a_paused_node_keeps_its_task_and_a_drained_one_loses_it() {
+    let question = "web.yaml --set 'run=docker service scale web=6@40s' --vary 'run=docker node update --availability pause worker1@20s,docker node update --availability drain worker1@20s'";
     ask(
-        "web.yaml --set 'run=docker service scale web=6@40s' --vary 'run=docker node update --availability pause worker1@20s,docker node update --availability drain worker1@20s'",
+        question,
         &[
-            "✓ pause:*web loses no replica*3 tasks of web are kept*added on manager1 and worker2",
-            "✓ drain:*web drops to 2/3*3 on manager1, 3 on worker2",
+            "✓*pause: web loses no replica*added on manager1 and worker2",
+            "✓*drain:*web drops to 2/3",
         ],
-        "worker1 is paused, and gets no new tasks",
+        "3 on manager1, 3 on worker2",
+    );
+    shows(
+        question,
+        &[
+            "web.1, web.2 and web.3 are untouched; worker1 is paused",
+            "A paused node keeps its tasks, but gets no new ones.",
+        ],
     );
 }
 
@@ -249,7 +269,7 @@ fn a_manager_that_leaves_by_force_still_counts() {
         "leave.yaml --vary 'run=docker node demote manager2@15s'",
         &[
             "✗ as it is: The quorum is lost",
-            "✓ node demote manager2@15s: The quorum is kept",
+            "✓ docker node demote manager2@15s: The quorum is kept",
         ],
         "(1 of 2 managers left, 2 needed) because manager2 left the swarm",
     );
@@ -259,10 +279,7 @@ fn a_manager_that_leaves_by_force_still_counts() {
 fn a_leader_that_reboots_returns_as_a_follower() {
     ask(
         "web.yaml --set managers=3 --vary reboot=leader",
-        &[
-            "as it is: Nothing changes",
-            "reboot=leader:*manager2 or manager3 leads at the end",
-        ],
+        &["manager2 or manager3 leads at the end"],
         "the engine of manager1 was stopped",
     );
 }
@@ -272,7 +289,7 @@ fn a_secret_changes_only_under_a_new_name() {
     ask(
         "sec.yml --vary 'run=docker stack deploy -c same.yml sec,docker stack deploy -c renamed.yml sec'",
         &[
-            "! same.yml: `stack deploy -c same.yml sec` fails",
+            "! -c same.yml: `stack deploy -c same.yml sec` fails",
             "renamed.yml: sec_web is down for",
         ],
         "only updates to Labels are allowed",
@@ -284,14 +301,14 @@ fn swarm_adds_no_replica_for_more_traffic() {
     let more = "web.yaml --vary traffic=10x";
     ask(
         more,
-        &["! The variants do not differ*`images.NAME.capacity` and `service_time`"],
+        &["! traffic=10x: The variants do not differ*`images.NAME.capacity` and `service_time`"],
         "",
     );
     ask(
         &format!("{more} --set images.nginx.capacity=1 --set images.nginx.service_time=50ms"),
         &[
             "✓ as it is:*No requests fail",
-            "✗ traffic=10x:*requests fail.*web stays up",
+            "✗ traffic=10x:*requests fail, up to the end. web stays up",
         ],
         "waited too long for a busy task",
     );
@@ -311,11 +328,8 @@ fn a_job_that_is_scaled_runs_again_and_takes_its_time() {
     let job = "web.yaml --set 'run=docker service create -d --name job --mode replicated-job --replicas 2 alpine sleep 30@5s'";
     ask(
         &format!("{job} --vary 'run=docker service scale -d job=4@1m'"),
-        &[
-            "as it is: Nothing changes",
-            "scale job=4@1m:*runs 2 times*completes 4 of 4 tasks",
-        ],
-        "",
+        &["The job job runs 2 times"],
+        "job at the end 4 of 4",
     );
     ask(
         &format!("{job} --vary job.max-concurrent=1,2"),
@@ -328,8 +342,8 @@ fn a_job_that_is_scaled_runs_again_and_takes_its_time() {
 fn a_service_that_a_change_leaves_alone_is_named() {
     ask(
         "web.yaml --vary add-worker=worker1@30s",
-        &["worker1@30s:*worker3*3 tasks of web are kept"],
-        "",
+        &["worker3*No running task is moved or replaced. web stays up"],
+        "web.1, web.2 and web.3 are untouched",
     );
 }
 
@@ -337,7 +351,7 @@ fn a_service_that_a_change_leaves_alone_is_named() {
 fn the_cause_of_a_lasting_outage_has_no_duration() {
     ask(
         "shop.yml --set web.constraint=node.hostname==worker1 --vary drain=worker1",
-        &["✗ drain=worker1: shop_web stays down"],
+        &["✗ shop_web stays down"],
         "shop_web stays down because worker1 was drained at 13s at the end, ",
     );
 }
@@ -347,7 +361,7 @@ fn only_an_update_of_the_image_takes_a_new_build() {
     ask(
         "web.yaml --set push=nginx@20s --vary 'run=docker service update -d --force web,docker service update -d --image nginx web'",
         &[
-            "--force: web ends with the image nginx:latest.",
+            "--force:*web ends with the image nginx:latest.",
             "--image nginx:*the image nginx:latest in another build",
         ],
         "",
@@ -377,14 +391,16 @@ fn a_service_that_lacks_addresses_says_so() {
 fn a_step_that_only_reads_is_compared_without_its_ids_and_ages() {
     let reads =
         "web.yaml --set 'run=docker service ps web@1m' --set 'run=docker config ls -q | wc -l@1m'";
+    let same = report(&format!(
+        "{reads} --seeds 10 --all --vary 'run=docker node ls@30s'"
+    ));
+    assert!(same.contains("✓ web stays up."), "{same}");
+    assert!(!same.contains("output of"), "{same}");
     ask(
-        &format!("{reads} --vary 'run=docker node ls@30s'"),
-        &["✓ The variants do not differ"],
-        "",
-    );
-    ask(
-        &format!("{reads} --vary 'run=echo a | docker config create conf -@30s'"),
-        &["as it is:*prints \"0\"", "prints \"1\""],
+        &format!(
+            "{reads} --vary 'run=docker node ls@30s,echo a | docker config create conf -@30s'"
+        ),
+        &["node ls*prints \"0\"", "prints \"1\""],
         "",
     );
 }
@@ -400,18 +416,21 @@ fn an_output_that_does_not_differ_stays_out_of_the_json() {
 }
 
 #[test]
-fn five_services_get_a_line_each_and_about_forty_in_all() {
-    let report = report("five.yml --vary down=worker1");
-    assert!(report.lines().count() <= 40, "{report}");
-    let table = report
-        .split("\n\n")
-        .find(|it| it.trim_start().starts_with("as it is"))
-        .expect(&report);
-    for service in ["db", "redis", "result", "vote", "worker"] {
+fn five_services_fit_forty_lines_and_get_a_row_each_in_the_table() {
+    let short = report("five.yml --vary down=worker1");
+    assert!(short.lines().count() <= 40, "{short}");
+    let full = report("five.yml --vary down=worker1 -q --all");
+    for row in [
+        "db",
+        "redis",
+        "result",
+        "vote, fewest replicas",
+        "worker, fewest replicas",
+    ] {
         assert_eq!(
-            table.matches(&format!("five_{service}")).count(),
+            full.matches(&format!("  five_{row}  ")).count(),
             1,
-            "{report}"
+            "{full}"
         );
     }
 }
@@ -419,23 +438,29 @@ fn five_services_get_a_line_each_and_about_forty_in_all() {
 #[test]
 fn a_long_command_has_a_short_name_that_can_be_replayed() {
     let vary = "web.yaml --vary 'run=docker node update --availability pause worker1,docker node update --availability drain worker1'";
-    assert_eq!(
-        report(&format!("{vary} --seeds 2"))
-            .matches("--availability")
-            .count(),
-        1
+    ask(
+        vary,
+        &["✓ --availability pause: ", "✓ --availability drain: "],
+        "",
     );
     assert!(report(&format!("{vary} --replay drain#2")).contains("--availability drain worker1"));
 }
 
 #[test]
-fn a_restart_loop_is_drawn_as_a_loop() {
+fn a_restart_loop_is_told_as_a_loop() {
     let report = report(
         "web.yaml --seeds 0 --set web.replicas=1 --set images.nginx.exits.code=1 --set images.nginx.exits.after=3s --vary images.nginx.exits.after=3s,20s",
     );
-    let strips: Vec<&str> = report.lines().filter(|it| it.contains("··█")).collect();
-    assert!(
-        !strips.is_empty() && strips.iter().all(|it| it.matches("█·").count() > 1),
+    let text = in_one_line(report.lines());
+    for period in ["8.6s", "25.6s"] {
+        assert!(
+            text.contains(&format!("replacements, about every {period}")),
+            "{report}"
+        );
+    }
+    assert_eq!(
+        text.matches("web.1 is restarted again and again").count(),
+        2,
         "{report}"
     );
 }
