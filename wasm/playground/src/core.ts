@@ -5040,14 +5040,6 @@ export interface ServiceView {
   wanted: number;
 }
 
-/** How many tasks of a service could answer a client. */
-export interface ServingCount {
-  /** The number of available tasks. */
-  available: number;
-  /** The number of wanted tasks. */
-  desired: number;
-}
-
 /** The findings of a search, in words. */
 export interface Sheet {
   /** `tried` as data. */
@@ -5284,6 +5276,14 @@ export interface TimetableContainer {
   service: string | null;
 }
 
+/** How many tasks of a service could answer a client. */
+export interface TimetableCount {
+  /** The number of available tasks. */
+  available: number;
+  /** The number of wanted tasks. */
+  desired: number;
+}
+
 /** What has happened up to a time, and what runs then. */
 export interface TimetableRow {
   /** The time of the last event that the row covers. */
@@ -5293,7 +5293,7 @@ export interface TimetableRow {
   /** The machines that have changed since the row before, by hostname. The rows `before` and `end` have all that could run a task. */
   nodes: Record<string, TimetableCell>;
   /** The services whose counts have changed since the row before, by name. The rows `before` and `end` have all. */
-  services: Record<string, ServingCount>;
+  services: Record<string, TimetableCount>;
   /** What has happened, in English. */
   text: string;
 }

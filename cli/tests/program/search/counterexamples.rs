@@ -192,7 +192,7 @@ steps: [{at: 1s, run: docker service create -d --name web --update-order start-f
               → Not tested: lower the memory reservation to 8 GiB, or add 1016 GiB of memory to w1.
 
         The search covers the only sequence of up to 1 operation. Partitions, frozen engines and failing
-        processes need `--faults 1`.
+        processes need `--faults 1`. For partitions alone, write `operations: {only: [partition]}`.
 
           `--all` shows the whole report.
     "#]].assert_eq(&report(2, scenario, SEQUENCES));
@@ -217,6 +217,11 @@ expect: [{at: end, service: web, running: 2}]";
               → `images.NAME` with `size`, `warm_up` or `exits`
 
         The search covers the only sequence of up to 1 operation. Its operations: update web. A node is
-        drained or down for 1m0s.
+        drained or down for 1m0s. Partitions, frozen engines and failing processes need `--faults 1`. For
+        partitions alone, write `operations: {only: [partition]}`.
+
+        Tried: 1 update, in 1 sequence.
+
+        `at: end` was checked only after each operation had settled. `always` also checks during it.
     "#]].assert_eq(&report(2, scenario, "--depth 1 --all"));
 }

@@ -10,7 +10,7 @@
 //! has `explain`. `duplicate` says why a replica ran twice. `document` has a result as headings,
 //! tables and charts, and writes it in each format.
 //!
-//! A `timetable` tells a `finished_run` in a few rows, and `rules` has what decided it.
+//! A `timetable` has a `told_run` in a few rows, and `rules` has what decided it.
 
 pub mod accepted;
 pub(crate) mod certainty;
@@ -18,7 +18,6 @@ pub mod document;
 pub(crate) mod duplicate;
 mod engine_bugs;
 pub mod finding;
-pub(crate) mod finished_run;
 pub mod json;
 mod masking;
 pub mod metrics;
@@ -36,6 +35,7 @@ pub mod stalls;
 pub(crate) mod steps;
 pub mod timeline;
 pub(crate) mod timetable;
+pub(crate) mod told_run;
 pub mod traffic;
 pub mod verdict;
 pub mod what_if;

@@ -49,7 +49,7 @@ pub use numbers::VariantNumber;
 
 pub use crate::run::report::rules::{StatedRule, SwarmRule};
 pub use crate::run::report::timetable::{
-    ServingCount, Timetable, TimetableCell, TimetableContainer, TimetableRow, TimetableRowKind,
+    Timetable, TimetableCell, TimetableContainer, TimetableCount, TimetableRow, TimetableRowKind,
 };
 pub use crate::run::scenario::MeasuredTopic;
 #[doc(hidden)]

@@ -2,9 +2,9 @@
 
 use super::{Experiment, ExperimentRun, labels};
 use crate::run::moments::RunMoments;
-use crate::run::report::finished_run::FinishedRun;
 use crate::run::report::rules::FollowedRules;
 use crate::run::report::timetable::Timetable;
+use crate::run::report::told_run::ToldRun;
 use crate::tools::variants::{AnswerRequest, ExperimentResult};
 
 impl Experiment {
@@ -47,7 +47,7 @@ impl Experiment {
 
     fn tell(&self, index: usize, run: &ExperimentRun) -> (Timetable, FollowedRules) {
         let variant = self.variant_outcome(index, run);
-        let finished = FinishedRun {
+        let finished = ToldRun {
             scenario: &self.variants[index].column.scenario,
             outcome: &run.outcome,
             moments: &RunMoments::new(&run.simulation),

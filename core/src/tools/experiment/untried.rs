@@ -6,6 +6,7 @@ use super::columns::ExperimentColumn;
 use crate::base::collections::FlatSet;
 use crate::base::ids::ServiceId;
 use crate::base::units::Duration;
+use crate::run::availability::uptime;
 use crate::run::console::beginning;
 use crate::run::moments::{MomentEvent, MomentId, RunMoments, ServiceTransition};
 use crate::run::scenario::ParsedScenario;
@@ -206,7 +207,9 @@ pub(super) fn idle_change(
     run: &Simulation,
     baseline: &Simulation,
 ) -> Option<Message> {
-    let is_same_run = run.fingerprint() == baseline.fingerprint();
+    // The trace does not show when a process begins to listen.
+    let is_same_run =
+        run.fingerprint() == baseline.fingerprint() && uptime::of(run) == uptime::of(baseline);
     let context = &run.swarm().kernel;
     let is_in_spec = |change: &String| {
         context.overrides.specs.iter().any(|spec| {

@@ -66,12 +66,12 @@ pub(super) struct VariantAnswer<'s, 'f> {
     parts: Vec<AnswerPart>,
     /// The runs that show the whole answer.
     pub(super) runs: RunSet,
-    /// Whether the run with the scenario's own seed is shown, so that the answer should fit it.
+    /// Whether each measured topic is stated as the run with the scenario's own seed has it.
     follows_own_run: bool,
 }
 
 impl<'s, 'f> VariantAnswer<'s, 'f> {
-    fn new(sample: &'s VariantSample<'f>, follows_own_run: bool) -> Self {
+    fn new(sample: &'s VariantSample<'f>) -> Self {
         let mut parts = Vec::new();
         if sample.runs[OWN_RUN].has_error() {
             parts.push(AnswerPart::Remark(answer::harm(answer::has_errors())));
@@ -80,7 +80,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
             sample,
             parts,
             runs: (0..sample.runs.len()).collect(),
-            follows_own_run,
+            follows_own_run: false,
         }
     }
 
@@ -90,7 +90,10 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         measure: &[MeasuredTopic],
         follows_own_run: bool,
     ) -> Self {
-        let mut answer = Self::new(sample, follows_own_run);
+        let mut answer = Self {
+            follows_own_run,
+            ..Self::new(sample)
+        };
         for measured in measure {
             let has_key = |key: &FactKey<'_>| is_measured(measured, *key);
             answer.add_each_key(SentenceNeed::Required, &has_key);
@@ -106,14 +109,10 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     /// Returns the answer without a measure: the harms, and what is different at the end.
-    pub(super) fn short(
-        sample: &'s VariantSample<'f>,
-        contrast: &VariantContrast<'f>,
-        follows_own_run: bool,
-    ) -> Self {
+    pub(super) fn short(sample: &'s VariantSample<'f>, contrast: &VariantContrast<'f>) -> Self {
         use SentenceNeed::{IfRoom, Required};
 
-        let mut answer = Self::new(sample, follows_own_run);
+        let mut answer = Self::new(sample);
         answer.add_harms();
         let is_harmless = !answer.states(&|it| it.harm.is_some());
         let need = if is_harmless { Required } else { IfRoom };
@@ -179,7 +178,12 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
     }
 
     fn add_task_change(&mut self, need: SentenceNeed) {
-        let states_removal = self.states(&|it| it.fact().is_some_and(is_removed_service));
+        // The removal of a service says it all, unless a container outlasts it.
+        let fates = self.sample.runs.iter().flat_map(|run| &run.fates);
+        let states_removal = self.states(&|it| it.fact().is_some_and(is_removed_service))
+            && fates
+                .flat_map(|it| &it.slots)
+                .all(|slot| !slot.runs_unwanted);
         self.add_best(need, &|it| {
             let is_removal = matches!(it.basis, StatementBasis::Tasks(TaskFate::Removed));
             it.is_task_change() && !(is_removal && states_removal)

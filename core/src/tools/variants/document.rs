@@ -17,20 +17,20 @@ const ROW_COUNT_MAX: usize = 100;
 
 /// How much a document has besides the question and the answers.
 #[derive(Clone, Copy)]
-struct ReportLength {
+struct ExperimentExtent {
     timetable_count_max: usize,
     has_evidence: bool,
 }
 
-const WHOLE: ReportLength = ReportLength {
+const WHOLE: ExperimentExtent = ExperimentExtent {
     timetable_count_max: usize::MAX,
     has_evidence: true,
 };
-const SHORT: ReportLength = ReportLength {
+const SHORT: ExperimentExtent = ExperimentExtent {
     timetable_count_max: 4,
     has_evidence: false,
 };
-const BRIEF: ReportLength = ReportLength {
+const BRIEF: ExperimentExtent = ExperimentExtent {
     timetable_count_max: 0,
     has_evidence: false,
 };
@@ -53,7 +53,7 @@ impl ExperimentResult {
 
     /// Returns the full report without its timetables, as `swarmlab run -q --all` prints it.
     pub fn document_without_runs(&self) -> Document {
-        self.report(ReportLength {
+        self.report(ExperimentExtent {
             timetable_count_max: 0,
             ..WHOLE
         })
@@ -64,7 +64,7 @@ impl ExperimentResult {
         [vec![self.answer_part(&[])], self.evidence()].concat()
     }
 
-    fn report(&self, length: ReportLength) -> Document {
+    fn report(&self, length: ExperimentExtent) -> Document {
         let mut told = self.alike_variants();
         told.truncate(length.timetable_count_max);
 

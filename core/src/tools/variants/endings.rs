@@ -120,7 +120,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
 
             match endings.iter_mut().find(|it| it.runs == runs) {
                 Some(ending) if ending.statements.len() < ENDING_COUNT_MAX => {
-                    ending.statements.push(statement)
+                    ending.statements.push(statement);
                 }
                 None if !is_full && !is_told_in_part => endings.push(OtherEnding {
                     statements: vec![statement],
@@ -156,6 +156,7 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
                 is_needed && self.indexes().all(|it| it != index)
             } else {
                 statement.harm.is_some()
+                    || statement.is_grave()
                     || (sample.is_frequent(&statement.runs)
                         && (self.decides_ending(index) || contradicts_shown(statement)))
             };

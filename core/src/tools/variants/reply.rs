@@ -123,9 +123,7 @@ pub(super) fn replies(
     let mut short: Vec<_> = samples
         .iter()
         .zip(&printed)
-        .map(|(sample, &variant)| {
-            VariantAnswer::short(sample, &contrasts[variant], request.shows_own_run)
-        })
+        .map(|(sample, &variant)| VariantAnswer::short(sample, &contrasts[variant]))
         .collect();
     let groups: Vec<Option<usize>> = printed.iter().map(|&it| partition.group_of(it)).collect();
     tell_apart(&mut short, &groups, &deciding);
@@ -138,13 +136,18 @@ pub(super) fn replies(
             .collect(),
     };
     let shown = request.shown_run(&answers);
-    let shown_without_measure = request.shown_run(&short);
+    let shown_without_measure = choose_run(&short);
 
     let notable = rows
         .iter()
         .filter(|it| it.is_shown && it.row.gap >= OutcomeGap::Small);
     let differing = notable.map(|it| it.row.key()).collect();
-    let sameness = sameness(&partition, &samples, rows);
+    let ratings: Vec<Rating> = samples.iter().map(|it| rate(it, request)).collect();
+    let sameness = if ratings.iter().all(|it| *it == ratings[0]) {
+        sameness(&partition, &samples, rows)
+    } else {
+        None
+    };
 
     let mut replies = vec![VariantReply::for_idle_baseline(); runs.first.len()];
     for (position, &variant) in printed.iter().enumerate() {
@@ -154,7 +157,7 @@ pub(super) fn replies(
         let short_sentences = [sameness.as_slice(), &short[position].sentences()].concat();
 
         replies[variant] = VariantReply {
-            rating: rate(sample, request),
+            rating: ratings[position],
             measured: (!request.measure.is_empty()).then(|| answer.sentences()),
             short: short_sentences,
             short_endings: ending_sentences(&short[position], shown_without_measure),
@@ -310,7 +313,10 @@ fn ending_sentences(answer: &VariantAnswer<'_, '_>, shown: usize) -> Vec<Message
 impl EndingLine {
     fn new(ending: &OtherEnding<'_, '_>, answer: &VariantAnswer<'_, '_>, shown: usize) -> Self {
         let sample = answer.sample;
-        let mut harms = ending.statements.iter().filter(|it| it.harm.is_some());
+        let mut harms = ending
+            .statements
+            .iter()
+            .filter(|it| it.harm.is_some() || it.is_grave());
         Self {
             sentences: ending
                 .statements

@@ -69,7 +69,12 @@ impl<'f> Statement<'f> {
 
     /// Whether it is an outage or a loss of data, which no report leaves out without a word.
     pub(super) fn is_grave(&self) -> bool {
-        self.harm.is_some() && (self.is_on(FactTopic::Outage) || self.is_on(FactTopic::Data))
+        // The outages of a restart loop are bad, although only the loop has the harm.
+        self.fact().is_some_and(|fact| {
+            matches!(fact.topic, FactTopic::Outage | FactTopic::Data)
+                && fact.is_bad
+                && fact.meaning != FactValue::StaysOff
+        })
     }
 
     /// Returns a key by which worse statements are greater.
@@ -99,7 +104,7 @@ impl<'f> VariantSample<'f> {
 
         let mut statements = Vec::new();
         for group in merge_subjects(sample.group_facts(is_wanted), sample.runs.len()) {
-            statements.push(sample.statement(group));
+            statements.push(sample.statement(&group));
         }
         statements.extend(changes::on_tasks(&sample));
         statements.extend(changes::on_nodes(&sample));
@@ -185,7 +190,7 @@ impl<'f> VariantSample<'f> {
         by_key.into_values().flatten().collect()
     }
 
-    fn statement(&self, group: AlikeFacts<'f>) -> Statement<'f> {
+    fn statement(&self, group: &AlikeFacts<'f>) -> Statement<'f> {
         let facts: Vec<&OutcomeFact> = self
             .counted_values(&group.facts)
             .into_iter()

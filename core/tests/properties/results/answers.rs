@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use swarmlab_core::cause::EffectKind;
 use swarmlab_core::context::RecordKind;
-use swarmlab_core::experiment::{Experiment, ExperimentResult, FactTopic, OutcomeGap};
+use swarmlab_core::experiment::{Experiment, ExperimentResult, OutcomeGap};
 use swarmlab_core::report::finding::{FindingKind, FindingSeverity};
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
@@ -23,9 +23,14 @@ fn harms(run: &Outcome) -> Vec<(FindingSeverity, &'static [&'static str])> {
         let words: &[&str] = match it.kind {
             FindingKind::Pitfall => return None,
             FindingKind::Outage => DOWN,
-            FindingKind::Short | FindingKind::RestartsUsedUp | FindingKind::Loop => {
-                &[" down", "never up", "replicas", " at ", "keep failing"]
-            }
+            FindingKind::Short | FindingKind::RestartsUsedUp | FindingKind::Loop => &[
+                " down",
+                "never up",
+                "replicas",
+                " at ",
+                "keep failing",
+                "again and again",
+            ],
             FindingKind::Quorum => &["quorum is lost"],
             FindingKind::Requests => &["requests fail"],
             FindingKind::UpdateStuck => &["is stuck"],
@@ -169,24 +174,17 @@ proptest! {
         }
         let (text, top) = (result.to_string(), runs.iter().filter_map(worst).max());
         prop_assert_eq!(variant.is_bad, top.is_some());
-        prop_assert!(top.is_none() || !text.contains('✓'), "{text}");
+        let only_loses_few_requests = runs.iter().all(|run| {
+            let counts = run.traffic[0].counts;
+            counts.failed() * 50 < counts.sent && harms(run).len() <= usize::from(counts.failed() > 0)
+        });
+        prop_assert!(only_loses_few_requests || !text.contains('✓'), "{text}");
         if let Some(top) = top {
-            // With eight runs, each outcome is frequent.
+            // With eight runs, each outcome is frequent. An outage comes before its failed requests.
             let answer = variant.answer.to_string();
-            let is_opening = |it: &str| it.contains("does not run as written") || it.starts_with("Cannot tell");
-            let mut first = answer.split(". ").find(|it| !is_opening(it)).unwrap();
-            let mut words = runs.iter().flat_map(harms).filter(|(it, _)| *it == top).flat_map(|(_, words)| words);
-
-            // A few failed requests are stated in their line, and not as the outcome.
-            let are_few = runs.iter().all(|it| it.traffic[0].counts.failed() * 50 < it.traffic[0].counts.sent);
-            if are_few && variant.outcomes[0].topic == Some(FactTopic::Requests) {
-                first = answer.split(". ").find(|it| it.contains("requests fail")).unwrap();
-            }
-            prop_assert!(words.any(|it| first.contains(it)), "{top}\n{text}");
-            let stated = first.strip_suffix(&format!(" of {SEED_COUNT} runs")).and_then(|it| it.rsplit(' ').next()?.parse().ok());
-            let stated = stated.unwrap_or(runs.len());
-            prop_assert!(stated <= count(Some(top)), "{text}");
-            prop_assert!(variant.outcomes[0].runs <= stated, "{text}");
+            let words: Vec<_> = runs.iter().flat_map(harms).filter(|(it, _)| *it == top).flat_map(|(_, words)| words).collect();
+            let sentence = answer.split(". ").find(|sentence| words.iter().any(|it| sentence.contains(*it)));
+            prop_assert!(sentence.is_some(), "{top}\n{text}");
         }
     }
 

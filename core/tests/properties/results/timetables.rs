@@ -82,7 +82,7 @@ fn assert_text(row: &TimetableRow, run: &Simulation, before: &Simulation) {
 
     match words[..] {
         [node, "is", "marked", "as", "down"] => {
-            assert_eq!(node_state(node), Some("down"), "{text}")
+            assert_eq!(node_state(node), Some("down"), "{text}");
         }
         [node, "is", "Ready", "again"] => assert_eq!(node_state(node), Some("ready"), "{text}"),
         [node, "loses", "power"] => assert_eq!(listed_containers(run, node), None, "{text}"),
@@ -167,7 +167,8 @@ fn holds(sentence: &str, outcome: &Outcome) -> Option<bool> {
             let uptime = uptime(service)?;
             uptime.outages.is_empty() && uptime.startup_ns.is_some() && !uptime.has_delayed_start
         }
-        [service, "is", "down", "for", ..] => {
+        // Of a service that is removed, the answer has only the longest outage.
+        [service, "is", "down", "for", ..] if uptime(service)?.series.last()?.desired > 0 => {
             matches!(&uptime(service)?.outages[..], [only] if only.until_ns.is_some())
         }
         ["The", "quorum", "is", "kept", ..] => !has_finding("quorum"),
@@ -192,10 +193,8 @@ proptest! {
     fn a_report_agrees_with_its_replays(drawn in runs()) {
         let scenario = drawn.scenario(u64::MAX);
         let experiment = Experiment::of(&scenario, &RunOptions::default()).unwrap().seeds(SEED_COUNT);
-        let mut result = experiment.run();
-        result.width = 80;
+        let result = experiment.run();
         let variant = &result.variants[0];
-        println!("{result}");
 
         let confirmed_count = assert_timetable(&experiment, variant.shown_run.as_ref().unwrap());
 

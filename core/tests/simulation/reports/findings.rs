@@ -298,6 +298,9 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
         grow app_db. A node is drained or down for 1m0s. The scheduler's ties are broken by name, which a
         real one never does.
 
+        Left out: drain worker1 (app_db would lack a node or room); drain worker2 (no service can start a
+        task there). To try one, name it in `operations.only`, such as `drain worker1`.
+
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
     "#]].assert_eq(&lab.search(&search).expect("a search").to_string());

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 use swarmlab_core::experiment::{Experiment, FactTopic, VariantOutcome};
+use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 
 use crate::what_if::comparisons::read;
@@ -70,6 +71,28 @@ fn the_own_run_of_each_variant_ends_like_a_third_of_the_seeds() {
                 "{name}, {}: {count}",
                 own.name
             );
+        }
+    }
+}
+
+#[test]
+fn each_report_shows_the_files_own_run_within_80_columns() {
+    for (name, text) in files() {
+        let (scenario, _) = ParsedScenario::parse(text.as_str()).unwrap();
+        let experiment = Experiment::of(&scenario, &RunOptions::default()).unwrap();
+        let mut result = experiment.seeds(2).run();
+        result.width = 80;
+        let report = result.to_string();
+
+        let mut shown = result
+            .variants
+            .iter()
+            .map(|it| it.shown_run.as_ref().unwrap());
+        assert!(shown.all(|run| run.seed.is_none()), "{name}");
+        assert!(report.contains('»'), "{report}");
+        for line in report.lines() {
+            let is_from_docker = line.contains("Error response from daemon");
+            assert!(line.chars().count() <= 80 || is_from_docker, "{report}");
         }
     }
 }

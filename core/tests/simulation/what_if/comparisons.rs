@@ -315,6 +315,9 @@ fn a_label_that_comes_in_one_alone() {
               A: db is never up
                   at the end, db.1 waits for a node: no suitable node (scheduling constraints not satisfied on 4
                     nodes)
+              A: db has never been available
+                  25s so far, and db.1 is pending with "no suitable node (scheduling constraints not satisfied
+                    on 4 nodes)"
               B: db took 11s to become available
                   10s until a node could take db.1, which was pending with "no suitable node (scheduling
                     constraints not satisfied on 4 nodes)"
@@ -357,11 +360,11 @@ fn a_node_that_crashes() {
               web in `service ls`                -                            7/5
 
             Why:
-              B: The expectation "web: running 5" fails: running 7
               B: web had 3/5 replicas available for 15.4s because worker1 lost power at 40s
                   9.9s until the managers marked worker1 as down
                   5s until the restart delay was over
                   500ms until web.1 had started on worker3
+              B: The expectation "web: running 5" fails: running 7
         "#]],
     );
 }
@@ -594,14 +597,14 @@ fn clients_whose_requests_fail() {
               placement of web  1 on manager1   1 on worker1
 
             Why:
-              A: 58 of 700 requests fail: 58 arrived while no task accepted connections
-              B: web has two containers for 3.4s: web runs twice for 3.4s, because its update starts the new
-                task first
               A: web was down for 2.6s because web was updated at 20s
                   2.1s until the old container of web.1 had stopped
                   500ms until web.1 had started on manager1
+              A: 58 of 700 requests fail: 58 arrived while no task accepted connections
               A: The update of web takes 9.1s: it replaces 1 task, 1 at a time, and stops each old one first
               B: The update of web takes 6.1s: it replaces 1 task, 1 at a time, and starts each new one first
+              B: web has two containers for 3.4s: web runs twice for 3.4s, because its update starts the new
+                task first
         "#]],
     );
 }

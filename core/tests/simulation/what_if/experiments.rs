@@ -32,16 +32,15 @@ fn bundled_experiments_pass_and_give_their_answers() {
             let text = result.to_string();
             let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
             for variant in &result.variants {
-                for sentence in variant.answer.to_string().split(". ") {
+                let answer = variant.measured_answer.as_ref().unwrap_or(&variant.answer);
+                for sentence in answer.to_string().split(". ") {
                     assert!(words.contains(sentence), "{sentence}\n{text}");
                 }
             }
 
-            let is_labelled = |line: &&str| line.starts_with("      ");
-            let answers = text.split("\n\n").nth(2).unwrap();
-            let labelled_count = answers.lines().filter(is_labelled).count();
-            assert!(text.lines().count() - labelled_count <= 35, "{text}");
-            assert!(labelled_count <= 10 * result.variants.len(), "{text}");
+            // A variant takes at most one screen of 24 lines, beside the question and the conclusion.
+            let line_count_max = 10 + 24 * result.variants.len();
+            assert!(text.lines().count() <= line_count_max, "{text}");
             let _ = writeln!(told, "# {name}\n{result}");
         }
     }
@@ -65,8 +64,8 @@ fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
     );
     expect![[r#"
         [
-            "web is down for 15s to 21.3s in 45 of 100 runs. 1 task of web on worker2 is kept in 55 of 100 runs. 1 task of web on worker1 stops, and is replaced on worker2 in 45 of 100 runs. The placement of web is 1 on worker2. worker1 is marked as down",
-            "web is down for 14.7s to 21.1s in 55 of 100 runs. 1 task of web on worker1 is kept in 45 of 100 runs. 1 task of web on worker2 stops, and is replaced on worker1 in 55 of 100 runs. The placement of web is 1 on worker1. worker2 is marked as down",
+            "web is down for 15s to 21.3s in 45 of 100 runs. The placement of web is 1 on worker2",
+            "web is down for 14.7s to 21.1s in 55 of 100 runs. The placement of web is 1 on worker1. web stays up in 45 of 100 runs",
             "the difference is due to chance. In 100 runs of each, the variants behave alike",
         ]
     "#]]

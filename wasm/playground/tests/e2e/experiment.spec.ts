@@ -311,15 +311,18 @@ test("an answer judges whole runs, the rows tell the played one, and the lanes s
 }) => {
   await open(page, `#${UPDATE}@25`);
   await counted(page);
-  await expect(answers(page)).toHaveText([/^\s*✗\s+shop is down for 16s in \d+ of 100 runs/, /^\s*!\s+shop stays up/]);
-  await expect(page.locator(".spread [aria-pressed=true]")).toContainText(["down", "requests fail"]);
+  await expect(answers(page)).toHaveText([
+    /^\s*✗\s+The update of shop is stuck in \d+ of 100 runs/,
+    /^\s*!\s+The update of shop is stuck/,
+  ]);
+  await expect(page.locator(".spread [aria-pressed=true]")).toContainText(["stuck", "stuck"]);
 
   await page.getByRole("button", { name: /^down \d+%/ }).click();
   await page.getByRole("button", { name: /^requests fail \d+%/ }).click();
   await showSheet(page, "Details");
   await expect(page.locator(".whole-answer")).toContainText([
-    /shop is down for 16s in \d+ of 100 runs.*The update of shop is stuck in \d+ of 100 runs/s,
-    /shop stays up.* requests fail.*The update of shop is stuck/s,
+    /shop is down for 16s in \d+ of 100 runs/,
+    /shop stays up.* requests fail/s,
   ]);
   await expect(page.locator(".plate.good")).toHaveCount(0);
   const [, seconds] = /health check after (\d+) s/.exec(await page.locator(".premise").innerText()) ?? [];
@@ -360,8 +363,6 @@ test("the lane and the rows follow a replayed run", async ({ page }) => {
     .getByRole("row", { name: /^update of shop/ })
     .locator(".value")
     .last();
-  const stuck = page.getByRole("button", { name: /^stuck \d+%/ });
-  await stuck.last().click();
   await expect(played).toHaveText("stuck");
   const stuckWidth = (await bar.boundingBox())?.width ?? 0;
 

@@ -2,11 +2,11 @@
 
 use super::StatedRule;
 use super::triggers::request_causes;
-use crate::run::report::finished_run::FinishedRun;
+use crate::run::report::told_run::ToldRun;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::request_stats::Cause;
 
-pub(super) fn in_run(run: &FinishedRun<'_>) -> Vec<EngineBug> {
+pub(super) fn in_run(run: &ToldRun<'_>) -> Vec<EngineBug> {
     let incidents = &run.swarm().kernel.incidents;
     let mut bugs = Vec::new();
 

@@ -2,7 +2,7 @@
 
 use super::{SwarmRule as Rule, bugs};
 use crate::base::collections::{FlatMap, FlatSet};
-use crate::base::ids::{ServiceId, TaskId};
+use crate::base::ids::ServiceId;
 use crate::base::time::SECOND;
 use crate::manager::scheduler::filters::{
     ConstraintFilter, HostPortFilter, MaxReplicasFilter, ResourceFilter,
@@ -15,7 +15,7 @@ use crate::run::moments::{
     TaskMoments, TaskTransition,
 };
 use crate::run::report::finding::FindingKind;
-use crate::run::report::finished_run::FinishedRun;
+use crate::run::report::told_run::ToldRun;
 use crate::shell::{Call, Line, Outside};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{
@@ -51,22 +51,17 @@ pub(crate) struct FollowedRules {
 }
 
 struct RuleFinder<'r> {
-    run: &'r FinishedRun<'r>,
+    run: &'r ToldRun<'r>,
     /// The state after the moment that is being read.
     state: RunState<'r>,
-    /// The tasks whose containers have run beside those of their replacements.
-    duplicated: FlatSet<TaskId>,
     followed: FollowedRules,
 }
 
 impl FollowedRules {
-    pub(crate) fn new(run: &FinishedRun<'_>) -> Self {
-        let services = run.moments.past.names.keys();
-        let duplicates = services.flat_map(|&service| run.moments.duplicates(service));
+    pub(crate) fn new(run: &ToldRun<'_>) -> Self {
         let mut finder = RuleFinder {
             run,
             state: RunState::default(),
-            duplicated: duplicates.map(|it| it.old.last.id()).collect(),
             followed: Self::default(),
         };
         for (id, moment) in run.moments.numbered() {
@@ -94,7 +89,7 @@ impl FollowedRules {
 }
 
 /// Returns why requests have failed, also behind a proxy.
-pub(super) fn request_causes(run: &FinishedRun<'_>) -> FlatSet<Cause> {
+pub(super) fn request_causes(run: &ToldRun<'_>) -> FlatSet<Cause> {
     let mut causes = FlatSet::new();
     for client in &run.outcome.traffic {
         causes.extend(client.failures.iter().map(|it| it.cause));
@@ -143,7 +138,7 @@ impl<'r> RuleFinder<'r> {
             MomentEvent::Service(_, transition) => match transition {
                 ServiceTransition::Update(UpdateState::Paused) => self.follow(Rule::UpdatePauses),
                 ServiceTransition::Spec(SpecEvent::RolledBackItself) => {
-                    self.follow(Rule::UpdateRollsBack)
+                    self.follow(Rule::UpdateRollsBack);
                 }
                 ServiceTransition::Spec(SpecEvent::RolledBack) => self.follow(Rule::Rollback),
                 _ => {}
@@ -153,7 +148,7 @@ impl<'r> RuleFinder<'r> {
             }
 
             MomentEvent::Container(_, ContainerTransition::Unhealthy) => {
-                self.follow(Rule::Unhealthy)
+                self.follow(Rule::Unhealthy);
             }
             MomentEvent::Container(
                 _,
@@ -235,10 +230,10 @@ impl<'r> RuleFinder<'r> {
             {
                 self.follow(Rule::OutOfReach);
             }
-            TaskTransition::Ended(_) if service.spec.mode.is_job() => {
-                if task.last.listing.state == TaskState::Complete {
-                    self.follow(Rule::Jobs);
-                }
+            TaskTransition::Ended(_)
+                if service.spec.mode.is_job() && task.last.listing.state == TaskState::Complete =>
+            {
+                self.follow(Rule::Jobs);
             }
             TaskTransition::Ended(_) if moments.has_ended_by_itself(task) => {
                 let is_updating = service
@@ -277,7 +272,7 @@ impl<'r> RuleFinder<'r> {
             }
             _ if service.spec.mode.is_job() || task.placed.is_none() => {}
             Some(MomentEvent::Node(..)) if service.spec.mode.is_of_nodes() => {
-                self.follow(Rule::Global)
+                self.follow(Rule::Global);
             }
             _ if task.predecessor.is_some() => {}
             _ => self.read_first_placement(task, service),
@@ -322,15 +317,16 @@ impl<'r> RuleFinder<'r> {
             {
                 self.follow(Rule::Global);
             }
+            Reason::NodeDrained | Reason::NodeDown if moments.lost_sight_of(task).is_some() => {
+                self.follow(Rule::OutOfReach);
+            }
             Reason::NodeDrained => self.follow(Rule::Drain),
-            Reason::NodeDown => {
-                let setback = moments.blamed_setback(id);
-                let own_setback = setback.filter(|it| Some(it.node.id) == task.last.listing.node);
-                if own_setback.is_some() && self.duplicated.contains(&task.last.id()) {
-                    self.follow(Rule::OutOfReach);
-                } else if own_setback.is_none_or(|it| it.kind != NodeSetback::Left) {
-                    self.follow(Rule::Heartbeats);
-                }
+            Reason::NodeDown
+                if moments
+                    .blamed_setback(id)
+                    .is_none_or(|it| it.kind != NodeSetback::Left) =>
+            {
+                self.follow(Rule::Heartbeats);
             }
             Reason::Unsuited
                 if task.last.listing.state == TaskState::Rejected
@@ -430,7 +426,7 @@ impl<'r> RuleFinder<'r> {
                 _ if task.last.created.slot == 0 && task.shutdown_reason.is_some() => {}
                 (TaskFate::NotReplaced | TaskFate::Completed, RestartCondition::None)
                 | (TaskFate::Completed, RestartCondition::OnFailure) => {
-                    self.follow(Rule::RestartCondition)
+                    self.follow(Rule::RestartCondition);
                 }
                 (TaskFate::NotReplaced | TaskFate::Completed, _) if policy.max_attempts > 0 => {
                     self.follow(Rule::RestartAttempts);
@@ -503,7 +499,7 @@ impl<'r> RuleFinder<'r> {
         for cause in request_causes(self.run) {
             match cause {
                 Cause::NotReady | Cause::NoPort if self.lacks_health_check() => {
-                    self.follow(Rule::NoHealthCheck)
+                    self.follow(Rule::NoHealthCheck);
                 }
                 Cause::Busy => self.follow(Rule::NoAutoscaling),
                 Cause::DataPath => self.follow(Rule::Overlay),

@@ -1,11 +1,11 @@
 //! Gives the rows of a timetable the containers that really run, and the tasks that serve.
 
-use super::{ServingCount, TimetableCell, TimetableContainer, TimetableRow, TimetableRowKind};
+use super::{TimetableCell, TimetableContainer, TimetableCount, TimetableRow, TimetableRowKind};
 use crate::base::collections::{BTreeMap, FlatSet, StableSort as _};
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
 use crate::run::moments::{MomentEvent, NodeTransition};
-use crate::run::report::finished_run::FinishedRun;
+use crate::run::report::told_run::ToldRun;
 use crate::run::scenario::{Action, is_zone_name};
 use crate::run::simulation::step_log::StepEvent;
 use crate::state::model::Availability;
@@ -14,7 +14,7 @@ use crate::swarm::log_details::ContainerKey;
 
 /// Follows the machines through the moments of a run.
 pub(super) struct CellReader<'r> {
-    run: &'r FinishedRun<'r>,
+    run: &'r ToldRun<'r>,
     /// The machines that have been able to take tasks, or have had a container.
     hosts: FlatSet<&'r str>,
     hosts_off: FlatSet<&'r str>,
@@ -22,7 +22,7 @@ pub(super) struct CellReader<'r> {
 }
 
 impl<'r> CellReader<'r> {
-    pub(super) fn new(run: &'r FinishedRun<'r>) -> Self {
+    pub(super) fn new(run: &'r ToldRun<'r>) -> Self {
         Self {
             run,
             hosts: FlatSet::new(),
@@ -141,7 +141,7 @@ impl<'r> CellReader<'r> {
 /// the time after a full log have no cells.
 fn rows_with_cells<'t>(
     rows: &'t mut [TimetableRow],
-    run: &FinishedRun<'_>,
+    run: &ToldRun<'_>,
 ) -> Vec<&'t mut TimetableRow> {
     let mut chosen: Vec<&mut TimetableRow> = Vec::new();
     for row in rows {
@@ -166,12 +166,12 @@ fn rows_with_cells<'t>(
 }
 
 /// Of services with the same name, the one that was created last counts.
-fn serving_counts(run: &FinishedRun<'_>, at: SimTime) -> BTreeMap<String, ServingCount> {
+fn serving_counts(run: &ToldRun<'_>, at: SimTime) -> BTreeMap<String, TimetableCount> {
     let mut counts = BTreeMap::new();
     for uptime in &run.outcome.verdict.uptime {
         let past_count = uptime.series.partition_point(|point| point.at_ns <= at);
         if let Some(point) = uptime.series[..past_count].last() {
-            let count = ServingCount {
+            let count = TimetableCount {
                 available: point.available,
                 desired: point.desired,
             };
@@ -182,7 +182,7 @@ fn serving_counts(run: &FinishedRun<'_>, at: SimTime) -> BTreeMap<String, Servin
 }
 
 /// Returns the zone of each node that has one, such as `zone=a`.
-pub(super) fn zones(run: &FinishedRun<'_>) -> BTreeMap<String, String> {
+pub(super) fn zones(run: &ToldRun<'_>) -> BTreeMap<String, String> {
     let mut zones = BTreeMap::new();
     for node in run.moments.nodes.values() {
         let mut labels = node.spec.annotations.labels.iter();

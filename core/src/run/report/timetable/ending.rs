@@ -4,8 +4,9 @@ use super::words::ClauseSubject;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::docker::cli::print::familiar_image;
 use crate::run::moments::comparison::{NodeFate, SlotFate, TaskFate};
-use crate::run::report::finished_run::FinishedRun;
+use crate::run::report::finding::FindingKind;
 use crate::run::report::steps::with_and;
+use crate::run::report::told_run::ToldRun;
 use crate::run::report::traffic::main_reasons;
 
 /// Untouched tasks are named if they are at most this many.
@@ -14,12 +15,13 @@ const NAMED_COUNT_MAX: usize = 3;
 const REASON_COUNT_MAX: usize = 2;
 
 /// Without columns, the text says where the untouched tasks run.
-pub(super) fn text(run: &FinishedRun<'_>, has_columns: bool) -> String {
+pub(super) fn text(run: &ToldRun<'_>, has_columns: bool) -> String {
     if run.fates.is_none() {
         return "not known, because the run has too many events".to_owned();
     }
 
     let mut clauses = on_unfinished_tasks(run);
+    clauses.extend(on_stuck_updates(run));
     clauses.extend(on_untouched_tasks(run, has_columns));
     clauses.extend(on_images(run));
     clauses.extend(on_nodes(run));
@@ -40,7 +42,7 @@ fn by_state(states: impl Iterator<Item = (&'static str, String)>) -> Vec<String>
         .collect()
 }
 
-fn on_unfinished_tasks(run: &FinishedRun<'_>) -> Vec<String> {
+fn on_unfinished_tasks(run: &ToldRun<'_>) -> Vec<String> {
     by_state(run.slots().iter().filter_map(|slot| {
         let state = match slot.fate {
             TaskFate::StoppedUnnoticed | TaskFate::NotReplaced | TaskFate::Completed => {
@@ -56,7 +58,13 @@ fn on_unfinished_tasks(run: &FinishedRun<'_>) -> Vec<String> {
     }))
 }
 
-fn on_untouched_tasks(run: &FinishedRun<'_>, has_columns: bool) -> Option<String> {
+fn on_stuck_updates(run: &ToldRun<'_>) -> Vec<String> {
+    let findings = run.outcome.verdict.findings.iter();
+    let stuck = findings.filter(|it| it.kind == FindingKind::UpdateStuck && !it.is_over);
+    by_state(stuck.map(|it| ("stuck", format!("the update of {}", it.subject.name))))
+}
+
+fn on_untouched_tasks(run: &ToldRun<'_>, has_columns: bool) -> Option<String> {
     run.first_event_at?;
     let kept: Vec<&SlotFate> = run
         .slots()
@@ -81,7 +89,7 @@ fn on_untouched_tasks(run: &FinishedRun<'_>, has_columns: bool) -> Option<String
 }
 
 /// Names the images that really run, for the first services that have had several.
-fn on_images(run: &FinishedRun<'_>) -> Vec<String> {
+fn on_images(run: &ToldRun<'_>) -> Vec<String> {
     let mut clauses = Vec::new();
     for service in run
         .services_with_several_images()
@@ -111,7 +119,7 @@ fn on_images(run: &FinishedRun<'_>) -> Vec<String> {
     clauses
 }
 
-fn on_nodes(run: &FinishedRun<'_>) -> Vec<String> {
+fn on_nodes(run: &ToldRun<'_>) -> Vec<String> {
     by_state(run.affected_nodes().iter().filter_map(|node| {
         let state = match node.fate {
             NodeFate::Removed => "no longer listed",
@@ -128,7 +136,7 @@ fn on_nodes(run: &FinishedRun<'_>) -> Vec<String> {
     }))
 }
 
-fn on_volumes(run: &FinishedRun<'_>) -> Option<String> {
+fn on_volumes(run: &ToldRun<'_>) -> Option<String> {
     let volumes: Vec<String> = run
         .orphaned_volumes()
         .into_iter()
@@ -137,7 +145,7 @@ fn on_volumes(run: &FinishedRun<'_>) -> Option<String> {
     (!volumes.is_empty()).then(|| ClauseSubject::new(volumes).is("still there"))
 }
 
-fn on_requests(run: &FinishedRun<'_>) -> Option<String> {
+fn on_requests(run: &ToldRun<'_>) -> Option<String> {
     let clients = &run.outcome.traffic;
     let sent: u64 = clients.iter().map(|it| it.counts.sent).sum();
     let failed: u64 = clients.iter().map(|it| it.counts.failed()).sum();

@@ -9,7 +9,7 @@ use crate::run::moments::{
     ContainerTransition, MomentEvent, MomentId, NodeTransition, ServiceTransition, TaskMoments,
     TaskTransition,
 };
-use crate::run::report::finished_run::FinishedRun;
+use crate::run::report::told_run::ToldRun;
 use crate::state::model::{Service, TaskState, UpdateState};
 use crate::swarm::cause_log::{NodeSetback, SpecEvent, TaskEvent};
 use crate::swarm::log_details::ContainerKey;
@@ -43,7 +43,7 @@ pub(super) enum TimetableEvent<'r> {
     RequestsFail,
     DataLost(String),
 
-    Container(ContainerNews<'r>),
+    Container(ContainerTurn<'r>),
     /// The rows before repeat for other tasks. It names their model if several were told.
     Same(Option<String>),
     /// Folded rounds begin, and will change the cells of the rows that follow.
@@ -56,7 +56,7 @@ pub(super) enum TimetableEvent<'r> {
 
 /// What a row tells about tasks or plain containers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ContainerNews<'r> {
+pub(super) enum ContainerTurn<'r> {
     Pending(&'r str),
     Starts {
         /// Absent if all tasks of the service have had the same one.
@@ -126,7 +126,7 @@ impl<'r> TimetableEntry<'r> {
 }
 
 struct EntryPicker<'r> {
-    run: &'r FinishedRun<'r>,
+    run: &'r ToldRun<'r>,
     entries: Vec<TimetableEntry<'r>>,
     loops: LoopRounds,
     plain_names: FlatMap<ContainerKey, &'r str>,
@@ -137,7 +137,7 @@ struct EntryPicker<'r> {
     has_failed_request: bool,
 }
 
-pub(super) fn list<'r>(run: &'r FinishedRun<'r>) -> Vec<TimetableEntry<'r>> {
+pub(super) fn list<'r>(run: &'r ToldRun<'r>) -> Vec<TimetableEntry<'r>> {
     let mut picker = EntryPicker {
         run,
         entries: Vec::new(),
@@ -288,15 +288,15 @@ impl<'r> EntryPicker<'r> {
 
     fn add_plain_news(&mut self, id: MomentId, container: ContainerKey) {
         let news = match self.run.moments[id].event {
-            MomentEvent::ProcessStarted { .. } => ContainerNews::Starts {
+            MomentEvent::ProcessStarted { .. } => ContainerTurn::Starts {
                 image: None,
                 follows_delay: false,
             },
             _ if self.is_part_of_step(id) => return,
             MomentEvent::ProcessEnded {
                 is_ordered: true, ..
-            } => ContainerNews::Stops,
-            _ => ContainerNews::Exits(None),
+            } => ContainerTurn::Stops,
+            _ => ContainerTurn::Exits(None),
         };
         let name = self.plain_names.get(&container).copied().unwrap_or("?");
         let subject = format!("the plain container {}", super::words::cut_name(name));
@@ -306,7 +306,7 @@ impl<'r> EntryPicker<'r> {
     fn add_container_news(
         &mut self,
         id: MomentId,
-        news: ContainerNews<'r>,
+        news: ContainerTurn<'r>,
         subject: RowSubject,
     ) -> &mut TimetableEntry<'r> {
         let moment = &self.run.moments[id];
@@ -347,9 +347,9 @@ impl<'r> EntryPicker<'r> {
         if let Some(LoopRepeats { count, last_at }) = repeats
             && matches!(
                 news,
-                ContainerNews::Exits(_)
-                    | ContainerNews::Rejected(_)
-                    | ContainerNews::StopsAsUnhealthy
+                ContainerTurn::Exits(_)
+                    | ContainerTurn::Rejected(_)
+                    | ContainerTurn::StopsAsUnhealthy
             )
         {
             entry.repeat_count = count;
@@ -357,7 +357,7 @@ impl<'r> EntryPicker<'r> {
         }
     }
 
-    fn task_news(&self, id: MomentId, task: &'r TaskMoments<'r>) -> Option<ContainerNews<'r>> {
+    fn task_news(&self, id: MomentId, task: &'r TaskMoments<'r>) -> Option<ContainerTurn<'r>> {
         let moments = self.run.moments;
         let at = moments[id].at;
         let is_soon =
@@ -367,12 +367,12 @@ impl<'r> EntryPicker<'r> {
             MomentEvent::Task(_, TaskTransition::Unplaced(error))
                 if task.unplaced == Some(id) && !is_soon(task.placed.or(task.departed)) =>
             {
-                ContainerNews::Pending(error)
+                ContainerTurn::Pending(error)
             }
             MomentEvent::Task(_, TaskTransition::Ended(error))
                 if task.process_started.is_none() && moments.has_ended_by_itself(task) =>
             {
-                ContainerNews::Rejected(error)
+                ContainerTurn::Rejected(error)
             }
             MomentEvent::ProcessStarted { .. } => self.start_news(task),
 
@@ -381,14 +381,14 @@ impl<'r> EntryPicker<'r> {
             MomentEvent::Container(_, ContainerTransition::Serves(obstacle))
                 if task.process_started.is_some_and(|it| moments[it].at < at) =>
             {
-                ContainerNews::Serves(obstacle)
+                ContainerTurn::Serves(obstacle)
             }
             MomentEvent::Container(_, ContainerTransition::CeasesToServe(obstacle)) => {
                 let has_ended = task.process_ended.is_some_and(|it| moments[it].at <= at);
                 if has_ended {
                     return None;
                 }
-                ContainerNews::CeasesToServe(obstacle)
+                ContainerTurn::CeasesToServe(obstacle)
             }
             _ => return None,
         })
@@ -410,7 +410,7 @@ impl<'r> EntryPicker<'r> {
         })
     }
 
-    fn start_news(&self, task: &'r TaskMoments<'r>) -> ContainerNews<'r> {
+    fn start_news(&self, task: &'r TaskMoments<'r>) -> ContainerTurn<'r> {
         let moments = self.run.moments;
         let image = familiar_image(&task.last.created.spec.container.image);
         let service = task.last.created.service_id;
@@ -422,7 +422,7 @@ impl<'r> EntryPicker<'r> {
         let released_at = moments
             .life(task.last.id())
             .and_then(|life| life.time_of(|it| matches!(it, TaskEvent::Released)));
-        ContainerNews::Starts {
+        ContainerTurn::Starts {
             image: names_image.then_some(image),
             follows_delay: delay_ns > 0
                 && released_at == Some(delay_end)
@@ -435,23 +435,23 @@ impl<'r> EntryPicker<'r> {
         id: MomentId,
         task: &'r TaskMoments<'r>,
         is_ordered: bool,
-    ) -> ContainerNews<'r> {
+    ) -> ContainerTurn<'r> {
         let listing = &task.last.listing;
         let was_given_up = task.departed.is_some() && task.departed < task.process_ended;
         let cause = self.run.moments.causes(id).next().map(|it| &it.event);
 
         if let Some(MomentEvent::Container(_, ContainerTransition::Unhealthy)) = cause {
-            ContainerNews::StopsAsUnhealthy
+            ContainerTurn::StopsAsUnhealthy
         } else if is_ordered && listing.state == TaskState::Rejected {
-            ContainerNews::Evicted
+            ContainerTurn::Evicted
         } else if is_ordered && was_given_up {
-            ContainerNews::Stops
+            ContainerTurn::Stops
         } else if matches!(listing.state, TaskState::Failed | TaskState::Complete) {
-            ContainerNews::Exits(Some(listing.error.as_str()))
+            ContainerTurn::Exits(Some(listing.error.as_str()))
         } else if is_ordered {
-            ContainerNews::Stops
+            ContainerTurn::Stops
         } else {
-            ContainerNews::Exits(None)
+            ContainerTurn::Exits(None)
         }
     }
 }
@@ -471,7 +471,7 @@ struct LoopRepeats {
 }
 
 impl LoopRounds {
-    fn new(run: &FinishedRun<'_>) -> Self {
+    fn new(run: &ToldRun<'_>) -> Self {
         let moments = run.moments;
         // The end of the run may interrupt the last round of a loop.
         let interrupted: FlatSet<TaskId> = run

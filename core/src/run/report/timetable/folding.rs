@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::entries::{BRIEF_NS, ContainerNews, TimetableEntry, TimetableEvent};
+use super::entries::{BRIEF_NS, ContainerTurn, TimetableEntry, TimetableEvent};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::swarm::TaskObstacle;
@@ -58,7 +58,7 @@ impl TimetableEntry<'_> {
     const fn announces_stop(&self) -> bool {
         matches!(
             self.event,
-            TimetableEvent::Container(ContainerNews::CeasesToServe(TaskObstacle::Stopping))
+            TimetableEvent::Container(ContainerTurn::CeasesToServe(TaskObstacle::Stopping))
         )
     }
 

@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use self::cells::CellReader;
 use self::entries::{TimetableEntry, TimetableEvent};
-use super::finished_run::FinishedRun;
+use super::told_run::ToldRun;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::SimTime;
 
@@ -51,7 +51,7 @@ pub struct TimetableRow {
     pub nodes: BTreeMap<String, TimetableCell>,
     /// The services whose counts have changed since the row before, by name. The rows `before` and
     /// `end` have all.
-    pub services: BTreeMap<String, ServingCount>,
+    pub services: BTreeMap<String, TimetableCount>,
     /// What a command has printed. It may have a secret, so only reports have it.
     #[serde(skip)]
     output: Vec<String>,
@@ -105,7 +105,7 @@ pub struct TimetableContainer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
-pub struct ServingCount {
+pub struct TimetableCount {
     /// The number of available tasks.
     pub available: u64,
     /// The number of wanted tasks.
@@ -124,7 +124,7 @@ impl TimetableRow {
         }
     }
 
-    fn from_entry(entry: TimetableEntry<'_>, run: &FinishedRun<'_>) -> Self {
+    fn from_entry(entry: TimetableEntry<'_>, run: &ToldRun<'_>) -> Self {
         let text = words::text(&entry, run);
         let (kind, output) = match entry.event {
             TimetableEvent::Step { output, .. } => (TimetableRowKind::Step, output),
@@ -144,7 +144,7 @@ impl TimetableRow {
 }
 
 impl Timetable {
-    pub(crate) fn new(run: &FinishedRun<'_>) -> Self {
+    pub(crate) fn new(run: &ToldRun<'_>) -> Self {
         use TimetableRowKind::{Before, End, Note};
 
         let mut entries = steps::list(run);

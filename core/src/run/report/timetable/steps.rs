@@ -7,8 +7,8 @@ use crate::base::collections::FlatMap;
 use crate::base::plural::counted;
 use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::moments::MomentEvent;
-use crate::run::report::finished_run::FinishedRun;
 use crate::run::report::steps::{are_one_event, whole_event};
+use crate::run::report::told_run::ToldRun;
 use crate::run::scenario::Action;
 use crate::run::simulation::step_log::{KeptOutput, StepEvent};
 
@@ -25,7 +25,7 @@ struct CommandEnd<'r> {
 }
 
 struct StepReader<'r> {
-    run: &'r FinishedRun<'r>,
+    run: &'r ToldRun<'r>,
     /// All events except the exits of commands.
     events: Vec<(SimTime, &'r StepEvent)>,
     ends: FlatMap<u32, CommandEnd<'r>>,
@@ -33,7 +33,7 @@ struct StepReader<'r> {
     readings_from: SimTime,
 }
 
-pub(super) fn list<'r>(run: &'r FinishedRun<'r>) -> Vec<TimetableEntry<'r>> {
+pub(super) fn list<'r>(run: &'r ToldRun<'r>) -> Vec<TimetableEntry<'r>> {
     let reader = StepReader::new(run);
     let groups: Vec<_> = reader
         .events
@@ -56,7 +56,7 @@ pub(super) fn list<'r>(run: &'r FinishedRun<'r>) -> Vec<TimetableEntry<'r>> {
 }
 
 impl<'r> StepReader<'r> {
-    fn new(run: &'r FinishedRun<'r>) -> Self {
+    fn new(run: &'r ToldRun<'r>) -> Self {
         // A listing in the file is no part of a question from the command line.
         let first_added = run.scenario.steps.iter().find(|step| step.span.line == 0);
         let mut reader = Self {

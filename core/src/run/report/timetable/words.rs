@@ -2,12 +2,12 @@
 
 use std::fmt::Write as _;
 
-use super::entries::{ContainerNews, TimetableEntry, TimetableEvent};
+use super::entries::{ContainerTurn, TimetableEntry, TimetableEvent};
 use crate::base::collections::StableSort as _;
 use crate::base::time::{briefly, format_duration};
 use crate::docker::cli::print::natural;
-use crate::run::report::finished_run::FinishedRun;
 use crate::run::report::steps::with_and;
+use crate::run::report::told_run::ToldRun;
 use crate::state::model::UpdateState;
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::NodeSetback;
@@ -59,7 +59,7 @@ pub(super) fn starred(name: &str, is_new: bool) -> String {
     format!("{name}{}", if is_new { "*" } else { "" })
 }
 
-pub(super) fn text(entry: &TimetableEntry<'_>, run: &FinishedRun<'_>) -> String {
+pub(super) fn text(entry: &TimetableEntry<'_>, run: &ToldRun<'_>) -> String {
     use TimetableEvent as Event;
 
     // A folded row is about both the old and the new task of each slot.
@@ -116,8 +116,8 @@ fn on_update(state: UpdateState, services: &str) -> String {
     }
 }
 
-fn on_containers(news: ContainerNews<'_>, who: &ClauseSubject, run: &FinishedRun<'_>) -> String {
-    use ContainerNews as News;
+fn on_containers(news: ContainerTurn<'_>, who: &ClauseSubject, run: &ToldRun<'_>) -> String {
+    use ContainerTurn as News;
     use TaskObstacle as Obstacle;
 
     let mask = &run.scenario.mask;
@@ -161,12 +161,12 @@ fn on_containers(news: ContainerNews<'_>, who: &ClauseSubject, run: &FinishedRun
 }
 
 /// Says where containers start and what they have waited for, or how often their end repeats.
-fn details(news: ContainerNews<'_>, entry: &TimetableEntry<'_>) -> String {
+fn details(news: ContainerTurn<'_>, entry: &TimetableEntry<'_>) -> String {
     let mut text = String::new();
     if let [host] = entry.hosts.iter().collect::<Vec<_>>()[..] {
         let _ = write!(text, " on {host}");
     }
-    if let ContainerNews::Starts {
+    if let ContainerTurn::Starts {
         follows_delay: true,
         ..
     } = news

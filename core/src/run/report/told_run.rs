@@ -10,8 +10,8 @@ use crate::run::report::outcome::Outcome;
 use crate::run::scenario::ParsedScenario;
 use crate::swarm::Swarm;
 
-/// A run that has ended.
-pub(crate) struct FinishedRun<'r> {
+/// A run that has ended, and that a report tells.
+pub(crate) struct ToldRun<'r> {
     pub(crate) scenario: &'r ParsedScenario,
     pub(crate) outcome: &'r Outcome,
     pub(crate) moments: &'r RunMoments<'r>,
@@ -23,7 +23,7 @@ pub(crate) struct FinishedRun<'r> {
     pub(crate) loses_requests: bool,
 }
 
-impl<'r> FinishedRun<'r> {
+impl<'r> ToldRun<'r> {
     pub(super) const fn swarm(&self) -> &'r Swarm {
         self.moments.past.swarm
     }
