@@ -93,11 +93,18 @@ impl OutcomeFact {
         )
     }
 
-    /// Whether one sentence can state both facts, which may be about different services.
+    /// Whether two facts are of one kind, and equally severe.
     pub(super) fn is_like(&self, other: &Self) -> bool {
+        self.harm == other.harm && self.shares_sentence_with(other)
+    }
+
+    /// Whether one sentence can state both facts, which may be about different services. A longer
+    /// outage is more severe, but the sentence has a range for that.
+    pub(super) fn shares_sentence_with(&self, other: &Self) -> bool {
+        let course = |fact: &Self| fact.harm.map(|it| (it.is_lasting, it.is_loop));
         let may_mix_subjects = self.topic.is_of_service() && self.topic != FactTopic::Failed;
         self.topic == other.topic
-            && self.harm == other.harm
+            && course(self) == course(other)
             && self.exits_with_zero == other.exits_with_zero
             && (self.is_loop() || is_same_outcome_kind(Some(self), Some(other)))
             && (may_mix_subjects || (self.subject == other.subject && self.place == other.place))

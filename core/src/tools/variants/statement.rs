@@ -178,7 +178,10 @@ impl<'f> VariantSample<'f> {
                 }
 
                 let groups = by_key.entry(fact.key()).or_default();
-                match groups.iter_mut().find(|it| it.first().is_like(fact)) {
+                match groups
+                    .iter_mut()
+                    .find(|it| it.first().shares_sentence_with(fact))
+                {
                     Some(group) => group.facts.push((run, fact)),
                     None => groups.push(AlikeFacts {
                         facts: vec![(run, fact)],

@@ -167,6 +167,7 @@ fn holds(sentence: &str, outcome: &Outcome) -> Option<bool> {
             let uptime = uptime(service)?;
             uptime.outages.is_empty() && uptime.startup_ns.is_some() && !uptime.has_delayed_start
         }
+        [_, "is", "down", "for", "the", "last", ..] => return None,
         // Of a service that is removed, the answer has only the longest outage.
         [service, "is", "down", "for", ..] if uptime(service)?.series.last()?.desired > 0 => {
             matches!(&uptime(service)?.outages[..], [only] if only.until_ns.is_some())

@@ -72,6 +72,10 @@ impl<'r> CellReader<'r> {
             MomentEvent::Setback(node, NodeSetback::PowerLost) => {
                 self.hosts_off.insert(node.hostname());
             }
+            // The machine with the empty disk is switched on.
+            MomentEvent::Setback(node, NodeSetback::DiskLost) => {
+                self.hosts_off.remove(node.hostname());
+            }
             // A machine has power before its engine starts.
             MomentEvent::Step(StepEvent::Acted(Action::Recover { node })) => {
                 self.hosts_off.remove(node.as_str());

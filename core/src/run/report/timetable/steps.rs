@@ -67,8 +67,7 @@ impl<'r> StepReader<'r> {
         };
 
         let mut typed_at = FlatMap::new();
-        // Whether the moment before says that the command which now exits has changed nothing.
-        let mut follows_reading = false;
+        let mut previous = None;
         // When the last plain container that has ended was started.
         let mut plain_started_at = None;
         for moment in run.moments.list() {
@@ -79,6 +78,7 @@ impl<'r> StepReader<'r> {
                     stdout,
                     stderr,
                 }) => {
+                    let follows_reading = matches!(previous, Some(&MomentEvent::Read { .. }));
                     let ran_container = plain_started_at >= typed_at.get(process).copied();
                     let end = CommandEnd {
                         at: moment.at,
@@ -92,7 +92,7 @@ impl<'r> StepReader<'r> {
                     if let StepEvent::Typed { process, .. } = event {
                         typed_at.insert(*process, moment.at);
                     }
-                    reader.events.push((moment.at, event));
+                    reader.add(moment.at, event, previous);
                 }
                 MomentEvent::ProcessEnded {
                     container,
@@ -103,9 +103,21 @@ impl<'r> StepReader<'r> {
                 }
                 _ => {}
             }
-            follows_reading = matches!(moment.event, MomentEvent::Read { .. });
+            previous = Some(&moment.event);
         }
         reader
+    }
+
+    /// Adds an event. If it says that the `previous` action has not happened, it takes its place.
+    fn add(&mut self, at: SimTime, event: &'r StepEvent, previous: Option<&MomentEvent<'_>>) {
+        if let StepEvent::Idle(..) | StepEvent::Refused(_) = event
+            && let Some(MomentEvent::Step(StepEvent::Acted(action))) = previous
+            // A label may select further nodes, which the action does strike.
+            && action.node_words().iter().all(|word| !word.contains('='))
+        {
+            self.events.pop_if(|(acted_at, _)| *acted_at == at);
+        }
+        self.events.push((at, event));
     }
 
     /// Describes steps that are told as one. The next step begins at `next_at`.
@@ -141,7 +153,7 @@ impl<'r> StepReader<'r> {
                 });
                 whole_event(self.run.scenario, &actions.collect::<Vec<_>>())
             }
-            StepEvent::Idle(_, why) => format!("the step changes nothing: {why}"),
+            StepEvent::Idle(_, why) => format!("a step changes nothing: {why}"),
             StepEvent::Refused(why) => why.to_string(),
             StepEvent::Exited { .. } => return None,
         };
