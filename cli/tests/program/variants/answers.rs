@@ -537,3 +537,9 @@ fn a_few_failed_requests_are_a_harm_only_if_they_are_measured() {
         "",
     );
 }
+
+#[test]
+fn the_experiment_on_managers_fits_45_lines() {
+    let report = report("what-if-two-managers-fail");
+    assert!(report.lines().count() <= 45, "{report}");
+}

@@ -87,8 +87,8 @@ fn more_traffic_says_what_it_does_not_know() {
         &expect![[r#"
             What if the clients send 10x as many requests?
 
-              ✓ as it is: The variants do not differ. web stays up.
-              ! traffic=10x: The variants do not differ. web stays up.
+              ✓ as it is: web stays up.
+              ! traffic=10x: web stays up.
               Assumed: a task of these images handles any number of requests at once, so more traffic does no
                 harm: nginx:latest → `images.NAME.capacity` and `service_time`
 

@@ -301,7 +301,7 @@ fn swarm_adds_no_replica_for_more_traffic() {
     let more = "web.yaml --vary traffic=10x";
     ask(
         more,
-        &["! traffic=10x: The variants do not differ*`images.NAME.capacity` and `service_time`"],
+        &["! traffic=10x: web stays up*`images.NAME.capacity` and `service_time`"],
         "",
     );
     ask(

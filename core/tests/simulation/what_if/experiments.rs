@@ -38,9 +38,9 @@ fn bundled_experiments_pass_and_give_their_answers() {
                 }
             }
 
-            // A variant takes at most one screen of 24 lines, beside the question and the conclusion.
-            let line_count_max = 10 + 24 * result.variants.len();
-            assert!(text.lines().count() <= line_count_max, "{text}");
+            for run in result.variants.iter().flat_map(|it| &it.shown_run) {
+                assert!(run.timetable.rows.len() <= 16, "{text}");
+            }
             let _ = writeln!(told, "# {name}\n{result}");
         }
     }
