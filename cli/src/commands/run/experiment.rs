@@ -112,7 +112,10 @@ fn write_result(
         RunOutputMode::Live(Live::Json | Live::Jsonl) => {
             out.write_json(&serde_json::to_value(&record)?.to_string())
         }
-        RunOutputMode::Report(format @ (ReportFormat::Markdown | ReportFormat::Html)) => {
+        // Whoever reads a posted report cannot add `--all`, so only `-q` shortens it.
+        RunOutputMode::Report(format @ (ReportFormat::Markdown | ReportFormat::Html))
+            if arguments.quiet =>
+        {
             report::print(out, &requested_document(result, arguments), &record, format)
         }
         RunOutputMode::Report(format) => report::print(out, &document, &record, format),

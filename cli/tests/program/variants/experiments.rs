@@ -197,6 +197,20 @@ fn every_format_keeps_names_as_text_and_hides_passwords() {
 }
 
 #[test]
+fn markdown_has_the_table_unless_it_is_quiet() {
+    let directory = plan::directory("markdown-table", &[("s.yaml", STORY)]);
+    let has_table = |flags: &[&str]| {
+        let command = ["run", "s.yaml", "--vary=workers=+1", "--format=markdown"];
+        let (text, ..) = run_in(&directory, &[&command, flags].concat(), &[]);
+        assert!(text.contains("web stays up"), "{text}");
+        text.contains("| --- |")
+    };
+
+    assert!(has_table(&[]));
+    assert!(!has_table(&["-q"]));
+}
+
+#[test]
 fn what_fails_only_under_other_seeds_is_told() {
     let scenario = "
 cluster: {managers: 1, workers: 1}
