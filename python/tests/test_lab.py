@@ -45,7 +45,7 @@ QUESTIONS: list[Callable[[Lab], Document]] = [
     lambda lab: lab.run(check=False),
     lambda lab: check(lab, Search(runs=6)),
     lambda lab: swarmlab.search(lab, swarmlab.SequenceSearch(depth=1, runs=6, remedies=False)),
-    lambda lab: swarmlab.experiment(lab, {"workers": [2]}, seeds=0),
+    lambda lab: swarmlab.experiment(lab, {"workers": [2]}, seeds=0, full=True),
     swarmlab.maintain,
     swarmlab.size,
 ]

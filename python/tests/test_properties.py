@@ -108,7 +108,7 @@ def test_the_search_equals_that_of_the_program(lab: Lab, program: Program) -> No
     assert Path("runs.jsonl").read_text() == program(f"{line} jsonl")
     assert not findings
     [story] = findings.counterexamples
-    assert story.operations == ["maintain manager1"]
+    assert story.operations == ["maintain worker1"]
     assert not Lab(story.scenario).run(check=False)
 
 
