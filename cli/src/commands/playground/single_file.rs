@@ -52,7 +52,7 @@ struct Start {
     /// The names of the other files whose content it includes.
     included_files: Vec<String>,
     may_hold_secrets: bool,
-    /// What will fail for whoever opens it. It is no error, as a class may be meant to repair it.
+    /// The failures in the exported page. They only warn, as a class may be meant to repair them.
     failures: Vec<String>,
 }
 

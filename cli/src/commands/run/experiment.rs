@@ -112,7 +112,7 @@ fn write_result(
         RunOutputMode::Live(Live::Json | Live::Jsonl) => {
             out.write_json(&serde_json::to_value(&record)?.to_string())
         }
-        // Whoever reads a posted report cannot add `--all`, so only `-q` shortens it.
+        // The reader of a posted report cannot add `--all`, so only `-q` shortens it.
         RunOutputMode::Report(format @ (ReportFormat::Markdown | ReportFormat::Html))
             if arguments.quiet =>
         {

@@ -1,7 +1,7 @@
 //! Finds the secrets that something holds before it is shared or stored. Links, exports, saved
 //! files and the storage of a local page all ask [`find_secrets`].
 //!
-//! It goes by patterns, so it cannot find a password that nothing points to.
+//! The check matches patterns, so it misses a password without a telling name or flag.
 
 use super::assignments::{is_name_letter, names_with_values};
 use super::values::KnownValues;

@@ -182,7 +182,7 @@ impl Operation {
             || matches!(self.kind, OperationKind::Maintain | OperationKind::Drain)
     }
 
-    /// Whether it is a maintenance, a drain or an outage, after which an operator can rebalance.
+    /// Whether the operation is a maintenance, a drain or an outage, which a rebalance may follow.
     pub(crate) const fn takes_nodes_out(&self) -> bool {
         self.is_on_nodes() && !matches!(self.kind, OperationKind::Partition)
     }

@@ -62,7 +62,7 @@ impl KeptOutput {
     }
 }
 
-/// It is kept only while the cause log keeps its details.
+/// The step log is kept only while the cause log keeps its details.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct StepLog {
     events: SharedLog<StepEvent>,

@@ -137,7 +137,7 @@ fn idle_settings(service: &Service, has_had: &dyn Fn(SettingUse) -> bool) -> Vec
     let spec = &service.spec;
     let container = &spec.task.container;
     let mut update = spec.update.unwrap_or_default();
-    // A change that adds a health check also prolongs the monitoring, which nobody has asked about.
+    // Adding a health check also prolongs the monitoring, which is not the setting in question.
     if container.healthcheck.is_some() {
         update.monitor_ns = UpdateConfig::default().monitor_ns;
     }

@@ -9,7 +9,7 @@ use crate::run::simulation::Simulation;
 /// A change of stack files that has not been tested yet.
 pub(crate) struct ProposedFix {
     pub(crate) advice: Advice,
-    /// Whether it replaces, moves or removes a task that may run now.
+    /// Whether the proposal replaces, moves or removes a task that may run now.
     pub(crate) stops_tasks: bool,
     pub(crate) restart_risks: Vec<RestartRisk>,
 }

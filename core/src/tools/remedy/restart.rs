@@ -55,7 +55,7 @@ impl RestartRisk {
 /// How much is known about the real nodes on which a service can run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NodeKnowledge {
-    /// They are those of the simulation.
+    /// The real nodes are those of the simulation.
     Exact,
     /// The numbers of managers and workers are stated, but their names and labels are generated.
     Counts,

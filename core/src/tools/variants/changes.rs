@@ -1,6 +1,6 @@
 //! The statements on what is different at the end of the runs: the fates of tasks and nodes.
 //!
-//! They name a node only if that is the same in all their runs.
+//! A sentence names a node only if that node is the same in all its runs.
 
 use super::cell::span_of;
 use super::facts::rounded_duration;

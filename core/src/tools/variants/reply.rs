@@ -198,7 +198,7 @@ fn sample<'f>(
 ) -> VariantSample<'f> {
     let first_event_at = runs.first[variant].first_event_at.unwrap_or_default();
     let is_wanted = |fact: &OutcomeFact| {
-        // The place of a command is its time. Nobody asks whether the set-up works.
+        // The place of a command is its time. Commands before the first event are the set-up.
         let is_set_up = fact.topic == FactTopic::Command && fact.place < first_event_at.as_nanos();
         answer::is_basic(fact)
             || keys.contains(&fact.key())

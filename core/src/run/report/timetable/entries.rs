@@ -79,7 +79,7 @@ pub(super) enum ContainerTurn<'r> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct RowSubject {
     pub(super) name: String,
-    /// Whether it is a new task, which has the name of the one that it replaces.
+    /// Whether the task replaces an earlier task of the same name.
     pub(super) is_new: bool,
 }
 
@@ -400,7 +400,7 @@ impl<'r> EntryPicker<'r> {
         moments.causes(id).next().is_some_and(|cause| {
             cause.at == moments[id].at
                 && match cause.event {
-                    // Nobody would guess that these commands end containers.
+                    // These commands end containers as a side effect.
                     MomentEvent::Setback(_, NodeSetback::NewCluster | NodeSetback::Left) => false,
                     MomentEvent::Setback(..) | MomentEvent::Repair(..) | MomentEvent::Healed => {
                         true

@@ -7,7 +7,7 @@ use crate::state::message::listed;
 /// Why an operation is not tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum OmissionReason {
-    /// Its intended result contradicts an expectation. That never rules out a named kind.
+    /// The operation's intended result contradicts an expectation. A named kind is tried anyway.
     Expectation,
     /// The other nodes cannot take the tasks of a service.
     NodeIsNeeded,

@@ -83,7 +83,7 @@ fn advice(finding: &RatedFinding) -> Option<String> {
     })
 }
 
-/// Says why the patch leaves a mistake alone. Whoever follows the hint runs the same risk.
+/// Says why the patch leaves a mistake alone. Following the hint by hand has the same risk.
 fn patch_caution(finding: &RatedFinding) -> Option<String> {
     let obstacle = finding.review.as_ref()?.patch_obstacle.as_ref()?;
     Some(format!(
