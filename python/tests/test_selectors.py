@@ -12,7 +12,7 @@ DOCS = Path(__file__).parents[2] / "docs"
 
 
 def test_python_has_each_property_of_the_manual() -> None:
-    page = (DOCS / "guides/properties.md").read_text(encoding="utf-8")
+    page = (DOCS / "reference/properties.md").read_text(encoding="utf-8")
     calls = re.findall(r"^\| \d+ \| .* \| `(.*)` \|$", page, re.MULTILINE)
     assert len(calls) == 15
     lab = Lab.load(DOCS / "sample/story/properties.yaml")

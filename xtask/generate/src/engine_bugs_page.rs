@@ -14,7 +14,7 @@ which of these bugs the node has. Everything else behaves as in 28.2.2 on every 
 
 - A *simulated* bug happens in the run.
 - Any other is listed among the [assumptions](findings.md#assumptions) of a run that meets its conditions.
-- `swarmlab check` on an [import](../guides/import.md) lists those that concern its versions and services. JSON has them
+- `swarmlab check` on an [import](import.md) lists those that concern its versions and services. JSON has them
   in `verdict.engine_bugs`.
 
 The versions come from the source of moby's releases up to 29.7.2. The table is not complete: it lacks bugs whose conditions

@@ -8,7 +8,7 @@ const START: &str = "\
 <!-- Written by `cargo xtask generate`. -->
 
 A key is *read* if it is simulated, and *harmless* if it does not change who answers a request. Any other key or value makes
-the routes that it can affect [not known](../guides/proxies.md#what-is-not-known). Rows with *unknown* tell such keys from
+the routes that it can affect [not known](proxies.md#what-is-not-known). Rows with *unknown* tell such keys from
 misspelled ones. The first row that fits counts.
 
 | notation | meaning |
