@@ -12,7 +12,7 @@ const INTRODUCTION: &str = "\
 
 <!-- Written by `cargo xtask generate`. -->
 
-[The shell](../guides/shell.md) describes the language that joins them. The table has their common options. An option that is not
+[The shell](shell.md#the-language) describes the language that joins them. The table has their common options. An option that is not
 simulated is refused, unless it [has no effect](ignored.md).
 
 ## On machines and in containers
@@ -23,6 +23,13 @@ These work in the shell, in the steps of a scenario, and in the commands of cont
 |---|---|
 ";
 
+const CONSOLE_INTRODUCTION: &str = "\
+## In the shell and the playground
+
+Of these, the steps of a scenario can also run `docker`, `@NODE`, `drain`, `activate`, `ssh NODE COMMAND`, `systemctl`, `service` and a
+plain `reboot`. In a step, a failure such as `crash` is [a key](scenario.md#step) and not a command.
+";
+
 pub(super) fn text() -> String {
     let mut text = INTRODUCTION.to_owned();
     for program in PROGRAMS {
@@ -31,10 +38,7 @@ pub(super) fn text() -> String {
     }
 
     let commands = console_commands();
-    let _ = writeln!(
-        text,
-        "\n## Only in the shell and the playground\n\n```text\n{commands}\n```"
-    );
+    let _ = writeln!(text, "\n{CONSOLE_INTRODUCTION}\n```text\n{commands}\n```");
     text
 }
 
