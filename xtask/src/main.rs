@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::{api, bench, book, dist, fuzz, install, playground, process, test, test_build};
+use xtask::{api, bench, book, dist, fuzz, install, playground, test, test_build};
 
 #[derive(Parser)]
 #[command(about = "Set-up and checks of the project")]
@@ -44,8 +44,8 @@ fn main() -> anyhow::Result<ExitCode> {
     }
     match Arguments::parse().command {
         Command::Test(arguments) => test::main(&arguments),
-        Command::Generate(it) => process::forward("swarmlab-generate", &it.arguments),
-        Command::Conformance(it) => process::forward("swarmlab-conformance", &it.arguments),
+        Command::Generate(it) => test_build::forward("swarmlab-generate", &it.arguments),
+        Command::Conformance(it) => test_build::forward("swarmlab-conformance", &it.arguments),
         Command::Api(arguments) => api::main(&arguments),
         Command::Bench(arguments) => bench::main(&arguments),
         Command::Book => book::main(),

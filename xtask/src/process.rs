@@ -54,24 +54,6 @@ pub fn executable(profile: &str, name: &str) -> PathBuf {
     target_dir().join(profile).join(file)
 }
 
-/// A program of the project that depends on the core; cargo builds it if necessary.
-pub fn package(name: &str) -> Command {
-    let mut command = cargo();
-    command.args(["run", "--quiet", "--package", name, "--"]);
-    command
-}
-
-/// Runs a program of the project and returns its exit code.
-pub fn forward(name: &str, arguments: &[String]) -> anyhow::Result<ExitCode> {
-    let mut command = package(name);
-    // Paths in the arguments are relative to the caller's directory.
-    command
-        .args(arguments)
-        .current_dir(std::env::current_dir()?);
-    let status = command.status().with_context(|| describe(&command))?;
-    Ok(exit_code(status))
-}
-
 /// The exit code that passes on how another program has ended.
 pub(crate) fn exit_code(status: ExitStatus) -> ExitCode {
     let code = status.code().and_then(|code| u8::try_from(code).ok());

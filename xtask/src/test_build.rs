@@ -9,6 +9,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 
+use anyhow::Context as _;
 use serde_json::Value;
 
 use crate::process;
@@ -66,6 +67,18 @@ impl TestBuild {
         process::run(&mut self.cargo(&["build", "--test", "docs", "--bin", name]))?;
         Ok(process::executable("debug", name))
     }
+}
+
+/// Runs a program of the project with the core of `--quick`, and returns its exit code.
+pub fn forward(name: &str, arguments: &[String]) -> anyhow::Result<ExitCode> {
+    let program = TestBuild::default().program(name)?;
+
+    // Paths in the arguments are relative to the caller's directory.
+    let status = Command::new(&program)
+        .args(arguments)
+        .status()
+        .with_context(|| format!("starting {}", program.display()))?;
+    Ok(process::exit_code(status))
 }
 
 /// Returns the names of the programs in the `tests` folders of the packages that
