@@ -3,6 +3,9 @@
 import ast
 import inspect
 import re
+import shutil
+import subprocess
+import sys
 from pathlib import Path
 
 import nbformat
@@ -46,3 +49,18 @@ def test_the_stubs_have_every_method_with_its_parameters() -> None:
             for key, member in inspect.getmembers(real)
             if not key.startswith("_")
         }
+
+
+def test_the_property_of_the_tutorial_fails_until_the_stack_is_fixed() -> None:
+    docs = PACKAGE.parent / "docs"
+    page = (docs / "tutorials/property-tests.md").read_text(encoding="utf-8")
+    (code,) = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
+    Path("test_shop.py").write_text(code)
+
+    def run_pytest(stack: str) -> subprocess.CompletedProcess[str]:
+        shutil.copy(docs / "sample/story" / stack, "shop.yml")
+        command = [sys.executable, "-m", "pytest", "--hypothesis-seed=1"]
+        return subprocess.run(command, capture_output=True, text=True, check=False)
+
+    assert "ViolationError" in run_pytest("shop.yml").stdout
+    assert run_pytest("shop-fixed.yml").returncode == 0

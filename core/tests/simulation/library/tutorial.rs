@@ -1,15 +1,13 @@
-//! The Rust code of `docs/tutorials/property-tests.md`, and the files and outputs that the page shows.
+//! The Rust code of `docs/tutorials/property-tests.md`, and the failure that the page shows.
 
 use proptest::prelude::*;
-use proptest::test_runner::{Config, TestError, TestRunner};
-use swarmlab_core::lab::{ClusterBuilder, Error, Lab, Property, SequenceSearch, node};
+use swarmlab_core::lab::{ClusterBuilder, Lab, Property, node};
 use swarmlab_core::strategies::stories_on;
 
 const PAGE: &str = include_str!("../../../../docs/tutorials/property-tests.md");
-const SHOP: &str = include_str!("../../../../docs/sample/story/shop.yml");
-const FIXED: &str = include_str!("../../../../docs/sample/story/shop-fixed.yml");
-const CLUSTER: &str = include_str!("../../../../docs/sample/story/shop-cluster.yaml");
-const ZONES: &str = include_str!("../../../../docs/sample/story/shop-zones.yaml");
+/// The reader's `shop.yml`, before and after the fix.
+const FIRST_STACK: &str = include_str!("../../../../docs/sample/story/shop.yml");
+const STACK: &str = include_str!("../../../../docs/sample/story/shop-fixed.yml");
 
 fn shop(stack: &str) -> Lab {
     let cluster = ClusterBuilder::new()
@@ -22,24 +20,27 @@ fn shop(stack: &str) -> Lab {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(32))]
+    #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn the_shop_is_always_served(story in stories_on(&shop(FIXED), 4)) {
+    fn the_shop_is_always_served(story in stories_on(&shop(STACK), 4)) {
         story.play()?.check_updates()?;
     }
 }
 
 #[test]
-fn no_two_operations_stop_the_shop() -> Result<(), Error> {
-    let findings = shop(FIXED).search(&SequenceSearch::new(2))?;
+fn no_two_operations_stop_the_shop() -> Result<(), swarmlab_core::lab::Error> {
+    let search = swarmlab_core::lab::SequenceSearch::new(2);
+    let findings = shop(STACK).search(&search)?;
     assert!(findings.hold(), "{findings}");
     Ok(())
 }
 
 #[test]
 fn the_first_stack_shrinks_to_two_operations() {
-    let lab = shop(SHOP);
+    use proptest::test_runner::{Config, TestError, TestRunner};
+
+    let lab = shop(FIRST_STACK);
     let config = Config {
         failure_persistence: None,
         ..Config::default()
@@ -57,25 +58,24 @@ fn the_first_stack_shrinks_to_two_operations() {
     let error = lab.play(&operations).map(drop).expect_err("no task serves");
     assert!(PAGE.contains(&format!("{error:?}")), "{error}");
     let replay = Lab::new(error.replay().expect("a scenario")).run();
-    assert!(matches!(replay, Err(Error::Failed(_))));
+    assert!(matches!(replay, Err(swarmlab_core::lab::Error::Failed(_))));
 }
 
 #[test]
-fn the_page_shows_this_code_and_these_files() {
-    let blocks = |language: &'static str| {
-        PAGE.split(language)
-            .skip(1)
-            .filter_map(|rest| rest.split("```").next())
-    };
-    assert_eq!(
-        blocks("```yaml\n").collect::<Vec<_>>(),
-        [SHOP, CLUSTER, FIXED, ZONES]
-    );
-    let parts: Vec<&str> = blocks("```rust\n")
-        .flat_map(|it| it.split("\n\n"))
-        .collect();
-    assert!(!parts.is_empty());
-    for part in parts {
-        assert!(include_str!("tutorial.rs").contains(part), "{part}");
+fn the_page_shows_this_code() {
+    let blocks = PAGE.split("```rust\n").skip(1);
+    let blocks = blocks.filter_map(|rest| rest.split("```").next());
+    let paragraphs: Vec<&str> = blocks.flat_map(|it| it.split("\n\n")).collect();
+    assert!(!paragraphs.is_empty());
+
+    // Only the path of the stack file differs.
+    for paragraph in paragraphs
+        .iter()
+        .filter(|it| !it.starts_with("const STACK"))
+    {
+        assert!(
+            include_str!("tutorial.rs").contains(paragraph),
+            "{paragraph}"
+        );
     }
 }
