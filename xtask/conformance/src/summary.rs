@@ -102,32 +102,38 @@ pub fn summary(report: &Report) -> String {
     let figures = &report.figures;
     let mut text = evidence_table(report);
 
-    let _ = writeln!(
-        text,
-        "\nThe whole runs were recorded on one machine without IPVS, so they do not test the \
-         routing mesh. Of their\n\
-         {} commands, {} caught a task between two states, and are compared by their exit code \
-         alone.",
-        figures.commands, figures.commands_unsettled
-    );
-
     let runs: usize = report.total("recordings").iter().sum();
-    let _ = writeln!(
+    let _ = write!(
         text,
-        "\nWithout recorded choices, {} of the {runs} whole runs can be compared. {} of them agree \
-         in what does not\n\
-         depend on chance, with no known difference. In {}, every task, service and node also has \
-         the recorded story,\n\
-         at the recorded times. Four more runs are in none of these figures: without recorded \
-         choices they\n\
-         disagree.\n\n\
-         Deployments and mesh runs use no recorded choices.\n\
-         {} more deployments are not compared, because their outcome depends on something that a \
-         snapshot does not show. The delays\n\
-         of gossip were taken from the mesh runs, so these show that the model can reproduce them, \
-         not that it\n\
-         predicts others.",
-        figures.free, figures.free_agreeing, figures.free_identical, figures.beyond_snapshot
+        "\nThe *whole runs* are written scenarios, such as a drain or a rolling update, that \
+         were recorded on a real swarm. They ran on one\n\
+         machine without IPVS, so they do not test the routing mesh.\n\
+         \n\
+         Each is played twice. The first time, the model is told what chance decided in the \
+         real run, such as which of two equal nodes got a\n\
+         task. The table has that result. Of the {commands} commands, {unsettled} ran while a \
+         task was changing its state, so only their\n\
+         exit code is compared.\n\
+         \n\
+         The second time, the model decides for itself. That is possible for {free} of the \
+         {runs} runs, and {agreeing} of those agree,\n\
+         without a known difference, in all that does not depend on chance. In {identical}, \
+         each task, service and node also goes through the\n\
+         same states at the same times. Four more runs are in none of these figures. They \
+         disagree when the model decides for itself.\n\
+         \n\
+         In the *deployments* and the *mesh runs*, the model always decides for itself. \
+         {beyond_snapshot} more deployments are not compared,\n\
+         because their outcome depends on something that a snapshot does not show. The \
+         model's delays of gossip were measured in the mesh\n\
+         runs, so those runs show that it can reproduce them, and not that it predicts \
+         others.\n",
+        commands = figures.commands,
+        unsettled = figures.commands_unsettled,
+        free = figures.free,
+        agreeing = figures.free_agreeing,
+        identical = figures.free_identical,
+        beyond_snapshot = figures.beyond_snapshot,
     );
     text
 }
