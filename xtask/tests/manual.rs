@@ -1,5 +1,5 @@
-//! The links of the Markdown pages lead somewhere, the manual lists all its pages, and the files
-//! that a page shows are the ones that its examples run.
+//! The links and redirects of the Markdown pages lead somewhere, the manual lists all its pages,
+//! and the files that a page shows are the ones that its examples run.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -85,6 +85,31 @@ fn links_lead_somewhere() {
         }
     }
     assert!(count > 0 && broken.is_empty(), "{}", broken.join("\n"));
+}
+
+#[test]
+fn redirects_lead_somewhere() {
+    let manual = process::root().join("docs");
+    let settings = std::fs::read_to_string(manual.join("book.toml")).expect("the settings");
+    let redirects: Vec<(&str, &str)> = settings
+        .lines()
+        .filter_map(|line| {
+            line.strip_prefix("\"/")?
+                .strip_suffix('"')?
+                .split_once("\" = \"")
+        })
+        .collect();
+    assert!(!redirects.is_empty());
+
+    for (old, new) in redirects {
+        let (name, anchor) = new.split_once('#').unwrap_or((new, ""));
+        let target = manual.join(old).with_file_name(name).with_extension("md");
+        assert!(target.exists(), "{old}: there is no {new}");
+        assert!(
+            anchor.is_empty() || read(&target).anchors.contains(anchor),
+            "{old}: there is no heading {new}"
+        );
+    }
 }
 
 #[test]

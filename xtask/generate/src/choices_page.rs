@@ -14,7 +14,7 @@ and the first of these makes it:
 
 1. The list [`choices`](scenario.md#choice) of the scenario.
 2. The seed. It always draws delays, managers and crashes; orders and races only with `ties: seeded` or
-   [`ties: realistic`](../guides/chance.md#odds), and `stack-order` only with the latter.
+   [`ties: realistic`](../guides/results.md#odds), and `stack-order` only with the latter.
 3. The default: the order of names, or the commonest real outcome of a race.
 
 ```yaml
@@ -44,7 +44,7 @@ Where a name occurs twice in an order, the second is `web.1~2`.
 ## Races
 
 A report has a line `race:` for each race whose other outcome would have changed what becomes of a service, and
-[`explain`](../guides/run.md#explain) names it for the tasks of that service. JSON has them in `verdict.races`. They are no
+[`explain`](../guides/scenarios.md#explain) names it for the tasks of that service. JSON has them in `verdict.races`. They are no
 assumptions, and do not change the exit code.
 
 The odds count each outcome once more than it was seen, so none is impossible. They come from small swarms on one
