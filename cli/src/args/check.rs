@@ -79,9 +79,9 @@ pub(crate) struct Check {
     /// How long each failure lasts
     #[arg(long, value_name = "TIME", default_value = "1m", value_parser = duration, help_heading = SEARCH)]
     pub(crate) lasting: u64,
-    /// Maximum number of points in time to inject each failure at
-    #[arg(long, value_name = "N", default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..), help_heading = SEARCH)]
-    pub(crate) moments: u16,
+    /// Maximum number of points in time to inject each failure at. Default: 16
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..), help_heading = SEARCH)]
+    pub(crate) moments: Option<u16>,
     /// Repeat everything with N random seeds, instead of searching the choices
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000_000), help_heading = SEARCH)]
     pub(crate) seeds: u32,

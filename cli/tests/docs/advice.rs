@@ -125,6 +125,16 @@ fn refusal(folder: &Path, command: &[String]) -> Option<String> {
     (!is_accepted).then(|| String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
+/// `import` suggests a command "with your stack file". The reader has none, and takes the sample.
+fn with_own_stack(folder: &Path, mut command: Arguments) -> Arguments {
+    for word in &mut command {
+        if word == "shop.yml" && !folder.join("shop.yml").exists() {
+            "docs/sample/shop.yml".clone_into(word);
+        }
+    }
+    command
+}
+
 /// Runs the commands of a page and follows their advice. Returns a result for each piece of advice.
 fn follow_page(page: &Page) -> Vec<Result<(), String>> {
     let folder = tempfile::tempdir().expect("a folder");
@@ -138,7 +148,7 @@ fn follow_page(page: &Page) -> Vec<Result<(), String>> {
         let printed = [output.stdout, output.stderr].concat();
 
         for advice in advice_in(&String::from_utf8_lossy(&printed)) {
-            let command = advice.follow(&original);
+            let command = with_own_stack(folder, advice.follow(&original));
             results.push(match refusal(folder, &command) {
                 None => Ok(()),
                 Some(why) => Err(format!("{}: `{line}` gives {advice:?}: {why}", page.name)),

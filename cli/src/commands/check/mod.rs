@@ -134,6 +134,19 @@ fn writes_report(arguments: &args::Check, gate: &Gate<'_>) -> bool {
     arguments.format != CheckFormat::Jsonl || writes_files(arguments) || gate.is_given()
 }
 
+/// Returns what the search has tried, and suggests `--depth` if the command would accept it.
+fn scope_with_hint(findings: &impl SearchReport, arguments: &args::Check) -> String {
+    let scope = findings.scope();
+    let is_narrowed = !arguments.kind.is_empty() || arguments.moments.is_some();
+    if arguments.depth.is_some() || is_narrowed {
+        return scope;
+    }
+
+    let mut lines: Vec<&str> = scope.lines().collect();
+    lines.push("`--depth 2` tries updates, drains and power losses in a row instead.");
+    lines.join("\n")
+}
+
 fn writes_files(arguments: &args::Check) -> bool {
     !arguments.report.is_empty() || arguments.keep.is_some()
 }
@@ -149,11 +162,16 @@ fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
         }
     }
 
+    let moment_count_max = match arguments.moments {
+        Some(count) => count.into(),
+        None => Search::default().moment_count_max,
+    };
+
     Search {
         kinds,
         fault_count_max: arguments.faults.into(),
         lasting_ns: arguments.lasting,
-        moment_count_max: arguments.moments.into(),
+        moment_count_max,
         run_count_max: arguments.runs.unwrap_or(FAILURE_RUN_COUNT) as usize,
         seed_count: arguments.seeds.into(),
         only_expected: arguments.only_expected,
@@ -394,7 +412,7 @@ impl CheckReport<'_> {
             self.review.as_ref()
         };
         let verdict = findings.verdict();
-        let scope = findings.scope();
+        let scope = scope_with_hint(findings, arguments);
         let report_subject = ReportSubject::Other(verdict, &scope);
         let accept_command = self
             .gate

@@ -42,8 +42,6 @@ fn everything_goes_wrong_once() {
                       --set managers=+2
                   Cost: it takes 2 more machines.
 
-            `--depth 2` tries updates, drains and power losses in a row instead.
-
               `--all` shows the whole report.
         "#]],
     );
@@ -70,7 +68,6 @@ fn everything_goes_wrong_once() {
               ✓ `web: running 1` held.
 
             Each run had one failure (freeze), repaired after 5s.
-            `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.
         "#]],

@@ -63,7 +63,6 @@ fn accepted_findings_pass_until_they_get_worse() {
           ! The accepted entry check/served/gone is stale. Remove it if its finding is fixed.
 
         Each run had one failure (power), repaired after 30s.
-        `--depth 2` tries updates, drains and power losses in a row instead.
 
           `--all` shows the whole report, with 1 accepted finding.
     "#]]

@@ -300,9 +300,6 @@ impl SearchReport for Findings {
         if self.hold() {
             lines.push(self.bounds());
         }
-        lines.push(
-            "`--depth 2` tries updates, drains and power losses in a row instead.".to_owned(),
-        );
         lines.join("\n")
     }
 
