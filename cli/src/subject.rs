@@ -2,12 +2,13 @@
 //! gives the cluster, and stack files are deployed to it or to a generated one.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::batch::BatchInput;
-use swarmlab_core::project::{StackProject, StackReview};
+use swarmlab_core::project::{StackProject, StackReview, is_stack_file};
 use swarmlab_core::scenario::{ParsedScenario, Setting};
+use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Budget, RunOptions};
 
 use crate::args::{Color, GeneratedClusterArgs, Inputs, Overrides};
@@ -37,10 +38,7 @@ impl Sources {
     ) -> io::Result<Option<Self>> {
         let (mut clusters, project) = stacks::read(inputs, plain, settings)?;
         if let Some(path) = &inputs.against {
-            clusters.push(ClusterText {
-                text: files::read_scenario(path)?,
-                path: Some(path.clone()),
-            });
+            clusters.push(read_against(path)?);
         }
         refuse_several_clusters(&clusters, inputs)?;
 
@@ -138,6 +136,25 @@ fn mask_stack_values(project: &mut StackProject, scenario: &mut ParsedScenario) 
     });
     project.mask_refusals(&mask::current());
     scenario.set_mask(mask::current());
+}
+
+/// Reads the file of `--against`. A stack file is refused, with the command that makes a cluster
+/// of it.
+fn read_against(path: &Path) -> io::Result<ClusterText> {
+    let text = files::read_scenario(path)?;
+    if is_stack_file(&text) == Some(true) && ParsedScenario::parse(&text).is_err() {
+        let name = quoted(&path.to_string_lossy());
+        return Err(io::Error::other(format!(
+            "--against takes a cluster, but {name} is a stack file. Write a cluster that runs it \
+             with `swarmlab plan {name} --name STACK --save running.yaml`, and then pass \
+             `--name STACK --against running.yaml`"
+        )));
+    }
+
+    Ok(ClusterText {
+        text,
+        path: Some(path.to_owned()),
+    })
 }
 
 /// Fails if the scenario files and `--from-docker` are more than one cluster.

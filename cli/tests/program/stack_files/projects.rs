@@ -72,6 +72,24 @@ impl Project {
 }
 
 #[test]
+fn a_stack_file_in_place_of_a_cluster_gets_commands_that_compare_the_versions() {
+    let newer = WEB.replace("shop:1", "shop:2");
+    let project = Project::of(&[("v1.yml", WEB), ("v2.yml", &newer)]);
+
+    let (error, code) = project.run("plan v2.yml --against v1.yml");
+    assert_eq!(code, Some(2));
+    let advice = error.replace("STACK", "shop");
+    let advice: Vec<&str> = advice.split('`').skip(1).step_by(2).collect();
+    let [save, options] = advice[..] else {
+        panic!("{error}")
+    };
+
+    project.run(save.strip_prefix("swarmlab ").expect(save));
+    let report = project.words(&format!("plan v2.yml {options}"));
+    assert!(report.contains("Image: shop:1 → shop:2"), "{report}");
+}
+
+#[test]
 fn every_command_takes_stack_files_and_says_what_they_lack() {
     let stack = "services:\n  web: {image: 'shop:1', secrets: [key], env_file: web.env, hostname: 'a${SHOP_HOST}${SHOP_EXTRA:-}'}\nsecrets: {key: {file: key.txt}}\n";
     let project = Project::of(&[("shop/compose.yml", stack), ("shop/.env", "SHOP_HOST=x\n")]);
