@@ -43,7 +43,7 @@ pub(crate) fn run(arguments: &Example) -> io::Result<ExitCode> {
     Ok(ExitCode::Ok)
 }
 
-/// Writes the files of the manual that a folder lacks, and lists all of them.
+/// Writes the files of the manual that a folder lacks, and lists those that it has already.
 fn write_samples(folder: &Path) -> io::Result<()> {
     // The list is printed afterwards, so that a closed pipe cannot leave the folder incomplete.
     let mut list = String::new();
@@ -52,7 +52,7 @@ fn write_samples(folder: &Path) -> io::Result<()> {
     written.and(printed)
 }
 
-/// Writes the samples up to the first error, and adds a line to `list` for each.
+/// Writes the samples up to the first error, and adds a line to `list` for each that is kept.
 fn write_missing_samples(folder: &Path, list: &mut String) -> io::Result<()> {
     let samples = manual_files();
     let mut written_count = 0;
@@ -60,7 +60,6 @@ fn write_missing_samples(folder: &Path, list: &mut String) -> io::Result<()> {
         let path = folder.join(name);
         if files::write_new(&path, content)? {
             written_count += 1;
-            let _ = writeln!(list, "wrote {}", path.display());
         } else {
             let _ = writeln!(list, "kept {}, which exists", path.display());
         }
@@ -70,12 +69,11 @@ fn write_missing_samples(folder: &Path, list: &mut String) -> io::Result<()> {
     let results = folder.join(RESULTS_FOLDER);
     if results.symlink_metadata().is_err() {
         std::fs::create_dir(&results).map_err(|error| files::explained(&results, &error))?;
-        let _ = writeln!(list, "made {} for results", results.display());
     }
 
     let _ = writeln!(
         list,
-        "{written_count} written, {} kept. Run the commands of the manual in {}",
+        "{written_count} files written, {} kept. Run the commands of the manual in `{}`.",
         samples.len() - written_count,
         folder.display()
     );

@@ -51,8 +51,8 @@ fn the_commands_of_the_manual_find_their_files() {
         let copy = fs::read(folder.join(name)).ok();
         assert_eq!(copy, fs::read(&file).ok(), "{}", name.display());
     }
-    let listed_count = stdout.lines().filter(|it| it.starts_with("wrote ")).count();
-    assert_eq!(listed_count, files_below(&folder).len());
+    let summary = format!("{} files written, 0 kept.", files_below(&folder).len());
+    assert!(stdout.starts_with(&summary), "{stdout}");
 
     let import = ["import", "docs/sample/inspect.jsonl", "-o", "target/a.yaml"];
     let (_, stderr, code) = run_in(&folder, &import, &[]);
@@ -83,7 +83,7 @@ fn no_file_is_replaced_and_no_link_is_written_through() {
 
     let (stdout, _, code) = run_in(home.path(), &["example", "--write", "."], &[]);
     assert_eq!(code, Some(0));
-    assert!(stdout.contains("\n0 written, "), "{stdout}");
+    assert!(stdout.contains("\n0 files written, "), "{stdout}");
 }
 
 #[cfg(unix)]
