@@ -1533,7 +1533,7 @@ export interface MessageArgs {
    * @example left behind */
   "experiment.left_behind": Record<never, never>;
   /** Data that is no database has gone with its task.
-   * @example lost, but may be only a cache */
+   * @example lost (perhaps only a cache) */
   "experiment.cache_lost": Record<never, never>;
   /** One replica had two containers.
    * @example two for {lasting_ns} */

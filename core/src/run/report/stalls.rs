@@ -602,7 +602,11 @@ impl<'s> StallFinder<'s> {
             Some(advice) => reason::first_then(advice, force),
             None => force,
         };
-        self.report(kind, service::never_scheduled(&self.names(tasks)), remedy);
+
+        // A slot can have such a task from each of several updates.
+        let mut names = self.names(tasks);
+        names.dedup();
+        self.report(kind, service::never_scheduled(&names), remedy);
     }
 
     /// Returns one task for each slot, or for each node of a global service: the newest that should

@@ -92,7 +92,7 @@ messages! {
     /// A task has started without its data.
     left_behind() = "left behind";
     /// Data that is no database has gone with its task.
-    cache_lost() = "lost, but may be only a cache";
+    cache_lost() = "lost (perhaps only a cache)";
     /// One replica had two containers.
     two_for(lasting_ns: Duration) = "two for {lasting_ns}";
     /// One replica still has two containers when the run ends.

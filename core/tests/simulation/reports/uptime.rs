@@ -126,7 +126,7 @@ fn data_losses(rest: &str) -> Vec<String> {
 
 #[test]
 fn data_that_no_mount_holds_is_lost_with_its_task() {
-    let cache_lost = "lost, but may be only a cache";
+    let cache_lost = "lost (perhaps only a cache)";
     for (service, expected) in [
         ("postgres:16", "lost"),
         (

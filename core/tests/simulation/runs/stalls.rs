@@ -69,6 +69,24 @@ fn tasks_that_the_scheduler_has_forgotten() {
 }
 
 #[test]
+fn a_slot_with_several_forgotten_tasks_is_named_once() {
+    check(
+        "
+- run: docker node update --label-add x=y worker1
+- run: docker service create -d --name web --replicas 3 --replicas-max-per-node 1 --constraint node.labels.x==y --update-order start-first app:1
+- {at: 10s, run: docker service update -d --image app:2 web}
+- {at: 20s, run: docker node update --label-add x=y worker2}
+- {at: 30s, run: docker service update -d --force web}",
+        &expect![[r#"
+            ! web: web.3 is never scheduled, because the service was changed while no node fitted, and the scheduler tries tasks of an earlier version only once
+              → first label worker3 x=y, or raise the maximum replicas per node to 2; then `docker service update --force web` creates new tasks
+            ! web: its update waits for web.1: no suitable node (max replicas per node limit exceed; 1 node not available for new tasks; scheduling constraints not satisfied on 1 node)
+              → use the update order stop-first, so that the old task makes room
+        "#]],
+    );
+}
+
+#[test]
 fn an_update_whose_new_task_has_lost_its_node() {
     check(
         "
