@@ -1,6 +1,6 @@
 /** An open experiment: its file, and a column for each variant. The core makes every change to the file. */
 import type { Component } from "svelte";
-import { alert, withdraw } from "../frame/alerts.svelte";
+import { alert, show, withdraw } from "../frame/alerts.svelte";
 import type { ExperimentEdit, ExperimentTexts, ExperimentView, StoryView, VariantNumber } from "../core";
 import type { Named } from "../works/files";
 import { Player } from "../simulation/player.svelte";
@@ -362,6 +362,10 @@ export class Experiment {
   async #endReplays() {
     if (!this.#hasReplayed) return;
     this.#hasReplayed = false;
+
+    // The tasks may move to other nodes now, which would look like an effect of the line.
+    const playsOtherRun = (this.outcomes.playback?.seed ?? null) !== null;
+    if (playsOtherRun) show({ about: "experiment", text: texts.backToOwn, choices: [], isNews: true, details: [] });
 
     const { yaml, sim, now } = this.lead;
     const view = await sim.ask("variants", yaml);

@@ -65,7 +65,10 @@ const en = {
     apply: "Apply",
   },
   similarRuns: (count: number, total: number) =>
-    count === total ? `All ${total} runs end like this one.` : `${count} of ${total} runs end like this one.`,
+    count === total
+      ? `All ${total} runs end like this one.`
+      : `In ${count} of ${total} runs, every variant ends as it does here.`,
+  backToOwn: "A typed line goes to the file’s own run, so the columns now play that one.",
   playChosen: "Play a usual run",
   playOwn: "Play the file’s run",
   variantMenu: (name: string) => `The variant “${name}”`,
@@ -205,7 +208,8 @@ export const ko: typeof en = {
   similarRuns: (count, total) =>
     count === total
       ? `${total}번의 실행이 모두 이렇게 끝납니다.`
-      : `${total}번 중 ${count}번의 실행이 이렇게 끝납니다.`,
+      : `${total}번 중 ${count}번의 실행에서 모든 경우가 이렇게 끝납니다.`,
+  backToOwn: "입력한 줄은 파일의 실행에 적용되므로, 이제 그 실행을 재생합니다.",
   playChosen: "흔한 실행 재생",
   playOwn: "파일의 실행 재생",
   variantMenu: (name) => `‘${name}’ 경우`,

@@ -100,7 +100,9 @@ for (const file of readdirSync(folder).filter((name) => name.startsWith("what-if
     await open(page, `#${name}`);
     await counted(page);
     await expect(state(page)).toHaveAttribute("data-playing", "false");
-    await expect(page.locator(".played")).toHaveText(/^\s*(All 100|([3-9]\d) of 100) runs end like this one\.\s*$/);
+    await expect(page.locator(".played")).toHaveText(
+      /^\s*(All 100 runs end like this one|In [3-9]\d of 100 runs, every variant ends as it does here)\.\s*$/,
+    );
 
     const texts = await walk(page, async (text) => {
       if (harm.test(text)) await expect(page.locator(".board").locator(sign).first()).toBeVisible();
@@ -178,7 +180,7 @@ test("without a question, the page waits on the title and then plays a usual run
   await counted(page);
   await expect(sentence(page)).toHaveText("Racks");
   await expect(state(page)).toHaveAttribute("data-playing", "false");
-  await expect(page.locator(".played")).toHaveText(/^\s*\d+ of 100 runs end like this one\.\s*$/);
+  await expect(page.locator(".played")).toHaveText(/^\s*In \d+ of 100 runs, every variant ends as it does here\.\s*$/);
 });
 
 test("a learner who starts before the core has chosen keeps the file's run, and gets a chip", async ({ page }) => {

@@ -115,5 +115,6 @@ test("the tutorial leads from a first visit to a file for a class", async ({ pag
     await expect(button(page, "Play the file’s run")).toBeVisible();
     await type(page, "docker service ps web");
     await expect(page.getByRole("log")).toContainText("DESIRED STATE");
+    await expect(page.getByText("A typed line goes to the file’s own run")).toBeVisible();
   });
 });
