@@ -26,8 +26,9 @@ These work in the shell, in the steps of a scenario, and in the commands of cont
 const CONSOLE_INTRODUCTION: &str = "\
 ## In the shell and the playground
 
-Of these, the steps of a scenario can also run `docker`, `@NODE`, `drain`, `activate`, `ssh NODE COMMAND`, `systemctl`, `service` and a
-plain `reboot`. In a step, a failure such as `crash` is [a key](scenario.md#step) and not a command.
+The commands below work in the shell and the playground. The steps of a scenario can run only some of them: `docker`, `@NODE`, `drain`,
+`activate`, `ssh NODE COMMAND`, `systemctl`, `service`, and `reboot` without the name of a node.
+In a step, a failure such as `crash` is [a key](scenario.md#step) and not a command.
 ";
 
 pub(super) fn text() -> String {
