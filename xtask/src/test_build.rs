@@ -115,28 +115,36 @@ pub fn wrap_rustc() -> Option<anyhow::Result<ExitCode>> {
 }
 
 /// The flags to add to those of a call of rustc.
-fn optimisations(arguments: &[OsString]) -> &'static [&'static str] {
+fn optimisations(arguments: &[OsString]) -> Vec<&'static str> {
     let is_core = arguments
         .windows(2)
         .any(|pair| pair == ["--crate-name", "swarmlab_core"]);
-    if is_core && arguments.iter().all(|it| it != "--test") {
-        &[
-            // Lower levels call the unoptimised copies of generic functions that the dependencies
-            // have.
-            "-Copt-level=2",
-            // Each module keeps a unit of its own, so an edit recompiles little. With fewer units,
-            // rustc merges them by size, and a small edit changes most.
-            "-Ccodegen-units=4096",
-            "-Clto=off",
-            // Keep the core's assertions and overflow checks. `-Cdebug-assertions` would also check
-            // each pointer in the standard library, which only unsafe code can get wrong.
-            "-Coverflow-checks",
-            "--cfg=debug_assertions",
-            "--allow=explicit_builtin_cfgs_in_flags",
-        ]
-    } else {
-        &[]
+    if !is_core || arguments.iter().any(|it| it == "--test") {
+        return Vec::new();
     }
+
+    // With a unit for each module, an edit recompiles little. With fewer units, rustc merges
+    // modules by size, and a small edit changes most. But a first build is faster with few units.
+    let is_incremental = arguments
+        .iter()
+        .any(|it| it.to_string_lossy().starts_with("incremental="));
+    let codegen_units = if is_incremental {
+        "-Ccodegen-units=4096"
+    } else {
+        "-Ccodegen-units=16"
+    };
+
+    vec![
+        // Lower levels call the unoptimised copies of generic functions that the dependencies have.
+        "-Copt-level=2",
+        codegen_units,
+        "-Clto=off",
+        // Keep the core's assertions and overflow checks. `-Cdebug-assertions` would also check
+        // each pointer in the standard library, which only unsafe code can get wrong.
+        "-Coverflow-checks",
+        "--cfg=debug_assertions",
+        "--allow=explicit_builtin_cfgs_in_flags",
+    ]
 }
 
 #[cfg(test)]
@@ -152,12 +160,23 @@ mod tests {
         assert!(!programs.contains("manual"), "{programs:?}");
     }
 
+    fn flags_for(line: &str) -> Vec<&'static str> {
+        let arguments: Vec<OsString> = line.split(' ').map(Into::into).collect();
+        optimisations(&arguments)
+    }
+
+    #[test]
+    fn only_an_incremental_build_has_a_unit_for_each_module() {
+        let once = flags_for("--crate-name swarmlab_core");
+        assert!(once.contains(&"-Ccodegen-units=16"));
+
+        let incremental = flags_for("--crate-name swarmlab_core -C incremental=target/debug");
+        assert!(incremental.contains(&"-Ccodegen-units=4096"));
+    }
+
     #[test]
     fn only_the_library_of_the_core_is_optimised() {
-        let is_optimised = |line: &str| {
-            let arguments: Vec<OsString> = line.split(' ').map(Into::into).collect();
-            !optimisations(&arguments).is_empty()
-        };
+        let is_optimised = |line: &str| !flags_for(line).is_empty();
         assert!(is_optimised("--crate-name swarmlab_core --crate-type lib"));
         assert!(!is_optimised("--crate-name swarmlab_core --test"));
         assert!(!is_optimised(
