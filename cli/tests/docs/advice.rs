@@ -10,13 +10,12 @@ use crate::PAGES;
 use crate::page::{Page, swarmlab};
 
 /// What a reader might add where a report names only the option, as in "Raise `--moments`".
-const VALUES: [(&str, &str); 6] = [
+const VALUES: [(&str, &str); 5] = [
     ("--against", "docs/sample/cluster.yaml"),
     ("--keep", "kept"),
     ("--moments", "4"),
     ("--random-runs", "20"),
     ("--runs", "20"),
-    ("--start-time", "nginx=2s"),
 ];
 
 /// These options would reach for the Docker of this machine, so only the help is asked about them.
