@@ -473,6 +473,17 @@ fn each_mistake_gets_its_fix_from_check_and_from_plan() {
 }
 
 #[test]
+fn a_plan_names_the_cost_of_start_first_once() {
+    let stack = |tag| format!("services: {{web: {{image: 'nginx:{tag}', ports: ['8080:80']}}}}\n");
+    let project = Project::of(&[("old.yml", &stack("1.25")), ("new.yml", &stack("1.27"))]);
+    project.run("plan old.yml --name s --save running.yaml");
+
+    let (out, _) = project.run("plan new.yml --name s --against running.yaml");
+    assert!(out.contains("requests fail for s_web:8080"), "{out}");
+    assert_eq!(out.matches("s_web runs twice").count(), 1, "{out}");
+}
+
+#[test]
 fn a_pin_labels_the_node_of_the_user_that_has_the_data() {
     let cluster = "cluster: {managers: 1, workers: 2}\nsteps:\n- run: docker service create -d --name db --mount src=rows,dst=/data redis\n";
     let (out, _) = Project::of(&[("c.yaml", cluster)]).run("check c.yaml --kind power --runs 30");

@@ -1,6 +1,8 @@
 //! Tests remedies. For every command, "tested" means that the user's command was repeated with the
 //! change, and no longer reported the finding.
 
+use std::fmt;
+
 use super::probe::{self, ServiceProbe};
 use super::restart::NodeKnowledge;
 use super::{RemedyChange, RemedyNeed};
@@ -171,8 +173,11 @@ impl TrialCluster<'_> {
         }
 
         for added in self.added_findings(finding, change, &after)? {
-            let note = self.note_on(added, change);
-            advice.costs.push(format!("{}{note}", added.text));
+            let cost = format!("{}{}", added.text, self.note_on(added, change));
+            // A plan updates the service as the probe does, so both can have seen the same thing.
+            if !advice.costs.contains(&during_update(&cost)) {
+                advice.costs.push(cost);
+            }
             advice.adds.push(added.id.clone());
         }
 
@@ -460,18 +465,22 @@ fn update_costs(service: &str, old: &ServiceProbe, new: &ServiceProbe) -> Vec<St
         .update_findings
         .iter()
         .filter(|finding| !old.update_findings.iter().any(|it| it.is_like(finding)))
-        .map(|finding| format!("during an update, {finding}"))
+        .map(during_update)
         .collect();
 
     // Report a deeper drop in available tasks as a cost. It is only a finding if no task is left,
     // but it can worsen an expectation that already fails.
     if (1..old.fewest_available).contains(&new.fewest_available) {
-        costs.push(format!(
-            "during an update, the available tasks of {service} drop to {} instead of {}",
+        costs.push(during_update(format_args!(
+            "the available tasks of {service} drop to {} instead of {}",
             new.fewest_available, old.fewest_available
-        ));
+        )));
     }
     costs
+}
+
+fn during_update(cost: impl fmt::Display) -> String {
+    format!("during an update, {cost}")
 }
 
 fn node_count(swarm: &Swarm) -> usize {
