@@ -45,7 +45,7 @@ pub(crate) struct Maintain {
     pub(crate) overrides: Overrides,
     #[command(flatten)]
     pub(crate) reports: Reports,
-    /// Write the script that does the maintenance to this file
+    /// Write the script that does the maintenance to this file; not for a generated cluster
     #[arg(long, value_name = "FILE")]
     pub(crate) script: Option<PathBuf>,
     #[command(flatten)]
