@@ -1,15 +1,13 @@
 //! Tests remedies. For every command, "tested" means that the user's command was repeated with the
 //! change, and no longer reported the finding.
 
-use std::fmt;
-
 use super::probe::{self, ServiceProbe};
 use super::restart::NodeKnowledge;
 use super::{RemedyChange, RemedyNeed};
 use crate::base::collections::FlatSet;
 use crate::node::proxy::ProxyRoutes;
 use crate::run::report::finding::{
-    Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit, SubjectKind,
+    Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit, SubjectKind, SwarmFinding,
 };
 use crate::run::report::verdict::{CertaintyKind, Verdict};
 use crate::run::scenario::ParsedScenario;
@@ -98,6 +96,14 @@ pub(crate) struct TrialCluster<'c> {
     pub(crate) verdict: &'c Verdict,
 }
 
+/// What a change makes worse when its service is updated and its nodes are drained.
+#[derive(Default)]
+struct SideEffects {
+    costs: Vec<String>,
+    /// The findings of the update that `costs` describes.
+    update_findings: Vec<SwarmFinding>,
+}
+
 impl TrialCluster<'_> {
     pub(super) fn swarm(&self) -> &Swarm {
         self.settled.swarm()
@@ -150,9 +156,12 @@ impl TrialCluster<'_> {
         // `rerun` shows the changed cluster to this closure before its long search, so that the
         // probe can reject the change early.
         let mut adds_nodes = false;
+        let mut update_findings = Vec::new();
         let mut after = rerun(change, &mut |settled| {
             adds_nodes = node_count(settled.swarm()) > node_count(self.swarm());
-            advice.costs.extend(self.probe(finding, change, settled)?);
+            let effects = self.probe(finding, change, settled)?;
+            advice.costs.extend(effects.costs);
+            update_findings.extend(effects.update_findings);
             Ok(())
         })?;
 
@@ -173,10 +182,11 @@ impl TrialCluster<'_> {
         }
 
         for added in self.added_findings(finding, change, &after)? {
-            let cost = format!("{}{}", added.text, self.note_on(added, change));
             // A plan updates the service as the probe does, so both can have seen the same thing.
-            if !advice.costs.contains(&during_update(&cost)) {
-                advice.costs.push(cost);
+            let is_listed = update_findings.iter().any(|it| it.message == added.message);
+            if !is_listed {
+                let note = self.note_on(added, change);
+                advice.costs.push(format!("{}{note}", added.text));
             }
             advice.adds.push(added.id.clone());
         }
@@ -203,9 +213,9 @@ impl TrialCluster<'_> {
         finding: &RatedFinding,
         change: &RemedyChange,
         changed: &Simulation,
-    ) -> Result<Vec<String>, TrialFailure> {
+    ) -> Result<SideEffects, TrialFailure> {
         let Some(service) = change.service() else {
-            return Ok(Vec::new());
+            return Ok(SideEffects::default());
         };
 
         let with_change = ServiceProbe::run(changed, service);
@@ -232,8 +242,17 @@ impl TrialCluster<'_> {
         }
 
         costs.extend(command_costs);
-        costs.extend(update_costs(service, &without_change, &with_change));
-        Ok(costs)
+
+        let update_findings = new_update_findings(&without_change, &with_change);
+        for finding in &update_findings {
+            costs.push(format!("during an update, {finding}"));
+        }
+        costs.extend(deeper_drop_cost(service, &without_change, &with_change));
+
+        Ok(SideEffects {
+            costs,
+            update_findings,
+        })
     }
 
     /// Types the command of a change into the running cluster, and describes the outages that it
@@ -459,28 +478,25 @@ fn drain_cost(swarm: &Swarm, change: &RemedyChange, service: &str, waiting_count
     format!("a task of {service} does not run while its node is drained")
 }
 
-/// Describes how an update of a service goes worse with a change (`new`) than without (`old`).
-fn update_costs(service: &str, old: &ServiceProbe, new: &ServiceProbe) -> Vec<String> {
-    let mut costs: Vec<String> = new
-        .update_findings
+/// Returns what goes wrong in an update with a change (`new`), but not without it (`old`).
+fn new_update_findings(old: &ServiceProbe, new: &ServiceProbe) -> Vec<SwarmFinding> {
+    new.update_findings
         .iter()
         .filter(|finding| !old.update_findings.iter().any(|it| it.is_like(finding)))
-        .map(during_update)
-        .collect();
-
-    // Report a deeper drop in available tasks as a cost. It is only a finding if no task is left,
-    // but it can worsen an expectation that already fails.
-    if (1..old.fewest_available).contains(&new.fewest_available) {
-        costs.push(during_update(format_args!(
-            "the available tasks of {service} drop to {} instead of {}",
-            new.fewest_available, old.fewest_available
-        )));
-    }
-    costs
+        .cloned()
+        .collect()
 }
 
-fn during_update(cost: impl fmt::Display) -> String {
-    format!("during an update, {cost}")
+/// Says that fewer tasks stay available in an update with a change (`new`) than without (`old`).
+/// That is only a finding if no task is left, but it can worsen an expectation that already fails.
+fn deeper_drop_cost(service: &str, old: &ServiceProbe, new: &ServiceProbe) -> Option<String> {
+    let is_deeper = (1..old.fewest_available).contains(&new.fewest_available);
+    is_deeper.then(|| {
+        format!(
+            "during an update, the available tasks of {service} drop to {} instead of {}",
+            new.fewest_available, old.fewest_available
+        )
+    })
 }
 
 fn node_count(swarm: &Swarm) -> usize {
