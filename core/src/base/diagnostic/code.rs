@@ -96,7 +96,7 @@ catalogue! {
         other. A node without `address` gets a free one.",
     /// Range matches no value, or every value.
     EmptyRange = "E0020": "`at_least` is greater than `at_most`, so the expectation can never \
-        hold; or the range has every value, so it can never fail.",
+        hold; or the range has every value, so it can never fail. `at_least: 0` only gets a warning.",
     /// Not simulated.
     NotSimulated = "E0021": "The file is valid, but needs a feature that is not simulated. It is \
         refused, because a result without that feature would be misleading.",

@@ -35,6 +35,14 @@ impl Count {
         }
     }
 
+    /// The greatest number that matches, if there is one.
+    pub(crate) const fn most(self) -> Option<u64> {
+        match self {
+            Self::Exactly(count) => Some(count),
+            Self::Between { at_most, .. } => at_most,
+        }
+    }
+
     /// The number at which counting can stop, because it matches and so does every greater one.
     pub(crate) fn enough(self) -> Option<usize> {
         match self {
@@ -47,6 +55,17 @@ impl Count {
     }
 
     /// Whether every number matches.
+    pub(crate) const fn holds_always(&self) -> bool {
+        matches!(
+            self,
+            Self::Between {
+                at_least: None | Some(0),
+                at_most: None
+            }
+        )
+    }
+
+    /// Whether the range has no bound.
     pub(super) const fn is_open(&self) -> bool {
         matches!(
             self,

@@ -11,7 +11,7 @@ use super::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ReservedShares, Selector, ServiceClaim,
     TaskClaim, TrafficClaim, When,
 };
-use crate::base::diagnostic::{Code, quoted_list};
+use crate::base::diagnostic::{Code, Severity, quoted_list};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
 use crate::base::yaml::NodeRef;
@@ -538,11 +538,16 @@ impl ExpectationReader<'_, '_> {
             if count.is_unsatisfiable() {
                 let message = "`at_least` is greater than `at_most`";
                 self.checker.error(Code::EmptyRange, tree.span(), message);
-            } else if count.is_open() && !tree.has_dropped_entries() {
+            } else if count.holds_always() && !tree.has_dropped_entries() {
                 let message = "this range matches every number, so it cannot fail";
-                let help = "add `at_least` or `at_most`";
-                self.checker
-                    .error_with_help(Code::EmptyRange, tree.span(), message, help);
+                let mistake = self.checker.error(Code::EmptyRange, tree.span(), message);
+                if count.is_open() {
+                    mistake.help = Some("add `at_least` or `at_most`".to_owned());
+                } else {
+                    // Stored files have `at_least: 0`, and have to keep running.
+                    mistake.severity = Severity::Warning;
+                    mistake.help = Some("raise `at_least`, or add `at_most`".to_owned());
+                }
             }
         }
     }
