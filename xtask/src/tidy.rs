@@ -151,8 +151,11 @@ fn forbidden_words(name: &str, text: &str) -> Vec<String> {
             }
         };
 
-        // `panicking` only tells whether a test is failing, which does not depend on the host.
-        if is_core && !line.contains("std::thread::panicking()") {
+        // `panicking` only tells whether a test is failing, which does not depend on the host. And
+        // `Lab::assert_holds` prints for the test that calls it.
+        let is_for_test = line.contains("std::thread::panicking()")
+            || (name == "core/src/tools/lab/holds.rs" && line.contains(r#"!("{pass}")"#));
+        if is_core && !is_for_test {
             forbid(&NOT_IN_CORE, "core does not know its host");
         }
         if is_core && !may_be_large {

@@ -3,4 +3,5 @@ steps:
 operations:
   only: [maintain, outage, update web]
   except: [outage manager1]
+  failures_at_once: 2
   commands: [docker service update -d --image nginx:1.29 web]

@@ -1,6 +1,7 @@
 //! The operations that `check --depth` combines, and the key that selects them.
 
 use std::fmt;
+use std::num::NonZeroUsize;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
@@ -10,6 +11,9 @@ use super::check::Checker;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, quoted_list};
 use crate::base::mask::ValueMask;
 use crate::base::yaml::NodeRef;
+
+/// The word between the parts of an overlap.
+const PART_SEPARATOR: &str = " and ";
 
 /// What an operation does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,10 +39,12 @@ pub enum OperationKind {
     Drain,
     /// Cuts a node off from all others, and repairs the network. It is tried only if it is named.
     Partition,
+    /// Begins several outages or maintenances at once, and ends them one after the other.
+    Overlap,
 }
 
 impl OperationKind {
-    pub(crate) const ALL: [Self; 10] = [
+    pub(crate) const ALL: [Self; 11] = [
         Self::Maintain,
         Self::Outage,
         Self::Update,
@@ -49,6 +55,7 @@ impl OperationKind {
         Self::Grow,
         Self::Drain,
         Self::Partition,
+        Self::Overlap,
     ];
 
     /// Reads the word of a kind. Any name of a power failure means an outage.
@@ -72,19 +79,20 @@ impl OperationKind {
             Self::Grow => "grow",
             Self::Drain => "drain",
             Self::Partition => "partition",
+            Self::Overlap => "overlap",
         }
     }
 }
 
 /// Something that is done to a cluster from beginning to end. As text: `maintain w1`,
-/// `outage zone=a`.
+/// `outage zone=a`, `overlap outage w1 and maintain w2`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(into = "String")]
 #[non_exhaustive]
 pub struct Operation {
     /// What is done.
     pub kind: OperationKind,
-    /// The node, the label of a zone, the service or the command.
+    /// The node, the label of a zone, the service, the command, or the operations that overlap.
     pub subject: String,
 }
 
@@ -155,6 +163,43 @@ impl Operation {
         Self::new(OperationKind::Partition, node_or_label)
     }
 
+    /// See [`OperationKind::Overlap`]. The parts end in their order.
+    pub fn overlap(parts: impl IntoIterator<Item = Self>) -> Self {
+        let parts: Vec<String> = parts.into_iter().map(String::from).collect();
+        Self::new(OperationKind::Overlap, &parts.join(PART_SEPARATOR))
+    }
+
+    /// Reads the subject of an overlap.
+    pub(crate) fn parse_parts(subject: &str) -> Result<Vec<Self>, String> {
+        let parts: Result<Vec<Self>, _> = subject.split(PART_SEPARATOR).map(str::parse).collect();
+        match parts {
+            Ok(parts) if parts.len() > 1 && parts.iter().all(Self::can_overlap) => Ok(parts),
+            _ => Err(
+                "expected outages or maintenances, as in `overlap outage w1 and maintain w2`"
+                    .to_owned(),
+            ),
+        }
+    }
+
+    /// Returns the parts of an overlap, or else just this operation.
+    pub(crate) fn parts(&self) -> Vec<Self> {
+        match self.kind {
+            OperationKind::Overlap => Self::parse_parts(&self.subject).unwrap_or_default(),
+            _ => vec![self.clone()],
+        }
+    }
+
+    /// Whether this operation can be a part of an overlap.
+    pub(crate) const fn can_overlap(&self) -> bool {
+        matches!(self.kind, OperationKind::Maintain | OperationKind::Outage)
+    }
+
+    /// Whether this operation is an `update` or a `rollback` of a service.
+    pub(crate) fn is_update_of(&self, service: &str) -> bool {
+        matches!(self.kind, OperationKind::Update | OperationKind::Rollback)
+            && self.subject == service
+    }
+
     /// Whether this operation changes for good what the operator asks of the cluster.
     pub(crate) const fn is_lasting(&self) -> bool {
         matches!(self.kind, OperationKind::Grow | OperationKind::Drain)
@@ -176,15 +221,15 @@ impl Operation {
         }
     }
 
-    /// Whether this operation takes a node or a zone away.
+    /// Whether the subject is a node or a zone, which this operation takes away.
     pub(crate) const fn is_on_nodes(&self) -> bool {
         self.is_node_failure()
             || matches!(self.kind, OperationKind::Maintain | OperationKind::Drain)
     }
 
-    /// Whether the operation is a maintenance, a drain or an outage, which a rebalance may follow.
+    /// Whether the operation drains nodes or cuts their power, which a rebalance may follow.
     pub(crate) const fn takes_nodes_out(&self) -> bool {
-        self.is_on_nodes() && !matches!(self.kind, OperationKind::Partition)
+        self.can_overlap() || matches!(self.kind, OperationKind::Drain | OperationKind::Overlap)
     }
 
     /// Whether the managers lose a node or a zone without warning.
@@ -247,6 +292,9 @@ pub(super) struct OperationsFile {
     /// Commands to try as operations of their own.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     commands: Vec<String>,
+    /// How many outages and maintenances may overlap. By default, one ends before the next begins.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failures_at_once: Option<NonZeroUsize>,
 }
 
 /// The key `operations` of a scenario file.
@@ -255,6 +303,8 @@ pub(crate) struct OperationFilter {
     only: Option<Vec<FilterEntry>>,
     except: Vec<FilterEntry>,
     commands: Vec<String>,
+    failures_at_once: Option<NonZeroUsize>,
+    failures_at_once_span: Span,
 }
 
 /// An entry of `only` or `except`. An operation without a subject stands for all of its kind.
@@ -262,6 +312,14 @@ pub(crate) struct OperationFilter {
 struct FilterEntry {
     operation: Operation,
     span: Span,
+}
+
+impl FilterEntry {
+    /// Returns an entry that comes from no file.
+    fn new(operation: Operation) -> Self {
+        let span = Span::default();
+        Self { operation, span }
+    }
 }
 
 fn entries_from_file(
@@ -292,16 +350,30 @@ fn is_listed(operation: &Operation, entries: &[FilterEntry]) -> bool {
 }
 
 impl OperationFilter {
-    /// Exactly these operations.
-    pub(crate) fn only(operations: impl IntoIterator<Item = Operation>) -> Self {
-        let entries = operations.into_iter().map(|operation| FilterEntry {
-            operation,
-            span: Span::default(),
-        });
-        Self {
-            only: Some(entries.collect()),
-            ..Self::default()
-        }
+    /// Replaces the lists by exactly these operations.
+    pub(crate) fn set_only(&mut self, operations: impl IntoIterator<Item = Operation>) {
+        self.only = Some(operations.into_iter().map(FilterEntry::new).collect());
+        self.except.clear();
+        self.commands.clear();
+    }
+
+    /// Leaves out these operations too.
+    pub(crate) fn add_exceptions(&mut self, operations: impl IntoIterator<Item = Operation>) {
+        self.except
+            .extend(operations.into_iter().map(FilterEntry::new));
+    }
+
+    pub(crate) const fn set_at_once(&mut self, count: NonZeroUsize) {
+        self.failures_at_once = Some(count);
+    }
+
+    /// Returns how many outages and maintenances may overlap.
+    pub(crate) fn at_once(&self) -> usize {
+        self.failures_at_once.map_or(1, NonZeroUsize::get)
+    }
+
+    pub(crate) const fn at_once_span(&self) -> Span {
+        self.failures_at_once_span
     }
 
     pub(super) fn from_file(
@@ -316,12 +388,17 @@ impl OperationFilter {
                 .map(|texts| entries_from_file(texts, tree.get("only"), checker)),
             except: entries_from_file(&file.except, tree.get("except"), checker),
             commands: file.commands.clone(),
+            failures_at_once: file.failures_at_once,
+            failures_at_once_span: tree
+                .get("failures_at_once")
+                .map(NodeRef::span)
+                .unwrap_or_default(),
         }
     }
 
     /// The key as a file has it; none if it says nothing.
     pub(super) fn to_file(&self) -> Option<OperationsFile> {
-        if self.only.is_none() && self.except.is_empty() && self.commands.is_empty() {
+        if *self == Self::default() {
             return None;
         }
 
@@ -329,6 +406,7 @@ impl OperationFilter {
             only: self.only.as_deref().map(entries_to_file),
             except: entries_to_file(&self.except),
             commands: self.commands.clone(),
+            failures_at_once: self.failures_at_once,
         })
     }
 
@@ -342,6 +420,11 @@ impl OperationFilter {
         self.only.iter().flatten().map(|entry| &entry.operation)
     }
 
+    /// Returns the entries of `except`.
+    pub(crate) fn exceptions(&self) -> impl Iterator<Item = &Operation> {
+        self.except.iter().map(|entry| &entry.operation)
+    }
+
     /// Whether `only` asks for all operations of a kind.
     pub(crate) fn names_kind(&self, kind: OperationKind) -> bool {
         self.named()
@@ -353,8 +436,13 @@ impl OperationFilter {
         self.has_only() || !self.except.is_empty()
     }
 
+    /// Whether `except` lists an operation or its kind.
+    pub(crate) fn excepts(&self, operation: &Operation) -> bool {
+        is_listed(operation, &self.except)
+    }
+
     pub(crate) fn allows(&self, operation: &Operation) -> bool {
-        if is_listed(operation, &self.except) {
+        if self.excepts(operation) {
             return false;
         }
         if let Some(only) = &self.only {

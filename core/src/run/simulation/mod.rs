@@ -285,6 +285,12 @@ impl Simulation {
         self.history.world().expectations.has_tolerated_violation()
     }
 
+    /// Returns the indexes of the expectations that were false just before a moment, and became
+    /// true again within their tolerance.
+    pub(crate) fn tolerated_at(&self, at: SimTime) -> impl Iterator<Item = usize> {
+        self.history.world().expectations.tolerated_at(at)
+    }
+
     /// Returns the indexes of the expectations whose tolerance may not be enough in a similar run,
     /// each with the reason.
     pub(crate) fn tolerance_doubts(&self) -> impl Iterator<Item = (usize, ToleranceDoubt)> {

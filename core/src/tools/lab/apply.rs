@@ -5,7 +5,7 @@ use super::{
     ClusterSnapshot, Error, Operation, OperationKind, Outcome, Problem, Session, TriedOperations,
     Verdict,
 };
-use crate::base::time::{MINUTE, SimTime};
+use crate::base::time::SimTime;
 use crate::run::report::problems;
 use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Action, When};
@@ -92,9 +92,9 @@ impl Session {
         self.check_properties()
     }
 
-    /// Performs a whole operation, after the scenario's own steps. A node that fails or reboots is
-    /// down for a minute. If an invariant or an expectation is broken, the error lists the
-    /// operations so far.
+    /// Performs a whole operation, after the scenario's own steps. A node is away for a minute,
+    /// or for the lab's [`lasting`](super::Lab::lasting). If an invariant or an expectation is
+    /// broken, the error lists the operations so far.
     pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
         self.begin_operations()?;
         derive::check_subject(
@@ -136,12 +136,13 @@ impl Session {
         let rule = ConvergenceRule::for_busy_cluster(self.simulation());
         let live_count = live_nodes(self.simulation().swarm()).count();
 
-        let has_ended = perform(self, operation, MINUTE, &rule);
+        let lasting_ns = self.lasting_ns;
+        let has_ended = perform(self, operation, lasting_ns, &rule);
         if !has_ended {
             self.cut_short.push(format!(
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
-        } else if operation.is_node_failure() {
+        } else if operation.parts().iter().any(Operation::is_node_failure) {
             // Wait until all nodes are back. If a service is in a restart loop, the outage of a
             // leader can end before the other nodes have registered again.
             let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;

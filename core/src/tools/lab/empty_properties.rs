@@ -88,7 +88,7 @@ fn stranded_services(session: &Session) -> FlatSet<String> {
 }
 
 /// Returns the services whose tasks a claim counts.
-fn counted_services<'s>(claim: &Claim, store: &'s Store) -> Vec<&'s Service> {
+pub(super) fn counted_services<'s>(claim: &Claim, store: &'s Store) -> Vec<&'s Service> {
     match claim.strict() {
         Claim::Placement(claim) => claim.selected_services(store),
         Claim::Service(claim) if claim.counts_tasks() => {
@@ -100,7 +100,7 @@ fn counted_services<'s>(claim: &Claim, store: &'s Store) -> Vec<&'s Service> {
 }
 
 /// Whether a claim asks for no task at all, or also counts those without a node.
-fn expects_absence(claim: &Claim) -> bool {
+pub(super) fn expects_absence(claim: &Claim) -> bool {
     let is_zero = |count: Option<Count>| count.is_some_and(|it| it.holds(0) && !it.holds(1));
     let in_totals = |totals: &TaskTotals| {
         totals.pending.is_some()

@@ -30,6 +30,8 @@ pub enum Error {
     Violated(Box<Counterexample>),
     /// A file exceeds a limit. The text names the file and the limit.
     Limit(String),
+    /// A test would pass without checking what it is meant to. The text says why.
+    Untested(String),
 }
 
 impl Error {
@@ -83,8 +85,14 @@ impl fmt::Display for Error {
                 let indented = counterexample.to_string().replace('\n', "\n  ");
                 // proptest puts a full stop of its own after an error.
                 let text = indented.strip_suffix('.').unwrap_or(&indented);
-                write!(f, "a property is broken:\n  {text}")
+                let heading = counterexample.heading.as_deref();
+                write!(
+                    f,
+                    "{}:\n  {text}",
+                    heading.unwrap_or("a property is broken")
+                )
             }
+            Self::Untested(why) => write!(f, "the test checks nothing: {why}"),
             Self::Fault(text) | Self::Unknown(text) | Self::Limit(text) => f.write_str(text),
         }
     }

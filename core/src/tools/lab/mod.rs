@@ -1,12 +1,20 @@
-//! The API for tests and tools: deploy a stack, inject faults, and fork a cluster to compare
+//! The API for tests and tools: test a property, inject faults, and fork a cluster to compare
 //! outcomes.
 //!
-//! A [`Lab`] holds a scenario: a cluster and the steps to run on it. [`Lab::run`] runs all steps
-//! and fails as a test should: on a missing file, a failed command, or an expectation that does not
-//! hold. [`Lab::start`] returns a [`Session`] instead, in which a test runs commands, advances the
-//! time, injects faults and inspects the cluster. [`Lab::check`] searches for faults that the
-//! scenario does not survive. [`Lab::service`] creates a service from a [`ServiceBuilder`], and
-//! [`Session::placement`] says where its tasks are.
+//! A [`Lab`] holds a scenario: a cluster, the steps to run on it, and the properties to keep.
+//! [`Lab::assert_holds`] searches for maintenance, outages and updates that break a [`Property`].
+//!
+//! ```
+//! use swarmlab_core::lab::{Lab, Property, ServiceBuilder};
+//!
+//! let web = ServiceBuilder::new("web").replicas(2).max_per_node(1);
+//! Lab::cluster(1, 1).service(&web).always(Property::serving("web", 1..)).assert_holds();
+//! ```
+//!
+//! [`Lab::run`] only runs the steps, and fails as a test should: on a missing file, a failed
+//! command, or an expectation that does not hold. [`Lab::start`] returns a [`Session`] instead, in
+//! which a test runs commands, advances the time, injects faults and inspects the cluster. Those
+//! calls judge no property, so end with [`Session::settle`].
 //!
 //! ```
 //! use std::time::Duration;
@@ -17,7 +25,8 @@
 //! swarm.docker("docker service create --name web --replicas 3 nginx")?;
 //! swarm.inject(Fault::crash("worker1"))?;
 //! swarm.advance(Duration::from_secs(60));
-//! assert_eq!(swarm.running("web")?, 3);
+//! assert_eq!(swarm.available("web")?, 3);
+//! swarm.settle()?;
 //! # Ok(())
 //! # }
 //! ```
@@ -29,7 +38,11 @@ mod chance;
 mod choices;
 mod empty_properties;
 mod error;
+mod failures;
 mod fault;
+mod holds;
+mod odds;
+mod pass;
 mod placement;
 mod property;
 mod questions;
@@ -38,6 +51,7 @@ mod rivals;
 mod service;
 mod session;
 mod transcript;
+mod untested;
 mod updates;
 mod view;
 mod violation;
@@ -50,6 +64,7 @@ pub use chance::OpenChance;
 pub use choices::OpenChoice;
 pub use error::Error;
 pub use fault::Fault;
+pub use pass::PropertyPass;
 pub use placement::{ServicePlacement, TaskPlacement};
 pub use property::Property;
 pub use service::{DeployMode, ServiceBuilder};
@@ -80,7 +95,7 @@ use crate::run::availability::running;
 use crate::run::report::document::Document;
 use crate::run::report::outcome_document::{self, Story};
 use crate::run::report::traffic;
-use crate::run::scenario::{Action, NodeSetup, OperationFilter, Step, When};
+use crate::run::scenario::{Action, NodeSetup, Step, When};
 use crate::run::simulation;
 use crate::run::simulation::RunOptions;
 use crate::shell::Line;
@@ -106,6 +121,12 @@ pub struct Lab {
     sets_chance: bool,
     /// The keys of the labels that the strategy of the cluster draws.
     drawn_labels: Vec<String>,
+    /// How long a node is away, if the test has said so.
+    lasting_ns: Option<u64>,
+    /// The operations that [`Self::except`] has named, which [`Self::only`] must not forget.
+    excepted: Vec<Operation>,
+    /// The size of each sample that [`Self::check_holds`] takes.
+    run_count: usize,
 }
 
 /// The result of a run.
@@ -228,6 +249,9 @@ impl Lab {
             always: Vec::new(),
             budget: Budget::RUN,
             files: None,
+            lasting_ns: None,
+            excepted: Vec::new(),
+            run_count: holds::RUN_COUNT,
         }
     }
 
@@ -291,6 +315,7 @@ impl Lab {
     }
 
     /// Expects a property at every moment, once the cluster has settled after the last step.
+    /// [`assert_holds`](Self::assert_holds) tries to break it.
     #[must_use]
     pub fn always(mut self, property: Property) -> Self {
         self.always.push(property);
@@ -301,15 +326,6 @@ impl Lab {
     #[must_use]
     pub fn at_end(self, property: impl Into<Property>) -> Self {
         self.edited(|it| it.expectations.push(property.into().expectation(When::End)))
-    }
-
-    /// Restricts [`search`](Self::search) and the proptest strategies to these operations, as in
-    /// `lab.only([Operation::update("web"), "maintain".parse().unwrap()])`. A kind without a
-    /// subject stands for all of its kind, whatever the properties say, except those that
-    /// [the specs rule out](Self::left_out).
-    #[must_use]
-    pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
-        self.edited(|it| it.operations = OperationFilter::only(operations))
     }
 
     /// Gives each run and each session this budget for work and memory, such as
@@ -378,13 +394,15 @@ impl Lab {
         Ok(report)
     }
 
-    /// Starts a session at the beginning of the scenario.
+    /// Starts a session at the beginning of the scenario. Its properties are only judged by
+    /// [`Session::settle`], [`Session::apply`] and [`Session::verdict`].
     pub fn start(&self) -> Result<Session, Error> {
         Session::new(self.scenario()?, self)
     }
 
     /// Runs the scenario many times, with one or more faults at each moment that matters, and
-    /// returns the requirements that they violate. Tests assert [`Findings::hold`].
+    /// returns the requirements that they violate. A violation is no error, so a test has to assert
+    /// [`Findings::hold`].
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
         self.check_with_random_runs(search, None)
     }
@@ -397,7 +415,12 @@ impl Lab {
         count: Option<usize>,
     ) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
-        let check = Check::prepare_with_random_runs(&scenario, &self.budget.into(), search, count)?;
+        let search = Search {
+            lasting_ns: self.lasting_for_search_ns(search.lasting_ns),
+            ..search.clone()
+        };
+        let check =
+            Check::prepare_with_random_runs(&scenario, &self.budget.into(), &search, count)?;
         Ok(conclude_reviewed(&check, &check.play_all(), None))
     }
 
@@ -422,6 +445,12 @@ impl Lab {
 
     /// The scenario with the files that its commands read, and with the properties in `always`.
     fn scenario(&self) -> Result<ParsedScenario, Error> {
+        self.scenario_with_delay(0)
+    }
+
+    /// Like [`Self::scenario`], but the properties in `always` apply only `delay_ns` after the
+    /// cluster has settled.
+    fn scenario_with_delay(&self, delay_ns: u64) -> Result<ParsedScenario, Error> {
         let mut scenario = self.scenario.clone()?;
         let commands: Vec<_> = scenario.operations.commands().map(Into::into).collect();
         self.bring_files(&mut scenario, &commands);
@@ -431,7 +460,7 @@ impl Lab {
             let mut setup = Session::new(scenario.clone(), self)?;
             setup.finish_setup()?;
             let when = When::Always {
-                from: next_second(setup.simulation()),
+                from: next_second(setup.simulation()) + delay_ns,
                 to: None,
             };
             let expectations = self.always.iter().map(|it| it.expectation(when));

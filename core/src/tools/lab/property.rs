@@ -25,7 +25,9 @@ pub struct Property(Claim);
 impl Property {
     /// Requires that `count` tasks serve, as in `Property::serving("web", 1..)`. The lower bound
     /// counts the healthy tasks that could answer a new connection, and the upper bound every
-    /// container that runs and is healthy.
+    /// container that runs and is healthy. An invariant reads these two numbers with
+    /// [`available`](super::ClusterSnapshot::available) and
+    /// [`serving`](super::ClusterSnapshot::serving).
     pub fn serving(service: &str, count: impl RangeBounds<u64>) -> Self {
         Self::counting(
             service,

@@ -36,9 +36,15 @@ impl Lab {
         Ok(left_out::summary(&self.derive_operations()?.omitted))
     }
 
-    pub(crate) fn derive_operations(&self) -> Result<DerivedOperations, Error> {
+    /// Returns a session that has played the steps, and has not judged them.
+    pub(super) fn after_steps(&self) -> Result<Session, Error> {
         let mut session = self.start()?;
         session.finish_setup()?;
+        Ok(session)
+    }
+
+    pub(crate) fn derive_operations(&self) -> Result<DerivedOperations, Error> {
+        let session = self.after_steps()?;
         let swarm = session.simulation().swarm();
         Ok(derive::operations(swarm, session.initial_scenario())?)
     }
@@ -47,8 +53,7 @@ impl Lab {
     /// or of all their memory, whichever is larger, in percent. It is none if a task has found no
     /// node.
     pub fn reserved_percent(&self) -> Result<Option<u64>, Error> {
-        let mut session = self.start()?;
-        session.finish_setup()?;
+        let session = self.after_steps()?;
         let store = &session.simulation().swarm().kernel.store;
 
         let has_pending_task = store
@@ -92,9 +97,14 @@ impl Lab {
     }
 
     /// Finds the shortest sequence of operations that breaks each requirement, and a remedy, as
-    /// `swarmlab check --depth` does. Tests assert [`SequenceFindings::hold`].
+    /// `swarmlab check --depth` does. A violation is no error, so a test has to assert
+    /// [`SequenceFindings::hold`], or call [`assert_holds`](Self::assert_holds) instead.
     pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
-        let (batch, results) = SequenceBatch::search(&self.scenario()?, search)?;
+        let search = SequenceSearch {
+            lasting_ns: self.lasting_for_search_ns(search.lasting_ns),
+            ..search.clone()
+        };
+        let (batch, results) = SequenceBatch::search(&self.scenario()?, &search)?;
         // The callback never stops the tests of remedies.
         Ok(conclude_reviewed(&batch, &results, Some(&|_, _| true)))
     }

@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 
 use crate::base::collections::StableSort as _;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
-use crate::state::model::{PortProtocol, PublishMode, Service};
+use crate::state::model::Service;
 use crate::swarm::Swarm;
+use crate::tools::explore::requirements::focus::compete_for_resources;
 
 /// The maximum number of competing services that a counterexample shows.
 const COMPETING_SERVICES_SHOWN: usize = 3;
@@ -43,23 +44,4 @@ fn is_in_the_way(swarm: &Swarm, other: &Service, subject: &Service) -> bool {
         .filter_map(|task| store.node(task.node_id?));
     compete_for_resources(subject, other)
         && nodes.any(|node| node_meets(&constraints, node, &swarm.kernel.ids))
-}
-
-/// Whether two services reserve the same kind of resource, or publish the same host port.
-fn compete_for_resources(one: &Service, other: &Service) -> bool {
-    let first = &one.spec.task.resources.reservations;
-    let second = &other.spec.task.resources.reservations;
-    let second_reserves = |kind: &str| second.generic.iter().any(|it| it.kind == kind);
-
-    (first.memory_bytes > 0 && second.memory_bytes > 0)
-        || (first.cpu_nano > 0 && second.cpu_nano > 0)
-        || first.generic.iter().any(|it| second_reserves(&it.kind))
-        || host_ports(one).any(|port| host_ports(other).any(|it| it == port))
-}
-
-fn host_ports(service: &Service) -> impl Iterator<Item = (PortProtocol, u32)> {
-    let ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);
-    ports
-        .filter(|it| it.publish_mode == PublishMode::Host && it.published_port != 0)
-        .map(|it| (it.protocol, it.published_port))
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use super::failures::LASTING_NS;
 use super::updates::UnfinishedUpdate;
 use super::view::{ClusterSnapshot, NodeSnapshot, find_service, label_names};
 use super::{Error, Fault, Lab, Problem, ReadFile};
@@ -25,11 +26,14 @@ use crate::tools::explore::sequences::StoryStep;
 /// A simulated cluster at a point in time.
 ///
 /// Simulated time passes only when a command waits for something, or when
-/// [`advance`](Self::advance) or [`converge`](Self::converge) ask for it.
+/// [`advance`](Self::advance) or [`converge`](Self::converge) ask for it. None of these judges the
+/// properties of the lab, so end a test with [`settle`](Self::settle), which does.
 #[derive(Clone)]
 pub struct Session {
     pub(super) console: Console,
     files: Option<ReadFile>,
+    /// How long an operation keeps a node away.
+    pub(super) lasting_ns: u64,
     /// The labels that the machines of the scenario have, or that their strategy draws.
     pub(super) declared_labels: FlatSet<String>,
     /// The state of the cluster before the first operation, such as a drain or an update, and after
@@ -79,6 +83,7 @@ impl Session {
         Ok(Self {
             console: Console::start(scenario, lab.budget)?,
             files: lab.files.clone(),
+            lasting_ns: lab.lasting_ns.unwrap_or(LASTING_NS),
             declared_labels,
             story: Vec::new(),
             cut_short: Vec::new(),
@@ -133,7 +138,7 @@ impl Session {
         })
     }
 
-    /// Advances the simulated time.
+    /// Advances the simulated time. It judges no property, unlike [`settle`](Self::settle).
     pub fn advance(&mut self, duration: Duration) {
         let moment = SimTime(self.now_ns().saturating_add(nanoseconds(duration)));
         self.console.state_mut().go_to_moment(moment);
@@ -142,6 +147,9 @@ impl Session {
     /// Advances the time, by up to an hour, until every service has converged: all its containers
     /// run, no update is left to do, and a job has completed. The error lists the services that do
     /// not get there.
+    ///
+    /// It returns `Ok` even if a property has broken meanwhile. [`settle`](Self::settle) judges
+    /// those.
     pub fn converge(&mut self) -> Result<(), Error> {
         // First run the steps that are due now, as at the start, because they may create the
         // services to wait for.
@@ -212,7 +220,9 @@ impl Session {
         Ok(tasks)
     }
 
-    /// The number of tasks of a service that really run and are healthy.
+    /// The number of tasks of a service that really run and are healthy, even if they cannot answer
+    /// yet. To count as the lower bound of [`Property::serving`](super::Property::serving) does,
+    /// use [`available`](Self::available).
     pub fn serving(&self, service: &str) -> Result<usize, Error> {
         self.snapshot().serving(service)
     }

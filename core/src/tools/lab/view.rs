@@ -86,12 +86,15 @@ pub(super) fn label_names(labels: &Labels, engine_labels: &Labels) -> impl Itera
 
 impl ClusterSnapshot<'_> {
     /// The number of tasks of a service whose containers run and are healthy, whatever the managers
-    /// know.
+    /// know. Only the upper bound of [`Property::serving`](super::Property::serving) counts so. A
+    /// task that is still warming up counts too, so ask [`available`](Self::available) whether
+    /// clients are served.
     pub fn serving(&self, service: &str) -> Result<usize, Error> {
         self.count(service, Swarm::is_healthy)
     }
 
-    /// The number of tasks of a service that could answer a new connection. Unlike
+    /// The number of tasks of a service that could answer a new connection, which is what the lower
+    /// bound of [`Property::serving`](super::Property::serving) counts. Unlike
     /// [`serving`](Self::serving), it leaves out tasks that do not listen yet, have left the load
     /// balancer or are cut off.
     pub fn available(&self, service: &str) -> Result<usize, Error> {

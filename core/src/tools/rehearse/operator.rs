@@ -35,6 +35,9 @@ pub(crate) trait SwarmOperator {
     /// as draining a node and making it active again.
     fn rest(&mut self) {}
 
+    /// Called when the operator has just ended a failure or a maintenance.
+    fn note_repair(&mut self) {}
+
     /// Returns the earliest time at which the operator can act.
     fn next_moment(&self) -> SimTime {
         next_second(self.simulation())

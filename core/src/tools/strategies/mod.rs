@@ -1,4 +1,4 @@
-//! Random clusters, services, scheduler states and sequences of steps for property tests.
+//! Random clusters, services and stories for property tests.
 //!
 #![doc = include_str!("guide.md")]
 
@@ -19,7 +19,8 @@ pub use crate::tools::cases::{
     DrawnOperation, PlacementCase, PlacementCases, ServiceFeature, placements, placements_on,
 };
 
-// For tests of the model itself.
+// For tests of the model itself, which only this crate has.
+#[doc(hidden)]
 pub use model::{
     Driver, Plan, PlanStep, Scene, StandingTask, TaskGroup, cluster, demanding_service, node,
     operations, plan, plan_with, run, scene, scene_with, service,

@@ -14,7 +14,9 @@ use super::chance;
 use super::machines::FullClusterBias;
 use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
 use crate::tools::explore::operations::left_out;
-use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChance, Operation, Session};
+use crate::tools::lab::{
+    Choice, ClusterBuilder, Error, Lab, OpenChance, Operation, OperationKind, Session,
+};
 
 /// If a drawn cluster has no operation, this many others are drawn to see whether any has one.
 const PROBED_CLUSTER_COUNT: usize = 200;
@@ -29,21 +31,56 @@ pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>
         Err(reason) if most > 0 => Err(reason),
         possible => {
             let possible = possible.unwrap_or_default();
-            Ok(vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&possible, &picks)))
+            Ok(vec(any::<Index>(), 0..=most).prop_map(move |picks| possible.picked(&picks)))
         }
     })
 }
 
 /// Returns the operations of a lab, or why a test of it would be empty. A lab with an error has
 /// neither, because `play` returns that error.
-fn possible_operations(lab: &Lab) -> Result<Vec<Operation>, String> {
-    match lab.derive_operations() {
-        Ok(derived) if derived.operations.is_empty() => Err(format!(
-            "nothing would be tested, because {}",
-            left_out::why_none(&derived.omitted)
-        )),
-        Ok(derived) => Ok(derived.operations),
-        Err(_) => Ok(Vec::new()),
+fn possible_operations(lab: &Lab) -> Result<OperationTable, String> {
+    let Ok(weighted) = lab.weighted_operations() else {
+        return Ok(OperationTable::default());
+    };
+    if weighted.is_empty() {
+        let omitted = lab.derive_operations().unwrap_or_default().omitted;
+        let why = left_out::why_none(&omitted);
+        return Err(format!("nothing would be tested, because {why}"));
+    }
+    Ok(OperationTable::new(weighted))
+}
+
+/// The operations of a lab, with the odds of each.
+#[derive(Clone, Debug, Default)]
+struct OperationTable {
+    list: Vec<Operation>,
+    /// For each operation, the sum of its weight and of those before it.
+    weight_sums: Vec<usize>,
+}
+
+impl OperationTable {
+    fn new(weighted: Vec<(Operation, usize)>) -> Self {
+        let mut table = Self::default();
+        let mut sum = 0;
+        for (operation, weight) in weighted {
+            sum += weight;
+            table.list.push(operation);
+            table.weight_sums.push(sum);
+        }
+        table
+    }
+
+    /// Returns an operation for each pick, unless it cannot follow those before it. A pick shrinks
+    /// towards the start of the list.
+    fn picked(&self, picks: &[Index]) -> Vec<Operation> {
+        let Some(&total) = self.weight_sums.last() else {
+            return Vec::new();
+        };
+        let operations = picks.iter().map(|pick| {
+            let drawn = pick.index(total);
+            self.list[self.weight_sums.partition_point(|&sum| sum <= drawn)].clone()
+        });
+        playable_sequence(&self.list, operations)
     }
 }
 
@@ -63,6 +100,9 @@ impl<S: Strategy> Strategy for FallibleStrategy<S> {
 /// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, its
 /// [choices](super::choices), and up to `most` operations. The cluster, choices and operations all
 /// shrink.
+///
+/// The kind of an operation is drawn first, and then its subject. That is mostly a service that a
+/// property names, one that competes with it, or one of their nodes.
 ///
 /// If the lab reserves resources, a third of the cases use the fullest of several clusters that
 /// have room for its tasks.
@@ -99,14 +139,17 @@ pub fn stories_on(lab: &Lab, most: usize) -> impl Strategy<Value = LabStory> + u
     }
 }
 
-fn picked(possible: &[Operation], picks: &[Index]) -> Vec<Operation> {
-    if possible.is_empty() {
-        return Vec::new();
+/// Returns an operation with new names for its subjects. None if `rename` drops one of them.
+fn renamed(operation: &Operation, rename: &dyn Fn(&str) -> Option<String>) -> Option<Operation> {
+    if operation.kind != OperationKind::Overlap {
+        return Some(Operation::new(operation.kind, &rename(&operation.subject)?));
     }
-    playable_sequence(
-        possible,
-        picks.iter().map(|pick| pick.get(possible).clone()),
-    )
+    let parts: Option<Vec<_>> = operation
+        .parts()
+        .iter()
+        .map(|it| renamed(it, rename))
+        .collect();
+    Some(Operation::overlap(parts?))
 }
 
 /// Drops the operations that are not `possible`, or that cannot follow those before them.
@@ -151,10 +194,7 @@ impl LabStory {
     /// Returns this test case on the cluster of `stage`. `rename` gives the new name of each node
     /// or zone, or `None` to drop it.
     fn moved(&self, stage: &Arc<StoryStage>, rename: &dyn Fn(&str) -> Option<String>) -> Self {
-        let operations = self.operations.iter().filter_map(|operation| {
-            let subject = rename(&operation.subject)?;
-            Some(Operation::new(operation.kind, &subject))
-        });
+        let operations = self.operations.iter().filter_map(|it| renamed(it, rename));
         let choices = self
             .choices
             .iter()
@@ -237,11 +277,11 @@ impl LabStory {
     fn with_substitute_operations(&self, stage: &Arc<StoryStage>, choices: &[Choice]) -> Vec<Self> {
         let mut stories = Vec::new();
         for (index, operation) in self.operations.iter().enumerate() {
-            if stage.operations.contains(operation) {
+            if stage.operations.list.contains(operation) {
                 continue;
             }
 
-            let possible = stage.operations.iter();
+            let possible = stage.operations.list.iter();
             for substitute in possible.filter(|it| it.kind == operation.kind) {
                 stories.push(self.swapped(stage, &operation.subject, &substitute.subject));
                 let operations = replaced(&self.operations, index, substitute.clone());
@@ -253,7 +293,13 @@ impl LabStory {
 
     /// Returns the position of each operation in the lab's list. Lower ranks count as simpler.
     fn ranks(&self) -> Vec<Option<usize>> {
-        let rank = |operation| self.stage.operations.iter().position(|it| it == operation);
+        let rank = |operation| {
+            self.stage
+                .operations
+                .list
+                .iter()
+                .position(|it| it == operation)
+        };
         self.operations.iter().map(rank).collect()
     }
 
@@ -265,7 +311,12 @@ impl LabStory {
         stories.extend(self.with_fewer_operations());
 
         for (index, operation) in self.operations.iter().enumerate() {
-            for earlier in stage.operations.iter().take_while(|it| *it != operation) {
+            for earlier in stage
+                .operations
+                .list
+                .iter()
+                .take_while(|it| *it != operation)
+            {
                 if earlier.kind == operation.kind {
                     let swapped = self.swapped(stage, &operation.subject, &earlier.subject);
                     // Also try the renamed test case with fewer operations. An operation that only
@@ -312,7 +363,7 @@ struct StoryStage {
     cluster: ClusterBuilder,
     lab: Lab,
     machines: Vec<String>,
-    operations: Vec<Operation>,
+    operations: OperationTable,
     /// Why no operation is possible, if none is.
     why_empty: Option<String>,
     open: OpenChance,
@@ -335,7 +386,7 @@ impl StoryStage {
         LabStory {
             cluster: self.cluster.clone(),
             lab: self.lab.clone().choose(choices.iter().cloned()),
-            operations: playable_sequence(&self.operations, operations),
+            operations: playable_sequence(&self.operations.list, operations),
             choices,
             stage: Arc::clone(self),
         }
@@ -395,7 +446,7 @@ where
             return Err(reason.clone().into());
         }
 
-        let operations = picked(&stage.operations, &picks);
+        let operations = stage.operations.picked(&picks);
         let shrinker = StoryShrinker {
             clusters,
             stage_of: Arc::clone(&self.stage_of),

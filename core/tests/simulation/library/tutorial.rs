@@ -1,10 +1,9 @@
-//! The Rust code of `docs/tutorials/property-tests.md`, and the failure that the page shows.
+//! The Rust code of `docs/tutorials/property-tests.md`, and the texts that the page shows.
 
-use proptest::prelude::*;
 use swarmlab_core::lab::{ClusterBuilder, Lab, Property, node};
-use swarmlab_core::strategies::stories_on;
 
 const PAGE: &str = include_str!("../../../../docs/tutorials/property-tests.md");
+const README: &str = include_str!("../../../../README.md");
 /// The reader's `shop.yml`, before and after the fix.
 const FIRST_STACK: &str = include_str!("../../../../docs/sample/story/shop.yml");
 const STACK: &str = include_str!("../../../../docs/sample/story/shop-fixed.yml");
@@ -13,34 +12,66 @@ fn shop(stack: &str) -> Lab {
     let cluster = ClusterBuilder::new()
         .manager(node("manager").drained())
         .worker(node("w").count(2));
-    Lab::new(cluster)
-        .file("shop.yml", stack)
+    Lab::new(cluster).file("shop.yml", stack).stack("shop.yml")
+}
+
+#[test]
+fn the_shop_is_always_served() {
+    shop(STACK)
+        .always(Property::serving("shop_web", 1..))
+        .assert_holds();
+}
+
+#[test]
+fn a_bad_release_leaves_the_shop_up() {
+    let scenario = "{cluster: {managers: 1, workers: 2}, images: {'shop:2': {missing: true}}}";
+    let release =
+        "docker service update -d --image shop:2 --update-failure-action rollback shop_web";
+    Lab::new(scenario)
+        .file("shop.yml", STACK)
         .stack("shop.yml")
         .always(Property::serving("shop_web", 1..))
+        .only([swarmlab_core::lab::Operation::run(release)])
+        .assert_holds();
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(64))]
+/// The test of the README, which fails.
+#[test]
+#[should_panic(expected = "1. maintain manager1, then web on worker1×4")]
+fn web_is_always_served() {
+    use swarmlab_core::lab::ServiceBuilder;
 
-    #[test]
-    fn the_shop_is_always_served(story in stories_on(&shop(STACK), 4)) {
-        story.play()?.check_updates()?;
-    }
+    Lab::cluster(1, 1)
+        .service(&ServiceBuilder::new("web").replicas(4))
+        .always(Property::serving("web", 1..))
+        .assert_holds();
 }
 
 #[test]
-fn no_two_operations_stop_the_shop() -> Result<(), swarmlab_core::lab::Error> {
-    let search = swarmlab_core::lab::SequenceSearch::new(2);
-    let findings = shop(STACK).search(&search)?;
-    assert!(findings.hold(), "{findings}");
-    Ok(())
+fn the_page_shows_the_real_failure_and_the_real_pass() {
+    let test = |stack| {
+        shop(stack)
+            .always(Property::serving("shop_web", 1..))
+            .check_holds()
+    };
+
+    let error = test(FIRST_STACK).expect_err("no task serves");
+    assert!(PAGE.contains(&error.to_string()), "{error}");
+
+    // The page breaks the line.
+    let pass = test(STACK).expect("the fix works");
+    assert!(
+        PAGE.replace('\n', " ").contains(&pass.to_string()),
+        "{pass}"
+    );
 }
 
 #[test]
-fn the_first_stack_shrinks_to_two_operations() {
+fn a_story_on_the_first_stack_shrinks_to_two_operations() {
     use proptest::test_runner::{Config, TestError, TestRunner};
+    use swarmlab_core::strategies::stories_on;
 
-    let lab = shop(FIRST_STACK);
+    let lab = shop(FIRST_STACK).always(Property::serving("shop_web", 1..));
     let config = Config {
         failure_persistence: None,
         ..Config::default()
@@ -53,29 +84,23 @@ fn the_first_stack_shrinks_to_two_operations() {
         panic!("{result:?}")
     };
     assert_eq!(story.operations.len(), 2, "{story:?}");
-
-    let operations = ["maintain w1", "maintain w2"].map(|it| it.parse().expect(it));
-    let error = lab.play(&operations).map(drop).expect_err("no task serves");
-    assert!(PAGE.contains(&format!("{error:?}")), "{error}");
-    let replay = Lab::new(error.replay().expect("a scenario")).run();
-    assert!(matches!(replay, Err(swarmlab_core::lab::Error::Failed(_))));
 }
 
 #[test]
-fn the_page_shows_this_code() {
-    let blocks = PAGE.split("```rust\n").skip(1);
-    let blocks = blocks.filter_map(|rest| rest.split("```").next());
-    let paragraphs: Vec<&str> = blocks.flat_map(|it| it.split("\n\n")).collect();
-    assert!(!paragraphs.is_empty());
+fn the_pages_show_this_code() {
+    for page in [PAGE, README] {
+        let blocks = page.split("```rust\n").skip(1);
+        let blocks = blocks.filter_map(|rest| rest.split("```").next());
+        let lines: Vec<&str> = blocks.flat_map(str::lines).collect();
+        assert!(!lines.is_empty());
 
-    // Only the path of the stack file differs.
-    for paragraph in paragraphs
-        .iter()
-        .filter(|it| !it.starts_with("const STACK"))
-    {
-        assert!(
-            include_str!("tutorial.rs").contains(paragraph),
-            "{paragraph}"
-        );
+        // Only the path of the stack file and the imports differ.
+        for line in lines {
+            let is_exempt = line.starts_with("const STACK") || line.starts_with("use ");
+            assert!(
+                is_exempt || include_str!("tutorial.rs").contains(line),
+                "{line}"
+            );
+        }
     }
 }

@@ -6,3 +6,4 @@ pub(crate) mod hazard_list;
 mod random_runs;
 pub(crate) mod sequences;
 mod shortcuts;
+mod unearned_passes;

@@ -253,6 +253,23 @@ impl Claim {
         }
     }
 
+    /// Whether it has a number of tasks or nodes that matches whatever happens.
+    pub(crate) fn has_boundless_count(&self) -> bool {
+        let mut counts = Vec::new();
+        match self.strict() {
+            Self::Service(claim) => counts.extend(claim.counts().map(|(_, count)| count)),
+            Self::Node(claim) => counts.push(claim.tasks),
+            Self::Placement(claim) => {
+                counts.extend([claim.serving, claim.distinct]);
+                counts.extend(claim.each_node.iter().map(|limits| limits.tasks));
+                let totals = claim.total.iter().flat_map(|total| total.named());
+                counts.extend(totals.map(|(_, count)| count));
+            }
+            _ => {}
+        }
+        counts.iter().flatten().any(Count::holds_always)
+    }
+
     /// Returns the services that it names, and those that its patterns and labels single out.
     pub(crate) fn main_services<'s>(&'s self, store: &'s Store) -> Vec<&'s str> {
         let mut names = self.services();

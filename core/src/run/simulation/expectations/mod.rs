@@ -21,6 +21,7 @@ pub(super) use claims::{holds, newest_task};
 use follower::PlacementFollower;
 pub(super) use homes::InitialPlacements;
 pub(crate) use peaks::PeakValues;
+use peaks::ToleratedPeriod;
 pub(crate) use seen::SeenValue;
 pub(super) use serving::ServingRule;
 
@@ -111,6 +112,8 @@ pub(super) struct Expectations {
     uncounted: CopyOnWrite<FlatSet<String>>,
     /// The longest tolerated violation of each expectation.
     tolerated_ns: PeakValues,
+    /// The tolerated violations that are over.
+    tolerated_periods: CopyOnWrite<Vec<ToleratedPeriod>>,
     /// The most healthy tasks that each expectation with a limit per group has seen in all groups.
     task_counts: PeakValues,
     watched: WatchedExpectations,
@@ -347,6 +350,7 @@ impl Expectations {
             doubts: FlatSet::new(),
             uncounted: CopyOnWrite::default(),
             tolerated_ns: PeakValues::default(),
+            tolerated_periods: CopyOnWrite::default(),
             task_counts: PeakValues::default(),
             follower: PlacementFollower::default(),
             watched: WatchedExpectations {
@@ -656,9 +660,16 @@ impl Expectations {
         }
 
         if holds {
-            let deadline = self
-                .end_tolerated_violation(index)
-                .and_then(|since| self.deadline(index, since));
+            let Some(since) = self.end_tolerated_violation(index) else {
+                return true;
+            };
+            self.tolerated_periods.push(ToleratedPeriod {
+                index,
+                since,
+                until: now,
+            });
+
+            let deadline = self.deadline(index, since);
             if deadline.is_some_and(|it| it <= now + REPORT_BATCH_INTERVAL_NS) {
                 self.doubts.insert((index, ToleranceDoubt::Margin));
             }

@@ -43,7 +43,25 @@ impl PeakValues {
     }
 }
 
+/// A time in which the claim of an expectation was false, but not for too long.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ToleratedPeriod {
+    /// The index of the expectation.
+    pub(super) index: usize,
+    pub(super) since: SimTime,
+    pub(super) until: SimTime,
+}
+
 impl Expectations {
+    /// Returns the indexes of the expectations that were false just before a moment, and became
+    /// true again within their tolerance.
+    pub(crate) fn tolerated_at(&self, at: SimTime) -> impl Iterator<Item = usize> {
+        self.tolerated_periods
+            .iter()
+            .filter(move |period| period.since < at && at <= period.until)
+            .map(|period| period.index)
+    }
+
     /// Returns the longest tolerated violation of each expectation, including one that still lasts.
     pub(crate) fn longest_tolerated_ns(&self, now: SimTime) -> PeakValues {
         let mut peaks = self.tolerated_ns.clone();

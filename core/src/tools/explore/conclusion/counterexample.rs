@@ -61,7 +61,8 @@ pub struct Counterexample {
     #[serde(skip)]
     #[deprecated(note = "use `kept`")]
     pub scenario: Scenario,
-    /// The operations with their sensitive values, which are masked in `steps`.
+    /// The operations with their sensitive values, which are masked in `steps`. An overlap has an
+    /// entry for each of its parts.
     #[serde(skip)]
     pub(crate) played: Vec<Operation>,
     /// The time at which each operation begins in the `kept` scenario.
@@ -80,6 +81,12 @@ pub struct Counterexample {
     /// Further sentences that help to read the placements.
     #[serde(skip)]
     pub(crate) remarks: Vec<String>,
+    /// What is broken, for a counterexample that stands outside of a report.
+    #[serde(skip)]
+    pub(crate) heading: Option<String>,
+    /// Says where a reader finds the `kept` scenario, if the option `--keep` does not write it.
+    #[serde(skip)]
+    pub(crate) replay_hint: Option<String>,
 }
 
 /// An operation, and where the tasks are after it.
@@ -232,6 +239,8 @@ impl Counterexample {
             account: RunAccount::default(),
             last_placement: String::new(),
             remarks: Vec::new(),
+            heading: None,
+            replay_hint: None,
         }
     }
 
@@ -366,6 +375,9 @@ impl Counterexample {
             let needs = match &self.choices[..] {
                 [] => String::new(),
                 [choice] => format!(" This run needs `{choice}`."),
+                choices if self.replay_hint.is_some() => {
+                    format!(" This run needs {} choices.", choices.len())
+                }
                 choices => format!(
                     " This run needs {} choices, which `--keep` writes down.",
                     choices.len()
@@ -375,6 +387,7 @@ impl Counterexample {
                 "That depends on chance, and happened {odds}.{needs}"
             ));
         }
+        lines.extend(self.replay_hint.clone());
         lines
     }
 

@@ -65,6 +65,8 @@ struct CheckRecord<'c> {
     draws: &'c Option<CaseDraws>,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     uncounted: &'c BTreeSet<String>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    awaited_repair: &'c BTreeSet<usize>,
 }
 
 /// The fields that are read from a stored record. Another version may derive different cases and
@@ -82,6 +84,8 @@ struct StoredCheckRun {
     draws: Option<CaseDraws>,
     #[serde(default)]
     uncounted: BTreeSet<String>,
+    #[serde(default)]
+    awaited_repair: BTreeSet<usize>,
 }
 
 /// A violated requirement in a record. It is generic so that writing can borrow the fields that
@@ -348,6 +352,7 @@ impl Batch for CaseBatch {
                 findings: &result.findings,
                 draws: &result.draws,
                 uncounted: &result.uncounted,
+                awaited_repair: &result.awaited_repair,
             }));
         }
         Ok(result)
@@ -362,6 +367,7 @@ impl Batch for CaseBatch {
             findings,
             mut draws,
             uncounted,
+            awaited_repair,
             batch,
         } = from_line(record)?;
 
@@ -382,6 +388,7 @@ impl Batch for CaseBatch {
             findings,
             draws,
             uncounted,
+            awaited_repair,
         })
     }
 }

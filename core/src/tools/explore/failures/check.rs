@@ -151,6 +151,8 @@ pub struct CaseResult {
     pub draws: Option<CaseDraws>,
     /// The tasks that an expectation has not counted in some run, because their node lacks a label.
     pub(crate) uncounted: BTreeSet<String>,
+    /// The indexes of the requirements that were false, within their tolerance, at a repair.
+    pub(crate) awaited_repair: BTreeSet<usize>,
 }
 
 /// A summary of the runs of one case, each of which made different choices of ties and timing.

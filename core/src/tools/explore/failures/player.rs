@@ -8,7 +8,7 @@ use crate::base::time::SimTime;
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::simulation::{End, Simulation};
 use crate::state::chance::Tape;
-use crate::tools::explore::requirements::fault::Case;
+use crate::tools::explore::requirements::fault::{Case, TimedFault};
 use crate::tools::explore::requirements::requirement::Cost;
 use crate::tools::explore::requirements::{coverage, rating, slow_nodes};
 use crate::tools::explore::scheduler::draws::DrawQueue;
@@ -85,6 +85,7 @@ struct CaseTally {
     findings: Vec<SwarmFinding>,
     draws: CaseDraws,
     uncounted: BTreeSet<String>,
+    awaited_repair: BTreeSet<usize>,
 }
 
 #[derive(Clone, Debug)]
@@ -169,6 +170,7 @@ impl CaseProgress {
             findings,
             mut draws,
             uncounted,
+            awaited_repair,
         } = self.tally;
         draws.count = self.queue.count();
         draws.is_whole = self.queue.is_whole();
@@ -192,6 +194,7 @@ impl CaseProgress {
             findings: Some(findings),
             draws: check.draws.is_some().then_some(draws),
             uncounted,
+            awaited_repair,
         }
     }
 }
@@ -225,6 +228,16 @@ impl CaseTally {
             CaseDraw::Random(_) => self.draws.random_count += 1,
         }
         self.uncounted.extend(played.run.uncounted_tasks());
+        for repaired_at in played
+            .case
+            .faults
+            .iter()
+            .filter_map(TimedFault::repaired_at)
+        {
+            self.awaited_repair
+                .extend(played.run.tolerated_at(repaired_at));
+        }
+
         let explorer = played.run.explorer();
         self.draws.has_bystander |= explorer.is_some_and(|it| it.pace.has_bystander);
     }
@@ -269,6 +282,8 @@ impl CaseResult {
             return false;
         };
         self.uncounted.extend(block.uncounted.iter().cloned());
+        self.awaited_repair
+            .extend(block.awaited_repair.iter().copied());
         draws.random_count += block_draws.random_count;
         draws.merge_by_chance(&self.broken, block_draws, &block.broken);
 

@@ -30,6 +30,8 @@ pub(crate) struct SequenceBranch {
     /// The indexes of the operations performed so far.
     pub(crate) done: Vec<usize>,
     pub(crate) faults: Vec<BranchFault>,
+    /// When the operations and failures so far have given their nodes back.
+    pub(crate) repairs: Vec<SimTime>,
     /// The indexes of the requirements to ignore in this branch. Their limits come from the first
     /// run of the set-up, and this branch misses them only because its ties or timing differ.
     pub(crate) excused: Vec<usize>,
@@ -80,6 +82,7 @@ impl SequenceBranch {
             steps: Vec::new(),
             done: Vec::new(),
             faults: Vec::new(),
+            repairs: Vec::new(),
             excused: Vec::new(),
             has_settled: true,
             has_endless_loop: false,
@@ -349,12 +352,12 @@ impl BusyBranch<'_> {
     /// failure has hit are spared.
     fn decide_failure(&mut self) -> Option<Mishap> {
         let swarm = self.branch.run.swarm();
-        let in_outage = match self.operation {
-            Some(operation) if operation.kind == OperationKind::Outage => {
-                NodeTerm::select(&operation.subject, swarm)
+        let mut in_outage = FlatSet::new();
+        for part in self.operation.into_iter().flat_map(Operation::parts) {
+            if part.kind == OperationKind::Outage {
+                in_outage.extend(NodeTerm::select(&part.subject, swarm));
             }
-            _ => FlatSet::new(),
-        };
+        }
         let is_free =
             |node: &Node| !self.struck.contains(&node.id) && !in_outage.contains(&node.id);
 
@@ -422,6 +425,7 @@ impl BusyBranch<'_> {
         self.branch
             .run
             .add_steps(injected.fault.steps().collect(), None);
+        self.branch.repairs.extend(injected.fault.repaired_at());
         self.branch.faults.push(injected);
 
         let awaits_fault = self.awaits_fault();
@@ -608,5 +612,9 @@ impl SwarmOperator for BusyBranch<'_> {
 
     fn rest(&mut self) {
         self.mark_idle_state();
+    }
+
+    fn note_repair(&mut self) {
+        self.branch.repairs.push(self.branch.run.moment().time);
     }
 }

@@ -2,11 +2,10 @@
 
 use super::lasting::LastingTargets;
 use super::left_out::{OmissionReason, OmittedOperation};
+use super::{overlaps, scaling};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, quoted_list};
-use crate::run::scenario::{
-    Claim, Operation, OperationFilter, OperationKind, ParsedScenario, Scenario, When,
-};
+use crate::run::scenario::{Operation, OperationFilter, OperationKind, ParsedScenario, Scenario};
 use crate::state::model::{Availability, Node, NodeRole, Service, ServiceMode};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
@@ -132,6 +131,7 @@ pub(super) fn operations_with(
             check_subject(swarm, scenario, operation)
         }
     })?;
+    overlaps::add(&mut operations, swarm, filter)?;
     operations.order_by_key(|it| it.kind);
     Ok(candidates.narrowed(operations, filter))
 }
@@ -178,7 +178,8 @@ fn add_on_services(candidates: &mut DerivedOperations, swarm: &Swarm, scenario: 
                 .extend([Operation::update(name), Operation::rollback(name)]);
         }
         if count > Some(0) {
-            let obstacle = obstacle_to_second_replica(service, scenario, OperationKind::Scale);
+            let obstacle = obstacle_to_second_replica(service)
+                .or_else(|| obstacle_to_doubling(swarm, scenario, service));
             candidates.add(Operation::scale(name), obstacle);
         }
     }
@@ -190,7 +191,7 @@ fn add_permanent(candidates: &mut DerivedOperations, swarm: &Swarm, scenario: &P
 
     for service in swarm.kernel.store.services() {
         if replicas(service) > Some(0) {
-            let obstacle = obstacle_to_second_replica(service, scenario, OperationKind::Grow)
+            let obstacle = obstacle_to_second_replica(service)
                 .or_else(|| targets.obstacle_to_growth(service.name()));
             candidates.add(Operation::grow(service.name()), obstacle);
         }
@@ -206,40 +207,22 @@ fn add_permanent(candidates: &mut DerivedOperations, swarm: &Swarm, scenario: &P
     }
 }
 
-/// Returns why an operation of this kind must not give a service with one replica another.
-fn obstacle_to_second_replica(
-    service: &Service,
-    scenario: &ParsedScenario,
-    kind: OperationKind,
-) -> Option<OmissionReason> {
-    if replicas(service) != Some(1) {
-        None
-    } else if !service.spec.task.container.mounts.is_empty() {
-        Some(OmissionReason::SingleWithMount)
-    } else if !scenario.operations.names_kind(kind) && must_be_single(scenario, service.name()) {
-        Some(OmissionReason::Expectation)
-    } else {
-        None
-    }
+/// Returns why a service with one replica must not get another.
+fn obstacle_to_second_replica(service: &Service) -> Option<OmissionReason> {
+    let has_mount = !service.spec.task.container.mounts.is_empty();
+    (replicas(service) == Some(1) && has_mount).then_some(OmissionReason::SingleWithMount)
 }
 
-/// Whether the scenario expects that a service never has two tasks. By default, it then gets no
-/// `scale` and no `grow`.
-fn must_be_single(scenario: &Scenario, service: &str) -> bool {
-    scenario
-        .expectations
-        .iter()
-        .filter(|expectation| matches!(expectation.when, When::Always { .. }))
-        .any(|expectation| match expectation.claim.strict() {
-            Claim::Service(claim) if claim.service == service && claim.node.is_none() => {
-                let counts = [claim.serving, claim.running, claim.desired];
-                counts
-                    .iter()
-                    .flatten()
-                    .any(|count| count.holds(1) && !count.holds(2))
-            }
-            _ => false,
-        })
+/// Returns why a service gets no `scale`. A user who names that kind wants to know whether it
+/// contradicts an expectation.
+fn obstacle_to_doubling(
+    swarm: &Swarm,
+    scenario: &ParsedScenario,
+    service: &Service,
+) -> Option<OmissionReason> {
+    let is_named = scenario.operations.names_kind(OperationKind::Scale);
+    let is_left_out = !is_named && scaling::contradicts_expectation(swarm, scenario, service);
+    is_left_out.then_some(OmissionReason::Expectation)
 }
 
 /// Checks that the node, label or service of an operation exists and suits it. The error says why
@@ -255,6 +238,13 @@ pub(crate) fn check_subject(
     let (noun, names): (_, Vec<&str>) = match operation.kind {
         // The subject of `run` is a command line, which can be anything.
         OperationKind::Run => return Ok(()),
+        OperationKind::Overlap => {
+            let parts = Operation::parse_parts(subject)?;
+            for part in &parts {
+                check_subject(swarm, scenario, part)?;
+            }
+            return overlaps::check_parts(swarm, &parts);
+        }
         OperationKind::Maintain
         | OperationKind::Outage
         | OperationKind::Drain

@@ -15,10 +15,10 @@ use crate::state::chance::Tape;
 use crate::state::message::listed;
 use crate::state::model::{Availability, Node, PublishMode, Service};
 use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::explore::requirements::focus::eligible_nodes;
 use crate::tools::explore::requirements::requirement::{
     MonitoredRequirement, Requirement, is_lasting,
 };
-use crate::tools::explore::requirements::unrelated::eligible_nodes;
 use crate::tools::explore::scheduler::draws::DrawQueue;
 
 /// A `grow` or `drain` is tried in one draw for so many repetitions that measure odds.
@@ -190,7 +190,7 @@ impl<'s> ServiceCapacity<'s> {
 }
 
 /// Returns how many tasks of a service a node could take if it had no others.
-fn room(node: &Node, service: &Service) -> u64 {
+pub(super) fn room(node: &Node, service: &Service) -> u64 {
     let mut ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);
     let has_host_port =
         ports.any(|port| port.publish_mode == PublishMode::Host && port.published_port != 0);

@@ -113,5 +113,6 @@ const fn needed_subject(kind: OperationKind) -> &'static str {
         OperationKind::Scale | OperationKind::Grow => "replicated service with a replica",
         OperationKind::Join => "machine with `joined: false`",
         OperationKind::Run => "command",
+        OperationKind::Overlap => "pair of outages or maintenances that `failures_at_once` allows",
     }
 }

@@ -3,8 +3,9 @@
 //! Swarm never moves a task back, so a cluster that survives every failure today may not after a
 //! node was drained.
 
-// `derive` and `lasting` list the possible operations, and `perform` applies one to a `branch`,
-// which is a copy of the cluster. `set_up` plays up to the first operation. `space` holds the
+// `derive` lists the possible operations, with `lasting`, `scaling` and `overlaps`. `perform`
+// applies one to a `branch`, which is a copy of the cluster.
+// `set_up` plays up to the first operation. `space` holds the
 // operations and the requirements, which `best_start` tightens. `tree` lists the runs, and uses
 // `state` to skip known states. `lanes` ranks them for the scheduler, and `random_runs` adds the
 // random ones. `play` simulates one run under each choice, `batch` drives all runs, and `runner`
@@ -18,10 +19,12 @@ pub(crate) mod effects;
 pub(crate) mod lanes;
 pub(crate) mod lasting;
 pub(crate) mod left_out;
+mod overlaps;
 pub(crate) mod perform;
 pub(crate) mod play;
 pub(crate) mod random_runs;
 pub(crate) mod runner;
+mod scaling;
 mod set_up;
 pub(crate) mod space;
 pub(crate) mod state;
@@ -79,6 +82,18 @@ pub struct SequenceSearch {
     /// The limits on the work and memory of each sequence.
     #[serde(skip)]
     pub budget: Budget,
+    /// Set if the search is a part of a property test. It then also requires that the updates which
+    /// it starts finish.
+    #[serde(skip)]
+    pub(crate) property_reach: Option<PropertyReach>,
+}
+
+/// The operations that one search of a property test tries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PropertyReach {
+    /// Those on the services that the properties name, on their rivals and nodes, and on managers.
+    Focus,
+    All,
 }
 
 impl SequenceSearch {
@@ -100,6 +115,7 @@ impl SequenceSearch {
             kinds: Vec::new(),
             tries_remedies: true,
             budget: Budget::RUN,
+            property_reach: None,
         }
     }
 

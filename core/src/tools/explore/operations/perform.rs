@@ -35,6 +35,7 @@ pub(crate) fn perform(
             maintenance.drain(operator);
             has_settled = wait_halfway(operator, patience);
             maintenance.restore(operator, at + lasting_ns);
+            operator.note_repair();
         }
         OperationKind::Drain => NodeTurn::of(swarm, &subject).drain(operator),
         OperationKind::Outage => {
@@ -43,6 +44,7 @@ pub(crate) fn perform(
             operator.act_at(at, Action::Crash { node });
             let back_at = operator.next_moment().max(at + lasting_ns);
             operator.act_at(back_at, Action::Recover { node: subject });
+            operator.note_repair();
         }
         OperationKind::Partition => {
             lost_nodes.extend(nodes_named(swarm, &subject).map(|it| it.id));
@@ -53,6 +55,12 @@ pub(crate) fn perform(
             operator.act_at(at, cut);
             let back_at = operator.next_moment().max(at + lasting_ns);
             operator.act_at(back_at, Action::Heal);
+            operator.note_repair();
+        }
+        OperationKind::Overlap => {
+            let begun = begin_together(operator, &operation.parts());
+            lost_nodes.extend(begun.iter().flat_map(BegunPart::lost_nodes));
+            has_settled = end_in_turn(operator, &begun, lasting_ns, patience);
         }
         OperationKind::Update => operator.type_at(at, force_update),
         OperationKind::Rollback => {
@@ -74,6 +82,84 @@ pub(crate) fn perform(
     });
     // Check the nodes again after waiting, because with autolock a restarted manager stays locked.
     has_settled && are_back(operator.simulation())
+}
+
+/// A part of an overlap that has begun.
+enum BegunPart {
+    Maintenance(NodeTurn),
+    Outage { subject: String, nodes: Vec<NodeId> },
+}
+
+impl BegunPart {
+    fn lost_nodes(&self) -> &[NodeId] {
+        match self {
+            Self::Maintenance(_) => &[],
+            Self::Outage { nodes, .. } => nodes,
+        }
+    }
+}
+
+/// Drains the nodes of some operations, and cuts the power of the others in one moment.
+fn begin_together(operator: &mut dyn SwarmOperator, parts: &[Operation]) -> Vec<BegunPart> {
+    let swarm = operator.simulation().swarm();
+    let begun: Vec<BegunPart> = parts
+        .iter()
+        .map(|part| match part.kind {
+            OperationKind::Maintain => BegunPart::Maintenance(NodeTurn::of(swarm, &part.subject)),
+            _ => BegunPart::Outage {
+                subject: part.subject.clone(),
+                nodes: nodes_named(swarm, &part.subject).map(|it| it.id).collect(),
+            },
+        })
+        .collect();
+
+    // The drains come first, because an outage may take the managers that they need.
+    for part in &begun {
+        if let BegunPart::Maintenance(maintenance) = part {
+            maintenance.drain(operator);
+        }
+    }
+
+    let at = operator.next_moment();
+    for part in &begun {
+        if let BegunPart::Outage { subject, .. } = part {
+            let node = subject.clone();
+            operator.act_at(at, Action::Crash { node });
+        }
+    }
+    begun
+}
+
+/// Ends the first part after `lasting_ns`, and each other once the cluster has settled, so that
+/// the nodes which are back first get the waiting tasks. Returns false if it does not settle.
+fn end_in_turn(
+    operator: &mut dyn SwarmOperator,
+    begun: &[BegunPart],
+    lasting_ns: u64,
+    patience: &ConvergenceRule,
+) -> bool {
+    let earliest = operator.simulation().moment().time + lasting_ns;
+    let mut has_settled = true;
+    for (index, part) in begun.iter().enumerate() {
+        if let Some(previous) = begun[..index].last() {
+            // Without a leader, no node is back before the next manager is.
+            has_settled &= patience.settle(operator, &|run| {
+                let mut nodes = previous.lost_nodes().iter();
+                !run.swarm().has_leader() || nodes.all(|&node| is_back(run.swarm(), node))
+            });
+        }
+
+        let at = operator.next_moment().max(earliest);
+        match part {
+            BegunPart::Maintenance(maintenance) => maintenance.restore(operator, at),
+            BegunPart::Outage { subject, .. } => {
+                let node = subject.clone();
+                operator.act_at(at, Action::Recover { node });
+            }
+        }
+        operator.note_repair();
+    }
+    has_settled
 }
 
 /// Adds one replica if the operation is lasting. Otherwise doubles the replicas and scales back,

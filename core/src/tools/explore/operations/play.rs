@@ -63,6 +63,9 @@ pub struct SequenceResult {
     /// The tasks that an expectation has not counted in some run, because their node lacks a label.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) uncounted: BTreeSet<String>,
+    /// The indexes of the requirements that were false, within their tolerance, at a repair.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) awaited_repair: BTreeSet<usize>,
     /// The longest tolerated violation of each requirement.
     #[serde(default, skip_serializing_if = "PeakValues::is_empty")]
     pub(crate) tolerated_ns: PeakValues,
@@ -81,6 +84,10 @@ impl SequenceResult {
         self.tolerated_ns.merge(&branch.run.longest_tolerated_ns());
         self.task_counts.merge(&branch.run.most_limited_tasks());
         self.commands.merge(&branch.commands);
+        for &repaired_at in &branch.repairs {
+            self.awaited_repair
+                .extend(branch.run.tolerated_at(repaired_at));
+        }
     }
 }
 

@@ -80,11 +80,12 @@ impl RandomSequences {
 /// Whether a failure can meet an operation. An outage cannot take the power from a node that has
 /// lost it.
 fn can_coincide(operation: &Operation, failure: &Mishap) -> bool {
-    if operation.kind != OperationKind::Outage {
-        return true;
-    }
-    let involves_zone = operation.subject.contains('=') || failure.subject.contains('=');
-    !involves_zone && operation.subject != failure.subject
+    let parts = operation.parts();
+    let mut outages = parts.iter().filter(|it| it.kind == OperationKind::Outage);
+    outages.all(|outage| {
+        let involves_zone = outage.subject.contains('=') || failure.subject.contains('=');
+        !involves_zone && outage.subject != failure.subject
+    })
 }
 
 /// Places a failure at a random moment of one of `operation_count` operations. If that operation

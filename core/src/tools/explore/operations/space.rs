@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use super::SequenceSearch;
 use super::branch::{FaultSource, SequenceBranch, possible_failures};
 use super::derive::{self, DerivedOperations, PermanentOperations};
 use super::left_out::OmittedOperation;
@@ -10,6 +9,7 @@ use super::play::SequenceResult;
 use super::set_up::{
     SearchStart, SetUpAnalysis, SetUpPlayer, is_exempt, is_violated, untraced_options,
 };
+use super::{PropertyReach, SequenceSearch};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::node::proxy::ProxyRoutes;
@@ -19,8 +19,9 @@ use crate::run::report::verdict::{AssumptionKind, Verdict, never_placed};
 use crate::run::scenario::{Claim, Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::{Prepared, RunOptions};
 use crate::state::chance::{Explorer, Symmetry, Tape};
-use crate::swarm::Swarm;
+use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::explore::requirements::fault::Mishap;
+use crate::tools::explore::requirements::focus::PropertyFocus;
 use crate::tools::explore::requirements::requirement::{
     MonitoredRequirement, Requirement, updates_finish,
 };
@@ -78,6 +79,8 @@ pub(crate) struct SearchSpace {
     pub(crate) superseded: FlatMap<Operation, Vec<Claim>>,
     /// The forced update that a remedy under test adds after each maintenance, drain and outage.
     pub(crate) afterwards: Option<Operation>,
+    /// The services of the user's expectations that get no node, whatever the operation.
+    pub(crate) never_placed: Vec<String>,
     /// The verdict on the scenario without operations.
     pub(crate) baseline_verdict: Verdict,
     /// What is wrong without any operation; none if only the scenario's expectations count.
@@ -108,7 +111,7 @@ impl SearchSpace {
         // Find out what can happen to the initial cluster.
         let swarm = start.branch.run.swarm();
         let DerivedOperations {
-            operations,
+            mut operations,
             omitted,
         } = operations_to_try(&start, &user_scenario)?;
         let zones = zone_labels(swarm, &start.scenario);
@@ -118,11 +121,10 @@ impl SearchSpace {
         };
 
         // Find out what the search can postpone as unrelated, or skip as interchangeable.
-        let unrelated = if search.only_expected {
-            Unrelated::of(swarm, &start.requirements)
-        } else {
-            Unrelated::default()
-        };
+        let unrelated = find_unrelated(swarm, &start, &user_scenario, &search);
+        if search.property_reach == Some(PropertyReach::Focus) {
+            operations.retain(|operation| !unrelated.includes_operation(operation));
+        }
         let enumerates_choices = symmetry::enumerates_choices(scenario, options, search.seed_count);
         let symmetry = enumerates_choices.then(|| {
             let numbered = numbered_services(&start, &operations, &search);
@@ -159,6 +161,7 @@ impl SearchSpace {
             symmetry,
             may_start_better: false,
             superseded: FlatMap::new(),
+            never_placed: Vec::new(),
             is_traced: false,
             afterwards: None,
         };
@@ -231,6 +234,7 @@ impl SearchSpace {
 
         self.baseline_verdict
             .note_never_placed(&start.run, &unplaced);
+        self.never_placed = unplaced.iter().map(|it| it.name().to_owned()).collect();
     }
 
     /// Requires the updates of each running service to finish, if a step or an operation can start
@@ -246,8 +250,21 @@ impl SearchSpace {
             }
         }
 
+        if self.search.property_reach.is_some() {
+            added.extend(self.updated_services(start.run.swarm()).map(updates_finish));
+        }
+
         added.retain(|monitored| monitored.cost(0, &start.run).is_none());
         self.requirements.extend(added);
+    }
+
+    /// Returns the services that have all their tasks, and that an `update` or a `rollback` names.
+    fn updated_services<'s>(&'s self, swarm: &'s Swarm) -> impl Iterator<Item = &'s str> {
+        let services = swarm.kernel.store.services();
+        services
+            .filter(|service| ServiceStatus::of(swarm, service).is_converged())
+            .map(|service| service.name())
+            .filter(|name| self.operations.iter().any(|it| it.is_update_of(name)))
     }
 
     /// Whether the set-up has updated a service, or an operation may do so.
@@ -257,13 +274,8 @@ impl SearchSpace {
             return true;
         }
 
-        self.operations
-            .iter()
-            .any(|operation| match operation.kind {
-                OperationKind::Update | OperationKind::Rollback => operation.subject == service,
-                OperationKind::Run => true,
-                _ => false,
-            })
+        let mut operations = self.operations.iter();
+        operations.any(|it| it.kind == OperationKind::Run || it.is_update_of(service))
     }
 
     /// Whether the other sequences of the same length are skipped once every requirement is broken.
@@ -429,8 +441,7 @@ impl SearchSpace {
     }
 
     /// Whether a built-in requirement is lifted: its service has lost a task on a healthy node,
-    /// only a wait for a network breaks it, or it must not run twice and the branch has scaled it
-    /// up.
+    /// only a wait for a network breaks it, or the operations of the branch are meant to break it.
     pub(crate) fn is_waived(
         &self,
         monitored: &MonitoredRequirement,
@@ -440,14 +451,18 @@ impl SearchSpace {
             return true;
         }
 
-        let Requirement::Alone { service } = &monitored.requirement else {
-            return false;
-        };
         let mut done = branch.done.iter().map(|&it| &self.operations[it]);
-        done.any(|operation| {
-            matches!(operation.kind, OperationKind::Scale | OperationKind::Grow)
-                && operation.subject == *service
-        })
+        match &monitored.requirement {
+            Requirement::Alone { service } => done.any(|operation| {
+                matches!(operation.kind, OperationKind::Scale | OperationKind::Grow)
+                    && operation.subject == *service
+            }),
+            // In a property test, the update that a command starts may be meant to roll back.
+            Requirement::Updated { service } if self.search.property_reach.is_some() => done
+                .rfind(|it| it.kind == OperationKind::Run || it.is_update_of(service))
+                .is_some_and(|last| last.kind == OperationKind::Run),
+            _ => false,
+        }
     }
 
     /// A sequence in words: `maintain w1, outage w2`.
@@ -495,6 +510,23 @@ fn operations_to_try(
         &scenario,
         PermanentOperations::Included,
     )
+}
+
+/// Returns the services and workers that get the runs of a search last.
+fn find_unrelated(
+    swarm: &Swarm,
+    start: &SearchStart,
+    user_scenario: &ParsedScenario,
+    search: &SequenceSearch,
+) -> Unrelated {
+    if search.property_reach.is_some() {
+        let focus = PropertyFocus::of(swarm, &user_scenario.expectations);
+        focus.map_or_else(Unrelated::default, |it| Unrelated::outside(swarm, &it))
+    } else if search.only_expected {
+        Unrelated::of(swarm, &start.requirements)
+    } else {
+        Unrelated::default()
+    }
 }
 
 /// Returns the labels whose nodes can fail together.

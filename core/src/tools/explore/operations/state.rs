@@ -140,8 +140,8 @@ impl SearchSpace {
         }
     }
 
-    /// Returns for each operation the index of the first equivalent one, which has the same kind
-    /// and an interchangeable node.
+    /// Returns for each operation the index of the first equivalent one, which does the same to
+    /// interchangeable nodes.
     pub(crate) fn representatives(
         &self,
         swarm: &Swarm,
@@ -155,8 +155,13 @@ impl SearchSpace {
         let mut firsts = FlatMap::new();
         let mut representatives = Vec::with_capacity(self.operations.len());
         for (index, operation) in self.operations.iter().enumerate() {
-            representatives.push(match target_node_digest(operation, swarm, digest) {
-                Some(node) => *firsts.entry((operation.kind, node)).or_insert(index),
+            let targets: Option<Vec<_>> = operation
+                .parts()
+                .iter()
+                .map(|part| Some((part.kind, target_node_digest(part, swarm, digest)?)))
+                .collect();
+            representatives.push(match targets {
+                Some(targets) => *firsts.entry(targets).or_insert(index),
                 None => index,
             });
         }

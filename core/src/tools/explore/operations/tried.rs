@@ -41,15 +41,20 @@ impl TriedOperations {
     pub fn count(&self, kind: OperationKind) -> usize {
         self.counts.get(kind.as_str()).copied().unwrap_or(0)
     }
+
+    /// Counts each kind in words, as in `3 drains` and `2 updates`.
+    pub(crate) fn counted_kinds(&self) -> Vec<String> {
+        OperationKind::ALL
+            .into_iter()
+            .filter(|&kind| self.count(kind) > 0)
+            .map(|kind| counted(grouped(self.count(kind) as u64), noun(kind)))
+            .collect()
+    }
 }
 
 impl fmt::Display for TriedOperations {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let parts: Vec<String> = OperationKind::ALL
-            .into_iter()
-            .filter(|&kind| self.count(kind) > 0)
-            .map(|kind| counted(self.count(kind), noun(kind)))
-            .collect();
+        let parts = self.counted_kinds();
         if parts.is_empty() {
             return f.write_str("no operation");
         }

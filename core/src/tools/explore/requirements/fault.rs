@@ -75,6 +75,11 @@ impl Case {
 }
 
 impl TimedFault {
+    /// Returns when the fault is reverted. None for the failure of a task, which needs no repair.
+    pub(crate) fn repaired_at(&self) -> Option<SimTime> {
+        (self.mishap.kind.target() != Target::Task).then_some(self.until_ns)
+    }
+
     /// The steps of a scenario that inject the fault and revert it.
     pub fn steps(&self) -> impl Iterator<Item = Step> {
         let Mishap { kind, subject } = &self.mishap;

@@ -2,13 +2,15 @@
 //!
 //! `baseline` plays that run. It gives the built-in `requirement`s, and the `moments` at which a
 //! `fault` is worth trying. `symmetry` finds the nodes that can stand for each other, and
-//! `unrelated` those that concern no requirement. `rating` turns what the runs have shown into
-//! findings, and `coverage` says what the directed runs have left out.
+//! `unrelated` those that concern no requirement. `focus` has the few services and nodes that a
+//! property test tries first. `rating` turns what the runs have shown into findings, and `coverage`
+//! and `tolerance` say what the runs have left out.
 
 pub(crate) mod as_written;
 pub(crate) mod baseline;
 pub(crate) mod coverage;
 pub(crate) mod fault;
+pub(crate) mod focus;
 pub(crate) mod moments;
 pub(crate) mod network_waits;
 pub(crate) mod rating;
@@ -16,4 +18,5 @@ pub(crate) mod requirement;
 pub(crate) mod restart_loops;
 pub(crate) mod slow_nodes;
 pub(crate) mod symmetry;
+pub(crate) mod tolerance;
 pub(crate) mod unrelated;

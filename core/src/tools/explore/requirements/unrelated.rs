@@ -4,13 +4,13 @@
 //! still has to try all.
 
 use super::fault::{Mishap, Target};
+use super::focus::{PropertyFocus, eligible_nodes};
 use super::requirement::MonitoredRequirement;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::NodeId;
-use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::run::scenario::Operation;
 use crate::state::facts::digest_all;
-use crate::state::model::{Availability, Node, NodeRole, Service, TaskName};
+use crate::state::model::{Availability, NodeRole, TaskName};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::live_nodes;
 
@@ -31,15 +31,6 @@ pub(crate) struct PlacementDigests {
     pub(crate) related: u64,
     /// The hash for the services that a requirement names.
     pub(crate) named: u64,
-}
-
-/// Returns the active nodes that meet the constraints of a service.
-pub(crate) fn eligible_nodes<'s>(swarm: &'s Swarm, service: &Service) -> Vec<&'s Node> {
-    let constraints = parse_constraints(&service.spec.task.placement.constraints);
-    let active = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Active);
-    active
-        .filter(|it| node_meets(&constraints, it, &swarm.kernel.ids))
-        .collect()
 }
 
 /// Returns the services that the requirements name. None unless there are requirements, and each is
@@ -116,6 +107,18 @@ impl Unrelated {
         }
     }
 
+    /// Returns all services and workers outside the focus of a property test. Those services may
+    /// still sway a tie, by the number of tasks on a node.
+    pub(crate) fn outside(swarm: &Swarm, focus: &PropertyFocus) -> Self {
+        let services = swarm.kernel.store.services().map(|it| it.name());
+        let others = services.filter(|name| !focus.has_service(name));
+        Self {
+            services: others.map(str::to_owned).collect(),
+            workers: active_workers_except(swarm, &focus.nodes),
+            neighbours: focus.rivals.clone(),
+        }
+    }
+
     pub(crate) fn placements(&self, swarm: &Swarm) -> PlacementDigests {
         let related = self.placement(swarm, &FlatSet::new());
         let named = if self.neighbours.is_empty() {
@@ -159,11 +162,14 @@ impl Unrelated {
     }
 
     pub(crate) fn includes_operation(&self, operation: &Operation) -> bool {
-        let names = if operation.is_on_nodes() {
-            &self.workers
-        } else {
-            &self.services
-        };
-        names.contains(&operation.subject)
+        // An overlap with an unrelated part adds nothing to one without it.
+        operation.parts().iter().any(|part| {
+            let names = if part.is_on_nodes() {
+                &self.workers
+            } else {
+                &self.services
+            };
+            names.contains(&part.subject)
+        })
     }
 }

@@ -28,6 +28,7 @@ use crate::tools::explore::requirements::coverage::{self, SearchEvidence};
 use crate::tools::explore::requirements::fault::{Case, Kind, Mishap, Target};
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
+use crate::tools::explore::requirements::tolerance::{self, UntestedTolerance};
 
 /// The version of the JSON format of [`Findings`].
 pub const SCHEMA_VERSION: u32 = 1;
@@ -40,6 +41,7 @@ pub(crate) const ZONE_BOUND: &str = " The nodes of a zone fail and come back at 
 /// The result of a search.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[must_use = "a search does not fail by itself, so assert `hold()`"]
 pub struct Findings {
     /// The version of this format.
     pub schema_version: u32,
@@ -405,6 +407,15 @@ fn note_untested_requirements(
         let unobserved = results.iter().filter(|it| it.findings.is_none());
         rating::note_unobserved(verdict, unobserved.count());
     }
+
+    let is_unbroken = |&index: &usize| requirements.get(index).is_some_and(|it| it.broken == 0);
+    let awaited_repair = results.iter().flat_map(|it| &it.awaited_repair).copied();
+    let untested = UntestedTolerance::list(
+        &check.requirements,
+        awaited_repair.filter(is_unbroken),
+        check.search.lasting_ns,
+    );
+    tolerance::note_untested(verdict, &untested);
 
     for (monitored, finding) in check.requirements.iter().zip(requirements) {
         if !finding.is_tested {

@@ -10,7 +10,7 @@ use crate::tools::explore::operations::space::SearchSpace;
 const SHOWN_COUNT_MAX: usize = 3;
 
 /// Returns a sentence for each thing that weakens a pass with these results.
-pub(super) fn describe(space: &SearchSpace, results: &[SequenceResult]) -> Vec<String> {
+pub(crate) fn describe(space: &SearchSpace, results: &[SequenceResult]) -> Vec<String> {
     let mut tolerated = Vec::new();
     let mut unreachable = Vec::new();
     for (index, monitored) in space.requirements.iter().enumerate() {

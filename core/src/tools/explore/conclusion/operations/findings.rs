@@ -30,6 +30,7 @@ use crate::tools::explore::operations::tried::TriedOperations;
 use crate::tools::explore::requirements::coverage::{self, CoverageGap, SearchEvidence};
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
+use crate::tools::explore::requirements::tolerance::{self, UntestedTolerance};
 use crate::tools::explore::scheduler::GoOn;
 
 /// About so many random runs are candidates for a likelier counterexample.
@@ -39,6 +40,7 @@ const RANDOM_ALTERNATIVE_COUNT: usize = 10_000;
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
+#[must_use = "a search does not fail by itself, so assert `hold()`"]
 pub struct SequenceFindings {
     /// The version of this format.
     pub schema_version: u32,
@@ -403,6 +405,7 @@ impl SequenceBatch {
         let mut verdict = self.space.baseline_verdict.clone();
         self.rate_violations(&mut verdict, requirements, &played.origins);
         self.note_gaps(&mut verdict, requirements, played);
+        tolerance::note_untested(&mut verdict, &self.untested_tolerances(played.results));
         self.note_spare_node(&mut verdict, requirements);
         verdict.note_uncounted_tasks(played.results.iter().flat_map(|it| &it.uncounted));
 
@@ -414,7 +417,12 @@ impl SequenceBatch {
             evidence_by_requirement,
         );
 
-        self.note_irregular_runs(&mut verdict, played.results);
+        if played.results.iter().any(|it| it.has_bystander) {
+            verdict.assume_in_general(AssumptionKind::Straggler);
+        }
+        verdict
+            .cut_short
+            .extend(self.irregular_runs(played.results));
         verdict
     }
 
@@ -514,17 +522,22 @@ impl SequenceBatch {
         (requirements, evidence_list)
     }
 
-    /// Notes in the verdict the runs in which a worker lost its manager, or an operation did not go
-    /// as planned.
-    fn note_irregular_runs(&self, verdict: &mut Verdict, results: &[SequenceResult]) {
-        if results.iter().any(|it| it.has_bystander) {
-            verdict.assume_in_general(AssumptionKind::Straggler);
-        }
+    /// Returns the unbroken expectations whose tolerance has outlasted a failure.
+    pub(crate) fn untested_tolerances(&self, results: &[SequenceResult]) -> Vec<UntestedTolerance> {
+        let broken: FlatSet<usize> = results.iter().flat_map(|it| &it.broken).copied().collect();
+        let awaited_repair = results.iter().flat_map(|it| &it.awaited_repair).copied();
+        UntestedTolerance::list(
+            &self.space.requirements,
+            awaited_repair.filter(|index| !broken.contains(index)),
+            self.space.search.lasting_ns,
+        )
+    }
 
+    /// Describes the runs in which an operation did not go as planned.
+    pub(crate) fn irregular_runs(&self, results: &[SequenceResult]) -> Vec<String> {
+        let mut notes = Vec::new();
         let mut note = |what: &str, applies_to: fn(&SequenceResult) -> bool| {
-            verdict
-                .cut_short
-                .extend(self.describe_runs(results, what, applies_to));
+            notes.extend(self.describe_runs(results, what, applies_to));
         };
         note(
             "the cluster stayed busy or a node did not come back",
@@ -536,6 +549,7 @@ impl SequenceBatch {
             |result| result.has_endless_loop,
         );
         note("docker refused a command", |result| result.is_refused);
+        notes
     }
 
     /// Says in how many runs `what` happened, and names the first. None if it happened in none.

@@ -164,7 +164,7 @@ impl<'s> CounterexampleFinder<'s> {
             let operations = run.operations();
             if draws_left == 0
                 || alternatives.len() == count_max
-                || operations.len() > first.played.len()
+                || operations.len() > first.operations().count()
             {
                 break;
             }

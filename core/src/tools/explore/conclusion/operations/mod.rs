@@ -1,10 +1,11 @@
 //! The findings of `check --depth`: for each requirement, the shortest sequence of operations that
 //! breaks it.
 
-mod caveats;
+pub(crate) mod caveats;
 pub(crate) mod counterexample;
 pub(crate) mod document;
 pub(crate) mod findings;
+pub(crate) mod first_violation;
 pub(crate) mod likeliest;
 pub(crate) mod remedy;
 pub(crate) mod view;

@@ -1,0 +1,80 @@
+//! The settings with which a lab chooses its operations, and how hard they strike.
+
+use std::num::NonZeroUsize;
+use std::time::Duration;
+
+use super::session::nanoseconds;
+use super::{Error, Lab, Operation};
+use crate::base::time::{DAY, MINUTE};
+
+/// How long a node is away, unless a lab or a search says otherwise.
+pub(super) const LASTING_NS: u64 = MINUTE;
+/// With longer failures, a counterexample could have times that no scenario file can state.
+pub(super) const LASTING_MAX_NS: u64 = 30 * DAY;
+
+impl Lab {
+    /// Restricts [`assert_holds`](Self::assert_holds), [`search`](Self::search) and the proptest
+    /// strategies to these operations, as in
+    /// `lab.only([Operation::update("web"), "maintain".parse().unwrap()])`. A kind without a
+    /// subject stands for all of its kind, whatever the properties say, except those that
+    /// [the specs rule out](Self::left_out).
+    #[must_use]
+    pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
+        let excepted = self.excepted.clone();
+        self.edited(|scenario| {
+            scenario.operations.set_only(operations);
+            scenario.operations.add_exceptions(excepted);
+        })
+    }
+
+    /// Leaves these operations out, as in `lab.except([Operation::outage("db-node")])`, and every
+    /// overlap with one of them. A kind without a subject stands for all of its kind.
+    #[must_use]
+    pub fn except(mut self, operations: impl IntoIterator<Item = Operation>) -> Self {
+        let operations: Vec<Operation> = operations.into_iter().collect();
+        self.excepted.extend_from_slice(&operations);
+        self.edited(|scenario| scenario.operations.add_exceptions(operations))
+    }
+
+    /// Sets how long a node is drained, down or cut off, up to 30 days. Without it, that is a
+    /// minute, and [`assert_holds`](Self::assert_holds) also tries failures that outlast every
+    /// [tolerance](super::Property::tolerate).
+    ///
+    /// [`check`](Self::check) and [`search`](Self::search) take it in place of their default.
+    #[must_use]
+    pub fn lasting(mut self, duration: Duration) -> Self {
+        let lasting_ns = nanoseconds(duration);
+        if lasting_ns > LASTING_MAX_NS {
+            return self.refused(format!(
+                "`lasting` may be 30 days at most, found {duration:?}"
+            ));
+        }
+        self.lasting_ns = Some(lasting_ns);
+        self
+    }
+
+    /// Lets up to `count` nodes or zones be away at the same time, for an outage or a maintenance.
+    /// They go together, and come back one after the other. Without it, each is back before the
+    /// next one goes.
+    #[must_use]
+    pub fn failures_at_once(self, count: usize) -> Self {
+        match NonZeroUsize::new(count) {
+            Some(count) => self.edited(|scenario| scenario.operations.set_at_once(count)),
+            None => self.refused("`failures_at_once` has to be at least 1, found 0".to_owned()),
+        }
+    }
+
+    /// Returns a lab whose calls fail with this error, unless it has an earlier one.
+    pub(super) fn refused(mut self, why: String) -> Self {
+        self.scenario = self.scenario.and(Err(Error::Scenario(why)));
+        self
+    }
+
+    /// Returns how long the failures of a search last that asks for `asked_ns`.
+    pub(super) fn lasting_for_search_ns(&self, asked_ns: u64) -> u64 {
+        match self.lasting_ns {
+            Some(lasting_ns) if asked_ns == LASTING_NS => lasting_ns,
+            _ => asked_ns,
+        }
+    }
+}

@@ -1,0 +1,220 @@
+//! What a property test has tried without breaking anything.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::{Assumption, Operation, OperationKind, TriedOperations};
+use crate::base::collections::{BTreeSet, FlatSet};
+use crate::base::plural::counted;
+use crate::base::units::Duration;
+use crate::run::report::certainty::grouped;
+use crate::run::report::verdict::brief::named;
+use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::tools::explore::conclusion::operations::caveats;
+use crate::tools::explore::operations::batch::SequenceBatch;
+use crate::tools::explore::operations::derive::sequence_count;
+use crate::tools::explore::operations::left_out;
+use crate::tools::explore::operations::play::SequenceResult;
+use crate::tools::explore::operations::space::SearchSpace;
+use crate::tools::explore::sequences::Coverage;
+
+/// What [`Lab::assert_holds`](super::Lab::assert_holds) has tried without breaking a property. It
+/// prints as one line, and a further one for each of its `notes`.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct PropertyPass {
+    /// How many of the sequences of up to two operations were played, or are equivalent to one that
+    /// was.
+    pub coverage: Coverage,
+    /// The number of longer sequences that were played, which are a sample.
+    pub longer_count: usize,
+    /// The different operations and sequences that were played.
+    pub tried: TriedOperations,
+    /// The number of runs in all. A run has one combination of ties and timing.
+    pub run_count: usize,
+    /// The times for which a node was away.
+    pub lasting_ns: Vec<u64>,
+    /// The operations that were not tried: whole kinds, and single ones with the reason.
+    pub left_out: Vec<String>,
+    /// Sentences that say where little was at stake, or what remains open.
+    pub notes: Vec<String>,
+    /// What the simulation has taken for granted.
+    pub assumed: Vec<Assumption>,
+}
+
+impl fmt::Display for PropertyPass {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "The properties held in {}", self.coverage)?;
+        if self.longer_count > 0 {
+            let longer = counted(grouped(self.longer_count as u64), "longer one");
+            write!(f, ", and in a sample of {longer}")?;
+        }
+
+        let kinds = named(&self.tried.counted_kinds());
+        let runs = counted(grouped(self.run_count as u64), "run");
+        write!(
+            f,
+            ". Tried: {kinds}, in {runs} that sample placements and timings"
+        )?;
+        if !self.lasting_ns.is_empty() {
+            let times = self.lasting_ns.iter().map(|&it| Duration(it).to_string());
+            let times: Vec<String> = times.collect();
+            write!(f, ", with nodes away for {}", times.join(" or "))?;
+        }
+        write!(f, ". Left out: {}.", self.left_out.join(", "))?;
+
+        for note in &self.notes {
+            write!(f, "\n{note}")?;
+        }
+        Ok(())
+    }
+}
+
+/// Adds up the searches of a property test.
+pub(super) struct PassTally {
+    /// All operations that the lab allows.
+    operations: Vec<Operation>,
+    durations_ns: Vec<u64>,
+    /// The best coverage of the short sequences that a search has had.
+    coverage: Coverage,
+    sequences: BTreeSet<Vec<Operation>>,
+    run_count: usize,
+    left_out: Vec<String>,
+    /// The sentences that say where little was at stake, or what remains open.
+    stakes: Vec<String>,
+    /// The runs that did not go as planned, in the first search that had any.
+    irregular_runs: Vec<String>,
+    /// Collects the assumptions.
+    verdict: Verdict,
+}
+
+impl PassTally {
+    /// `whole` is the search for the short sequences of all operations.
+    pub(super) fn new(whole: &SearchSpace, durations_ns: &[u64]) -> Self {
+        let depth = whole.search.depth;
+        Self {
+            operations: whole.operations.clone(),
+            durations_ns: durations_ns.to_vec(),
+            coverage: Coverage {
+                depth,
+                sequences: sequence_count(&whole.operations, depth),
+                covered: 0,
+                runs: 0,
+            },
+            sequences: BTreeSet::new(),
+            run_count: 0,
+            left_out: describe_left_out(whole),
+            stakes: Vec::new(),
+            irregular_runs: Vec::new(),
+            verdict: whole.baseline_verdict.clone(),
+        }
+    }
+
+    pub(super) const fn is_covered(&self) -> bool {
+        self.coverage.covered == self.coverage.sequences
+    }
+
+    /// Adds a search that has broken no requirement.
+    pub(super) fn add(&mut self, batch: &SequenceBatch, results: &[SequenceResult]) {
+        let space = &batch.space;
+        for (number, result) in results.iter().enumerate() {
+            let indexes = batch.run(number).operations().into_iter();
+            let sequence: Vec<_> = indexes.map(|it| space.operations[it].clone()).collect();
+            if !sequence.is_empty() {
+                self.sequences.insert(sequence);
+            }
+            self.run_count += result.draws;
+        }
+
+        let coverage = batch.tree.coverage(space, results);
+        if coverage.depth == self.coverage.depth && coverage.covered >= self.coverage.covered {
+            self.coverage.covered = coverage.covered;
+            self.coverage.runs = coverage.runs;
+        }
+
+        if self.irregular_runs.is_empty() {
+            self.irregular_runs = batch.irregular_runs(results);
+        }
+        self.verdict
+            .note_uncounted_tasks(results.iter().flat_map(|it| &it.uncounted));
+    }
+
+    /// Takes the notes on what was at stake from one search, in place of those of an earlier one.
+    pub(super) fn set_stakes(&mut self, batch: &SequenceBatch, results: &[SequenceResult]) {
+        self.stakes.clear();
+        for tolerance in batch.untested_tolerances(results) {
+            let setting = format!("a `lasting` of {}", Duration(tolerance.needed_ns));
+            self.stakes
+                .push(format!("Not known: {}.", tolerance.question(&setting)));
+        }
+        for monitored in &batch.space.untested {
+            let title = monitored.requirement.title();
+            self.stakes.push(format!(
+                "`{title}` ends before the first operation, and was not tested."
+            ));
+        }
+        self.stakes.extend(caveats::describe(&batch.space, results));
+    }
+
+    pub(super) fn finish(self) -> PropertyPass {
+        let mut notes = Vec::new();
+        if !self.is_covered() {
+            notes.push("Raise `runs` to cover the other sequences.".to_owned());
+        }
+        notes.extend(
+            self.irregular_runs
+                .iter()
+                .map(|it| format!("Not known: {it}.")),
+        );
+        for assumption in &self.verdict.assumed {
+            if assumption.is(AssumptionKind::Uncounted) || assumption.is(AssumptionKind::Zone) {
+                notes.push(format!("Assumed: {assumption}."));
+            }
+        }
+        notes.extend(self.stakes);
+
+        let played: FlatSet<&Operation> = self.sequences.iter().flatten().collect();
+        let longer = self
+            .sequences
+            .iter()
+            .filter(|it| it.len() > self.coverage.depth);
+        let mut parts = self.operations.iter().flat_map(Operation::parts);
+        let has_absence = parts.any(|it| it.is_on_nodes() && !it.is_lasting());
+        PropertyPass {
+            coverage: self.coverage,
+            longer_count: longer.count(),
+            tried: TriedOperations::new(played.into_iter(), self.sequences.len()),
+            run_count: self.run_count,
+            lasting_ns: if has_absence {
+                self.durations_ns
+            } else {
+                Vec::new()
+            },
+            left_out: self.left_out,
+            notes,
+            assumed: self.verdict.assumed,
+        }
+    }
+}
+
+/// Names the kinds of operations that a search lacks, the single ones that it has to leave out, and
+/// the failures that are no operations.
+fn describe_left_out(space: &SearchSpace) -> Vec<String> {
+    let is_tried = |kind| space.operations.iter().any(|it| it.kind == kind);
+    let mut texts: Vec<String> = OperationKind::ALL
+        .into_iter()
+        .filter(|&kind| kind != OperationKind::Run && !is_tried(kind))
+        .map(|kind| kind.as_str().to_owned())
+        .collect();
+
+    let exceptions = space.scenario.operations.exceptions();
+    texts.extend(
+        exceptions
+            .filter(|it| is_tried(it.kind))
+            .map(|it| it.masked(&space.scenario.mask).to_string()),
+    );
+    texts.extend(left_out::describe(&space.omitted));
+    texts.push("hung engines and failing processes".to_owned());
+    texts
+}
