@@ -5,6 +5,7 @@ from ._check import Findings, Search, check
 from ._cluster import Machines, Node
 from ._experiment import Experiment, experiment
 from ._frames import Rows
+from ._holds import PropertyFailure, PropertyPass
 from ._lab import Lab, Report
 from ._property import Property
 from ._questions import Answer, maintain, plan, size
@@ -21,6 +22,7 @@ from .errors import (
     RunError,
     ScenarioError,
     SwarmlabError,
+    UntestedError,
     ViolationError,
 )
 
@@ -37,6 +39,8 @@ __all__ = [
     "NotConvergedError",
     "NotFoundError",
     "Property",
+    "PropertyFailure",
+    "PropertyPass",
     "RecordError",
     "Report",
     "Rows",
@@ -51,6 +55,7 @@ __all__ = [
     "SwarmlabError",
     "Sweep",
     "TaskPlacement",
+    "UntestedError",
     "ViolationError",
     "check",
     "experiment",

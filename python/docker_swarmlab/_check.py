@@ -10,7 +10,7 @@ from ._batch import Engine, Progress, Threads, collect
 from ._document import Document
 from ._frames import Column, Rows, Table, decode, decode_rows
 from ._lab import Lab
-from ._source import Duration, StrPath, check_count, written
+from ._source import Duration, StrPath, check_count
 from .results import Certainty, Fault, Problem, Violation
 
 
@@ -133,5 +133,5 @@ def check_on(
 
 
 def _batch(lab: Lab, search: Search, first_record: str) -> _native.Batch:
-    wanted = replace(search, lasting=written(search.lasting))
+    wanted = replace(search, lasting=lab._lasting_for_search(search.lasting))
     return _native.Batch.check(lab._core, wanted, first_record)

@@ -4,7 +4,7 @@ Hypothesis shrinks by changing the numbers that were drawn. So a number must mea
 when another one is gone, and what only some clusters have is drawn last.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from . import _native
@@ -18,8 +18,6 @@ Places = Sequence[str | None]
 _ZONES = ("a", "b", "c")
 _MEMORY = ("4GiB", "8GiB", "16GiB")
 _ON_NODES = ("outage", "maintain", "partition")
-# How much likelier each kind in `_ON_NODES` is than an operation on one service.
-_NODE_WEIGHT = 3
 
 
 class DrawnWorkers(list[Node]):
@@ -82,14 +80,14 @@ def _make_workers(draws: Sequence[_WorkerDraw], min_workers: int) -> DrawnWorker
     return workers
 
 
-def drawn_places(workers: object) -> Places:
+def _drawn_places(workers: object) -> Places:
     """The workers with their gaps, if `draw_cluster` has made them."""
     return workers.places if isinstance(workers, DrawnWorkers) else ()
 
 
 def places_of(lab: Lab, workers: object = None) -> Places:
     """The drawn workers with their gaps, and then the other machines of a lab."""
-    drawn = drawn_places(workers)
+    drawn = _drawn_places(workers)
     return [*drawn, *(name for name in lab._core.machines() if name not in drawn)]
 
 
@@ -103,21 +101,28 @@ def valid(drawn: Iterable[str], operations: Sequence[str]) -> list[str]:
 
 
 def draw_operations(
-    dice: Dice, operations: Sequence[str], places: Places, max_size: int, workers: Places
+    dice: Dice, weights: Mapping[str, int], places: Places, max_size: int
 ) -> list[str]:
-    """Up to `max_size` operations in a valid order. `workers` are likelier than other machines."""
+    """Up to `max_size` operations in a valid order. `weights` has the odds of each possible one."""
+    operations = list(weights)
     if not operations:
         return []
 
     rows = _operation_rows(operations, places)
-    machines = [place for place, name in enumerate(places) if name]
-    likely = machines + [place for place in machines if places[place] in workers] * 2
+    cells = {
+        operation: (row, place)
+        for row, entries in enumerate(rows)
+        for place, operation in enumerate(entries)
+    }
+
+    def pick() -> tuple[int, int]:
+        (likely,) = dice.random.choices(operations, list(weights.values()))
+        row, place = cells[likely]
+        return dice.below(len(rows), [row]), dice.below(len(places), [place])
 
     # Long sequences are likelier, because a sequence also tests each of its beginnings.
     length = dice.random.randint(dice.random.randint(0, max_size), max_size)
-    picks = dice.several(
-        max_size, length, lambda: (dice.below(len(rows)), dice.below(len(places), likely))
-    )
+    picks = dice.several(max_size, length, pick)
 
     drawn = (_first_allowed(rows[row], place, operations) for row, place in picks)
     return valid(drawn, operations)
@@ -130,13 +135,13 @@ def _operation_rows(operations: Sequence[str], places: Places) -> list[list[str]
     among `operations`. Any other operation is a row by itself.
     """
     node_rows = [[f"{kind} {name}" for name in places] for kind in _ON_NODES]
-    rows = [row for row in node_rows if set(row) & set(operations)] * _NODE_WEIGHT
+    rows = [row for row in node_rows if set(row) & set(operations)]
 
     others = [
         operation for operation in operations if not any(operation in row for row in node_rows)
     ]
-    # Zones come and go with their nodes, so the operations on them are last.
-    others.sort(key=lambda operation: operation.startswith(_ON_NODES))
+    # Zones and overlaps come and go with their nodes, so they are last.
+    others.sort(key=lambda operation: operation.startswith((*_ON_NODES, "overlap")))
     return rows + [[operation] for operation in others]
 
 

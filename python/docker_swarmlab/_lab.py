@@ -12,11 +12,12 @@ from . import _native, _statistics
 from ._cluster import Nodes, absent_drawn_labels, cluster_text
 from ._document import Document
 from ._frames import decode
+from ._holds import PropertyFailure, PropertyPass
 from ._property import Property
 from ._service import Service
 from ._session import Session
-from ._source import Duration, Source, StrPath, Value, read, written
-from .errors import RunError
+from ._source import Duration, Source, StrPath, Value, check_count, read, written
+from .errors import RunError, UntestedError, ViolationError
 from .results import Outcome
 
 
@@ -140,15 +141,75 @@ class Lab:
         """A lab that also expects these at every moment, once its steps have settled."""
         count = self._core.expectation_count()
         settling = (*self._source.settling, *range(count, count + len(properties)))
-        return self._with_text(self._core.extended(properties, (), None), settling)
+        return self._with_text(self._core.extended(properties, ()), settling)
 
     def at_end(self, *properties: Property) -> Self:
         """A lab that also expects these at the end of a run, and after each operation."""
-        return self._with_text(self._core.extended((), properties, None))
+        return self._with_text(self._core.extended((), properties))
 
     def only(self, *operations: str) -> Self:
         """A lab whose searches and strategies use only these: `"maintain"`, `"outage zone=a"`."""
-        return self._with_text(self._core.extended((), (), operations))
+        return self._with_text(self._core.with_operations(operations, self._source.excepted, None))
+
+    def except_(self, *operations: str) -> Self:
+        """A lab that leaves these out, and every overlap with one of them: `"outage db-node"`."""
+        lab = self._with_text(self._core.with_operations(None, operations, None))
+        excepted = (*self._source.excepted, *operations)
+        return lab._with_source(replace(lab._source, excepted=excepted))
+
+    def lasting(self, duration: Duration) -> Self:
+        """A lab whose nodes are drained, down or cut off for so long, up to 30 days.
+
+        Without it, that is a minute, and `assert_holds` also tries failures that outlast every
+        tolerance. `check` and `search` take it in place of their default.
+        """
+        return self._with_source(replace(self._source, lasting=written(duration)))
+
+    def failures_at_once(self, count: int) -> Self:
+        """A lab in which so many nodes or zones can be away, for an outage or a maintenance.
+
+        They go together, and come back one after the other.
+        """
+        check_count("failures_at_once", count)
+        return self._with_text(self._core.with_operations(None, (), count))
+
+    def runs(self, count: int) -> Self:
+        """A lab on which `assert_holds` spends so many runs for each sample. The default is 800.
+
+        To cover all sequences of two operations, it may take ten times as many.
+        """
+        check_count("runs", count)
+        return self._with_source(replace(self._source, runs=count))
+
+    def assert_holds(self) -> PropertyPass:
+        """Try to break the lab's properties with maintenance, outages, updates and rollbacks.
+
+        It plays all sequences of two operations and a sample of longer ones, and each update has
+        to finish. It raises `ViolationError` with a counterexample, or `UntestedError` for a test
+        that checks nothing. Otherwise it prints what it has tried and left out, and returns that.
+        """
+        # pytest leaves this frame out of the report of a failure.
+        __tracebackhide__ = True
+
+        result = self.check_holds()
+        if isinstance(result, PropertyFailure):
+            raise result.error.with_traceback(None)
+        print(result)
+        return result
+
+    def check_holds(self) -> PropertyPass | PropertyFailure:
+        """Like `assert_holds`, but it prints nothing, and returns a failure, which is false."""
+        try:
+            text, data = self._core.check_holds()
+        except (ViolationError, UntestedError) as error:
+            return PropertyFailure(error)
+        return decode(PropertyPass, {**json.loads(data), "text": text})
+
+    def _lasting_for_search(self, asked: Duration) -> str:
+        """How long the failures of a search last. The lab's time replaces the default."""
+        if asked == "1m" and self._source.lasting is not None:
+            return self._source.lasting
+        return written(asked)
 
     def choose(self, *choices: str) -> Self:
         """A lab with more `choices`, such as `"{choice: loss-noticed, of: w1, is: latest}"`.
@@ -215,7 +276,7 @@ class Lab:
         return report
 
     def start(self) -> Session:
-        """Start a session at the beginning of the scenario."""
+        """Start a session at the beginning. Its `settle`, `apply` and `verdict` judge properties."""
         return Session(self._core.start())
 
     def __getstate__(self) -> Source:

@@ -10,7 +10,7 @@ from ._batch import Engine, Progress, Threads, collect
 from ._frames import Rows, decode
 from ._lab import Lab
 from ._questions import Answer
-from ._source import Duration, StrPath, check_count, written
+from ._source import Duration, StrPath, check_count
 from .results import Counterexample, Coverage, TriedOperations
 
 
@@ -111,4 +111,5 @@ def search_on(
 
 
 def _batch(lab: Lab, limits: SequenceSearch) -> _native.Batch:
-    return _native.Batch.sequences(lab._core, replace(limits, lasting=written(limits.lasting)))
+    lasting = lab._lasting_for_search(limits.lasting)
+    return _native.Batch.sequences(lab._core, replace(limits, lasting=lasting))

@@ -27,11 +27,14 @@ class Session:
         return Output(*self._core.docker(line, on))
 
     def advance(self, duration: Duration) -> None:
-        """Advance the simulated time."""
+        """Advance the simulated time. It judges no property, unlike `settle`."""
         self._core.advance(written(duration))
 
     def converge(self) -> None:
-        """Advance until every service has all its tasks. Raises `NotConvergedError`."""
+        """Advance until every service has all its tasks. Raises `NotConvergedError`.
+
+        It returns even if a property has broken meanwhile. `settle` judges those.
+        """
         self._core.converge()
 
     def settle(self) -> None:
@@ -54,11 +57,18 @@ class Session:
         return self._core.running(service)
 
     def serving(self, service: str) -> int:
-        """The number of tasks of a service that really run and are healthy."""
+        """The number of tasks of a service that run and are healthy, even if they cannot answer.
+
+        Only `at_most` of `Property.serving` counts so. Ask `available` whether clients are served.
+        """
         return self._core.serving(service)
 
     def available(self, service: str) -> int:
-        """The number of tasks of a service that could answer a new connection."""
+        """The number of tasks of a service that could answer a new connection.
+
+        `at_least` of `Property.serving` counts so. Unlike `serving`, it leaves out tasks that are
+        warming up, have left the load balancer or are cut off.
+        """
         return self._core.available(service)
 
     def nodes(self) -> Rows[NodeSnapshot]:

@@ -31,6 +31,10 @@ class Source:
     """The indices of the expectations that `Lab.always` has added."""
     drawn_labels: tuple[str, ...] = ()
     """The keys of the labels that the strategy of the cluster draws."""
+    excepted: tuple[str, ...] = ()
+    """The operations that `Lab.except_` has named, which `Lab.only` must not forget."""
+    lasting: str | None = None
+    runs: int | None = None
 
 
 def written(value: Value) -> str:

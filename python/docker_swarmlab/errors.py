@@ -46,6 +46,10 @@ class RecordError(SwarmlabError):
     """A file to resume, or a worker's result, is not from this sweep or check."""
 
 
+class UntestedError(SwarmlabError, AssertionError):
+    """A property test would pass without checking what it is meant to. The text says why."""
+
+
 class ViolationError(SwarmlabError, AssertionError):
     """Operations have broken an invariant or an expectation. The text tells the story."""
 

@@ -434,12 +434,19 @@ class ClusterSnapshot:
     nodes: Rows[NodeSnapshot]
 
     def serving(self, service: str) -> int:
-        """The number of tasks of a service that really run and are healthy."""
+        """The number of tasks of a service that run and are healthy, even if they cannot answer.
+
+        Only `at_most` of `Property.serving` counts so. Ask `available` whether clients are served.
+        """
         self._require(service)
         return sum(node.serving.count(service) for node in self.nodes)
 
     def available(self, service: str) -> int:
-        """The number of tasks of a service that could answer a new connection."""
+        """The number of tasks of a service that could answer a new connection.
+
+        `at_least` of `Property.serving` counts so. Unlike `serving`, it leaves out tasks that are
+        warming up, have left the load balancer or are cut off.
+        """
         self._require(service)
         return sum(node.available.count(service) for node in self.nodes)
 

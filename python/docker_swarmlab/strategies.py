@@ -21,13 +21,7 @@ from hypothesis import strategies as st  # noqa: E402
 
 from ._choices import draw_choices  # noqa: E402
 from ._dice import Dice  # noqa: E402
-from ._draws import (  # noqa: E402
-    draw_cluster,
-    draw_operations,
-    drawn_places,
-    places_of,
-    valid,
-)
+from ._draws import draw_cluster, draw_operations, places_of, valid  # noqa: E402
 from ._left_out import LabCheck  # noqa: E402
 from ._placements import (  # noqa: E402
     DrawnOperation,
@@ -65,14 +59,19 @@ def sequences(lab: Lab, max_size: int = 3) -> st.SearchStrategy[list[str]]:
 
     `stories_on` draws ties, delays and races too.
     """
-    operations = lab.operations()
+    weights = dict(lab._core.weighted_operations())
     checker = LabCheck()
-    checker.check(lab, operations)
+    checker.check(lab, list(weights))
     if max_size > 0:
         checker.check_properties(lab)
 
-    drawn = st.lists(st.sampled_from(operations), max_size=max_size)
-    return drawn.map(lambda drawn: valid(drawn, operations))
+    places = places_of(lab)
+
+    @st.composite
+    def sequence(draw: st.DrawFn) -> list[str]:
+        return draw_operations(Dice(draw), weights, places, max_size)
+
+    return sequence()
 
 
 def choices(lab: Lab) -> st.SearchStrategy[list[str]]:
@@ -149,8 +148,8 @@ class Story:
 def _stories(
     lab: Lab, cluster: Machines, max_size: int, checker: LabCheck
 ) -> st.SearchStrategy[Story]:
-    operations = lab.operations()
-    left_out = checker.check(lab, operations)
+    weights = dict(lab._core.weighted_operations())
+    left_out = checker.check(lab, list(weights))
     if max_size > 0:
         checker.check_properties(lab)
 
@@ -163,9 +162,7 @@ def _stories(
             event("left out", left_out)
 
         dice = Dice(draw)
-        drawn = draw_operations(
-            dice, operations, places, max_size, drawn_places(cluster["workers"])
-        )
+        drawn = draw_operations(dice, weights, places, max_size)
         entries = draw_choices(dice, chance, places)
         return Story(drawn, cluster, lab.choose(*entries), entries)
 
@@ -176,6 +173,9 @@ def stories(
     clusters: st.SearchStrategy[Machines], lab_of: Callable[[Machines], Lab], max_size: int = 3
 ) -> st.SearchStrategy[Story]:
     """A cluster, the lab that `lab_of` makes of it, operations and `choices`. All of it shrinks.
+
+    The kind of an operation is drawn first, and then its subject. That is mostly a service that a
+    property names, one that competes with it, or one of their nodes.
 
     If the lab reserves resources, every third story is on the fullest of several clusters that
     have room for its tasks.

@@ -17,6 +17,7 @@ import_exception!(docker_swarmlab.errors, FaultError);
 import_exception!(docker_swarmlab.errors, NotConvergedError);
 import_exception!(docker_swarmlab.errors, NotFoundError);
 import_exception!(docker_swarmlab.errors, RecordError);
+import_exception!(docker_swarmlab.errors, UntestedError);
 import_exception!(docker_swarmlab.errors, ViolationError);
 
 pub(crate) fn of_lab(error: Error) -> PyErr {
@@ -27,6 +28,7 @@ pub(crate) fn of_lab(error: Error) -> PyErr {
         Error::Fault(_) => FaultError::new_err(text),
         Error::NotConverged(_) => NotConvergedError::new_err(text),
         Error::Unknown(_) => NotFoundError::new_err(text),
+        Error::Untested(_) => UntestedError::new_err(text),
         Error::Violated(story) => ViolationError::new_err((text, story.kept.to_yaml())),
         _ => SwarmlabError::new_err(text),
     }

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::OnceLock;
+use std::time::Duration;
 
 use pyo3::prelude::*;
 use serde::Deserialize;
@@ -39,6 +40,8 @@ struct Source {
     /// A multiple of the usual budget of a run.
     budget: u32,
     drawn_labels: Vec<String>,
+    lasting: Option<String>,
+    runs: Option<usize>,
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
@@ -48,6 +51,8 @@ pub(crate) struct Lab {
     pub(crate) scenario: ParsedScenario,
     pub(crate) budget: Budget,
     drawn_labels: Vec<String>,
+    lasting: Option<Duration>,
+    run_count: Option<usize>,
     loader: Option<Loader>,
     mask: OnceLock<ValueMask>,
     /// Warnings about the scenario; empty if there are none.
@@ -81,6 +86,12 @@ impl Lab {
             ..Options::default()
         };
 
+        let lasting_ns = source
+            .lasting
+            .as_deref()
+            .map(error::duration_ns)
+            .transpose()?;
+
         py.detach(|| {
             let (scenario, warnings) =
                 load_scenario(&text, &name, &settings, &source.files, loader.as_ref())?;
@@ -97,6 +108,8 @@ impl Lab {
                 scenario,
                 budget: Budget::RUN.times(source.budget),
                 drawn_labels: source.drawn_labels,
+                lasting: lasting_ns.map(Duration::from_nanos),
+                run_count: source.runs,
                 loader,
                 mask: OnceLock::new(),
             })
@@ -112,13 +125,12 @@ impl Lab {
         py.detach(|| self.lab().start().map(Session::new).map_err(error::of_lab))
     }
 
-    /// The text of a scenario with these properties, and with only these operations.
+    /// The text of a scenario with these properties.
     fn extended(
         &self,
         py: Python<'_>,
         always: Vec<PropertyFields>,
         at_end: Vec<PropertyFields>,
-        only: Option<Vec<String>>,
     ) -> PyResult<String> {
         let mut lab = self.lab();
         for fields in always {
@@ -127,10 +139,37 @@ impl Lab {
         for fields in at_end {
             lab = lab.at_end(fields.to_property()?);
         }
+        py.detach(|| lab.to_yaml().map_err(error::of_lab))
+    }
+
+    /// The text of a scenario with only some operations, without some, or with overlaps.
+    fn with_operations(
+        &self,
+        py: Python<'_>,
+        only: Option<Vec<String>>,
+        excepted: Vec<String>,
+        failures_at_once: Option<usize>,
+    ) -> PyResult<String> {
+        let mut lab = self.lab().except(property::operations(excepted)?);
         if let Some(only) = only {
             lab = lab.only(property::operations(only)?);
         }
+        if let Some(count) = failures_at_once {
+            lab = lab.failures_at_once(count);
+        }
         py.detach(|| lab.to_yaml().map_err(error::of_lab))
+    }
+
+    /// What a property test has tried without breaking anything, as text and as JSON.
+    fn check_holds(&self, py: Python<'_>) -> PyResult<(String, String)> {
+        let hint = "To replay it, write `lab.check_holds().scenario` to a file for `swarmlab run`.";
+        let pass = py.detach(|| {
+            self.lab()
+                .check_holds_with_hint(hint)
+                .map_err(error::of_lab)
+        })?;
+        let json = serde_json::to_string(&pass).map_err(error::of_value)?;
+        Ok((pass.to_string(), json))
     }
 
     /// The text of a scenario with these `entries` of its key `choices`, and with these services,
@@ -181,6 +220,15 @@ impl Lab {
     fn operations(&self, py: Python<'_>) -> PyResult<Vec<String>> {
         let operations = py.detach(|| self.lab().operations().map_err(error::of_lab))?;
         Ok(operations.into_iter().map(String::from).collect())
+    }
+
+    /// The operations, each with its share of the draws of a story.
+    fn weighted_operations(&self, py: Python<'_>) -> PyResult<Vec<(String, usize)>> {
+        let weighted = py.detach(|| self.lab().weighted_operations().map_err(error::of_lab))?;
+        let named = weighted
+            .into_iter()
+            .map(|(operation, weight)| (operation.into(), weight));
+        Ok(named.collect())
     }
 
     fn left_out(&self, py: Python<'_>) -> PyResult<Option<String>> {
@@ -266,8 +314,15 @@ impl Lab {
     fn lab_of(&self, source: impl Into<lab::Source>) -> lab::Lab {
         let given_files = self.input.files.clone();
         let loader = self.loader.clone();
-        lab::Lab::new(source)
-            .within(self.budget)
+        let mut lab = lab::Lab::new(source);
+        if let Some(lasting) = self.lasting {
+            lab = lab.lasting(lasting);
+        }
+        if let Some(count) = self.run_count {
+            lab = lab.runs(count);
+        }
+
+        lab.within(self.budget)
             .with_drawn_labels(self.drawn_labels.clone())
             .files(move |name| {
                 let given = given_files.get(name).cloned();
