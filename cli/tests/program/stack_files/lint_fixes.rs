@@ -13,7 +13,7 @@ use crate::stack_files::projects::Project;
 use crate::{law_case_count, run_in};
 
 /// Images with their mounts. `OWN` stands for a volume that no other service has.
-const PROGRAMS: [&str; 15] = [
+const PROGRAMS: [&str; 21] = [
     "image: 'redis:7'",
     "image: '${IMAGE}', ports: [6379]",
     "image: nginx, volumes: ['/files']",
@@ -27,6 +27,14 @@ const PROGRAMS: [&str; 15] = [
     "image: 'redis:7', volumes: ['/srv/OWN:/data', 'shared:/dumps']",
     "image: example/app, volumes: ['shared:/files']",
     "image: example/app, volumes: ['shared:/files:ro']",
+    "image: example/geodata, environment: [POSTGRES_PASSWORD=abc]",
+    "image: example/geodata, ports: [5432]",
+    "image: example/geodata, ports: [5432], volumes: ['OWN:/backups']",
+    "image: example/geodata, ports: [5432], volumes: ['OWN:/var/lib/postgresql/data']",
+    "image: 'postgres:${PG:-18}', environment: [POSTGRES_PASSWORD=abc], \
+     volumes: ['OWN:/var/lib/postgresql/data']",
+    "image: 'postgres:${PG:-18}', environment: [POSTGRES_PASSWORD=abc], \
+     volumes: ['OWN:/var/lib/postgresql']",
     "image: example/galera, volumes: ['OWN:/var/lib/mysql']",
     "image: 'traefik:v3.6', command: [--providers.swarm], \
      volumes: ['OWN:/certs', '/var/run/docker.sock:/var/run/docker.sock']",
@@ -45,6 +53,21 @@ const DEPLOY_KEYS: [&str; 9] = [
 
 /// A mistake whose fix replaces the tasks of its service.
 const NEVER_RESTARTS: &str = "restart_policy: {condition: none}";
+
+/// The nodes of `data_in_use` as an owner lists them after pausing one.
+const WITH_PAUSED_NODE: &str = "nodes:
+  managers: [{name: manager1, labels: {disk: ssd}}]
+  workers:
+  - {name: worker1, labels: {disk: ssd}}
+  - {name: worker2, labels: {disk: ssd, shop_shared: 'true'}, availability: pause}";
+
+/// What has happened to the nodes since the stack was deployed.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum NodeHistory {
+    Unchanged,
+    /// The owner has paused worker2, and says so in `.swarmlab.yaml`.
+    OnePaused,
+}
 
 fn deploy_keys() -> impl Strategy<Value = String> {
     (select(&DEPLOY_KEYS[..]), any::<bool>()).prop_map(|(keys, needs_restart)| {
@@ -70,7 +93,15 @@ fn stack_of(services: &[(&str, &str)]) -> String {
 
 /// Returns a stack file after `lint --diff | git apply`.
 fn patched(old: &str) -> String {
-    let project = Project::of(&[("shop.yml", old)]);
+    patched_after(old, NodeHistory::Unchanged)
+}
+
+fn patched_after(old: &str, history: NodeHistory) -> String {
+    let mut files = vec![("shop.yml", old)];
+    if history == NodeHistory::OnePaused {
+        files.push((".swarmlab.yaml", WITH_PAUSED_NODE));
+    }
+    let project = Project::of(&files);
     let folder = project.0.path();
     let (patch, errors, code) = run_in(folder, &["lint", "--diff"], &[]);
     assert!(matches!(code, Some(0 | 1)), "{errors}");
@@ -87,14 +118,14 @@ fn patched(old: &str) -> String {
 }
 
 /// Deploys each file in turn, after the commands in its comments. Returns for each the volumes
-/// that running tasks have, as `SERVICE has VOLUME on NODE`. The owner has variables and labels
-/// that `lint` does not know.
-fn data_in_use(files: [&str; 2], seed: u64) -> [BTreeSet<String>; 2] {
+/// that running tasks have, as `SERVICE has VOLUME at PATH on NODE`. The owner has variables and
+/// labels that `lint` does not know.
+fn data_in_use(files: [&str; 2], history: NodeHistory, seed: u64) -> [BTreeSet<String>; 2] {
     let scenario = json!({
         "seed": seed,
         "ties": "seeded",
         "cluster": {"managers": 1, "workers": 2},
-        "environment": {"COUNT": "2", "IMAGE": "redis:7"},
+        "environment": {"COUNT": "2", "IMAGE": "redis:7", "PG": "17"},
         "files": {"0.yml": files[0], "1.yml": files[1]},
     });
     let lab = Lab::new(scenario.to_string().as_str());
@@ -103,7 +134,7 @@ fn data_in_use(files: [&str; 2], seed: u64) -> [BTreeSet<String>; 2] {
     for node in ["manager1", "worker1", "worker2"] {
         docker(&format!("docker node update --label-add disk=ssd {node}"));
     }
-    if files[0].contains("labels.shop_shared") {
+    if files[0].contains("labels.shop_shared") || history == NodeHistory::OnePaused {
         docker("docker node update --label-add shop_shared=true worker2");
     }
 
@@ -117,6 +148,9 @@ fn data_in_use(files: [&str; 2], seed: u64) -> [BTreeSet<String>; 2] {
         docker(&format!(
             "docker stack deploy -d -c {index}.yml shop; sleep 120"
         ));
+        if history == NodeHistory::OnePaused {
+            docker("docker node update --availability pause worker2");
+        }
 
         let mut in_use = BTreeSet::new();
         let tasks = docker(
@@ -129,24 +163,36 @@ fn data_in_use(files: [&str; 2], seed: u64) -> [BTreeSet<String>; 2] {
             let task: Value =
                 serde_json::from_str(&docker(&format!("docker inspect {id}"))).expect("JSON");
             let container = &task[0]["Spec"]["ContainerSpec"];
-            let Some(mounts) = container["Mounts"].as_array() else {
-                // Only Redis runs without a mount, and then its container has the data.
-                in_use.insert(format!("{service} has {id} on {node}"));
-                continue;
-            };
-            for mount in mounts {
+            let mounts = container["Mounts"].as_array().cloned().unwrap_or_default();
+            if let Some(directory) = data_directory(container)
+                && mounts.iter().all(|mount| mount["Target"] != directory)
+            {
+                // Without a mount at this very path, the data belongs to the task.
+                in_use.insert(format!("{service} has {id} at {directory} on {node}"));
+            }
+            for mount in &mounts {
                 // An anonymous volume belongs to its task.
                 let volume = mount["Source"].as_str().unwrap_or(id);
-                in_use.insert(format!("{service} has {volume} on {node}"));
+                let path = mount["Target"].as_str().expect("a path");
+                in_use.insert(format!("{service} has {volume} at {path} on {node}"));
             }
         }
         in_use
     })
 }
 
-fn assert_data_is_kept(old: &str, new: &str, first_seed: u64) {
+/// Returns where the database in a container keeps its data, as its owner knows.
+fn data_directory(container: &Value) -> Option<&'static str> {
+    match container["Image"].as_str()?.split([':', '@']).next()? {
+        "redis" => Some("/data"),
+        "postgres" | "example/geodata" => Some("/var/lib/postgresql/data"),
+        _ => None,
+    }
+}
+
+fn assert_data_is_kept(old: &str, new: &str, history: NodeHistory, first_seed: u64) {
     for seed in first_seed..first_seed + 6 {
-        let [before, after] = data_in_use([old, new], seed);
+        let [before, after] = data_in_use([old, new], history, seed);
         assert!(!before.is_empty(), "{old}");
         assert_eq!(before, after, "seed {seed}:\n{new}");
     }
@@ -158,11 +204,12 @@ proptest! {
     #[test]
     fn a_patch_leaves_each_service_with_the_data_that_it_had(
         services in prop::collection::vec((select(&PROGRAMS[..]), deploy_keys()), 1..=3),
+        history in select(&[NodeHistory::Unchanged, NodeHistory::OnePaused][..]),
         seed in any::<u32>(),
     ) {
         let services: Vec<_> = services.iter().map(|(program, keys)| (*program, keys.as_str())).collect();
         let old = stack_of(&services);
-        assert_data_is_kept(&old, &patched(&old), seed.into());
+        assert_data_is_kept(&old, &patched_after(&old, history), history, seed.into());
     }
 }
 
@@ -178,7 +225,7 @@ fn a_database_is_pinned_to_its_own_node_and_not_to_that_of_a_neighbour() {
     let new = patched(&old);
 
     assert!(new.contains("node.labels.shop_own0==true"), "{new}");
-    assert_data_is_kept(&old, &new, 1);
+    assert_data_is_kept(&old, &new, NodeHistory::Unchanged, 1);
 }
 
 #[test]
@@ -420,6 +467,106 @@ fn a_variable_keeps_only_the_edits_that_it_decides_out_of_a_patch() {
     ] {
         let stack = stack_of(&[(program, keys)]);
         assert_eq!(patched(&stack) != stack, is_patched, "{stack}");
+    }
+}
+
+#[test]
+fn a_patch_restarts_a_likely_database_only_if_a_mount_holds_its_data() {
+    let keys = format!("{NEVER_RESTARTS}, placement: {{constraints: [node.hostname==db1]}}");
+    let data = "OWN:/var/lib/postgresql/data";
+    for (program, is_restarted) in [
+        (
+            "app, ports: [80], environment: [MYSQL_ROOT_PASSWORD_FILE=/run/pw]",
+            false,
+        ),
+        ("app, ports: ['15432:5432']", false),
+        ("bitnami/redis, ports: [7000]", false),
+        ("app, ports: [5432], volumes: ['OWN:/backups']", false),
+        (
+            "app, ports: [5432], volumes: ['OWN:/var/lib/postgresql']",
+            false,
+        ),
+        (
+            "app, ports: [5432], volumes: ['DATA'], environment: [PGDATA=/pg]",
+            false,
+        ),
+        (
+            "app, ports: [5432], volumes: ['OWN:/pg'], environment: [PGDATA=/pg/16]",
+            true,
+        ),
+        ("app, ports: [5432], volumes: ['DATA']", true),
+        ("app, ports: [80], environment: [POSTGRES_HOST=db]", true),
+        ("nginx, ports: [5432]", true),
+    ] {
+        let program = format!("image: {}", program.replace("'DATA'", &format!("'{data}'")));
+        let stack = stack_of(&[(&program, &keys)]);
+        let report = Project::of(&[("shop.yml", &stack)]).words("lint");
+
+        assert_eq!(patched(&stack) != stack, is_restarted, "{stack}");
+        assert_eq!(
+            report.contains("s0 may be a database"),
+            !is_restarted,
+            "{report}"
+        );
+        assert!(!report.contains("no-volume"), "{report}");
+    }
+}
+
+#[test]
+fn a_patch_stops_no_task_that_needs_a_paused_node() {
+    let with_volume = "image: redis, volumes: ['OWN:/data']";
+    let on_workers = "constraints: [node.role==worker]";
+    let restarting = format!("{NEVER_RESTARTS}, placement: {{{on_workers}}}");
+    let on_paused =
+        format!("{NEVER_RESTARTS}, placement: {{constraints: [node.hostname==worker2]}}");
+    let one_on_each = format!("replicas: 2, placement: {{max_replicas_per_node: 1, {on_workers}}}");
+
+    for (program, keys) in [
+        (with_volume, restarting.as_str()),
+        // The pin of the same patch may label the paused node.
+        (with_volume, NEVER_RESTARTS),
+        (with_volume, &on_paused),
+        ("image: nginx, volumes: ['OWN:/files']", &one_on_each),
+    ] {
+        let old = stack_of(&[(program, keys)]);
+        let new = patched_after(&old, NodeHistory::OnePaused);
+        assert_data_is_kept(&old, &new, NodeHistory::OnePaused, 1);
+    }
+
+    let stateless = stack_of(&[("image: nginx", &restarting)]);
+    assert_ne!(patched_after(&stateless, NodeHistory::OnePaused), stateless);
+}
+
+#[test]
+fn a_patch_moves_a_mount_only_for_a_value_that_is_stated_or_exported() {
+    let stack = |tag: &str, volume: &str| {
+        let program = format!(
+            "image: 'postgres:{tag}', environment: [POSTGRES_PASSWORD=abc], \
+             volumes: ['{volume}:/var/lib/postgresql/data']"
+        );
+        stack_of(&[(&program, "placement: {constraints: [node.hostname==db1]}")])
+    };
+    let moves_mount = |project: &Project, variables: &[(&str, &str)]| {
+        let (patch, ..) = run_in(project.0.path(), &["lint", "--diff"], variables);
+        patch.contains("own0:/var/lib/postgresql")
+    };
+
+    for (text, value) in [
+        (stack("${V:-18}", "OWN"), "18"),
+        (stack("18", "${V-OWN}"), "own0"),
+    ] {
+        let project = Project::of(&[("shop.yml", &text)]);
+        assert!(!moves_mount(&project, &[]), "{text}");
+        let report = project.words("lint");
+        assert!(
+            report.contains("it depends on the default of V"),
+            "{report}"
+        );
+
+        assert!(moves_mount(&project, &[("V", value)]), "{text}");
+        let facts = format!("environment: {{V: '{value}'}}");
+        let stated = Project::of(&[("shop.yml", &text), (".swarmlab.yaml", &facts)]);
+        assert!(moves_mount(&stated, &[]), "{text}");
     }
 }
 

@@ -49,6 +49,8 @@ pub(crate) struct StackText {
     pub(crate) line: u32,
     /// The variables that are not set and have no default, so that docker takes them as empty.
     unset: Vec<String>,
+    /// The variables that have no value, so that docker takes the default in the file.
+    pub(crate) defaulted: Vec<String>,
 }
 
 /// The keys below which a text may hold a password.
@@ -221,6 +223,7 @@ fn environment_text(
         is_in_credential: false,
         line,
         unset: Vec::new(),
+        defaulted: Vec::new(),
     }
 }
 
@@ -337,6 +340,7 @@ impl TextReader<'_> {
         self.texts.push(StackText {
             line: node.span.line,
             unset: self.unset_among(&variables, &written),
+            defaulted: self.defaulted_among(&variables),
             path: path.to_vec(),
             written,
             expanded: expanded.text,
@@ -357,6 +361,20 @@ impl TextReader<'_> {
             }
         }
         unset
+    }
+
+    /// Returns the names of the variables that have expanded to a text without having a value.
+    fn defaulted_among(&self, variables: &[VariableInText]) -> Vec<String> {
+        variables
+            .iter()
+            .filter(|variable| !variable.range.is_empty())
+            .filter(|variable| {
+                self.client
+                    .variable(&variable.name)
+                    .is_none_or(str::is_empty)
+            })
+            .map(|variable| variable.name.clone())
+            .collect()
     }
 
     /// Returns the value of a variable, as long as all values together are within the limit.

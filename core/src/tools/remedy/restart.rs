@@ -6,7 +6,8 @@
 use super::TrialCluster;
 use crate::state::constraint::{Constraint, Operator};
 use crate::state::engine::WellKnownImage;
-use crate::state::model::{ContainerSpec, Mount, MountType, NodeRole, Service};
+use crate::state::model::{Availability, ContainerSpec, Mount, MountType, NodeRole, Service};
+use crate::swarm::Swarm;
 use crate::swarm::container_data::{DataPlace, container_data, is_within, mount_with_all_data};
 use crate::swarm::local_data::is_local_data;
 use crate::tools::rehearse::mount_fits_only_new_versions;
@@ -25,9 +26,13 @@ pub(crate) enum RestartRisk {
     VolumeOfTask,
     /// The spec does not show whether a mount holds the data.
     DoubtfulVolume,
+    /// The image is unknown, but its name, a variable or a port suggests a database.
+    PossibleDatabase,
     Unpinned,
     /// Only one generated node meets the constraints, but several real ones may.
     DoubtfulPin,
+    /// The old task may be on a paused node, which takes no new one.
+    PausedNode,
 }
 
 impl RestartRisk {
@@ -41,6 +46,12 @@ impl RestartRisk {
             }
             Self::DoubtfulVolume => {
                 format!("{service} loses its data, unless its mount really holds it")
+            }
+            Self::PossibleDatabase => {
+                format!("{service} may be a database, and no mount is known to hold its data")
+            }
+            Self::PausedNode => {
+                format!("{service} may run on a paused node, where no new task can start")
             }
             Self::Unpinned => {
                 format!("unless {service} is pinned first, a new task may start away from its data")
@@ -68,7 +79,8 @@ impl TrialCluster<'_> {
         if !may_have_data_on_node(service) || service.spec.mode.is_of_nodes() {
             return None;
         }
-        if self.swarm().eligible_nodes(service).nth(1).is_some() {
+        // A paused node keeps its tasks, so it counts too.
+        if self.swarm().suitable_nodes(service).nth(1).is_some() {
             return Some(RestartRisk::Unpinned);
         }
 
@@ -86,6 +98,25 @@ impl TrialCluster<'_> {
         let stays = has_one_node || constraints.iter().any(names_one_node);
         (!stays).then_some(RestartRisk::DoubtfulPin)
     }
+}
+
+/// Returns a risk if a task may be on a paused node, and its successor could run nowhere else, or
+/// only without its data.
+pub(crate) fn risk_of_waiting(swarm: &Swarm, service: &Service) -> Option<RestartRisk> {
+    // The update of a global service skips paused nodes.
+    if service.spec.mode.is_of_nodes() || !has_paused_node(swarm, service) {
+        return None;
+    }
+
+    let needs_its_node =
+        may_have_data_on_node(service) || swarm.eligible_nodes(service).next().is_none();
+    needs_its_node.then_some(RestartRisk::PausedNode)
+}
+
+/// Whether a node within the constraints of a service is paused.
+pub(super) fn has_paused_node(swarm: &Swarm, service: &Service) -> bool {
+    let mut nodes = swarm.suitable_nodes(service);
+    nodes.any(|node| node.spec.availability == Availability::Pause)
 }
 
 fn names_one_node(constraint: &Constraint) -> bool {

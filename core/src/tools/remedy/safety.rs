@@ -5,8 +5,9 @@
 
 use std::sync::Arc;
 
-use super::restart::{RestartRisk, may_have_data_on_node, risk_of_losing};
+use super::restart::{RestartRisk, has_paused_node, may_have_data_on_node, risk_of_losing};
 use super::{RemedyChange, TrialCluster};
+use crate::base::collections::FlatSet;
 use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
 use crate::swarm::ServiceStatus;
 use crate::swarm::local_data::{has_local_data, is_written_storage};
@@ -43,7 +44,6 @@ impl TrialCluster<'_> {
 
     fn is_unsafe_edit(&self, running: &Service, edit: &SpecEdit, change: &RemedyChange) -> bool {
         let task = &running.spec.task;
-        let status = ServiceStatus::of(self.swarm(), running);
 
         match edit {
             SpecEdit::Repair(SpecRepair::Remount {
@@ -60,7 +60,7 @@ impl TrialCluster<'_> {
             }
             // The task that goes may be the only one with the data of its node.
             SpecEdit::Repair(SpecRepair::FewerReplicas(count)) => {
-                *count < status.running && self.can_leave_data(running)
+                *count < self.most_running_tasks(running) && self.can_leave_data(running)
             }
             // A spread or a lower limit moves tasks, and a higher limit brings writers together.
             _ => edit.is_of_placement() && has_local_data(task),
@@ -80,16 +80,16 @@ impl TrialCluster<'_> {
     pub(super) fn excludes_nodes(&self, change: &RemedyChange) -> bool {
         let swarm = self.swarm();
         self.versions(change).is_some_and(|(old, new)| {
-            let mut nodes = swarm.kernel.store.nodes();
-            nodes.any(|node| swarm.is_eligible(node, old) && !swarm.is_eligible(node, &new))
+            let allowed: FlatSet<_> = swarm.suitable_nodes(&new).map(|node| node.id).collect();
+            let mut old_nodes = swarm.suitable_nodes(old);
+            old_nodes.any(|node| !allowed.contains(&node.id))
         })
     }
 
     /// Whether a change replaces, moves or removes a task that may run now.
     pub(super) fn stops_tasks(&self, change: &RemedyChange) -> bool {
         let removes_tasks = self.versions(change).is_some_and(|(old, new)| {
-            let running = ServiceStatus::of(self.swarm(), old).running;
-            replicas(&new).is_some_and(|count| count < running)
+            replicas(&new).is_some_and(|count| count < self.most_running_tasks(old))
         });
         removes_tasks || self.replaces_tasks(change) || self.excludes_nodes(change)
     }
@@ -111,8 +111,19 @@ impl TrialCluster<'_> {
         risk_of_losing(running).into_iter().chain(leaving).collect()
     }
 
+    /// Returns how many tasks of a service may run now. Those that find no room in the simulation
+    /// may have got a node before it was paused.
+    fn most_running_tasks(&self, service: &Service) -> u64 {
+        let status = ServiceStatus::of(self.swarm(), service);
+        if has_paused_node(self.swarm(), service) {
+            status.running.max(status.wanted)
+        } else {
+            status.running
+        }
+    }
+
     /// Returns a service as it runs when the owner applies a fix.
-    fn running(&self, name: &str) -> Option<&Service> {
+    pub(super) fn running(&self, name: &str) -> Option<&Service> {
         // A plan on an empty cluster does not know what runs, so the files may be deployed already.
         let has_services = self.before.kernel.store.services().next().is_some();
         let swarm = if has_services {
@@ -137,7 +148,7 @@ impl TrialCluster<'_> {
     fn can_leave_data(&self, service: &Service) -> bool {
         has_local_data(&service.spec.task)
             && !service.spec.mode.is_of_nodes()
-            && self.swarm().eligible_nodes(service).nth(1).is_some()
+            && self.swarm().suitable_nodes(service).nth(1).is_some()
     }
 
     /// Whether another service writes to a volume or a path to which this one writes.

@@ -38,6 +38,8 @@ pub(super) struct LoneStack {
     placeholders: Vec<(String, String)>,
     /// The texts of the files that have a variable without a value.
     pub(super) incomplete: Vec<StackText>,
+    /// The texts of the files in which a default stands in for the value of a variable.
+    pub(super) with_defaults: Vec<StackText>,
 }
 
 impl LoneStack {
@@ -55,8 +57,15 @@ impl LoneStack {
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .collect();
 
+        let texts = compose::stack_texts(&whole.client, &stack.files).texts;
+        let with_defaults = texts
+            .iter()
+            .filter(|it| !it.defaulted.is_empty())
+            .cloned()
+            .collect();
+
         // Of the variables without a value, only the unset ones get a placeholder.
-        let mut incomplete = compose::stack_texts(&whole.client, &stack.files).texts;
+        let mut incomplete = texts;
         incomplete.retain(|it| it.empty_variables().next().is_some());
         let unset: FlatSet<&String> = incomplete.iter().flat_map(StackText::unset).collect();
         let mut placeholders = Vec::new();
@@ -72,6 +81,7 @@ impl LoneStack {
             variables,
             placeholders,
             incomplete,
+            with_defaults,
         }
     }
 

@@ -17,7 +17,9 @@ use crate::shell::absolute;
 use crate::state::message::listed;
 use crate::state::model::Service;
 use crate::tools::rehearse::unsaved_data;
-use crate::tools::remedy::{ProposedFix, TrialCluster, updates_and_drains};
+use crate::tools::remedy::{
+    ProposedFix, RestartRisk, TrialCluster, risk_of_waiting, updates_and_drains,
+};
 
 /// A change, and the mistake that it is meant to remove.
 #[derive(Clone, PartialEq)]
@@ -300,14 +302,27 @@ impl<'s> StackVersion<'s> {
     }
 
     /// Decides whether a proposal is known to be safe, and adds its guesses to its assumptions.
-    fn candidate(&self, fix: ProposedFix, mistake: Weakness, service: &Service) -> FixCandidate {
+    fn candidate(
+        &self,
+        mut fix: ProposedFix,
+        mistake: Weakness,
+        service: &Service,
+    ) -> FixCandidate {
+        if fix.stops_tasks
+            && let Some(risk) = self.original_risk_of_waiting(service.name())
+        {
+            fix.add_risk(risk, service.name());
+        }
+
         let subject = FixSubject {
             stack: &self.stack().lone,
             service,
             kind: mistake.kind,
             stops_tasks: fix.stops_tasks,
+            edits_mount: fix.edits_mount,
         };
         let guessed = subject.guessed_variables();
+        let defaulted = subject.defaulted_variables();
         // Without a volume, a database that exits has never had any data.
         let has_never_run = mistake.kind == FindingKind::Exits
             && unsaved_data(service).is_some_and(|it| it.is_certain);
@@ -320,6 +335,13 @@ impl<'s> StackVersion<'s> {
                 format!("the guess for the unset {names} is right"),
             );
             Some(format!("it depends on the unset {names}"))
+        } else if !defaulted.is_empty() {
+            let names = listed(&defaulted);
+            add_assumption(
+                &mut advice,
+                format!("you deploy with the default of {names}"),
+            );
+            Some(format!("it depends on the default of {names}"))
         } else if has_never_run {
             None
         } else {
@@ -330,6 +352,13 @@ impl<'s> StackVersion<'s> {
             attempt: FixAttempt { mistake, advice },
             patch_obstacle,
         }
+    }
+
+    /// Returns the risk that paused nodes pose to a service of the files as they were given. A pin
+    /// hides it from later versions, because the simulated task is never on a paused node.
+    fn original_risk_of_waiting(&self, service: &str) -> Option<RestartRisk> {
+        let swarm = self.original.swarm.as_ref().ok()?.simulation.swarm();
+        risk_of_waiting(swarm, swarm.kernel.store.service_by_name(service)?)
     }
 
     /// Returns the attempts that have not ended their restart loop. The fixes of other services are

@@ -1,5 +1,5 @@
-//! Finds the variables without a value whose guessed value decides a fix. With the owner's real
-//! value, such a fix may be needless or harmful.
+//! Finds the variables without a value whose guessed value or default decides a fix. With the
+//! owner's real value, such a fix may be needless or harmful.
 
 use super::deploy::LoneStack;
 use crate::base::collections::FlatSet;
@@ -18,6 +18,7 @@ pub(super) struct FixSubject<'s> {
     pub(super) service: &'s Service,
     pub(super) kind: FindingKind,
     pub(super) stops_tasks: bool,
+    pub(super) edits_mount: bool,
 }
 
 impl FixSubject<'_> {
@@ -29,6 +30,43 @@ impl FixSubject<'_> {
             .flat_map(StackText::empty_variables)
             .collect();
         names.into_iter().cloned().collect()
+    }
+
+    /// Returns the variables whose defaults decide where the fix takes the data to be, sorted. Any
+    /// other default counts as the value of its variable.
+    pub(super) fn defaulted_variables(&self) -> Vec<String> {
+        let texts = self.stack.with_defaults.iter();
+        let names: FlatSet<&String> = texts
+            .filter(|text| self.locates_data_by(text))
+            .flat_map(|text| &text.defaulted)
+            .collect();
+        names.into_iter().cloned().collect()
+    }
+
+    /// Whether a text decides the mount that the fix writes, or whether a mount holds the data of
+    /// the task that it stops.
+    fn locates_data_by(&self, text: &StackText) -> bool {
+        let path: Vec<&str> = text.path.iter().map(String::as_str).collect();
+        match path.as_slice() {
+            ["services", name, keys @ ..] if self.is_service(name) => match keys {
+                ["image"] => self.edits_mount || self.stops_tasks && self.has_new_data_path(),
+                ["environment", ..] => self.stops_tasks && self.moves_data(text),
+                ["volumes", ..] => self.edits_mount && !text.written.ends_with(":ro"),
+                ["command" | "entrypoint"] => self.edits_mount,
+                _ => false,
+            },
+            ["volumes", ..] => self.edits_mount && self.is_decided_by(text),
+            _ => false,
+        }
+    }
+
+    /// Whether earlier versions of the service's image keep their data at another path.
+    fn has_new_data_path(&self) -> bool {
+        let container = &self.service.spec.task.container;
+        WellKnownImage::of(container.origin()).is_some_and(|image| {
+            let earlier_path = image.earlier_data_path();
+            earlier_path.is_some() && image.data_path(container) != earlier_path
+        })
     }
 
     fn is_decided_by(&self, text: &StackText) -> bool {
