@@ -90,6 +90,26 @@ pub(crate) const PAIRS: &[[WholeCommand; 2]] = &[
         [sleeping_services, exiting_services],
         1,
     ),
+    without_and_with_loop(
+        "memory loop: a full node",
+        "run --vary down=worker1@10s",
+        5,
+        [
+            |path, replicas| small_workers(path, replicas, "memory: 100MiB", "1G"),
+            |path, replicas| small_workers(path, replicas, "memory: 900MiB", "1G"),
+        ],
+        0,
+    ),
+    without_and_with_loop(
+        "memory loop: a leak",
+        "run --vary down=worker1@10s",
+        5,
+        [
+            |path, replicas| small_workers(path, replicas, "memory: 88MiB", "128M"),
+            |path, replicas| small_workers(path, replicas, "memory: 88MiB, leak: 2MiB", "128M"),
+        ],
+        0,
+    ),
     [
         // With a limit of 128 MiB, the leak ends after 20 s too.
         of_dying_tasks(|path, tasks| {
@@ -195,6 +215,17 @@ fn dying_tasks(path: &Path, tasks: usize, image: &str) {
         format!("- run: docker service create -d --replicas {tasks} --limit-memory 128M app"),
     ];
     write_lines(path, "until: 1m", lines.into_iter());
+}
+
+/// Writes a service on two workers of 2 GiB. `image` says how much memory its tasks take.
+fn small_workers(path: &Path, replicas: usize, image: &str, limit: &str) {
+    let scenario = format!(
+        "cluster: {{managers: [{{availability: drain}}], workers: [{{count: 2, memory: 2GiB}}]}}
+images: {{app: {{{image}}}}}
+steps:
+- run: docker service create -d --name web -p 80:80 --replicas {replicas} --limit-memory {limit} app"
+    );
+    std::fs::write(path, scenario).expect("a file");
 }
 
 fn write_lines(path: &Path, head: &str, lines: impl Iterator<Item = String>) {

@@ -22,7 +22,7 @@ use crate::node::agent::{
 };
 use crate::state::context::Event;
 use crate::state::engine::ImageMemory;
-use crate::state::model::NodeDescription;
+use crate::state::model::{NodeDescription, TaskSpec};
 
 /// With this `oom_score_adj`, a full node never kills a container. Each unit counts as a thousandth
 /// of the node's memory.
@@ -61,6 +61,15 @@ struct NodeEntry {
 enum MemoryAlarm {
     Container(ContainerKey),
     Node(NodeId),
+}
+
+/// A running container whose image states its memory.
+pub(crate) struct MemoryUser<'s> {
+    pub(crate) spec: &'s TaskSpec,
+    /// None for a plain container.
+    pub(crate) task: Option<TaskId>,
+    /// None if its machine is outside of a swarm.
+    pub(crate) node: Option<NodeId>,
 }
 
 impl MemoryLedger {
@@ -117,6 +126,14 @@ fn memory_bytes_of(machine: &NodeDescription) -> Option<u64> {
     u64::try_from(machine.resources.as_ref()?.memory_bytes).ok()
 }
 
+/// Returns what a full node adds to the memory of a container when it chooses its victim, or `None`
+/// if it never chooses that container.
+pub(crate) fn oom_bonus_bytes(spec: &TaskSpec, node_bytes: u64) -> Option<i128> {
+    let adjustment = spec.container.runtime.oom_score_adj;
+    let unit_bytes = i128::from(node_bytes / SCORE_ADJUSTMENT_MIN.unsigned_abs());
+    (adjustment > SCORE_ADJUSTMENT_MIN).then(|| i128::from(adjustment) * unit_bytes)
+}
+
 impl Swarm {
     /// Lets the containers of images use memory. Call it before the swarm has any nodes.
     pub(crate) fn set_image_memory(&mut self, images: FlatMap<String, ImageMemory>) {
@@ -138,6 +155,28 @@ impl Swarm {
     pub(crate) fn memory_use(&self, node: NodeId) -> MemoryUse {
         let entry = self.memory.nodes.get(&node);
         entry.map_or_else(MemoryUse::default, |it| it.usage)
+    }
+
+    pub(crate) fn memory_users(&self) -> impl Iterator<Item = MemoryUser<'_>> {
+        self.memory.containers.iter().filter_map(|(&key, entry)| {
+            Some(MemoryUser {
+                spec: self.container_by_key(key)?.spec,
+                task: key.task(),
+                node: entry.node,
+            })
+        })
+    }
+
+    /// Returns the size of a node's memory. A node that does not report it is never full.
+    pub(crate) fn node_memory_bytes(&self, node: NodeId) -> u64 {
+        let node = self.kernel.store.node(node);
+        node.and_then(|it| memory_bytes_of(it.description.as_ref()?))
+            .unwrap_or(u64::MAX)
+    }
+
+    /// Whether the queue has a [`Event::ContainerStep`] for the next change of memory.
+    pub(crate) const fn has_memory_timer(&self) -> bool {
+        self.memory.timer.is_some()
     }
 
     /// Whether the container of a task is going to be killed or to share a full node, unless
@@ -299,14 +338,8 @@ impl Swarm {
             .get(&key)?
             .usage
             .bytes_at(self.kernel.now);
-        let spec = self.container_by_key(key)?.spec;
-        let adjustment = spec.container.runtime.oom_score_adj;
-        if used_bytes == 0 || adjustment <= SCORE_ADJUSTMENT_MIN {
-            return None;
-        }
-
-        let unit_bytes = i128::from(node_bytes / SCORE_ADJUSTMENT_MIN.unsigned_abs());
-        Some(i128::from(used_bytes) + i128::from(adjustment) * unit_bytes)
+        let bonus_bytes = oom_bonus_bytes(self.container_by_key(key)?.spec, node_bytes)?;
+        (used_bytes > 0).then(|| i128::from(used_bytes) + bonus_bytes)
     }
 
     fn kill_for_memory(&mut self, key: ContainerKey, cause: HiddenCause) {

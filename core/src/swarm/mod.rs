@@ -37,7 +37,7 @@ pub(crate) mod local_data;
 pub(crate) mod log_details;
 mod managers;
 mod membership;
-mod memory;
+pub(crate) mod memory;
 mod network_joins;
 mod own_registries;
 mod placement_advice;

@@ -116,3 +116,96 @@ fn lint_finds_the_fix_of_one_loop_among_loops_that_have_none() {
     assert_eq!(report.matches(": loop: ").count(), 3, "{report}");
     assert_eq!(report.matches("Fix").count(), 1, "{report}");
 }
+
+const FULL: &str = "memory: 900MiB";
+const LEAKING: &str = "memory: 88MiB, leak: 4MiB";
+
+/// Returns the report of an experiment on two workers of 2 GiB. `steps` run the image `app`, and
+/// perhaps `small`.
+fn memory_report(app: &str, steps: &[&str]) -> String {
+    let scenario = format!(
+        "cluster: {{managers: [{{name: m, availability: drain}}], workers: [{{count: 2, memory: 2GiB}}]}}
+images: {{app: {{{app}}}, small: {{memory: 100MiB}}}}
+steps:
+- {}",
+        steps.join("\n- ")
+    );
+    Project::of(&[("s.yaml", &scenario)]).words("run s.yaml --vary down=worker1@10s --seeds 1")
+}
+
+#[test]
+fn an_experiment_stops_the_loops_of_a_full_node_and_of_a_leak() {
+    for (app, flags) in [
+        (FULL, "--replicas 5"),
+        (FULL, "--replicas 3 --restart-condition on-failure"),
+        ("memory: 3GiB", "--mode global"),
+        (LEAKING, "--replicas 5 --limit-memory 128M"),
+        ("leak: 100MiB", "--replicas 3"),
+    ] {
+        let web = format!("run: docker service create -d --name web {flags} app");
+        let report = memory_report(app, &[&web, "run: docker service create -d small"]);
+        assert!(report.contains(NOTE), "{report}");
+    }
+}
+
+#[test]
+fn an_experiment_stops_leaks_that_never_wait_at_the_same_time() {
+    let report = memory_report(
+        LEAKING,
+        &[
+            "run: docker service create -d --name web --replicas 15 --limit-memory 128M nginx",
+            "{at: 40s, run: docker service update -d --update-failure-action continue --image app web}",
+        ],
+    );
+    assert!(report.contains(NOTE), "{report}");
+}
+
+#[test]
+fn a_memory_loop_gets_fewer_seeds_unless_they_are_asked_for() {
+    let scenario = "cluster: {managers: [{memory: 2GiB}]}
+images: {app: {memory: 3GiB}}
+steps: [{run: docker service create -d --name web app}]
+variants: [{name: a}, {name: b, set: [web.replicas=2]}]";
+    let project = Project::of(&[("s.yaml", scenario)]);
+
+    for (options, run_count) in [("", "25 runs"), (" --seeds 30", "30 runs")] {
+        let report = project.words(&format!("run s.yaml{options}"));
+        assert!(report.contains(run_count), "{report}");
+    }
+}
+
+#[test]
+fn a_memory_loop_that_ends_by_itself_is_played_to_its_end() {
+    for (workers, flags) in [
+        // The scheduler gives up on the small nodes one after the other.
+        ("{count: 3, memory: 1GiB}, {memory: 8GiB}", "--replicas 3"),
+        ("{memory: 1GiB}", "--restart-max-attempts 20"),
+    ] {
+        let scenario = format!(
+            "cluster: {{managers: [{{availability: drain}}], workers: [{workers}]}}
+images: {{'app:1': {{memory: 2GiB}}}}
+steps: [{{run: docker service create -d --name web {flags} app:1}}]"
+        );
+        let report = Project::of(&[("s.yaml", &scenario)]).words(EXPERIMENT);
+        assert!(report.contains("non-zero exit (137)"), "{report}");
+        assert!(!report.contains("still busy"), "{report}");
+    }
+}
+
+#[test]
+fn a_memory_loop_that_a_later_event_mends_goes_on() {
+    for (app, flags, mend) in [
+        (FULL, "--replicas 3", "recover: worker1"),
+        (FULL, "--replicas 5", "run: docker service scale -d web=2"),
+        (
+            LEAKING,
+            "--limit-memory 128M",
+            "run: docker service update -d --image small web",
+        ),
+    ] {
+        let web = format!("run: docker service create -d --name web {flags} app");
+        let report = memory_report(app, &[&web, &format!("{{at: 6m, {mend}}}")]);
+        assert!(!report.contains(NOTE), "{report}");
+        assert!(!report.contains("still busy"), "{report}");
+    }
+}

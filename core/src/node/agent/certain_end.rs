@@ -5,7 +5,7 @@ use super::preview::Preview;
 use super::pull::{PullError, find, origin_of, resolve};
 use crate::state::context::Context;
 use crate::state::engine::{Behaviour, ImageMemory, registry_host};
-use crate::state::model::TaskSpec;
+use crate::state::model::{RestartCondition, TaskSpec};
 use crate::state::registry::{image_of, memory_of};
 
 /// Whether no node has the image of a task, and none can pull it.
@@ -50,6 +50,20 @@ pub(crate) fn exits_everywhere(context: &Context, spec: &TaskSpec) -> bool {
     !differs_by_task
         && !has_input(spec)
         && Preview::of(words, first_shell(spec, ""), "").is_some_and(|it| it.end.is_some())
+}
+
+/// Whether the process of a task may exit with 0, and then get no successor.
+pub(crate) fn may_complete(context: &Context, spec: &TaskSpec) -> bool {
+    if spec.restart.unwrap_or_default().condition == RestartCondition::Any {
+        return false;
+    }
+
+    let behaviour = image_of(&context.settings, spec).map(|image| image.behaviour);
+    script_of(&context.settings, spec).is_some()
+        || matches!(
+            behaviour,
+            Some(Behaviour::Exits { code: 0, .. } | Behaviour::Crashes { code: 0, .. })
+        )
 }
 
 /// Whether `docker tag` has given some node another program under the name of the image.

@@ -36,7 +36,7 @@ mod timing;
 mod touched;
 mod volume;
 
-pub(crate) use certain_end::{exits_everywhere, lacks_image_everywhere};
+pub(crate) use certain_end::{exits_everywhere, lacks_image_everywhere, may_complete};
 pub use command_line::ContainerArgv;
 use container::ContainerProgram;
 use container::StopRequest;

@@ -4,65 +4,179 @@
 //! Having failed often does not make a loop endless: the scheduler may yet find the one node that
 //! has the image. So the cause has to hold on every node, and any other loop is played in full.
 
+use super::memory_loops::{MemoryOutlook, replaceable_tasks};
 use super::{End, HaltReason, Simulation};
-use crate::base::ids::TaskId;
+use crate::base::collections::FlatSet;
+use crate::base::ids::{ServiceId, TaskId};
 use crate::base::time::SimTime;
-use crate::node::agent::{exits_everywhere, lacks_image_everywhere};
-use crate::state::context::{Context, Event};
-use crate::state::model::{Task, TaskSpec};
+use crate::node::agent::{HiddenCause, exits_everywhere, lacks_image_everywhere, may_complete};
+use crate::state::context::Event;
+use crate::state::model::{Service, Task, TaskState};
+use crate::state::registry::memory_of;
 use crate::swarm::Swarm;
 
 impl Simulation {
-    /// Whether all that is left to happen are restarts of tasks that are certain to end again. This
-    /// is only true between two rounds, while each of these tasks waits for its restart delay.
+    /// Whether all that is left to happen are restarts of tasks that are certain to end again.
+    ///
+    /// This is only true between two rounds, while each of these tasks waits for its restart delay.
+    /// Tasks that run out of memory one after the other have no common rounds, and need not wait.
     pub(crate) fn has_only_endless_loops(&self) -> bool {
         let swarm = self.swarm();
         let context = &swarm.kernel;
-        let delayed_tasks = || {
-            context.queue.foreground().map(|event| match event {
-                Event::RestartDelayOver { task, .. } => Some(*task),
-                _ => None,
-            })
-        };
 
         // Callers ask after every event, so the cheap conditions come first.
-        let is_between_rounds = matches!(
-            context.queue.peek(),
-            Some((_, Event::RestartDelayOver { .. }))
-        ) && context.queue.next_at() > Some(context.now)
+        let may_begin_round = match context.queue.peek() {
+            Some((_, Event::RestartDelayOver { .. })) => true,
+            Some((_, Event::ContainerStep)) => swarm.has_memory_timer(),
+            _ => false,
+        };
+        let has_only_tasks_left = may_begin_round
+            && context.queue.next_at() > Some(context.now)
             && swarm.traffic.next_at().is_none()
             && self.history.world().expectations.next_at().is_none()
-            && delayed_tasks().all(|it| it.is_some());
-
-        is_between_rounds
             && !swarm.has_others()
             && !self.has_tolerated_violation()
-            && !self.has_dependent_containers()
-            && swarm.warming_tasks().next().is_none()
-            && delayed_tasks().flatten().all(|it| restarts_forever(swarm, it))
+            && !self.has_dependent_containers();
+
+        has_only_tasks_left
+            && RestartActivity::of(swarm).is_some_and(|activity| activity.is_endless(swarm))
             // A loop that moves on to another node may make room for a pending task.
             && !context.store.tasks().any(|it| it.is_wanted() && it.node_id.is_none())
     }
 }
 
-/// Whether a task is in a restart loop that cannot end, and whose later rounds show nothing new.
-fn restarts_forever(swarm: &Swarm, task: TaskId) -> bool {
-    let context = &swarm.kernel;
-    let store = &context.store;
-    let Some(task) = store.task(task) else {
+/// What a swarm does while nothing but restart loops keeps it busy.
+struct RestartActivity {
+    /// The services whose tasks are waiting, starting or ending.
+    services: FlatSet<ServiceId>,
+    /// Whether any task does more than wait for its restart delay.
+    is_mid_round: bool,
+}
+
+impl RestartActivity {
+    /// Returns `None` if the swarm is busy with anything but loops that their policies do not end.
+    fn of(swarm: &Swarm) -> Option<Self> {
+        let context = &swarm.kernel;
+        let uses_memory = !context.image_memory.is_empty();
+        let mut activity = Self {
+            services: FlatSet::new(),
+            is_mid_round: false,
+        };
+
+        let mut expects_memory_timer = swarm.has_memory_timer();
+        for event in context.queue.foreground() {
+            match event {
+                Event::RestartDelayOver { task, .. } => {
+                    activity.add(swarm, *task)?;
+                    continue;
+                }
+                _ if !uses_memory => return None,
+                Event::ContainerStep if expects_memory_timer => expects_memory_timer = false,
+                Event::AgentStep { task, .. } | Event::OldTaskTimeout { task, .. } => {
+                    activity.add(swarm, *task)?;
+                }
+                Event::SchedulerRound
+                | Event::SendAssignments { .. }
+                | Event::ApplyReports
+                | Event::ReapTasks => {}
+                _ => return None,
+            }
+            activity.is_mid_round = true;
+        }
+
+        for task in swarm.warming_tasks() {
+            activity.add(swarm, task.id)?;
+            activity.is_mid_round = true;
+        }
+
+        // An assignment or a report that is under way does not name its task in the queue.
+        if activity.is_mid_round {
+            let unfinished = context
+                .store
+                .tasks()
+                .filter(|task| task.is_wanted() && task.status.state <= TaskState::Running);
+            for task in unfinished.filter(|task| !swarm.is_alive(task)) {
+                activity.add(swarm, task.id)?;
+            }
+        }
+        Some(activity)
+    }
+
+    /// Notes a busy task. Returns `None` unless its slot keeps restarting.
+    fn add(&mut self, swarm: &Swarm, task: TaskId) -> Option<()> {
+        let task = swarm.kernel.store.task(task)?;
+        if !keeps_restarting(swarm, task) {
+            return None;
+        }
+        self.services.insert(task.service_id?);
+        Some(())
+    }
+
+    /// Whether none of the loops can end, and their later rounds show nothing new.
+    fn is_endless(mut self, swarm: &Swarm) -> bool {
+        let Some(outlook) = self.add_victims(swarm) else {
+            return false;
+        };
+
+        let store = &swarm.kernel.store;
+        let mut has_memory_loop = false;
+        for service in self.services.iter().filter_map(|&id| store.service(id)) {
+            if ends_alike_everywhere(swarm, service) {
+                continue;
+            }
+            if !outlook.keeps_killing(service) {
+                return false;
+            }
+            has_memory_loop = true;
+        }
+        has_memory_loop || !self.is_mid_round
+    }
+
+    /// Adds the services whose tasks run now, but may be killed for memory later. Returns `None` if
+    /// such a kill would be something new.
+    fn add_victims<'s>(&mut self, swarm: &'s Swarm) -> Option<MemoryOutlook<'s>> {
+        let store = &swarm.kernel.store;
+        loop {
+            let outlook = MemoryOutlook::new(swarm, &self.services);
+            let Some(victim) = outlook.endangered_bystanders().next() else {
+                let mut services = self.services.iter().filter_map(|&id| store.service(id));
+                return services
+                    .all(|it| has_shown_its_loop(swarm, it))
+                    .then_some(outlook);
+            };
+
+            // The victim may come to other nodes, and endanger further containers there.
+            let service = store.service(victim?)?;
+            if !has_shown_its_loop(swarm, service) || !self.services.insert(service.id) {
+                return None;
+            }
+        }
+    }
+}
+
+/// Whether the slot of a task is in a restart loop that its restart policy does not end.
+fn keeps_restarting(swarm: &Swarm, task: &Task) -> bool {
+    let Some(service) = task
+        .service_id
+        .and_then(|it| swarm.kernel.store.service(it))
+    else {
         return false;
     };
-    let Some(service) = task.service_id.and_then(|it| store.service(it)) else {
-        return false;
-    };
-    let spec = &task.spec;
-    let policy = spec.restart.unwrap_or_default();
+    let policy = task.spec.restart.unwrap_or_default();
     let has_unlimited_restarts = !service.spec.mode.is_job() && policy.max_attempts == 0;
 
-    has_unlimited_restarts
-        && *spec == service.spec.task
-        && is_in_steady_loop(swarm, task)
-        && ends_alike_everywhere(context, spec)
+    has_unlimited_restarts && task.spec == service.spec.task && is_in_steady_loop(swarm, task)
+}
+
+/// Whether a slot of a service keeps restarting. With a leak, which ends every task, all have to.
+fn has_shown_its_loop(swarm: &Swarm, service: &Service) -> bool {
+    let stated = memory_of(&swarm.kernel, &service.spec.task);
+    if stated.is_some_and(|it| it.leak_bytes_per_second() > 0) {
+        return replaceable_tasks(swarm, service).all(|task| keeps_restarting(swarm, task));
+    }
+
+    let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
+    tasks.any(|task| keeps_restarting(swarm, task))
 }
 
 /// Whether enough earlier attempts of a task have ended, with the restart delay between them.
@@ -77,11 +191,23 @@ fn is_in_steady_loop(swarm: &Swarm, task: &Task) -> bool {
     created_at.is_sorted_by(|earlier, later| later.since(*earlier) >= delay_ns)
 }
 
-/// Whether a task ends on every node, and moving to another one shows nothing new.
-fn ends_alike_everywhere(context: &Context, spec: &TaskSpec) -> bool {
+/// Whether the tasks of a service end on every node, and moving to another one shows nothing new.
+fn ends_alike_everywhere(swarm: &Swarm, service: &Service) -> bool {
+    let context = &swarm.kernel;
+    let spec = &service.spec.task;
+    if lacks_image_everywhere(context, spec) {
+        return true;
+    }
+
+    // A process that a full node has cut short so far may yet reach a regular end.
+    let mut ends = swarm.task_ends.of_service(service.id);
+    let was_cut_short = ends.any(|end| matches!(end.hidden_cause, Some(HiddenCause::NodeFull(_))));
+    if was_cut_short && may_complete(context, spec) {
+        return false;
+    }
+
     // A process with mounts leaves its data behind when its loop moves on to another node.
-    lacks_image_everywhere(context, spec)
-        || (spec.container.mounts.is_empty() && exits_everywhere(context, spec))
+    spec.container.mounts.is_empty() && exits_everywhere(context, spec)
 }
 
 /// Ends a run early if only endless restart loops are left.

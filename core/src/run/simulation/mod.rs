@@ -22,6 +22,7 @@
 //! records which commands failed and why. `ask` runs a command on a copy, so that expectations see
 //! what it would print. `prepared` holds what forks and seeds share. `setup` builds the start, with
 //! `existing` objects and the `imported` state. `step_log` has the steps for a run's moments.
+//! `endless` recognises restart loops that never end, and `memory_loops` those for lack of memory.
 
 mod ask;
 mod client_call;
@@ -37,6 +38,7 @@ mod limit;
 mod lines;
 mod machines;
 mod membership;
+mod memory_loops;
 mod options;
 mod prepared;
 mod repeat;

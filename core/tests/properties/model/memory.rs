@@ -1,15 +1,20 @@
-//! The law of memory: `docker stats` never shows more than a limit or a node allows, and nothing is
-//! killed while there is room.
+//! The laws of memory: `docker stats` never shows more than a limit or a node allows, nothing is
+//! killed while there is room, and an experiment stops only the loops that go on.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::time::Duration;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
+use swarmlab_core::experiment::Experiment;
 use swarmlab_core::lab::{Lab, Session};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
 
 use crate::cases;
+use crate::premise::{self, assert_premise};
 
 const NODE_MIB: f64 = 1000.0;
 const NODES: [&str; 2] = ["manager1", "worker1"];
@@ -133,5 +138,89 @@ proptest! {
         let mut session = Lab::new(scenario(&services, &changes)).start()?;
         session.advance(Duration::from_secs(90));
         prop_assert!(!NODES.iter().any(|node| has_oom_event(&session, node)));
+    }
+}
+
+/// Images that fill a small node in different ways, or share it peacefully.
+const IMAGES: [&str; 5] = [
+    "memory: 100MiB",
+    "memory: 400MiB",
+    "memory: 700MiB",
+    "memory: 1200MiB",
+    "memory: 100MiB, leak: 40MiB",
+];
+const SERVICE_FLAGS: [&str; 7] = [
+    "",
+    "--replicas 2",
+    "--replicas 3",
+    "--mode global",
+    "--limit-memory 800M",
+    "--constraint node.hostname==worker1",
+    "--restart-max-attempts 10",
+];
+/// Longer than any leak of `IMAGES` takes to fill a node.
+const ROUND: Duration = Duration::from_secs(120);
+
+/// Returns a scenario with a worker of each size, and a service for each image and its flags.
+fn crowded_scenario(sizes_mib: &[u32], services: &[(&str, &str)]) -> String {
+    let mut text = "cluster:\n  managers: [{availability: drain}]\n  workers:\n".to_owned();
+    for (number, size_mib) in (1..).zip(sizes_mib) {
+        let _ = writeln!(text, "  - {{name: worker{number}, memory: {size_mib}MiB}}");
+    }
+
+    let mut steps = "steps:\n".to_owned();
+    text.push_str("images:\n");
+    for (index, (image, flags)) in services.iter().enumerate() {
+        let _ = writeln!(text, "  i{index}: {{{image}}}");
+        let _ = writeln!(
+            steps,
+            "- run: docker service create -d --name s{index} {flags} i{index}"
+        );
+    }
+    text + &steps
+}
+
+/// Returns the IDs of the failed tasks that docker lists for a service.
+fn failed_tasks(session: &Session, index: usize) -> BTreeSet<String> {
+    let line = format!("docker service ps s{index} --format '{{{{.ID}}}} {{{{.CurrentState}}}}'");
+    let output = session.fork().docker(&line).expect("the service exists");
+    let tasks = output
+        .stdout
+        .lines()
+        .filter_map(|it| it.split_once(" Failed"));
+    tasks.map(|(id, _)| id.to_owned()).collect()
+}
+
+proptest! {
+    #![proptest_config(premise::cases(48))]
+
+    #[test]
+    fn a_stopped_memory_loop_goes_on_and_finds_no_new_victim(
+        sizes_mib in vec(select(&[1000, 1000, 1500, 2500][..]), 1..4),
+        services in vec((select(&IMAGES[..]), select(&SERVICE_FLAGS[..])), 1..3),
+    ) {
+        let text = crowded_scenario(&sizes_mib, &services);
+        let (scenario, _) = ParsedScenario::parse(text.as_str())?;
+        let experiment = Experiment::of(&scenario, &RunOptions::default())?;
+        let (name, _) = experiment.variants().next().expect("a variant");
+        let (replay, _) = experiment.replay(name, None).expect("a replay");
+        assert_premise!(replay.until.is_some());
+        let Some(stopped_at) = replay.until else {
+            return Ok(());
+        };
+
+        let mut session = Lab::new(text.as_str()).start()?;
+        let mut failures_after = |time: Duration| -> Vec<BTreeSet<String>> {
+            session.advance(time);
+            (0..services.len()).map(|index| failed_tasks(&session, index)).collect()
+        };
+        let at_stop = failures_after(Duration::from_nanos(stopped_at.0));
+        let later = failures_after(2 * ROUND);
+        let last = failures_after(ROUND);
+
+        prop_assert_ne!(&later, &last, "the loop has ended:\n{}", text);
+        for (before, after) in at_stop.iter().zip(&last) {
+            prop_assert!(!before.is_empty() || after.is_empty(), "a new victim:\n{}", text);
+        }
     }
 }
