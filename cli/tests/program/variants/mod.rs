@@ -1,6 +1,7 @@
 //! Experiments, sweeps and comparisons.
 
 mod answers;
+mod at_node;
 mod commentary;
 mod compare;
 mod events;

@@ -79,6 +79,16 @@ impl ParsedCall {
         }
     }
 
+    /// Whether every engine but a manager's refuses the call.
+    pub(crate) fn is_only_for_managers(&self) -> bool {
+        match self {
+            Self::Docker(command, _) => needs::is_only_for_managers(command),
+            _ => self
+                .request()
+                .is_some_and(|request| needs::is_request_for_managers(request)),
+        }
+    }
+
     /// What the call needs from the managers, given the networks and volumes that a node has.
     pub(crate) fn needs_at(&self, context: &Context, at: NodeId) -> Needs {
         self.needs_of_objects(context, at)

@@ -72,6 +72,34 @@ pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
     }
 }
 
+/// Whether every engine but a manager's refuses a command, whatever objects it names.
+pub(in crate::docker) fn is_only_for_managers(command: &DockerCommand) -> bool {
+    match command {
+        DockerCommand::Swarm(
+            SwarmCommand::Init(_)
+            | SwarmCommand::Join(_)
+            | SwarmCommand::Leave(_)
+            | SwarmCommand::Unlock,
+        ) => false,
+        DockerCommand::Swarm(_)
+        | DockerCommand::Service(_)
+        | DockerCommand::Stack(_)
+        | DockerCommand::Config(_)
+        | DockerCommand::Secret(_)
+        | DockerCommand::Node(_)
+        | DockerCommand::Network(NetworkCommand::Create(_))
+        | DockerCommand::Volume(VolumeCommand::Create(_)) => of_command(command) != Needs::Nothing,
+        _ => false,
+    }
+}
+
+/// Whether only a manager's engine can answer a request.
+pub(in crate::docker) fn is_request_for_managers(request: &Request) -> bool {
+    let target = RequestTarget::read(&request.target);
+    let is_for_any_engine = matches!(target.path().first(), Some(&("info" | "networks")));
+    !is_for_any_engine && of_request(request) != Needs::Nothing
+}
+
 /// Whether a command prints a token, a key or the root certificate without rotating it.
 fn only_shows_credentials(command: &SwarmCommand) -> bool {
     match command {

@@ -51,10 +51,8 @@ impl Console {
         let mut previous_client: Option<HostShells> = None;
 
         for (_, command) in self.commands_of(line.trim().into()).unwrap_or_default() {
-            let (node, command) = match addressed(command.text()) {
-                Some((node, without_node)) => (node, Line::from(without_node)),
-                None => (self.state.node.clone(), command),
-            };
+            let (node, without_node) = self.addressed(command.text());
+            let command = Line::from(without_node);
             // Consecutive commands at one machine see each other's changes.
             let mut client = match previous_client {
                 Some(client) if client.hostname() == node => client,
@@ -96,7 +94,16 @@ impl Console {
     /// Writes a file to where a line will read it, unless it is already there or a command wrote
     /// another one.
     pub fn bring(&mut self, line: &str, name: &str, content: &str) {
-        let (node, _) = self.addressed(line.trim());
+        let nodes = match addressed(line.trim()) {
+            Some((address, _)) => self.named_nodes(&address).unwrap_or_default(),
+            None => vec![self.state.node.clone()],
+        };
+        for node in nodes {
+            self.bring_to(node, name, content);
+        }
+    }
+
+    fn bring_to(&mut self, node: String, name: &str, content: &str) {
         self.state.hand_over_shell(&node);
         let client = self.state.host(&node);
         let file = BroughtFile {
@@ -176,9 +183,13 @@ impl Console {
         reply.result.exit_code == 0
     }
 
-    /// The node of a line, and the line without `@NODE`.
+    /// The first node at which a line runs, and the line without `@NODE`.
     pub(super) fn addressed<'l>(&self, line: &'l str) -> (String, &'l str) {
-        addressed(line).unwrap_or_else(|| (self.state.node.clone(), line))
+        let Some((address, command)) = addressed(line) else {
+            return (self.state.node.clone(), line);
+        };
+        let nodes = self.named_nodes(&address).unwrap_or_default();
+        (nodes.into_iter().next().unwrap_or(address), command)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::Console;
 use crate::base::diagnostic::nearest;
-use crate::run::scenario::{NodeTerm, role_hint};
+use crate::run::scenario::{NodeTerm, host_of, role_hint};
 use crate::state::model::{Task, TaskState};
 use crate::state::store::Store;
 
@@ -38,12 +38,13 @@ impl Console {
 
     /// Returns the machines that a word names now.
     pub(super) fn named_nodes(&self, word: &str) -> Result<Vec<String>, String> {
-        self.check_nodes(word)?;
-        self.simulation().machines_named(word)
+        let machines = self.simulation().machines_named(&self.state.node, word);
+        // For an unknown name, the check has the better error, because it suggests another.
+        machines.or_else(|why| self.check_nodes(host_of(word)).and(Err(why)))
     }
 
     /// Returns the machine that a word names now, where only one can be meant.
-    pub(super) fn one_node(&self, word: &str) -> Result<String, String> {
+    pub(crate) fn one_node(&self, word: &str) -> Result<String, String> {
         match &self.named_nodes(word)?[..] {
             [only] => Ok(only.clone()),
             nodes => Err(format!("{word} names {} nodes; choose one", nodes.len())),

@@ -3,7 +3,6 @@
 
 use super::Console;
 use crate::docker::cli;
-use crate::run::scenario::addressed;
 use crate::shell::{self, prompt_length};
 use crate::state::message::{Message, tip};
 use crate::state::model::TaskState;
@@ -131,8 +130,7 @@ impl Console {
     /// Returns the tip for a failed command that names a task, a service, or a container of another
     /// machine.
     pub(super) fn container_name_tip(&self, line: &str) -> Option<Message> {
-        let (machine, line) =
-            addressed(line.trim()).unwrap_or_else(|| (self.state.node.clone(), line));
+        let (machine, line) = self.addressed(line.trim());
         let operand = container_operand(line)?;
         let name = operand.as_str();
 

@@ -60,7 +60,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use action::{
     ACTIVATE, DRAIN, EngineControl, LEADER, NODE_OF, NodeTerm, NodeTermKind, Operand, PlayedAction,
-    RegistryAction, SHUTDOWN_NS, SshCall, Verb, addressed, has_label, role_hint,
+    RegistryAction, SHUTDOWN_NS, SshCall, Verb, addressed, has_label, host_of, role_hint,
 };
 pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use cluster::{CapacityKey, MachinesFile, default_address};

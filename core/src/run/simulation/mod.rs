@@ -473,12 +473,19 @@ impl Simulation {
         self.history.world().machines.node_by_name(machine)
     }
 
-    /// The machines that a word such as `leader` or `zone=a` names now, or why there are none.
-    pub(crate) fn machines_named(&self, word: &str) -> Result<Vec<String>, String> {
-        self.history
-            .world()
-            .addressees(word)
-            .map_err(|why| why.to_string())
+    /// The machines that an address such as `leader` or `zone=a` names now at the machine `client`,
+    /// or why there are none.
+    pub(crate) fn machines_named(
+        &self,
+        client: &str,
+        address: &str,
+    ) -> Result<Vec<String>, String> {
+        let stage = self.history.world();
+        let machines = stage
+            .addressees(client, address)
+            .map_err(|why| why.to_string())?;
+        let name = |machine| stage.machines.setup(machine).name.clone();
+        Ok(machines.into_iter().map(name).collect())
     }
 
     /// Whether a restart changes anything on a machine outside of a swarm.

@@ -233,6 +233,29 @@ impl Process {
         is_in_pipe
     }
 
+    /// Whether the process, which has started with `script`, is now in a substitution of the first
+    /// command or has left that command behind. What the first program itself runs does not count.
+    pub(crate) fn is_beside_first_program(&self, script: &Arc<Script>) -> bool {
+        let Some(pipeline) = script.items.first().map(|item| &item.commands) else {
+            return false;
+        };
+
+        // A command waits on the stack while its substitutions run.
+        let is_expanding = self.frames.iter().any(|frame| match frame {
+            Frame::Command { command, .. } => pipeline.iter().any(|it| Arc::ptr_eq(it, command)),
+            _ => false,
+        });
+        let has_second_command = pipeline.len() > 1 || script.items.len() > 1;
+        let is_before_second_command = self.frames.iter().any(|frame| match frame {
+            Frame::Pipe { commands, next, .. } => *next == 1 && Arc::ptr_eq(commands, pipeline),
+            Frame::List { script: list, next } => {
+                *next == 1 && pipeline.len() == 1 && Arc::ptr_eq(list, script)
+            }
+            _ => false,
+        });
+        is_expanding || (has_second_command && !is_before_second_command)
+    }
+
     /// What the process has used since the last call.
     pub(crate) fn take_reads(&mut self) -> Reads {
         std::mem::take(&mut self.depends_on)

@@ -48,6 +48,8 @@ pub(crate) enum GapKind {
     Route,
     /// A deployment has succeeded only because the client took one service before another.
     DeployOrder,
+    /// A command in a pipeline after `@NODE` needs a manager, and has run at the node of its step.
+    StepNode,
 }
 
 /// The gaps of a run.

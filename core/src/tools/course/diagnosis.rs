@@ -386,7 +386,7 @@ impl CurrentSpecCommands {
             GapKind::Template => is_recent || detail.is_empty(),
             // Even a recent guess may be about a program that `docker exec` has run.
             GapKind::Program | GapKind::Absent | GapKind::Answer => is_in(command) || is_in(check),
-            GapKind::Engine | GapKind::Route | GapKind::DeployOrder => false,
+            GapKind::Engine | GapKind::Route | GapKind::DeployOrder | GapKind::StepNode => false,
         }
     }
 }

@@ -322,10 +322,7 @@ fn has_remote_engine(console: &Console) -> bool {
 /// Returns the machine that a word such as `leader` names now. A word that names none or several
 /// stays as it is, so that the console's `on` says what is wrong.
 fn machine_named(word: String, console: &Console) -> String {
-    match console.simulation().machines_named(&word).as_deref() {
-        Ok([only]) => only.clone(),
-        _ => word,
-    }
+    console.one_node(&word).unwrap_or(word)
 }
 
 /// Returns the machine to switch to if a command makes no sense on `machine`, such as a manager for

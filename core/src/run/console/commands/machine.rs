@@ -13,7 +13,7 @@ use crate::run::console::output::{CallOutcome, ScriptOutcome};
 use crate::run::console::route::refuse_at_node;
 use crate::run::console::state::ConsoleState;
 use crate::run::console::{Console, ConsoleResult};
-use crate::run::scenario::{Action, EngineControl, SshCall};
+use crate::run::scenario::{Action, EngineControl, SshCall, host_of};
 use crate::shell::syntax::Script;
 use crate::shell::{BuiltPipeline, Call, Line, OptionTable, WORKING_DIRECTORY, absolute};
 use crate::state::context::FaultEvent;
@@ -60,17 +60,9 @@ impl Console {
     }
 
     /// The machine of `[USER@]HOST`, if it is on.
-    fn reach(&self, host: &str) -> ConsoleResult {
-        let host = host.rsplit('@').next().unwrap_or(host);
-        let client = self.state.host(&self.state.node);
-        let resolved = client.files().address_of(host).map(|it| it.to_string());
-        let address = resolved.as_deref().unwrap_or(host);
-
-        let mut machines = self.state.scenario.nodes.iter();
-        let node = match machines.find(|machine| machine.address == address) {
-            Some(machine) => self.one_node(&machine.name)?,
-            None => self.one_node(host)?,
-        };
+    fn reach(&self, address: &str) -> ConsoleResult {
+        let host = host_of(address);
+        let node = self.one_node(address)?;
         if !self.simulation().is_up(&node) {
             return Err(format!("connect to host {host} port 22: No route to host"));
         }
@@ -165,8 +157,8 @@ impl Console {
         Ok(())
     }
 
-    /// `@NODE` inside a script. As with ssh, the other machine gets the words and the input, and no
-    /// variables.
+    /// `@NODE` inside a script. As with ssh, each machine gets the words and the input, and no
+    /// variables. The highest exit code counts.
     pub(super) fn call_at_node(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
         let node = call.name.trim_start_matches('@');
         let words = &call.options.operands;
@@ -174,10 +166,21 @@ impl Console {
             return self.switch_to(node).map(CallOutcome::printed);
         }
 
-        let node = self.one_node(node)?;
+        let nodes = self.named_nodes(node)?;
         refuse_at_node(words)?;
         let line = BuiltPipeline::typed(words).line();
-        Ok(self.run_remotely(&node, &line, call.raw.input.clone()))
+
+        let mut combined = CallOutcome::default();
+        for node in &nodes {
+            let CallOutcome { output, note } =
+                self.run_remotely(node, &line, call.raw.input.clone());
+            combined.output.append(&output);
+            combined.note = note;
+            if self.state.was_interrupted || !combined.note.is_empty() {
+                break;
+            }
+        }
+        Ok(combined)
     }
 
     /// Runs a line at another node.

@@ -211,6 +211,9 @@ assumptions! {
     NoDigest "no-digest",
         "the registry gives no digest for these images, which run without one; if it does, all their tasks are replaced",
         "remove them from `cluster.snapshot.unresolved`, or deploy with `--resolve-image changed`";
+    StepNode "step-node",
+        "these commands are meant for the node of their step, since the node after `@` is no manager",
+        "`ssh NODE` in place of `@NODE`";
 }
 
 impl AssumptionKind {
@@ -244,6 +247,7 @@ impl AssumptionKind {
             GapKind::Route => Self::Route,
             GapKind::Template => Self::Template,
             GapKind::DeployOrder => Self::DeployOrder,
+            GapKind::StepNode => Self::StepNode,
         })
     }
 }

@@ -18,7 +18,7 @@ pub(crate) use self::nodes::{LEADER, NODE_OF, NodeTerm, NodeTermKind, has_label,
 pub(crate) use self::operands::Operand;
 use self::operands::OperandWords;
 pub(crate) use self::played::{PlayedAction, RegistryAction};
-pub(crate) use self::programs::{ACTIVATE, DRAIN, EngineControl, SshCall, addressed};
+pub(crate) use self::programs::{ACTIVATE, DRAIN, EngineControl, SshCall, addressed, host_of};
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
 use crate::shell::Line;

@@ -151,3 +151,8 @@ pub(crate) fn addressed(text: &str) -> Option<(String, &str)> {
     let command = command.trim();
     (!command.is_empty()).then(|| (node.to_owned(), command))
 }
+
+/// Returns the host of `[USER@]HOST`.
+pub(crate) fn host_of(address: &str) -> &str {
+    address.rsplit('@').next().unwrap_or(address)
+}

@@ -4,7 +4,7 @@ use super::{EditError, EditMoment, ScenarioEdit};
 use crate::base::time::{MINUTE, SECOND, SimTime, format_duration};
 use crate::run::scenario::{
     ACTIVATE, Action, DRAIN, LEADER, NodeTerm, NodeTermKind, Operand, ParsedScenario, SHUTDOWN_NS,
-    Step,
+    Step, addressed,
 };
 use crate::shell::{Call, Files, Line, Shell, quoted};
 use crate::state::model::{Availability, NodeRole};
@@ -29,11 +29,6 @@ pub(super) fn inverse(fault: &Action) -> Option<Action> {
         fault.operands()
     };
     verb.action(operands).ok()
-}
-
-/// Splits `@NODES COMMAND`.
-pub(super) fn split_address(line: &str) -> Option<(&str, &str)> {
-    line.strip_prefix('@')?.split_once(' ')
 }
 
 impl Step {
@@ -166,8 +161,8 @@ impl ParsedScenario {
         moment: Option<EditMoment>,
     ) -> Result<(), EditError> {
         let at = self.time_of(moment)?;
-        match split_address(line) {
-            Some((on, command)) => self.add_command(at, Some(on), command.to_owned()),
+        match addressed(line) {
+            Some((on, command)) => self.add_command(at, Some(&on), command.to_owned()),
             None => self.add_command(at, None, line.to_owned()),
         }
         Ok(())

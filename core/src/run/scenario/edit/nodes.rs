@@ -1,11 +1,10 @@
 //! Checks the nodes that a change names. A later change may add them, so that is done last.
 
-use super::events::split_address;
 use super::{EditError, EditKind, ScenarioEdit};
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::nearest;
 use crate::run::scenario::{
-    Action, LEADER, NodeTerm, NodeTermKind, ParsedScenario, Step, role_hint,
+    Action, LEADER, NodeTerm, NodeTermKind, ParsedScenario, Step, addressed, role_hint,
 };
 
 impl EditKind {
@@ -14,7 +13,7 @@ impl EditKind {
         match self {
             Self::Fault(action) => action.node_words(),
             Self::Reboot(nodes) | Self::Drain(nodes) | Self::Activate(nodes) => vec![nodes.clone()],
-            Self::Run(line) if let Some((on, _)) = split_address(line) => vec![on.to_owned()],
+            Self::Run(line) if let Some((on, _)) = addressed(line) => vec![on],
             Self::Line(parts) => parts.iter().flat_map(|it| it.kind.node_words()).collect(),
             _ => Vec::new(),
         }
@@ -32,7 +31,7 @@ impl EditKind {
                 *nodes = words.concat();
             }
             Self::Run(line) => {
-                if let Some((_, command)) = split_address(line) {
+                if let Some((_, command)) = addressed(line) {
                     *line = format!("@{} {command}", words.concat());
                 }
             }

@@ -4,9 +4,10 @@
 use std::sync::Arc;
 
 use super::Stage;
+use super::scripts::handed_line;
 use super::targets::TargetUse;
 use crate::docker::cli::CommandOutput;
-use crate::run::scenario::{ACTIVATE, Action, DRAIN, EngineControl, SshCall};
+use crate::run::scenario::{ACTIVATE, Action, DRAIN, EngineControl, SshCall, host_of};
 use crate::run::simulation::machines::Machine;
 use crate::shell::{BuiltPipeline, Call, Line, name_of, quoted};
 
@@ -15,12 +16,27 @@ pub(super) enum MachineReply {
     Ended(CommandOutput),
     /// The script waits until the engine of its machine has started.
     AwaitsEngine,
-    /// The script waits for a line in another shell.
-    Runs {
-        machine: Machine,
-        line: Line,
-        input: Option<Arc<str>>,
-    },
+    /// The script waits for a line in another shell, at each of the machines in turn.
+    Runs(Vec<Machine>, RemoteLine),
+}
+
+/// A line for another shell.
+#[derive(Clone, Debug)]
+pub(super) struct RemoteLine {
+    pub(super) line: Line,
+    pub(super) input: Option<Arc<str>>,
+    pub(super) kind: RemoteLineKind,
+}
+
+/// How a line has come to another shell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RemoteLineKind {
+    /// As with `ssh`: that shell knows nothing of its caller.
+    Login,
+    /// After `@NODE`, as words that the caller has expanded.
+    Words,
+    /// After `@NODE`, as the text of a whole pipeline.
+    Pipeline,
 }
 
 impl Stage {
@@ -32,12 +48,8 @@ impl Stage {
     ) -> Option<MachineReply> {
         let (program, arguments) = call.words.split_first()?;
         let reply = match name_of(program) {
-            _ if let Some(host) = program.strip_prefix('@') => {
-                self.reach(machine, host).map(|machine| MachineReply::Runs {
-                    machine,
-                    line: BuiltPipeline::typed(arguments).line(),
-                    input: call.input.clone(),
-                })
+            _ if let Some(address) = program.strip_prefix('@') => {
+                self.run_at_addressees(machine, address, arguments, call.input.clone())
             }
             "ssh" => self.ssh(machine, arguments, call.input.clone()),
             DRAIN => self.set_availability(machine, arguments, "drain", TargetUse::Failure),
@@ -99,6 +111,25 @@ impl Stage {
         }
     }
 
+    fn run_at_addressees(
+        &self,
+        client: Machine,
+        address: &str,
+        arguments: &[String],
+        input: Option<Arc<str>>,
+    ) -> Result<MachineReply, CommandOutput> {
+        let machines = self.reach(client, address)?;
+        let (line, kind) = match handed_line(arguments) {
+            Some(line) => (line, RemoteLineKind::Pipeline),
+            None => (
+                BuiltPipeline::typed(arguments).line(),
+                RemoteLineKind::Words,
+            ),
+        };
+        let remote = RemoteLine { line, input, kind };
+        Ok(MachineReply::Runs(machines, remote))
+    }
+
     fn ssh(
         &self,
         client: Machine,
@@ -110,7 +141,13 @@ impl Stage {
             return Err(CommandOutput::not_simulated(format!("ssh: {why}")));
         }
 
-        let machine = self.reach(client, &call.host)?;
+        let machines = self.reach(client, &call.host)?;
+        let [machine] = machines[..] else {
+            let why = format!("{} names {} nodes; choose one", call.host, machines.len());
+            return Err(no_connection(&why).as_mistake());
+        };
+        self.check_power(machine, &call.host)?;
+
         let input = if call.passes_input { input } else { None };
         let line = match (call.command.as_str(), &input) {
             ("", None) => {
@@ -120,33 +157,26 @@ impl Stage {
             ("", Some(_)) => Line::from("sh"),
             (command, _) => Line::from(command),
         };
-        Ok(MachineReply::Runs {
-            machine,
-            line,
-            input,
-        })
+        let kind = RemoteLineKind::Login;
+        let remote = RemoteLine { line, input, kind };
+        Ok(MachineReply::Runs(machines, remote))
     }
 
-    /// Returns the machine of `[USER@]HOST`, if it is on.
-    fn reach(&self, client: Machine, host: &str) -> Result<Machine, CommandOutput> {
-        let host = host.rsplit('@').next().unwrap_or(host);
-        let client_name = &self.machines.setup(client).name;
-        let files = self.swarm.kernel.client.files_at(client_name);
-        let address = match (files.address_of(host), self.addressees(host).as_deref()) {
-            (_, Ok([name])) => name.clone(),
-            (Some(address), _) => address.to_string(),
-            (None, _) => host.to_owned(),
-        };
+    /// Returns the machines of an address after `@` or `ssh`, or the error of that program.
+    fn reach(&self, client: Machine, address: &str) -> Result<Vec<Machine>, CommandOutput> {
+        self.addressees(&self.machines.setup(client).name, address)
+            .map_err(|why| no_connection(&why.to_string()).as_mistake())
+    }
 
-        let Some(machine) = self.machines.at_address(&address) else {
-            return Err(no_connection(&format!("`{host}` does not name one node")).as_mistake());
-        };
+    /// Fails as `ssh` does if a machine is off. `address` is how the user has named it.
+    pub(super) fn check_power(&self, machine: Machine, address: &str) -> Result<(), CommandOutput> {
         let node = self.machines.node(machine);
         if node.is_some_and(|node| !self.swarm.has_power(node)) {
+            let host = host_of(address);
             let why = format!("connect to host {host} port 22: No route to host");
             return Err(no_connection(&why));
         }
-        Ok(machine)
+        Ok(())
     }
 
     /// Runs `docker node update` for each node, since docker takes one node and only by its name.
@@ -173,11 +203,12 @@ impl Stage {
                 )
             })
             .collect();
-        Ok(MachineReply::Runs {
-            machine,
+        let remote = RemoteLine {
             line: Line::new(commands.join(" && ")),
             input: None,
-        })
+            kind: RemoteLineKind::Login,
+        };
+        Ok(MachineReply::Runs(vec![machine], remote))
     }
 }
 

@@ -107,6 +107,9 @@ pub struct Stage {
     step: Option<usize>,
     /// The machines that the last fault for each moving name, such as `leader`, has struck.
     struck: FlatMap<String, targets::StruckMachines>,
+    /// The node at which a pipeline after `@NODE` has written a file, by the node of its step and
+    /// the path.
+    files_at_named_nodes: FlatMap<(Machine, String), Machine>,
     pub(super) account: BudgetUsage,
     pub(super) serving_rule: ServingRule,
     pub(super) initial_placements: InitialPlacements,
@@ -137,6 +140,7 @@ impl Stage {
             steps,
             later_steps: Vec::new(),
             struck: FlatMap::new(),
+            files_at_named_nodes: FlatMap::new(),
             step_log: StepLog::default(),
             later_positions,
             machines,

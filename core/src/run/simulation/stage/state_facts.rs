@@ -34,6 +34,7 @@ impl HasStateFacts for Stage {
             watchers: _,
             // These fields only record the past.
             container_shell: _,
+            files_at_named_nodes: _,
             answers: _,
             process_count: _,
             lines: _,

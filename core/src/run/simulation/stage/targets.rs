@@ -4,7 +4,9 @@
 use super::Stage;
 use crate::base::collections::FlatSet;
 use crate::base::time::SimTime;
-use crate::run::scenario::{Action, NodeTerm, NodeTermKind, Operand, SHUTDOWN_NS, has_label};
+use crate::run::scenario::{
+    Action, NodeTerm, NodeTermKind, Operand, SHUTDOWN_NS, has_label, host_of,
+};
 use crate::run::simulation::machines::Machine;
 use crate::state::message::{Message, fault};
 use crate::state::model::NodeRole;
@@ -153,15 +155,33 @@ impl Stage {
         Ok(names)
     }
 
-    /// Returns the names of the machines at which `@WORD` types a command.
+    /// Returns the machines that `@ADDRESS` or `ssh ADDRESS` means at the machine `client`, in a
+    /// step and in the shell. Beside the nodes of an event, that can be `USER@HOST`, an IP address
+    /// or a name in the client's `/etc/hosts`.
     pub(in crate::run::simulation) fn addressees(
         &self,
-        word: &str,
-    ) -> Result<Vec<String>, Message> {
-        self.target_names(word, TargetUse::Command)
+        client: &str,
+        address: &str,
+    ) -> Result<Vec<Machine>, Message> {
+        let host = host_of(address);
+        // The value of a label may have an `@` too.
+        self.target_machines(address, TargetUse::Command)
+            .or_else(|_| self.target_machines(host, TargetUse::Command))
+            .or_else(|why| {
+                let listed = self.swarm.kernel.client.files_at(client).address_of(host);
+                let ip_address = listed.map_or_else(|| host.to_owned(), |it| it.to_string());
+                let machine = self.machines.at_address(&ip_address).ok_or(why)?;
+                Ok(vec![machine])
+            })
     }
 
     fn target_names(&self, word: &str, usage: TargetUse) -> Result<Vec<String>, Message> {
+        let machines = self.target_machines(word, usage)?;
+        let name = |machine| self.machines.setup(machine).name.clone();
+        Ok(machines.into_iter().map(name).collect())
+    }
+
+    fn target_machines(&self, word: &str, usage: TargetUse) -> Result<Vec<Machine>, Message> {
         let mut machines = Vec::new();
         for term in self.terms(word) {
             let targets = self.targets(&term, usage);
@@ -180,8 +200,7 @@ impl Stage {
 
         let mut seen = FlatSet::new();
         machines.retain(|&machine| seen.insert(machine));
-        let name = |machine| self.machines.setup(machine).name.clone();
-        Ok(machines.into_iter().map(name).collect())
+        Ok(machines)
     }
 
     fn targets(&self, term: &NodeTerm<'_>, usage: TargetUse) -> Vec<Machine> {

@@ -5,10 +5,15 @@
 //! All of this is plain data, so a stage can be copied while scripts are running.
 
 mod at_node;
+mod curl;
 mod replies;
 
 use std::sync::Arc;
 
+pub(super) use self::at_node::handed_line;
+
+use self::at_node::{HandedPipeline, MisplacedFile};
+use self::replies::MachineTour;
 use super::late_files::LateFiles;
 use super::terminals::Terminal;
 use super::{Launch, Stage};
@@ -18,8 +23,6 @@ use crate::docker::call::ParsedCall;
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::daemon::runner::{ContainerSite, advance_in};
 use crate::docker::daemon::{self, ContainerProcess, Execution, NO_NODE, Wait};
-use crate::docker::http::Response;
-use crate::node::mesh::Asker;
 use crate::run::simulation::TerminalInput;
 use crate::run::simulation::machines::Machine;
 use crate::shell::syntax::Script;
@@ -55,6 +58,7 @@ pub(super) struct RunningScript {
     returned: Option<CommandOutput>,
     /// Files that its docker commands tried to read and that do not exist.
     missing_files: Vec<String>,
+    misplaced_file: Option<MisplacedFile>,
     /// Whether `resume_script` is already running the script, and so must not be called again.
     is_busy: bool,
     /// Whether the innermost shell waits for standard input.
@@ -73,6 +77,9 @@ struct RunningShell {
     process: Process,
     /// The machine to which the script returns from this shell, as after `ssh`.
     caller: Option<Machine>,
+    /// The call of `ssh` or `@NODE` that the shell is a part of.
+    tour: Option<Box<MachineTour>>,
+    handed_pipeline: Option<HandedPipeline>,
     container: Option<ContainerSite>,
     /// The container as `docker exec` named it.
     container_name: String,
@@ -110,6 +117,8 @@ impl RunningShell {
         Self {
             process: process.on_machine().noting_files(),
             caller,
+            tour: None,
+            handed_pipeline: None,
             container: None,
             container_name: String::new(),
             is_interactive: false,
@@ -157,7 +166,17 @@ impl RunningScript {
         let innermost = self.shells.last()?;
         let is_in_container = innermost.container.is_some();
         let failure = program_failure_of(snag, &innermost.process, is_in_container)?;
-        Some(failure.with_exit_code(innermost.process.shell().status))
+        Some(self.with_file_hint(failure.with_exit_code(innermost.process.shell().status)))
+    }
+
+    /// Adds the hint about a file at another node to a failure, if the script has missed one.
+    fn with_file_hint(&self, mut failure: CommandOutput) -> CommandOutput {
+        if failure.exit_code != 0
+            && let Some(file) = &self.misplaced_file
+        {
+            failure.hint = Some(file.hint.clone());
+        }
+        failure
     }
 
     /// Whether the report has to show a failed call. A script can handle a refusal by the cluster,
@@ -217,6 +236,7 @@ impl Stage {
             called_at: self.swarm.kernel.now,
             returned: None,
             missing_files: Vec::new(),
+            misplaced_file: None,
             is_busy: false,
             awaits_input: false,
             awaited_engine: None,
@@ -358,6 +378,13 @@ impl Stage {
         let printed = innermost.take_printed();
         script.awaits_input = matches!(step, Err(Snag::Input));
 
+        if let Err(Snag::MissingFile(path) | Snag::MissingScript(path)) = &step
+            && container.is_none()
+        {
+            self.explain_missing_file(process_id, path);
+        }
+
+        let script = self.scripts.get_mut(&process_id)?;
         match &step {
             Ok(_) => script.note_mistake(),
             Err(snag) => {
@@ -442,11 +469,20 @@ impl Stage {
             let hostname = &self.machines.setup(script.machine).name;
             let missing = call.missing_files(&self.swarm.kernel.client, hostname);
             script.late_files.observe_call(&missing);
-            script.missing_files.extend(missing);
+            script.missing_files.extend_from_slice(&missing);
+
+            let directory = script.shells.last().map(|it| &it.process.shell().directory);
+            let directory = directory.cloned().unwrap_or_default();
+            for name in &missing {
+                self.explain_missing_file(process, &shell::absolute(&directory, name));
+            }
         }
 
-        if script.must_report_failure(call, outcome) {
-            self.lines.note_program_failure(process, outcome.clone());
+        if let Some(script) = self.scripts.get(&process)
+            && script.must_report_failure(call, outcome)
+        {
+            let failure = script.with_file_hint(outcome.clone());
+            self.lines.note_program_failure(process, failure);
         }
     }
 
@@ -463,12 +499,23 @@ impl Stage {
         }
 
         let shell = ended.process.shell().clone();
-        script.machine = ended.caller.unwrap_or(script.machine);
-        script.returned = Some(CommandOutput {
+        let machine = script.machine;
+        script.machine = ended.caller.unwrap_or(machine);
+        let result = CommandOutput {
             exit_code: shell.status,
             failure: script.outcome.failure,
             ..ended.printed
-        });
+        };
+
+        if let Some(mut tour) = ended.tour {
+            if let Some(pipeline) = &ended.handed_pipeline {
+                self.note_files_written_by(pipeline, machine);
+            }
+            tour.result.append(&result);
+            self.continue_tour(process, *tour);
+        } else {
+            script.returned = Some(result);
+        }
         self.container_shell = ended.container.map(|site| ContainerShell {
             task: site.id,
             name: ended.container_name,
@@ -481,27 +528,33 @@ impl Stage {
     /// Ends a command whose outermost shell has ended, with the files that it did not find. The
     /// machine keeps what the command has changed in its shell.
     fn finish_script(&mut self, process: u32, ended: &Process) {
-        let Some(script) = self.scripts.remove(&process) else {
+        let Some(mut script) = self.scripts.remove(&process) else {
             return;
         };
         let exit_code = ended.shell().status;
         let client = &mut self.swarm.kernel.client;
 
-        let mut missing_files = script.missing_files;
+        let mut missing_files = std::mem::take(&mut script.missing_files);
         for name in ended.read_files() {
             if client.read(name).is_err() {
                 missing_files.push(name.clone());
             }
         }
 
+        // A report asks the user to add the missing files, which is no cure for this one.
+        if let Some(file) = &script.misplaced_file {
+            let directory = &ended.shell().directory;
+            missing_files.retain(|name| shell::absolute(directory, name) != file.path);
+        }
+
         self.keep_shell_changes(&script.began_with, ended.shell());
 
         if !script.has_written && exit_code == 0 {
-            self.log_read_only_step(process, script.text, &script.outcome.stdout);
+            self.log_read_only_step(process, Arc::clone(&script.text), &script.outcome.stdout);
         }
 
-        let outcome = script.outcome.with_exit_code(exit_code);
-        self.exit(process, &outcome, missing_files);
+        let outcome = std::mem::take(&mut script.outcome).with_exit_code(exit_code);
+        self.exit(process, &script.with_file_hint(outcome), missing_files);
     }
 
     /// Keeps the output of a command that has changed nothing in the cause log, if the command is a
@@ -572,11 +625,16 @@ impl Stage {
     ) {
         // The docker client may address the engine of another machine.
         let is_client = container.is_none() && program.program == Some(shell::Outside::Docker);
-        let engine = if is_client {
+        let mut engine = if is_client {
             self.engine_for(machine, &program)
         } else {
             Ok(machine)
         };
+        if engine == Ok(machine)
+            && let Some(step_node) = self.fall_back_to_step_node(process, &program)
+        {
+            engine = Ok(step_node);
+        }
         if engine != Ok(machine) {
             program.shell.client_host = Some(self.machines.setup(machine).name.as_str().into());
         }
@@ -618,56 +676,6 @@ impl Stage {
         call
     }
 
-    /// When the `curl` of a script stops waiting for the engine.
-    fn curl_deadline(&self, process: u32) -> Option<SimTime> {
-        let script = self.scripts.get(&process)?;
-        match &script.called {
-            Some(ParsedCall::SocketCurl(curl)) if self.is_waiting(process) => {
-                Some(script.called_at + curl.timeout_ns()?)
-            }
-            _ => None,
-        }
-    }
-
-    /// Ends a `curl` that has waited for the engine as long as it may.
-    pub(super) fn time_out_curl(&mut self, process: u32) {
-        if self
-            .curl_deadline(process)
-            .is_some_and(|at| at <= self.swarm.kernel.now)
-        {
-            self.hang_up(process);
-            let printed = self.finish_curl(process, None).unwrap_or_default();
-            self.end_program(process, &printed);
-        }
-    }
-
-    /// What a script prints for the engine's response, or for the lack of one, if it has called
-    /// `curl`.
-    pub(super) fn finish_curl(
-        &mut self,
-        process: u32,
-        response: Option<&Response>,
-    ) -> Option<CommandOutput> {
-        let script = self.scripts.get(&process)?;
-        let Some(ParsedCall::SocketCurl(curl)) = &script.called else {
-            return None;
-        };
-        let caller = script.shells.last()?;
-
-        let asker = Asker {
-            node: self.machines.node(script.machine).unwrap_or(NO_NODE),
-            container: caller.container.map(|site| site.id),
-        };
-
-        let context = &mut self.swarm.kernel;
-        context.client.stand_in(
-            &self.machines.setup(script.machine).name,
-            caller.process.shell(),
-        );
-        let elapsed_ns = context.now.since(script.called_at);
-        Some(curl.finish(&mut self.swarm, asker, response, elapsed_ns))
-    }
-
     /// Starts a program in a container. The script waits for it, unless it is detached
     /// (`docker exec -d`).
     pub(super) fn enter_container(
@@ -692,6 +700,8 @@ impl Stage {
         script.push_shell(RunningShell {
             process: started.process,
             caller: None,
+            tour: None,
+            handed_pipeline: None,
             container: Some(site),
             container_name: started.container,
             is_interactive: started.is_interactive,

@@ -2,14 +2,30 @@
 
 use std::sync::Arc;
 
-use super::at_node::lend_variables;
+use super::at_node::{HandedPipeline, lend_variables};
 use super::{RunningShell, Stage, script_of};
+use crate::base::collections::VecDeque;
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::daemon::Wait;
 use crate::run::scenario::{EngineControl, SshCall};
 use crate::run::simulation::machines::Machine;
-use crate::run::simulation::stage::machine_programs::{MachineReply, no_connection};
-use crate::shell::{self, Line, Process};
+use crate::run::simulation::stage::machine_programs::{
+    MachineReply, RemoteLine, RemoteLineKind, no_connection,
+};
+use crate::shell::syntax::Script;
+use crate::shell::{self, Process, Shell};
+
+/// A line that runs at one machine after the other, while its caller waits.
+#[derive(Clone, Debug)]
+pub(super) struct MachineTour {
+    remote: RemoteLine,
+    commands: Arc<Script>,
+    caller_shell: Shell,
+    /// The machines that are still to come.
+    machines: VecDeque<Machine>,
+    /// The highest exit code so far, and the output that has not reached the terminal.
+    pub(super) result: CommandOutput,
+}
 
 impl Stage {
     /// Continues a script that has called a program which acts on machines.
@@ -34,49 +50,84 @@ impl Stage {
                 // The script sleeps without a deadline, until the engine has started.
                 self.suspend_script(process, Wait::sleep(None));
             }
-            MachineReply::Runs { .. } if script.shells.len() > SshCall::DEPTH_MAX => {
+            MachineReply::Runs(..) if script.shells.len() > SshCall::DEPTH_MAX => {
                 self.end_program(process, &no_connection("too many connections are open"));
             }
-            MachineReply::Runs {
-                machine,
-                line,
-                input,
-            } => self.enter_machine(process, call, machine, &line, input),
+            MachineReply::Runs(machines, remote) => {
+                self.begin_tour(process, call, machines, remote)
+            }
         }
     }
 
-    /// Continues a script in a nested shell that runs `line` on a machine, as with `ssh`.
-    fn enter_machine(
+    fn begin_tour(
         &mut self,
         process: u32,
         call: &shell::Call,
-        machine: Machine,
-        line: &Line,
-        input: Option<Arc<str>>,
+        machines: Vec<Machine>,
+        remote: RemoteLine,
     ) {
-        let commands = match script_of(line) {
+        // A pipeline is handed over only once, so another `@NODE` in it works like `ssh`.
+        let commands = match (remote.kind, remote.line.script()) {
+            (RemoteLineKind::Pipeline, Ok(commands)) => Ok(Arc::clone(commands)),
+            _ => script_of(&remote.line),
+        };
+        let commands = match commands {
             Ok(commands) => commands,
             Err(refusal) => return self.end_program(process, &refusal),
         };
+
+        let tour = MachineTour {
+            remote,
+            commands,
+            caller_shell: call.shell.clone(),
+            machines: machines.into(),
+            result: CommandOutput::default(),
+        };
+        self.continue_tour(process, tour);
+    }
+
+    /// Enters the next machine of a tour that is on, or else gives the result to the caller.
+    pub(super) fn continue_tour(&mut self, process: u32, mut tour: MachineTour) {
+        while let Some(machine) = tour.machines.pop_front() {
+            match self.check_power(machine, &self.machines.setup(machine).name) {
+                Ok(()) => return self.enter_machine(process, machine, tour),
+                Err(refusal) => tour.result.append(&refusal),
+            }
+        }
+        if let Some(script) = self.scripts.get_mut(&process) {
+            script.returned = Some(tour.result);
+        }
+    }
+
+    /// Continues a script in a nested shell that runs the line of a tour on a machine.
+    fn enter_machine(&mut self, process: u32, machine: Machine, tour: MachineTour) {
         let Some(script) = self.scripts.get_mut(&process) else {
             return;
         };
-
+        let caller = std::mem::replace(&mut script.machine, machine);
         let client = &mut self.swarm.kernel.client;
         client.stand_at(&self.machines.setup(machine).name);
-        let mut state = client.shell().clone();
-        let is_at_node = call.words.first().is_some_and(|name| name.starts_with('@'));
-        if is_at_node {
-            lend_variables(&call.shell, line, &mut state);
-        }
-        let shell = Process::new(commands, state).with_input(input);
 
-        let caller = std::mem::replace(&mut script.machine, machine);
-        script.push_shell(RunningShell::on_machine(shell, Some(caller)));
-        if is_at_node {
-            // The new shell takes its `$?` from this result.
-            script.returned = Some(CommandOutput::default().with_exit_code(call.shell.status));
+        let RemoteLine { line, input, kind } = tour.remote.clone();
+        let mut state = client.shell().clone();
+        let mut initial_status = 0;
+        if kind != RemoteLineKind::Login {
+            lend_variables(&tour.caller_shell, &line, &mut state);
+            initial_status = tour.caller_shell.status;
         }
+
+        let commands = Arc::clone(&tour.commands);
+        let handed_pipeline = (kind == RemoteLineKind::Pipeline)
+            .then(|| HandedPipeline::new(Arc::clone(&commands), caller, client.files().clone()));
+        let shell = Process::new(commands, state).with_input(input);
+        script.push_shell(RunningShell {
+            tour: Some(Box::new(tour)),
+            handed_pipeline,
+            ..RunningShell::on_machine(shell, Some(caller))
+        });
+
+        // The new shell takes its `$?` from this result.
+        script.returned = Some(CommandOutput::default().with_exit_code(initial_status));
         self.open_swarm_directory(machine, line.text());
     }
 
