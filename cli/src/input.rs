@@ -210,9 +210,10 @@ pub(crate) fn eprint_diagnostics_with(
         return;
     }
 
-    // The values of the settings are hidden like those in the text.
+    // The values of the settings are hidden like those in the text. At the start of a line, each
+    // setting would count as a variable.
     let assignments: Vec<String> = settings.iter().map(ToString::to_string).collect();
-    let mask = mask::with_file(&format!("{text}\n{}", assignments.join("\n")));
+    let mask = mask::with_file(&format!("{text}\n--set {}", assignments.join("\n--set ")));
     let masked_text = mask.source(text);
     let masked_settings = mask.text(&assignments.join(", ")).into_owned();
 

@@ -103,6 +103,13 @@ pub(crate) fn is_named_password(name: &str, value: &str) -> bool {
     is_secret_name(name) && !is_harmless(value)
 }
 
+/// Whether a word is an option such as `--password-stdin`, which has no value of its own.
+pub(crate) fn is_stdin_option(word: &str) -> bool {
+    let option = word.strip_suffix("=true").unwrap_or(word);
+    let name = option.strip_suffix("-stdin");
+    name.is_some_and(|name| name.starts_with("--") && is_secret_name(name))
+}
+
 /// A text with its credentials hidden.
 pub(crate) fn masked(text: &str, kind: TextKind) -> String {
     let mut shown = String::new();
@@ -180,7 +187,7 @@ fn is_path(value: &str) -> bool {
 }
 
 /// Whether a value is a template, a command substitution or a variable in upper case.
-fn is_placeholder(value: &str) -> bool {
+pub(crate) fn is_placeholder(value: &str) -> bool {
     let is_name_byte =
         |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'_';
     value.starts_with("{{")
@@ -251,7 +258,8 @@ fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<u
     let name = &text[word.clone()];
     let is_lead = is_lead(text, word);
     let is_abbreviation = ["pwd", "pw"].iter().any(|it| name.eq_ignore_ascii_case(it));
-    if !is_lead && !is_abbreviation && !is_secret_name(name) {
+    let points_to_credential = is_lead || is_abbreviation || is_secret_name(name);
+    if !points_to_credential || is_stdin_option(name) {
         return None;
     }
 

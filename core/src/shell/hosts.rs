@@ -179,6 +179,14 @@ impl HostShells {
             .flat_map(|machine| super::differing(&self.initial.files, &machine.files))
     }
 
+    /// Returns the contents of the files that commands have written, on all hosts.
+    pub(crate) fn changed_contents(&self) -> impl Iterator<Item = &str> {
+        self.machines.values().flat_map(|machine| {
+            let paths = super::differing(&self.initial.files, &machine.files);
+            paths.filter_map(|path| machine.files.read(path).map(|content| &**content))
+        })
+    }
+
     /// The files of a host.
     pub fn files_at(&self, hostname: &str) -> &Files {
         &self.machines.get(hostname).unwrap_or(&self.initial).files

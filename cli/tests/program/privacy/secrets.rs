@@ -487,6 +487,36 @@ fn the_input_of_a_secret_is_hidden() {
 }
 
 #[test]
+fn a_short_password_is_hidden_and_the_words_beside_it_are_not() {
+    let question = "echo zq | docker login --password-stdin hub.example -u me; \
+                    echo \"DB_PASSWORD=x\" > .env";
+    let (out, ..) = crate::run(&["run", "--seeds=0", "--if", question], "");
+    let words = out.split_whitespace().collect::<Vec<_>>().join(" ");
+    for hidden in [
+        "echo *** | docker login --password-stdin hub.example -u me",
+        "echo \"DB_PASSWORD=***\" > .env",
+    ] {
+        assert!(words.contains(hidden) && !words.contains(MARK), "{out}");
+    }
+}
+
+#[test]
+fn the_file_of_a_stack_s_secret_is_hidden() {
+    let stack = "{services: {web: {image: app, secrets: [a]}}, secrets: {a: {file: ../word}}}";
+    let text = json!({
+        "cluster": {"managers": 1},
+        "files": {"shop/a.yml": stack},
+        "steps": [{"run": "echo zqplum > word; docker stack deploy -d -c shop/a.yml shop"}],
+    });
+    let folder = folder_with("s.yaml", &text.to_string());
+    let all = said(folder.path(), "run s.yaml @", &[]);
+    assert!(
+        all.contains("echo *** > word") && !all.contains(MARK),
+        "{all}"
+    );
+}
+
+#[test]
 fn a_made_up_value_leaves_the_names_of_variables_whole() {
     let text = "services: {a: {image: 'a:${SHOP_TAG}', environment: {A: $MAILER_API_KEY}}}";
     let all = said(

@@ -9,10 +9,10 @@ use swarmlab_core::mask::{SharedContent, find_secrets};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 
-use crate::law_case_count;
+use crate::{law_case_count, run};
 
 /// Lines that hold the secret `VALUE`, each with the name under which a warning lists it.
-const LINES: [(&str, &str); 8] = [
+const LINES: [(&str, &str); 30] = [
     ("docker service create -d -e TOKEN=VALUE nginx", "TOKEN"),
     ("docker service create -d --env='word=VALUE' nginx", "word"),
     (
@@ -30,7 +30,51 @@ const LINES: [(&str, &str); 8] = [
         "echo 'command: [app, \"--password\", \"VALUE\"]' > a.yml",
         "--password",
     ),
+    ("echo \"DB_PASSWORD=VALUE\" > .env", "DB_PASSWORD"),
+    ("printf 'A=1\\nWORD=VALUE\\n' >> .env", "WORD"),
+    ("printf 'word=%s' VALUE > .env", "word"),
+    ("cat > .env <<E\nword=VALUE\nE", "word"),
+    ("WORD=VALUE; true", "WORD"),
+    ("true || export word=VALUE", "word"),
+    ("echo db://u:VALUE@db > url", "db://u"),
+    ("echo VALUE | docker login -u me --password-stdin", STDIN),
+    (
+        "echo -n 'VALUE' | docker login --password-stdin hub.example -u me",
+        STDIN,
+    ),
+    (
+        "printf '%s\\n' VALUE | cat | sudo docker -D login -u me --password-stdin",
+        STDIN,
+    ),
+    ("docker login --password-stdin -u me <<< VALUE", STDIN),
+    ("docker login -u me --password-stdin <<E\nVALUE\nE", STDIN),
+    (
+        "echo VALUE > f; docker login -u me --password-stdin < f",
+        STDIN,
+    ),
+    (
+        "true || echo VALUE | docker login -u me --password-stdin",
+        STDIN,
+    ),
+    ("echo VALUE | docker login --password-stdin --usr me", STDIN),
+    (
+        "echo VALUE | ssh manager1 docker login -u me --password-stdin",
+        STDIN,
+    ),
+    (
+        "ssh manager1 'echo VALUE | docker login -u me --password-stdin'",
+        STDIN,
+    ),
+    (
+        "@manager1 echo VALUE | docker login -u me --password-stdin",
+        STDIN,
+    ),
+    ("echo VALUE | @manager1 docker secret create word -", "word"),
+    ("echo \"VALUE\\$a\" | docker secret create word -", "word"),
+    ("(echo VALUE) | docker login -u me", "login"),
+    ("docker secret create word -l a=b - <<< VALUE", "word"),
 ];
+const STDIN: &str = "--password-stdin";
 
 fn names_in(text: &str) -> Vec<String> {
     find_secrets(&[SharedContent::Text(text)]).names
@@ -66,8 +110,38 @@ proptest! {
     }
 
     #[test]
+    fn what_makes_an_export_warn_is_in_no_report(
+        (line, _) in select(&LINES[..]),
+        value in "zq[a-z]{4}[0-9]{2}(|[%+.#][a-z]{3})",
+        place in 0..5_usize,
+        format in select(&["text", "json", "markdown"][..]),
+    ) {
+        let line = line.replace("VALUE", &value);
+        let question = format!("--if={line}");
+        let (mut file, options) = [
+            (json!({"steps": [{"run": line}]}), vec![]),
+            (json!({"files": {"setup.sh": line}, "steps": [{"run": "sh setup.sh; cat setup.sh"}]}), vec![]),
+            (json!({"variants": [{"name": "a"}, {"name": "b", "steps": [{"run": line}]}]}), vec!["--seeds=0"]),
+            (json!({}), vec!["--seeds=0", &question]),
+            (json!({}), vec!["--seeds=0", &question, "--if=docker ps"]),
+        ][place].clone();
+        file["cluster"] = json!({"managers": 1});
+
+        let report = |more: &[&str]| {
+            let arguments = [&["run", "-", "--all", "--format", format], &options[..], more].concat();
+            let (out, error, _) = run(&arguments, &file.to_string());
+            out + &error
+        };
+        prop_assert!(!names_in(&line).is_empty());
+        let hidden = report(&[]);
+        prop_assert!(!hidden.contains(&value[..8]), "{}", hidden);
+        // Every report quotes a question, so the value would be there.
+        prop_assert!(place < 3 || report(&["--show-values"]).contains(&value[..8]));
+    }
+
+    #[test]
     fn no_text_makes_the_search_panic(
-        text in r#"(env:|secrets:|secret create|-e|token|A|수|\x{a0}|://|[-\[\]{}=:,'"\\ \n@]){0,24}"#,
+        text in r#"(env:|secrets:|secret create|echo |<<|\||;|--token-stdin|-e|token|A|수|\x{a0}|://|[-\[\]{}=:,'"\\ \n@]){0,24}"#,
     ) {
         names_in(&text);
     }
@@ -128,6 +202,7 @@ fn references_and_the_tokens_of_the_simulation_are_no_values() {
         "services: {web: {secrets: [word]}}\nsecrets: {word: {external: true}}",
         "docker swarm join --token SWMTKN-1-0123456789abcdef-0123 10.0.0.1:2377",
         "docker login --password <yours>",
+        "mkdir -p shop; docker service create -p published=80,target=80 nginx",
     ] {
         assert_eq!(names_in(text), [""; 0], "{text}");
     }

@@ -1,31 +1,53 @@
 //! Finds the names to which a text gives values, without parsing it.
 
+use crate::base::credentials;
+
 const QUOTES: [char; 3] = ['"', '\'', '\\'];
-/// The words after which `NAME=VALUE` sets a variable, or begins an env file.
-const ASSIGNING_WORDS: [&str; 6] = ["-e", "--env", "--env-add", "export", "echo", "%s"];
+/// The words after which `NAME=VALUE` sets a variable.
+const ASSIGNING_WORDS: [&str; 4] = ["-e", "--env", "--env-add", "export"];
+/// The words after which `NAME=VALUE` may begin an env file.
+const PRINTING_WORDS: [&str; 3] = ["echo", "printf", "%s"];
 /// The options of `docker secret create` that are followed by a value.
 const SECRET_OPTIONS: [&str; 5] = ["-d", "--driver", "-l", "--label", "--template-driver"];
 
+/// A variable or a secret that gets a value.
+pub(super) struct NamedValue<'t> {
+    pub(super) name: &'t str,
+    /// Empty if the value stands elsewhere, as in a file or in another variable.
+    pub(super) value: &'t str,
+    /// Whether a command writes it into a file.
+    pub(super) is_in_env_file: bool,
+}
+
+impl<'t> NamedValue<'t> {
+    const fn new(name: &'t str, value: &'t str) -> Self {
+        Self {
+            name,
+            value,
+            is_in_env_file: false,
+        }
+    }
+}
+
 /// Returns the variables and secrets that get values in commands, env files, YAML or JSON.
-pub(super) fn names_with_values(text: &str) -> Vec<&str> {
-    let mut names: Vec<&str> = text.lines().flat_map(assigned_variables).collect();
-    names.extend(
-        text.split("secret create")
-            .skip(1)
-            .filter_map(created_secret),
-    );
+pub(super) fn named_values(text: &str) -> Vec<NamedValue<'_>> {
+    let without_value = |name| NamedValue::new(name, "");
+
+    let mut values: Vec<NamedValue<'_>> = text.lines().flat_map(assigned_variables).collect();
+    let calls = text.split("secret create").skip(1);
+    values.extend(calls.filter_map(created_secret).map(without_value));
 
     for block in blocks_under(text, &["secrets", "configs"]) {
         // The content of a config or a secret of a cluster.
-        names.extend(entries(block).filter(|key| *key == "Data"));
+        values.extend(entries(block).filter(|entry| entry.name == "Data"));
     }
     for block in blocks_under(text, &["secrets"]) {
-        names.extend(secrets_from_files(block));
+        values.extend(secrets_from_files(block).into_iter().map(without_value));
     }
     for block in blocks_under(text, &["environment", "env", "Env"]) {
-        names.extend(entries(block));
+        values.extend(entries(block));
     }
-    names
+    values
 }
 
 pub(super) const fn is_name_letter(letter: char) -> bool {
@@ -46,30 +68,84 @@ fn is_variable_name(name: &str) -> bool {
     name.starts_with(|it: char| it.is_ascii_alphabetic() || it == '_')
 }
 
-/// Returns each `NAME` of `NAME=VALUE` that is a variable, unlike that of a label or a constraint.
-fn assigned_variables(line: &str) -> impl Iterator<Item = &str> {
-    line.match_indices('=').filter_map(|(at, _)| {
-        let (before, name) = split_last_name(&line[..at]);
-        let value = &line[at + 1..];
-        if name.is_empty() || value.is_empty() || value.starts_with(' ') {
-            return None;
-        }
+/// Returns each `NAME=VALUE` that sets a variable, unlike that of a label or a constraint.
+fn assigned_variables(line: &str) -> Vec<NamedValue<'_>> {
+    let last_redirection_at = line.rfind('>').max(line.rfind("| tee"));
+    let mut variables = Vec::new();
+    let mut read_until = 0;
 
-        let lead = before.trim_end_matches(['"', '\'', '\\', ' ', '\t', '=']);
-        let is_announced = ASSIGNING_WORDS.iter().any(|word| {
-            lead.strip_suffix(word)
-                .is_some_and(|it| !it.ends_with(is_name_letter))
+    for (at, _) in line.match_indices('=') {
+        let (before, word) = split_last_name(&line[..at]);
+        let after = &line[at + 1..];
+        let Some(name) = variable_name(before, word, after) else {
+            continue;
+        };
+
+        // An assignment inside a value is hidden with that value.
+        let mut value = "";
+        if at >= read_until {
+            value = assigned_value(before, after);
+            read_until = at + 1 + value.len();
+        }
+        variables.push(NamedValue {
+            is_in_env_file: follows(before, &PRINTING_WORDS) && last_redirection_at > Some(at),
+            ..NamedValue::new(name, literal_value(value))
         });
-        if is_announced && is_variable_name(name) {
-            return Some(name);
-        }
+    }
+    variables
+}
 
-        let last_word = name.rsplit(['.', '-']).next()?;
-        let begins_line = before.trim_end().is_empty() && last_word == name;
-        let is_in_capitals = last_word.len() > 1 && !last_word.contains(char::is_lowercase);
-        let is_variable = is_variable_name(last_word) && (begins_line || is_in_capitals);
-        (is_variable && !value.starts_with("$(")).then_some(last_word)
+/// Returns the variable that `word` sets with an `=`, by the texts before and after the two.
+fn variable_name<'t>(before: &str, word: &'t str, after: &str) -> Option<&'t str> {
+    if word.is_empty() || after.is_empty() || after.starts_with(' ') {
+        return None;
+    }
+    let is_announced = follows(before, &ASSIGNING_WORDS) || follows(before, &PRINTING_WORDS);
+    if is_announced && is_variable_name(word) {
+        return Some(word);
+    }
+
+    let last_word = word.rsplit(['.', '-']).next()?;
+    let begins_line = before.trim_end().is_empty() && last_word == word;
+    let is_in_capitals = last_word.len() > 1 && !last_word.contains(char::is_lowercase);
+    let is_variable = is_variable_name(last_word) && (begins_line || is_in_capitals);
+    (is_variable && !after.starts_with("$(")).then_some(last_word)
+}
+
+/// Whether a text ends with one of some words, apart from quotes and blanks.
+fn follows(before: &str, words: &[&str]) -> bool {
+    let lead = before.trim_end_matches(['"', '\'', '\\', ' ', '\t', '=']);
+    words.iter().any(|word| {
+        lead.strip_suffix(word)
+            .is_some_and(|it| !it.ends_with(is_name_letter))
     })
+}
+
+/// Returns the value that the text after an `=` begins with. A quote may open before the value, as
+/// in `A="b c"`, or before the name, as in `"A=b c"`.
+pub(super) fn assigned_value<'t>(before_name: &str, after_equals: &'t str) -> &'t str {
+    let is_quote = |letter: &char| matches!(letter, '"' | '\'');
+    let value_quote = after_equals.chars().next().filter(is_quote);
+    let name_quote = before_name.chars().next_back().filter(is_quote);
+
+    let text = after_equals.trim_start_matches(['"', '\'']);
+    let end = match value_quote.or(name_quote) {
+        Some(quote) => text.find(quote),
+        None => text.find(|letter: char| letter.is_whitespace() || is_quote(&letter)),
+    };
+    &text[..end.unwrap_or(text.len())]
+}
+
+/// Returns a value without the operator after it. Returns nothing for a reference to a variable, a
+/// conversion of `printf`, and the second half of `==`.
+fn literal_value(value: &str) -> &str {
+    let value = value.trim_end_matches([';', '\\']);
+    let is_reference = credentials::is_placeholder(value) || value.starts_with("${");
+    if is_reference || value == "%s" || value.starts_with('=') {
+        ""
+    } else {
+        value
+    }
 }
 
 /// Returns the name among the arguments of `docker secret create`.
@@ -160,16 +236,20 @@ fn indented_block(text: &str, start: usize) -> &str {
     &text[start..start + rest_of_line.len() + below]
 }
 
-/// Returns the names in the entries `NAME=VALUE` and `NAME: VALUE` of a list or a mapping.
-fn entries(block: &str) -> impl Iterator<Item = &str> {
+/// Returns the entries `NAME=VALUE` and `NAME: VALUE` of a list or a mapping.
+fn entries(block: &str) -> impl Iterator<Item = NamedValue<'_>> {
     block.split(['\n', '[', '{', ',']).filter_map(|entry| {
         let entry = entry.trim_start_matches([' ', '\t', '-']);
         let (name, after_name) = split_name(entry.trim_start_matches(QUOTES));
         let after_quotes = after_name.trim_start_matches(QUOTES);
+
         // JSON needs no blank after its colon.
-        let has_value = ["=", ": ", ":\""]
-            .iter()
-            .any(|it| after_quotes.starts_with(it));
-        (has_value && is_variable_name(name)).then_some(name)
+        let mut separators = ["=", ": ", ":\""].into_iter();
+        let value = separators.find_map(|it| after_quotes.strip_prefix(it))?;
+        let value = value.trim_matches([' ', '"', '\'', '\\', ']', '}']);
+
+        // The entry was cut at the brace of `${NAME}`.
+        let value = if value.ends_with('$') { "" } else { value };
+        is_variable_name(name).then(|| NamedValue::new(name, literal_value(value)))
     })
 }

@@ -3,10 +3,9 @@
 //!
 //! The check matches patterns, so it misses a password without a telling name or flag.
 
-use super::assignments::{is_name_letter, names_with_values};
-use super::values::KnownValues;
+use super::written::WrittenSecrets;
 use crate::base::collections::{FlatSet, StableSort as _};
-use crate::base::credentials::{self, MASK, TextKind};
+use crate::base::credentials::{self, TextKind};
 use crate::run::scenario::{Action, Existing, ParsedScenario, SpecPatch};
 
 /// Words of a command or a file that may set a value in a way that no pattern knows.
@@ -18,9 +17,6 @@ const SIGNS: [&str; 6] = [
     " -e",
     "export ",
 ];
-/// Docker's words that are followed by the name of a secret, and not by its content.
-const REFERENCES: &str =
-    "--secret --secret-add --secret-rm --with-registry-auth SecretID SecretName Secrets secrets";
 /// Parts of the names that are listed first, since a warning cuts a long list short.
 const URGENT_NAME_PARTS: [&str; 6] = ["credential", "key", "pass", "pwd", "secret", "token"];
 
@@ -136,52 +132,8 @@ impl HeldSecrets {
     }
 
     fn add_text(&mut self, text: &str) {
-        // A file that a line writes may stand in one quoted string.
-        let text = text
-            .replace("\\r", "")
-            .replace("\\\"", "\"")
-            .replace("\\n", "\n")
-            .replace('\r', "");
-        self.names
-            .extend(names_with_values(&text).into_iter().map(str::to_owned));
-
-        // A command may go on in the next line, or be a list of words.
-        let mut values = KnownValues::default();
-        values.add_credentials_in(&[text.replace("\\\n", " ")]);
-        values.add_lists(&text);
-        values.add_json(&text);
-
-        for (before, value) in values.with_texts_before() {
-            self.has_sign = true;
-            let name = credential_name(before);
-            if !is_public(name, before, value) {
-                self.names.push(name.to_owned());
-            }
-        }
+        let secrets = WrittenSecrets::find(text);
+        self.names.extend(secrets.names);
+        self.has_sign |= secrets.has_sign;
     }
-}
-
-/// Returns the word that points to a credential: its option, its key, or the start of its URL.
-fn credential_name(before: &str) -> &str {
-    let line = before.rsplit('\n').next().unwrap_or_default();
-    let mut words = line.rsplit(|letter: char| !is_name_letter(letter) && !":/".contains(letter));
-    let word = words.find(|word| word.contains(char::is_alphanumeric));
-    word.map_or(MASK, |it| it.trim_end_matches(':'))
-}
-
-/// Whether something only looks like a credential. A mask may hide too much, but a page that took
-/// these for secrets could store hardly any lesson.
-fn is_public(name: &str, before: &str, value: &str) -> bool {
-    let is_reference = REFERENCES.split(' ').any(|it| it == name);
-    let is_placeholder = value.starts_with('<') && value.ends_with('>');
-    let is_port = name == "-p"
-        && value
-            .split_once(':')
-            .is_some_and(|(port, _)| port.parse::<u16>().is_ok());
-    // A simulated swarm takes only the join tokens and unlock keys that it has generated itself.
-    let is_of_simulation = value.starts_with("SWMTKN-")
-        || value.starts_with("SWMKEY-")
-        || name == "--token" && before.contains("swarm join")
-        || before.ends_with("{token:");
-    is_reference || is_placeholder || is_port || is_of_simulation
 }

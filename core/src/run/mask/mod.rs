@@ -9,20 +9,23 @@
 //! typed line, a field of a spec or what a program has printed, and never to its own words. The run
 //! itself does not read the mask. `finished` is for results that were made without one.
 //!
-//! A link or an export cannot be masked, because it has to run. `held` says which secrets it has,
-//! with the patterns in `assignments`.
+//! A link or an export cannot be masked, because it has to run. `held` says which secrets it has.
+//! It shares `written`, with the patterns in `assignments` and `piped`, with the mask: what makes
+//! it warn is hidden in reports.
 //!
 //! Left out: a value that a program has encoded or computed with.
 
 mod assignments;
 mod held;
 mod ordinary;
+mod piped;
 mod scenario;
 mod stack;
 #[cfg(test)]
 mod tests;
 mod unparsed;
 mod values;
+mod written;
 
 pub use held::{HeldSecrets, SharedContent, find_secrets};
 pub(crate) use stack::{StackWords, is_word_separator};

@@ -1,15 +1,16 @@
 //! Collects the values to hide and the names to keep visible from a scenario or a swarm.
 
+use super::piped::secret_reader;
 use super::values::{ExistingServiceTexts, KnownValues, ValueSource};
 use crate::base::collections::StableSort as _;
 use crate::base::credentials;
 use crate::docker::cli::Invocation;
 use crate::docker::cli::values::FlagValue;
 use crate::docker::compose::{LABEL_IMAGE, env_file_values, variable_uses};
-use crate::run::scenario::{Action, Existing, ParsedScenario, Scenario};
+use crate::run::scenario::{Action, Claim, Existing, ParsedScenario, Scenario, SshCall, addressed};
 use crate::run::simulation::follow_calls;
 use crate::shell::{Call, HostShells, Line, Shell, WORKING_DIRECTORY, absolute};
-use crate::state::api::ServiceSpec;
+use crate::state::api::{DataSpec, ServiceSpec, from_base64};
 use crate::state::context::Context;
 use crate::state::model::Labels;
 
@@ -140,8 +141,16 @@ impl KnownValues {
     /// Runs the commands of a scenario and some further lines dry, and adds the values that they
     /// use.
     fn add_lines(&mut self, scenario: &Scenario, extra_lines: &[Line]) {
+        let steps = scenario.steps.iter().filter_map(|it| it.action.command());
+        let steps: Vec<&str> = steps.map(|(_, line)| line).collect();
+
+        let mut extra_lines = extra_lines.to_vec();
+        extra_lines.extend(steps.iter().flat_map(|line| remote_lines(line)));
+        let claims = scenario.expectations.iter().map(|it| &it.claim);
+        extra_lines.extend(claims.filter_map(asked_line).map(Line::from));
+
         let mut watch = ShellVariableWatch::new(scenario);
-        let followed = follow_calls(scenario, extra_lines, &mut |call, client| {
+        let followed = follow_calls(scenario, &extra_lines, &mut |call, client| {
             watch.observe(&call.shell);
             self.add_call(call, client);
         });
@@ -161,6 +170,17 @@ impl KnownValues {
 
         for (name, value) in watch.into_variables() {
             self.add_variable(&name, &value);
+        }
+
+        // A value may also stand where no call of the dry run gets it: in a branch that is not
+        // taken, or in a file that nothing reads.
+        let texts = steps
+            .into_iter()
+            .chain(extra_lines.iter().map(|line| &**line.text()))
+            .chain(scenario.files.values().map(String::as_str))
+            .chain(followed.client.changed_contents());
+        for text in texts {
+            self.add_written(text);
         }
     }
 
@@ -196,6 +216,12 @@ impl KnownValues {
     fn add_existing(&mut self, existing: &Existing) {
         for object in existing.configs.iter().chain(&existing.secrets) {
             self.add_name(&object.what.name);
+        }
+        for secret in &existing.secrets {
+            self.add_input(&content_of(&secret.what));
+        }
+        for config in &existing.configs {
+            self.add_written(&content_of(&config.what));
         }
         for network in &existing.networks {
             self.add_name(&network.what.name);
@@ -289,10 +315,16 @@ impl KnownValues {
 
     /// Adds the names and values in a call of a program.
     fn add_call(&mut self, call: &Call, client: &HostShells) {
+        if let Some(input) = &call.input
+            && secret_reader(&call.words).is_some()
+        {
+            self.add_input(input);
+        }
+
         let Some(invocation) = Invocation::from_call(call) else {
             return self.add_other_call(call, client);
         };
-        self.add_command_specific_values(&invocation, call, client);
+        self.add_command_specific_values(&invocation, client);
 
         // The operands are names, except for the container's command after the first of them.
         let operands = invocation.matches.args.as_slice();
@@ -331,12 +363,7 @@ impl KnownValues {
 
     /// Adds what only certain docker commands have: stack files, a secret, node labels or a
     /// password.
-    fn add_command_specific_values(
-        &mut self,
-        invocation: &Invocation,
-        call: &Call,
-        client: &HostShells,
-    ) {
+    fn add_command_specific_values(&mut self, invocation: &Invocation, client: &HostShells) {
         let Invocation { path, matches } = invocation;
         match path.as_slice() {
             ["stack", "deploy" | "config"] => {
@@ -344,11 +371,8 @@ impl KnownValues {
                 self.add_stack(client, &matches.texts("compose-file"), stack);
             }
             ["secret", "create"] => {
-                let content = match matches.args.get(1) {
-                    Some(file) if file != "-" => client.read(file).ok(),
-                    _ => call.input.as_ref(),
-                };
-                self.add_secret(content.map_or("", |it| it));
+                let content = matches.args.get(1).and_then(|file| client.read(file).ok());
+                self.add_input(content.map_or("", |it| it));
             }
             ["node", "update"] => {
                 for label in matches.texts("label-add") {
@@ -422,6 +446,41 @@ impl KnownValues {
                 _ => {}
             }
         }
+    }
+}
+
+/// Returns the content of a secret or a config as text.
+fn content_of(spec: &DataSpec) -> String {
+    String::from_utf8_lossy(&from_base64(&spec.data).unwrap_or_default()).into_owned()
+}
+
+/// Returns the lines that a step hands to other machines with `@NODE` or `ssh`. A dry run does not
+/// follow those programs.
+fn remote_lines(step: &str) -> Vec<Line> {
+    if !step.contains('@') && !step.contains("ssh ") {
+        return Vec::new();
+    }
+
+    let mut lines = Vec::new();
+    for (_, pipeline) in Line::from(step).pipelines_of_all_lines() {
+        if let Some((_, command)) = addressed(pipeline.text()) {
+            lines.push(Line::from(command));
+        } else if let Some([program, arguments @ ..]) = pipeline.plain_words().as_deref()
+            && program == "ssh"
+            && let Ok(call) = SshCall::parse(arguments)
+        {
+            lines.push(Line::new(call.command));
+        }
+    }
+    lines
+}
+
+/// Returns the command whose output an expectation is about.
+fn asked_line(claim: &Claim) -> Option<&str> {
+    match claim {
+        Claim::Output(output) => Some(&output.line),
+        Claim::Tolerant(tolerant) => asked_line(&tolerant.claim),
+        _ => None,
     }
 }
 

@@ -5,7 +5,7 @@ use super::values::{ExistingServiceTexts, KnownValues, ValueSource, route_parts}
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::credentials;
 use crate::docker::compose::{self, StackText, VariableInText};
-use crate::shell::HostShells;
+use crate::shell::{HostShells, absolute, directory};
 
 /// The keys of a service whose values stay visible, because they name an image, a number, a port or
 /// an object.
@@ -123,8 +123,25 @@ impl KnownValues {
 
         let words = self.add_texts(&texts, stack);
         self.add_commands(&texts);
+        self.add_secret_files(client, files, &texts);
         self.add_redeployed_services(&services, &texts, &words);
         words
+    }
+
+    /// Adds the contents of the files under `secrets`, whose paths begin at the first stack file.
+    fn add_secret_files(&mut self, client: &HostShells, files: &[String], texts: &[StackText]) {
+        let Some(first_path) = files.first().map(|file| client.path(file)) else {
+            return;
+        };
+        for text in texts {
+            if let [section, _, key] = text.path.as_slice()
+                && section == "secrets"
+                && key == "file"
+                && let Ok(content) = client.read(&absolute(directory(&first_path), &text.expanded))
+            {
+                self.add_input(content);
+            }
+        }
     }
 
     /// Adds the values and names in all strings of a stack's files, and returns their words.

@@ -3,6 +3,7 @@
 
 use serde_json::Value;
 
+use super::assignments::assigned_value;
 use super::values::{KnownValues, ValueSource};
 
 /// The keys under which environment variables are listed in scenarios, stack files and the output
@@ -33,12 +34,12 @@ impl KnownValues {
 
             self.add_inline_entries(line);
             self.add_assignments(content);
-            self.add_piped_secrets(content);
             self.add_credentials_in(&[content.to_owned()]);
         }
 
         self.add_lists(text);
         self.add_json(text);
+        self.add_written(text);
     }
 
     /// Adds the entries that are on the line of their key, as in `environment: [A=1, B=2]`.
@@ -119,26 +120,6 @@ impl KnownValues {
         self.add(ValueSource::Environment, name, value.trim_matches(QUOTES));
     }
 
-    /// Adds what `echo` or `printf` pipes into `docker secret create`.
-    fn add_piped_secrets(&mut self, line: &str) {
-        for (writer, reader) in line.split('|').zip(line.split('|').skip(1)) {
-            if !reader.contains("secret create") {
-                continue;
-            }
-            let call = writer
-                .rsplit_once("echo ")
-                .or_else(|| writer.rsplit_once("printf "));
-            let Some((_, mut content)) = call else {
-                continue;
-            };
-
-            for option in ["-n ", "%s ", "'%s' ", "\"%s\" "] {
-                content = content.trim_start_matches(option);
-            }
-            self.add_secret(content.trim().trim_matches(QUOTES));
-        }
-    }
-
     /// Adds each `NAME=VALUE` with a name in capitals, as after `-e` and `export`.
     fn add_assignments(&mut self, line: &str) {
         let is_name_letter =
@@ -152,29 +133,14 @@ impl KnownValues {
                 && !before_name.ends_with(char::is_alphanumeric);
 
             if is_whole_name {
-                let (value, after_value) = split_off_value(before_name, after_equals);
+                let value = assigned_value(before_name, after_equals);
                 self.add(ValueSource::Environment, name, value);
-                unread = after_value;
+                unread = &after_equals.trim_start_matches(QUOTES)[value.len()..];
             } else {
                 unread = after_equals;
             }
         }
     }
-}
-
-/// Splits the text after the `=` of an assignment into the value and what follows it. A quote may
-/// open before the value, as in `A="b c"`, or before the name, as in `"A=b c"`.
-fn split_off_value<'t>(before_name: &str, after_equals: &'t str) -> (&'t str, &'t str) {
-    let is_quote = |letter: &char| QUOTES.contains(letter);
-    let value_quote = after_equals.chars().next().filter(is_quote);
-    let name_quote = before_name.chars().next_back().filter(is_quote);
-
-    let text = after_equals.trim_start_matches(QUOTES);
-    let end = match value_quote.or(name_quote) {
-        Some(quote) => text.find(quote),
-        None => text.find(|letter: char| letter.is_whitespace() || is_quote(&letter)),
-    };
-    text.split_at(end.unwrap_or(text.len()))
 }
 
 /// Returns the strings that a JSON object has under any of some keys, alone or in lists.

@@ -29,11 +29,14 @@ pub(super) enum ValueSource {
     /// A word in a service's old command or labels that the new stack files lack. It may have come
     /// from a variable.
     Replaced,
+    /// What a text seems to assign to a variable. Nothing is known to use it, so an ordinary value
+    /// stays visible.
+    Written,
 }
 
 impl ValueSource {
     const fn is_variable(self) -> bool {
-        matches!(self, Self::Variable | Self::Environment)
+        matches!(self, Self::Variable | Self::Environment | Self::Written)
     }
 }
 
@@ -202,7 +205,7 @@ impl KnownValues {
     }
 
     /// Adds a value that looks like a credential, with the text before it.
-    fn add_credential(&mut self, before: &str, value: &str) {
+    pub(super) fn add_credential(&mut self, before: &str, value: &str) {
         self.add_with_context(ValueSource::Pattern, "", before, value, "");
     }
 
@@ -213,17 +216,35 @@ impl KnownValues {
         }
     }
 
-    /// Adds the content of a secret. If it has several words, its short words are not hidden where
-    /// they occur alone.
-    pub(super) fn add_secret(&mut self, content: &str) {
+    /// Takes over the values that another search has found.
+    pub(super) fn add_values_of(&mut self, other: Self) {
+        self.values.extend(other.values);
+    }
+
+    /// Adds the input of a command that takes a secret. If it has several words, its short words
+    /// are not hidden where they occur alone.
+    pub(super) fn add_input(&mut self, content: &str) {
         let content = content.trim();
-        if content.contains(char::is_whitespace) {
-            return self.add(ValueSource::Environment, "", content);
+        // A simulated swarm takes only the unlock key that it has generated itself.
+        if content == "{unlock-key}" || content.starts_with("SWMKEY-") {
+            return;
         }
 
-        for before in ["echo ", "-n ", "printf ", "%s "] {
-            for quote in ["", "'", "\""] {
-                self.add_credential(&format!("{before}{quote}"), content);
+        // The line may have a backslash before the letters that mean something to the shell.
+        let in_double_quotes = with_backslashes(content, "$`\"\\");
+        let without_quotes = with_backslashes(content, "$`\"\\' !#&()*;<>?|");
+        let mut forms = vec![content, &in_double_quotes, &without_quotes];
+        forms.dedup();
+
+        for form in forms {
+            if form.contains(char::is_whitespace) {
+                self.add(ValueSource::Environment, "", form);
+                continue;
+            }
+            for before in ["echo ", "-n ", "printf ", "%s ", "%s\\n ", "<<< "] {
+                for quote in ["", "'", "\""] {
+                    self.add_credential(&format!("{before}{quote}"), form);
+                }
             }
         }
     }
@@ -254,6 +275,18 @@ impl KnownValues {
     pub(super) fn add_route(&mut self, label: &str) {
         self.names.extend(route_parts(label).map(str::to_owned));
     }
+}
+
+/// Returns a text with a backslash before each of some letters.
+fn with_backslashes(text: &str, special_letters: &str) -> String {
+    let mut escaped = String::new();
+    for letter in text.chars() {
+        if special_letters.contains(letter) {
+            escaped.push('\\');
+        }
+        escaped.push(letter);
+    }
+    escaped
 }
 
 /// Returns the hosts and paths in the rule of a proxy, such as ``Host(`shop.test`)``.
@@ -307,7 +340,9 @@ impl KnownValue {
         let value = self.value.trim();
         match self.source {
             ValueSource::Pattern => needles.add_after_word(&self.before, value, placeholder),
-            ValueSource::Variable if is_sensitive => self.hide_in_assignments(needles),
+            ValueSource::Variable | ValueSource::Written if is_sensitive => {
+                self.hide_in_assignments(needles);
+            }
             // Even an ordinary value is hidden here, unless reports have the whole entry anyway.
             ValueSource::Environment if !needles.is_public(&format!("{}={value}", self.name)) => {
                 self.hide_in_assignments(needles);
