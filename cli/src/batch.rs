@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard};
+use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::project::is_stack_file;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::shell::quoted;
@@ -109,6 +110,20 @@ fn parse_or_retry_varied(
     }
     let complete = [settings, varied].concat();
     Ok(input::parse_beside(text, &complete, path)?.or(parsed))
+}
+
+/// Warns of the entries of `images` that are unlikely to be meant. The variations may name further
+/// images.
+pub(crate) fn warn_of_images(
+    input: &BatchInput,
+    scenario: &ParsedScenario,
+    variations: &[Variation],
+) {
+    let mut settings = input.settings.clone();
+    settings.extend(variations.iter().flat_map(Variation::settings));
+    for warning in scenario.image_warnings(&settings) {
+        complain!("swarmlab: warning: {}", mask::current().text(&warning));
+    }
 }
 
 /// Refuses to split up a batch about a real engine.

@@ -187,6 +187,14 @@ impl RunInput {
         input::eprint_diagnostics_with(settings, diagnostics, text, &name, color);
     }
 
+    /// Warns of the entries of `images` that are unlikely to be meant. An experiment has to be
+    /// prepared first, because its variants may read further files.
+    pub(crate) fn warn_of_images(&self, variations: &[Variation]) {
+        let mut scenario = self.scenario.clone();
+        scenario.files.extend(self.batch.files.clone());
+        batch::warn_of_images(&self.batch, &scenario, variations);
+    }
+
     pub(crate) fn eprint_stack_warnings(&self) {
         for warning in &self.stack_warnings {
             complain!("swarmlab: warning: {warning}");

@@ -47,6 +47,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
             output::complain!("swarmlab: warning: {line}");
         }
     }
+    batch::warn_of_images(&subject.input, &subject.scenario, &arguments.vary);
     subject.eprint_stack_notes();
 
     let batch =

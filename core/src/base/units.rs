@@ -28,6 +28,22 @@ pub struct Bandwidth(
     pub u64,
 );
 
+/// A size that is added in each second, minute or hour: `2MiB`, `10MiB/min`, `1GiB/h`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Leak {
+    amount: Bytes,
+    period: LeakPeriod,
+    /// Whether the amount is so small that its unit was probably forgotten, and has none.
+    lacks_unit: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum LeakPeriod {
+    Second,
+    Minute,
+    Hour,
+}
+
 /// A number of CPUs with at most nine decimals: `2`, `0.5`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Cpus(
@@ -78,15 +94,15 @@ impl fmt::Display for Duration {
 
 const SIZE_UNITS: [&str; 6] = ["", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
-/// The bytes in a unit such as `k`, `kB` or `KiB`. No unit, or `B`, is one byte.
+/// The bytes in a unit such as `k`, `kB`, `Ki` or `KiB`. No unit, or `B`, is one byte.
 fn size_unit_bytes(unit: &str) -> Option<u64> {
     let unit = unit.to_ascii_lowercase();
     let letter = unit
         .strip_suffix("ib")
-        .or_else(|| unit.strip_suffix('b'))
+        .or_else(|| unit.strip_suffix(['b', 'i']))
         .unwrap_or(&unit);
     let power = match letter {
-        "" if unit != "ib" => 0,
+        "" if !unit.starts_with('i') => 0,
         "k" => 1,
         "m" => 2,
         "g" => 3,
@@ -151,6 +167,64 @@ impl Bandwidth {
 impl fmt::Display for Bandwidth {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Bytes(self.0).fmt(f)
+    }
+}
+
+impl Leak {
+    fn parse(text: &str) -> Result<Self, UnitError> {
+        let (size, period) = text.split_once('/').unwrap_or((text, "s"));
+        let period = match period.trim() {
+            "s" | "sec" => LeakPeriod::Second,
+            "m" | "min" => LeakPeriod::Minute,
+            "h" | "hour" => LeakPeriod::Hour,
+            _ => {
+                return Err(format!(
+                    "`{text}` is not a size for each second, minute or hour\nwrite it like \
+                     `2MiB/s`, `10MiB/min` or `1GiB/h`"
+                ));
+            }
+        };
+
+        let amount = Bytes::parse(size.trim())?;
+        let lacks_unit = !size.contains(char::is_alphabetic) && (1..1024).contains(&amount.0);
+        Ok(Self {
+            amount,
+            period,
+            lacks_unit,
+        })
+    }
+
+    /// Rounds up, so that a slow leak still is one.
+    pub(crate) const fn bytes_per_second(self) -> u64 {
+        let seconds = match self.period {
+            LeakPeriod::Second => 1,
+            LeakPeriod::Minute => 60,
+            LeakPeriod::Hour => 3600,
+        };
+        self.amount.0.div_ceil(seconds)
+    }
+
+    /// Returns the same number in MiB, if it was written without a unit and is too small for bytes.
+    pub(crate) fn with_likely_unit(self) -> Option<Self> {
+        self.lacks_unit.then(|| Self {
+            amount: Bytes(self.amount.0 << 20),
+            lacks_unit: false,
+            ..self
+        })
+    }
+}
+
+impl fmt::Display for Leak {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // A small amount keeps its unit, so that a saved file gets no warning.
+        let needs_unit = !self.lacks_unit && (1..1024).contains(&self.amount.0);
+        let unit = if needs_unit { "B" } else { "" };
+        let period = match self.period {
+            LeakPeriod::Second => "",
+            LeakPeriod::Minute => "/min",
+            LeakPeriod::Hour => "/h",
+        };
+        f.pad(&format!("{}{unit}{period}", self.amount))
     }
 }
 
@@ -360,10 +434,12 @@ macro_rules! written_as_text {
 written_as_text! {
     Duration, "a duration such as `10s`", r"^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$",
         "A Go duration: `150ms`, `1.5s`, `1m30s`, `0`.";
-    Bytes, "a size in bytes such as `512MiB`", r"^[0-9.]+ ?([kKmMgGtTpP]?[iI]?[bB]|[kKmMgGtTpP])?$",
+    Bytes, "a size in bytes such as `512MiB`", r"^[0-9.]+ ?([kKmMgGtTpP]?[iI]?[bB]|[kKmMgGtTpP][iI]?)?$",
         "A size in bytes: `4GiB`, `512MiB`, `4g`, `4096`. Units are powers of 1024.";
-    Bandwidth, "bytes per second such as `50MiB`", r"^[0-9.]+ ?([kKmMgGtTpP]?[iI]?[bB]|[kKmMgGtTpP])?(/s)?$",
+    Bandwidth, "bytes per second such as `50MiB`", r"^[0-9.]+ ?([kKmMgGtTpP]?[iI]?[bB]|[kKmMgGtTpP][iI]?)?(/s)?$",
         "Bytes per second: `50MiB`, `50MiB/s`.";
+    Leak, "a size for each second such as `2MiB`", r"^[0-9.]+ ?([kKmMgGtTpP]?[iI]?[bB]|[kKmMgGtTpP][iI]?)?( ?/ ?(s|sec|m|min|h|hour))?$",
+        "A size for each second, minute or hour: `2MiB`, `10MiB/min`, `1GiB/h`, `0`. It is rounded up to whole bytes per second.";
     Cpus, "a number of CPUs such as `2` or `0.5`", r"^[0-9]*\.?[0-9]*$",
         "A number of CPUs with at most nine decimals: `2`, `0.5`.";
     Probability, "a probability such as `0.1`", r"^[0-9]*\.?[0-9]* ?%?$",

@@ -62,6 +62,8 @@ pub(crate) fn run(
         return Ok(ExitCode::Input);
     };
 
+    batch::warn_of_images(&subject.input, &subject.scenario, &[]);
+
     let no_stacks = StackProject::default();
     let review = review_subject(&subject, &no_stacks, budget)?;
 

@@ -168,6 +168,7 @@ fn play_input(
 
     let is_experiment = has_variants || is_measured;
     if !is_experiment {
+        source.warn_of_images(&[]);
         source.eprint_stack_warnings();
         source.eprint_stack_notes();
     }
@@ -176,6 +177,7 @@ fn play_input(
         // The answer comes first.
         let code = experiment::run(&mut source, arguments, color, out)?;
         out.flush()?;
+        source.warn_of_images(&arguments.variations());
         source.eprint_stack_warnings();
         source.eprint_stack_notes();
         code

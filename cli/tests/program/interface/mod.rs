@@ -13,5 +13,6 @@ mod run;
 mod samples;
 mod saving;
 mod schemas;
+mod spellings;
 #[cfg(target_os = "linux")]
 mod unanswered;

@@ -123,7 +123,7 @@ fn a_mistake_in_the_file_is_an_error() {
         swarmlab: .swarmlab.yaml: line 3: two nodes are called `a`
         swarmlab: .swarmlab.yaml: line 1: unknown key `label`; did you mean `labels`?
           A valid file is `{nodes: {managers: 1, workers: [{name: w1, labels: {disk: ssd}}]}, stacks: {shop: [shop.yml]}, environment: {TAG: v2}}`.
-        swarmlab: .swarmlab.yaml: line 1: `environment`: expected a mapping, found the text `DB_PASSWORD=***`
+        swarmlab: .swarmlab.yaml: line 1: `environment`: expected a mapping, or a list of KEY=VALUE, found the text `DB_PASSWORD=***`
           A valid file is `{nodes: {managers: 1, workers: [{name: w1, labels: {disk: ssd}}]}, stacks: {shop: [shop.yml]}, environment: {TAG: v2}}`.
         swarmlab: .swarmlab.yaml: line 1: `ignore[0]`: `local-volumes` is no kind of finding: expected one such as `local-volume`
           A valid file is `{nodes: {managers: 1, workers: [{name: w1, labels: {disk: ssd}}]}, stacks: {shop: [shop.yml]}, environment: {TAG: v2}}`.
@@ -353,6 +353,35 @@ fn listed_labels_decide_whether_data_is_safe() {
 
         1 mistake in 1 stack. `swarmlab diagnostic KIND` explains a finding.
     "#]].assert_eq(&[1, 2, 0].map(lint_with).join("---\n"));
+}
+
+#[test]
+fn lists_and_single_words_mean_what_the_long_forms_do() {
+    let stack = "services: {web: {image: 'app:${TAG}', deploy: {mode: global, placement: \
+                 {constraints: [node.labels.disk==ssd, engine.labels.os==a]}}}}";
+    let long = "
+nodes:
+  managers: [{name: m, labels: {disk: ssd, spare: ''}, engine_labels: {os: a}}]
+  workers: [{name: w1}, {name: w2}]
+environment: {TAG: 1.10}
+stacks: {shop: [a.yml]}
+exclude: [old]
+ignore: [one-task]";
+    let short = "
+nodes:
+  managers: [{name: m, labels: [disk=ssd, spare], engine_labels: [os=a]}]
+  workers: [w1, w2]
+environment: [TAG=1.10, FROM_THE_SHELL]
+stacks: {shop: a.yml}
+exclude: old
+ignore: one-task";
+
+    let [long, short] = [long, short].map(|facts| {
+        let project = Project::of(&[(FILE, facts), ("a.yml", stack), ("old/b.yml", REFUSED)]);
+        project.run("run . --all")
+    });
+    assert!(long.0.contains("app:1.10") && long.1 == Some(0), "{long:?}");
+    assert_eq!(short, long);
 }
 
 #[test]

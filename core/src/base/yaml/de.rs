@@ -12,6 +12,7 @@ use serde::de::{
 };
 
 use super::error::{Error, Segment};
+use super::forms::ANY_FORM;
 use super::scalar::Scalar;
 use super::tree::NodeRef;
 use crate::base::diagnostic::quoted_list;
@@ -192,10 +193,16 @@ impl<'a> Deserializer<'a> for NodeDeserializer<'a> {
 
     fn deserialize_newtype_struct<V: Visitor<'a>>(
         self,
-        _: &'static str,
+        name: &'static str,
         visitor: V,
     ) -> Result<V::Value, Error> {
-        self.locate(visitor.visit_newtype_struct(self))
+        if name != ANY_FORM || self.node.is_map() {
+            self.locate(visitor.visit_newtype_struct(self))
+        } else if self.node.is_list() {
+            self.list(visitor)
+        } else {
+            self.deserialize_str(visitor)
+        }
     }
 
     fn deserialize_seq<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value, Error> {

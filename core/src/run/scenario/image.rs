@@ -6,7 +6,7 @@ use super::PORT_RANGE;
 use super::check::{Checker, DefinedNames};
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::diagnostic::Code;
-use crate::base::units::{Bandwidth, Bytes, Duration, Probability};
+use crate::base::units::{Bytes, Duration, Leak, Probability};
 use crate::base::yaml::NodeRef;
 use crate::manager::control::is_image_reference;
 use crate::state::engine::{
@@ -46,9 +46,10 @@ pub(super) struct ImageFile {
     /// so is the largest one of a node that is full. By default, a container uses no memory.
     #[serde(skip_serializing_if = "Option::is_none")]
     memory: Option<Bytes>,
-    /// The memory that a process takes in addition in each second.
+    /// The memory that a process takes in addition in each second, or with `/min` or `/h` in each
+    /// minute or hour.
     #[serde(skip_serializing_if = "Option::is_none")]
-    leak: Option<Bandwidth>,
+    leak: Option<Leak>,
     /// The process ignores SIGTERM: stopping it takes the whole grace period.
     #[serde(skip_serializing_if = "Option::is_none")]
     ignores_sigterm: Option<bool>,

@@ -199,8 +199,9 @@ impl FromStr for MeasuredTopic {
             None => (text.trim(), None),
         };
 
+        let usual_spelling = name.to_ascii_lowercase().replace('_', "-");
         let topics = || FactTopic::MEASURABLE.iter().copied();
-        let Some(topic) = topics().find(|it| it.json_name() == name) else {
+        let Some(topic) = topics().find(|it| it.json_name() == usual_spelling) else {
             let names: Vec<String> = topics().map(FactTopic::json_name).collect();
             return Err(format!(
                 "there is no topic `{name}`; the topics are {}",
@@ -237,7 +238,8 @@ pub(super) fn from_file(
     root: NodeRef<'_>,
     checker: &mut Checker<'_>,
 ) -> Vec<MeasuredTopic> {
-    let count = entries.len();
+    // An entry may have several topics, as the value of `--measure` may.
+    let count = entries.iter().flat_map(|entry| entry.split(',')).count();
     if count > TOPIC_COUNT_MAX {
         let message = format!("`measure` has {count} entries; the maximum is {TOPIC_COUNT_MAX}");
         checker.error(Code::Limit, root.key_span("measure"), message);
@@ -245,12 +247,18 @@ pub(super) fn from_file(
     }
 
     let mut topics = Vec::new();
-    let trees = root.get("measure").into_iter().flat_map(NodeRef::elements);
-    for (entry, tree) in entries.iter().zip(trees) {
-        match entry.parse::<MeasuredTopic>() {
-            Ok(topic) => topics.push(topic),
-            Err(message) => {
-                checker.error(Code::InvalidValue, tree.span(), message);
+    let mut trees = root.get("measure").into_iter().flat_map(NodeRef::elements);
+    for entry in entries {
+        // A single entry need not be in a list.
+        let span = trees
+            .next()
+            .map_or_else(|| root.value_span("measure"), NodeRef::span);
+        for text in entry.split(',') {
+            match text.parse::<MeasuredTopic>() {
+                Ok(topic) => topics.push(topic),
+                Err(message) => {
+                    checker.error(Code::InvalidValue, span, message);
+                }
             }
         }
     }

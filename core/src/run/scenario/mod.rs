@@ -31,6 +31,7 @@ mod existing;
 mod expect;
 mod freedom;
 mod image;
+mod image_warnings;
 mod lesson;
 mod measure;
 mod operations;
@@ -286,6 +287,11 @@ struct ScenarioFile {
     /// JSON, such as `quorum`, `outage`, `requests`, `tasks`, `fewest`, `update` and `data`.
     /// `tasks:web` is about one service, and `requests:people` about one client.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "crate::base::yaml::one_or_list")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(with = "crate::base::yaml::OneOrList<String>")
+    )]
     measure: Vec<String>,
     /// `true`: the question, the notes and the conclusion were written before the experiment was
     /// changed, so they are not told. The playground sets this key, and removes it once the texts

@@ -1,6 +1,6 @@
 //! How much memory the containers of an image use.
 
-use crate::base::units::{Bandwidth, Bytes};
+use crate::base::units::{Bytes, Leak};
 
 /// The keys `memory` and `leak` of an image. The released [`Image`](super::Image) cannot get them
 /// as fields.
@@ -8,8 +8,8 @@ use crate::base::units::{Bandwidth, Bytes};
 pub(crate) struct ImageMemory {
     /// What a process takes when it starts.
     pub(crate) initial: Option<Bytes>,
-    /// What it takes in addition in each second.
-    pub(crate) leak: Option<Bandwidth>,
+    /// What it takes in addition as time passes.
+    pub(crate) leak: Option<Leak>,
 }
 
 impl ImageMemory {
@@ -18,6 +18,6 @@ impl ImageMemory {
     }
 
     pub(crate) fn leak_bytes_per_second(self) -> u64 {
-        self.leak.map_or(0, |it| it.0)
+        self.leak.map_or(0, Leak::bytes_per_second)
     }
 }

@@ -1,11 +1,13 @@
 //! The file `.swarmlab.yaml`, in which the owner of a repository states what is otherwise guessed.
 
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 
 use super::StackProject;
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::{BTreeMap, CollectTree as _, FlatSet};
 use crate::base::diagnostic::{Code, Diagnostics};
-use crate::base::yaml::{NodeRef, YamlDocument};
+#[cfg(feature = "schema")]
+use crate::base::yaml::{MappingOrList, OneOrList};
+use crate::base::yaml::{NodeRef, YamlDocument, mapping_or_list, one_or_list};
 use crate::docker::compose;
 use crate::run::report::finding::FindingKind;
 use crate::run::scenario::{MachinesFile, NODE_COUNT_MAX};
@@ -25,12 +27,23 @@ pub struct ProjectFacts {
     /// names and labels that it states.
     pub(super) nodes: Option<MachinesFile>,
     /// The files of each stack by its name, in the order of docker's `-c`. No others are deployed.
+    #[serde(deserialize_with = "read_stacks")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(with = "BTreeMap<String, OneOrList<String>>")
+    )]
     pub stacks: BTreeMap<String, Vec<String>>,
     /// The values of the variables in the stack files. Those of the real environment win.
+    #[serde(deserialize_with = "read_environment")]
+    #[cfg_attr(feature = "schema", schemars(with = "MappingOrList"))]
     environment: BTreeMap<String, String>,
     /// The files and folders in which no stacks are looked for.
+    #[serde(deserialize_with = "one_or_list")]
+    #[cfg_attr(feature = "schema", schemars(with = "OneOrList<String>"))]
     pub exclude: Vec<String>,
     /// The kinds of findings that `lint` ignores.
+    #[serde(deserialize_with = "one_or_list")]
+    #[cfg_attr(feature = "schema", schemars(with = "OneOrList<FindingKind>"))]
     pub ignore: Vec<FindingKind>,
     /// Whether the key `workers` is written without a value.
     #[serde(skip)]
@@ -150,6 +163,27 @@ impl ProjectFacts {
         }
         Ok(())
     }
+}
+
+/// Reads the files of each stack. A single one need not be in a list.
+fn read_stacks<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<BTreeMap<String, Vec<String>>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(transparent)]
+    struct FilesOfStack(#[serde(deserialize_with = "one_or_list")] Vec<String>);
+
+    let stacks = BTreeMap::<String, FilesOfStack>::deserialize(deserializer)?.into_iter();
+    Ok(stacks.map(|(name, files)| (name, files.0)).collect_tree())
+}
+
+/// Reads the variables. As in a stack file, a name alone leaves the value to the real environment.
+fn read_environment<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<BTreeMap<String, String>, D::Error> {
+    let entries = mapping_or_list(deserializer)?.into_iter();
+    let stated = entries.filter_map(|(name, value)| Some((name, value?)));
+    Ok(stated.collect_tree())
 }
 
 fn validate_paths(key: &str, paths: &[String]) -> Result<(), String> {

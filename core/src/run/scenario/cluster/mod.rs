@@ -2,6 +2,7 @@
 
 mod builder;
 mod machines;
+mod short_forms;
 mod to_file;
 
 use std::fmt;
@@ -10,6 +11,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
+use self::short_forms::{NameOrNode, labels_in_any_form};
 use super::check::{Checker, DefinedNames};
 use super::running::TasksFile;
 use super::{NODE_COUNT_MAX, NodeSetup, PORT_RANGE, ParsedScenario, SEED_DEFAULT, Scenario};
@@ -98,7 +100,8 @@ pub(super) struct ClusterFile {
 pub(super) enum NodesFile {
     /// The number of nodes.
     Count(u32),
-    /// A list of nodes.
+    /// A list of nodes, or of their names.
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<NameOrNode>"))]
     List(Vec<NodeFile>),
 }
 
@@ -124,9 +127,19 @@ pub(super) struct NodeFile {
     pub(super) address: Option<String>,
     /// Node labels (`node.labels.zone` in constraints).
     #[serde(skip_serializing_if = "Labels::is_empty")]
+    #[serde(deserialize_with = "labels_in_any_form")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(with = "crate::base::yaml::MappingOrList")
+    )]
     pub(super) labels: Labels,
     /// Engine labels (`engine.labels.disk` in constraints).
     #[serde(skip_serializing_if = "Labels::is_empty")]
+    #[serde(deserialize_with = "labels_in_any_form")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(with = "crate::base::yaml::MappingOrList")
+    )]
     pub(super) engine_labels: Labels,
     /// The version of its engine; `28.2.2` by default. It decides which of the bugs in
     /// `docs/reference/engine-bugs.md` the node has.
@@ -204,7 +217,7 @@ macro_rules! number_or_list {
                     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<$name, A::Error> {
                         let mut elements = Vec::new();
                         while let Some(element) = list.next_element::<$element>()? {
-                            elements.push(element);
+                            elements.push(element.into());
                         }
                         Ok($name::$list(elements))
                     }
@@ -216,7 +229,7 @@ macro_rules! number_or_list {
     };
 }
 
-number_or_list!(NodesFile, Count, List: NodeFile, "a number of nodes or a list of them");
+number_or_list!(NodesFile, Count, List: NameOrNode, "a number of nodes or a list of them");
 number_or_list!(GenericFile, Amount, Names: String, "a number or a list of names");
 
 /// Default resources of a node.
