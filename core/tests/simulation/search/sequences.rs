@@ -149,7 +149,7 @@ fn the_scenario_selects_operations_and_adds_commands() {
         [maintain w1, maintain w2, update web, scale web, grow web]
         [outage new-node, join new-node, run docker service scale -d web=1]
         line 5, column 21: outage new-node: `new-node` is not a node or label of a node that is ready: expected `m`, `w1` or `w2`
-        scenario:5:21: error[E0006]: there is no operation `maintian`: expected `maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `run`, `grow`, `drain` or `partition`
+        scenario:5:21: error[E0006]: there is no operation `maintian`: expected `maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `run`, `grow`, `drain`, `partition` or `overlap`
         line 5, column 23: scale wbe: `wbe` is not a replicated service: expected `web`
     "#]]
     .assert_eq(&told);
