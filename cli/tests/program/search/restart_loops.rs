@@ -178,7 +178,10 @@ variants: [{name: a}, {name: b, set: [web.replicas=2]}]";
 fn a_memory_loop_that_ends_by_itself_is_played_to_its_end() {
     for (workers, flags) in [
         // The scheduler gives up on the small nodes one after the other.
-        ("{count: 3, memory: 1GiB}, {memory: 8GiB}", "--replicas 3"),
+        (
+            "{count: 3, memory: 1GiB}, {memory: 8GiB}",
+            "--replicas 3 --restart-delay 1m",
+        ),
         ("{memory: 1GiB}", "--restart-max-attempts 20"),
     ] {
         let scenario = format!(

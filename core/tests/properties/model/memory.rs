@@ -149,16 +149,19 @@ const IMAGES: [&str; 5] = [
     "memory: 1200MiB",
     "memory: 100MiB, leak: 40MiB",
 ];
-const SERVICE_FLAGS: [&str; 7] = [
+const SERVICE_FLAGS: [&str; 9] = [
     "",
     "--replicas 2",
     "--replicas 3",
     "--mode global",
+    // With slow rounds, the scheduler takes minutes to find a node with room.
+    "--restart-delay 40s",
+    "--restart-delay 40s --replicas 2",
     "--limit-memory 800M",
     "--constraint node.hostname==worker1",
     "--restart-max-attempts 10",
 ];
-/// Longer than any leak of `IMAGES` takes to fill a node.
+/// Longer than any leak of `IMAGES` takes to fill a node, with the longest restart delay.
 const ROUND: Duration = Duration::from_secs(120);
 
 /// Returns a scenario with a worker of each size, and a service for each image and its flags.
@@ -196,8 +199,8 @@ proptest! {
 
     #[test]
     fn a_stopped_memory_loop_goes_on_and_finds_no_new_victim(
-        sizes_mib in vec(select(&[1000, 1000, 1500, 2500][..]), 1..4),
-        services in vec((select(&IMAGES[..]), select(&SERVICE_FLAGS[..])), 1..3),
+        sizes_mib in vec(select(&[1000, 1000, 1000, 1500, 2500][..]), 1..7),
+        services in vec((select(&IMAGES[..]), select(&SERVICE_FLAGS[..])), 1..4),
     ) {
         let text = crowded_scenario(&sizes_mib, &services);
         let (scenario, _) = ParsedScenario::parse(text.as_str())?;
