@@ -180,7 +180,7 @@ fn a_memory_loop_that_ends_by_itself_is_played_to_its_end() {
         // The scheduler gives up on the small nodes one after the other.
         (
             "{count: 3, memory: 1GiB}, {memory: 8GiB}",
-            "--replicas 3 --restart-delay 1m",
+            "--replicas 3 --restart-delay 30s",
         ),
         ("{memory: 1GiB}", "--restart-max-attempts 20"),
     ] {
