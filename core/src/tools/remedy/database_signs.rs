@@ -1,4 +1,4 @@
-//! Recognises a service that may be a database although its image is not well known, as PostGIS.
+//! Recognises a service that may be a database although its image is not well known.
 //!
 //! The signs prove nothing, because a client often has the variables of its database too. So they
 //! lead to no finding, and only keep a restart out of a patch.
