@@ -161,20 +161,6 @@ fn an_experiment_stops_leaks_that_never_wait_at_the_same_time() {
 }
 
 #[test]
-fn a_memory_loop_gets_fewer_seeds_unless_they_are_asked_for() {
-    let scenario = "cluster: {managers: [{memory: 2GiB}]}
-images: {app: {memory: 3GiB}}
-steps: [{run: docker service create -d --name web app}]
-variants: [{name: a}, {name: b, set: [web.replicas=2]}]";
-    let project = Project::of(&[("s.yaml", scenario)]);
-
-    for (options, run_count) in [("", "25 runs"), (" --seeds 30", "30 runs")] {
-        let report = project.words(&format!("run s.yaml{options}"));
-        assert!(report.contains(run_count), "{report}");
-    }
-}
-
-#[test]
 fn a_memory_loop_that_ends_by_itself_is_played_to_its_end() {
     for (workers, flags) in [
         // The scheduler gives up on the small nodes one after the other.

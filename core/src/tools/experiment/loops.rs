@@ -6,7 +6,6 @@
 use super::ExperimentRun;
 use super::columns::ExperimentColumn;
 use crate::base::time::{SECOND, SimTime, format_duration};
-use crate::node::agent::HiddenCause;
 use crate::run::scenario::When;
 use crate::run::simulation::{Budget, End, OVERTIME_NS, RunOptions};
 
@@ -45,14 +44,6 @@ pub(super) fn common_end(runs: &[ExperimentRun]) -> SimTime {
 pub(super) fn was_stopped(run: &ExperimentRun) -> bool {
     let usual_end = run.simulation.last_moment() + OVERTIME_NS;
     run.outcome.end == End::Overtime && run.simulation.next_at().is_some_and(|it| it <= usual_end)
-}
-
-/// Whether a run was stopped, and the last task of a service was killed for memory.
-pub(super) fn was_stopped_in_memory_loop(run: &ExperimentRun) -> bool {
-    let swarm = run.simulation.swarm();
-    let services = swarm.kernel.store.services();
-    let mut causes = services.filter_map(|it| swarm.task_ends.newest(it.id)?.hidden_cause);
-    was_stopped(run) && causes.any(HiddenCause::is_of_memory)
 }
 
 pub(super) fn note(end: SimTime) -> String {

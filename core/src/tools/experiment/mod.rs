@@ -87,9 +87,6 @@ use crate::tools::sweep::Variation;
 const SEED_COUNT: u64 = 100;
 /// The work, in simulated events, that the runs with additional seeds may take in all by default.
 const WORK_MAX: u64 = 2_000_000;
-/// A stopped loop for lack of memory divides the default number of seeds by this. Each of its
-/// rounds starts containers and moves requests, so it costs several times as much as a healthy run.
-const MEMORY_LOOP_SEED_DIVISOR: u64 = 4;
 /// This many client requests count as one simulated event when the work of a run is estimated.
 const REQUESTS_PER_EVENT: u64 = 8;
 /// The work of setting up and evaluating one task in a run, expressed as a number of events.
@@ -165,11 +162,7 @@ impl ExperimentRun {
 /// Returns how many further seeds fit into `WORK_MAX`, given one run of each variant.
 fn default_seed_count(first_runs: &[ExperimentRun]) -> usize {
     let work_per_seed = 1 + first_runs.iter().map(ExperimentRun::work).sum::<u64>();
-    let mut count = (WORK_MAX / work_per_seed).min(SEED_COUNT);
-    if first_runs.iter().any(loops::was_stopped_in_memory_loop) {
-        count = count.div_ceil(MEMORY_LOOP_SEED_DIVISOR);
-    }
-    usize::try_from(count).unwrap_or(0)
+    usize::try_from((WORK_MAX / work_per_seed).min(SEED_COUNT)).unwrap_or(0)
 }
 
 /// The runs of an experiment. Each variant runs first with the scenario's own seed, and then with
