@@ -436,7 +436,14 @@ fn after_user_option(text: &str, option_end: usize) -> Option<Range<usize>> {
 
 /// Whether the word after `-p` looks like a password. It is as often a port or a path.
 fn is_likely_password(value: &str) -> bool {
-    !value.starts_with(['/', '.', '-', '$'])
+    // A loop may compute a port, as in `808$i:80`.
+    let is_computed_port = value.starts_with(|letter: char| letter.is_ascii_digit())
+        && value.rsplit_once(':').is_some_and(|(published, target)| {
+            published.contains('$') && target.parse::<u16>().is_ok()
+        });
+
+    !is_computed_port
+        && !value.starts_with(['/', '.', '-', '$'])
         && value.contains(char::is_alphabetic)
         && !value.contains('/')
 }

@@ -571,7 +571,7 @@ fn runs_stop_at_their_limits() {
         nginx routes: ? assumed: requests succeed where a route is not understood or has to be guessed: p (more than 10000 routes)
         rule nesting: ? assumed: requests succeed where a route is not understood or has to be guessed: p (the rule ((((((((((((((((((((((((((((((((
         rule alternatives: ? assumed: requests succeed where a route is not understood or has to be guessed: p (the rule (Path(`/`)||Path(`/a`))&&(P
-        calls of curl: ! line 3: docker network create -d overlay n; for i in $(seq 0 6); do docker service create -d --name s$i --network n -p *** 
+        calls of curl: ! line 3: docker network create -d overlay n; for i in $(seq 0 6); do docker service create -d --name s$i --network n -p 8$i:
         calls of a client: client1: 508 for 1s, because the calls formed a cycle through s5
     "#]].assert_eq(&all.map(try_one).concat());
 }
