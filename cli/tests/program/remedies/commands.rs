@@ -27,8 +27,7 @@ fn commands_in(advice: &str) -> impl Iterator<Item = &str> {
 fn error_of_last_step(files: &[(&str, &str)], scenario: &str) -> Option<String> {
     let text = format!("until: {}s\n{scenario}", END_S + 90);
     let project = Project::of(&[files, &[("c.yaml", text.as_str())]].concat());
-    let (out, _) = project.run("run c.yaml --format json");
-    let result: Value = serde_json::from_str(&out).expect(&out);
+    let result = project.json("run c.yaml");
     let mut problems = result["problems"].as_array().into_iter().flatten();
     let own = problems.find(|it| it["kind"] == "line" && it["line"] == text.lines().count())?;
     Some(own["error"].to_string())

@@ -47,8 +47,9 @@ impl Project {
     }
 
     pub(crate) fn json(&self, line: &str) -> Value {
-        let (out, _) = self.run(&format!("{line} --format json"));
-        serde_json::from_str(&out).expect(&out)
+        let line = format!("{line} --format json");
+        let (out, err, _) = run_in(self.0.path(), &line.split(' ').collect::<Vec<_>>(), &[]);
+        serde_json::from_str(&out).expect(&(out.clone() + &err))
     }
 
     /// The IDs of the findings, in one line.
