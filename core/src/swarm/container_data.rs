@@ -255,8 +255,7 @@ fn may_move_data_to(mount: &Mount, image: &WellKnownImage, container: &Container
     has_variable || is_named || has_config
 }
 
-/// Returns the value that a container has for a variable.
-pub(crate) fn variable<'c>(container: &'c ContainerSpec, name: &str) -> Option<&'c str> {
+fn variable<'c>(container: &'c ContainerSpec, name: &str) -> Option<&'c str> {
     container
         .env
         .iter()

@@ -471,7 +471,7 @@ fn a_variable_keeps_only_the_edits_that_it_decides_out_of_a_patch() {
 }
 
 #[test]
-fn a_patch_restarts_a_likely_database_only_if_a_mount_holds_its_data() {
+fn a_patch_restarts_no_unknown_image_that_is_likely_a_database() {
     let keys = format!("{NEVER_RESTARTS}, placement: {{constraints: [node.hostname==db1]}}");
     let data = "OWN:/var/lib/postgresql/data";
     for (program, is_restarted) in [
@@ -482,19 +482,9 @@ fn a_patch_restarts_a_likely_database_only_if_a_mount_holds_its_data() {
         ("app, ports: ['15432:5432']", false),
         ("bitnami/redis, ports: [7000]", false),
         ("app, ports: [5432], volumes: ['OWN:/backups']", false),
-        (
-            "app, ports: [5432], volumes: ['OWN:/var/lib/postgresql']",
-            false,
-        ),
-        (
-            "app, ports: [5432], volumes: ['DATA'], environment: [PGDATA=/pg]",
-            false,
-        ),
-        (
-            "app, ports: [5432], volumes: ['OWN:/pg'], environment: [PGDATA=/pg/16]",
-            true,
-        ),
-        ("app, ports: [5432], volumes: ['DATA']", true),
+        ("app, ports: [1433]", false),
+        // This publisher keeps the data elsewhere.
+        ("bitnami/postgresql, ports: [80], volumes: ['DATA']", false),
         ("app, ports: [80], environment: [POSTGRES_HOST=db]", true),
         ("nginx, ports: [5432]", true),
     ] {

@@ -4,8 +4,7 @@
 //! lead to no finding, and only keep a restart out of a patch.
 
 use crate::state::engine::{WellKnownImage, image_name};
-use crate::state::model::{ContainerSpec, Mount, MountType, Service};
-use crate::swarm::container_data::{is_within, variable};
+use crate::state::model::Service;
 
 /// What the images of one database have in common, whoever publishes them.
 struct DatabaseFamily {
@@ -13,12 +12,9 @@ struct DatabaseFamily {
     image_names: &'static [&'static str],
     variable_prefixes: &'static [&'static str],
     port: u32,
-    data_directories: &'static [&'static str],
-    /// The variable that names another data directory.
-    directory_variable: Option<&'static str>,
 }
 
-const FAMILIES: [DatabaseFamily; 6] = [
+const FAMILIES: &[DatabaseFamily] = &[
     DatabaseFamily {
         image_names: &[
             "postgres",
@@ -26,11 +22,10 @@ const FAMILIES: [DatabaseFamily; 6] = [
             "postgis",
             "pgvector",
             "timescaledb",
+            "timescaledb-ha",
         ],
         variable_prefixes: &["POSTGRES_", "POSTGRESQL_", "PGDATA"],
         port: 5432,
-        data_directories: &["/var/lib/postgresql/data", "/bitnami/postgresql"],
-        directory_variable: Some("PGDATA"),
     },
     DatabaseFamily {
         image_names: &[
@@ -42,47 +37,96 @@ const FAMILIES: [DatabaseFamily; 6] = [
         ],
         variable_prefixes: &["MYSQL_", "MARIADB_"],
         port: 3306,
-        data_directories: &["/var/lib/mysql", "/bitnami/mysql", "/bitnami/mariadb"],
-        directory_variable: None,
     },
     DatabaseFamily {
         image_names: &["mongo", "mongodb"],
         variable_prefixes: &["MONGO_INITDB_", "MONGODB_"],
         port: 27017,
-        data_directories: &["/data/db", "/bitnami/mongodb"],
-        directory_variable: None,
     },
     DatabaseFamily {
         image_names: &["elasticsearch", "opensearch"],
         variable_prefixes: &["discovery.", "ELASTIC_PASSWORD", "ES_JAVA_OPTS"],
         port: 9200,
-        data_directories: &[
-            "/usr/share/elasticsearch/data",
-            "/usr/share/opensearch/data",
-            "/bitnami/elasticsearch/data",
-        ],
-        directory_variable: None,
     },
     DatabaseFamily {
-        image_names: &["redis", "redis-stack", "redis-stack-server", "valkey"],
+        image_names: &[
+            "redis",
+            "redis-stack",
+            "redis-stack-server",
+            "valkey",
+            "keydb",
+            "dragonfly",
+        ],
         variable_prefixes: &["REDIS_PASSWORD", "REDIS_ARGS", "REDIS_AOF_"],
         port: 6379,
-        data_directories: &["/data", "/bitnami/redis/data"],
-        directory_variable: None,
     },
     DatabaseFamily {
         image_names: &["rabbitmq"],
         variable_prefixes: &["RABBITMQ_DEFAULT_", "RABBITMQ_ERLANG_COOKIE"],
         port: 5672,
-        data_directories: &["/var/lib/rabbitmq", "/bitnami/rabbitmq/mnesia"],
-        directory_variable: None,
+    },
+    DatabaseFamily {
+        image_names: &["azure-sql-edge"],
+        variable_prefixes: &["MSSQL_", "SA_PASSWORD"],
+        port: 1433,
+    },
+    DatabaseFamily {
+        image_names: &["oracle-xe", "oracle-free"],
+        variable_prefixes: &["ORACLE_"],
+        port: 1521,
+    },
+    DatabaseFamily {
+        image_names: &["clickhouse", "clickhouse-server"],
+        variable_prefixes: &["CLICKHOUSE_"],
+        port: 8123,
+    },
+    DatabaseFamily {
+        image_names: &["cockroach"],
+        variable_prefixes: &["COCKROACH_"],
+        port: 26257,
+    },
+    DatabaseFamily {
+        image_names: &["cassandra", "scylla"],
+        variable_prefixes: &["CASSANDRA_"],
+        port: 9042,
+    },
+    DatabaseFamily {
+        image_names: &["couchdb"],
+        variable_prefixes: &["COUCHDB_"],
+        port: 5984,
+    },
+    DatabaseFamily {
+        image_names: &["influxdb"],
+        variable_prefixes: &["INFLUXDB_", "DOCKER_INFLUXDB_"],
+        port: 8086,
+    },
+    DatabaseFamily {
+        image_names: &["neo4j"],
+        variable_prefixes: &["NEO4J_"],
+        port: 7687,
+    },
+    DatabaseFamily {
+        image_names: &["qdrant"],
+        variable_prefixes: &["QDRANT__"],
+        port: 6333,
+    },
+    DatabaseFamily {
+        image_names: &["meilisearch"],
+        variable_prefixes: &["MEILI_"],
+        port: 7700,
+    },
+    DatabaseFamily {
+        image_names: &["questdb"],
+        variable_prefixes: &["QDB_"],
+        port: 8812,
     },
 ];
 
 /// The endings of the variables that only tell a client where its database is.
 const ADDRESS_ENDINGS: [&str; 5] = ["_HOST", "_HOSTNAME", "_PORT", "_URI", "_URL"];
 
-/// Whether a service looks like a database, and no mount is known to hold the data of one.
+/// Whether an unknown image looks like a database. Publishers and versions differ in where they keep
+/// the data, so no mount is known to hold it.
 pub(super) fn may_be_unsaved_database(service: &Service) -> bool {
     let container = &service.spec.task.container;
     let is_known_program = WellKnownImage::of(container.origin()).is_some_and(|image| {
@@ -92,7 +136,7 @@ pub(super) fn may_be_unsaved_database(service: &Service) -> bool {
     !is_known_program
         && FAMILIES
             .iter()
-            .any(|family| family.is_suggested_by(service) && !family.is_saved_in(container))
+            .any(|family| family.is_suggested_by(service))
 }
 
 impl DatabaseFamily {
@@ -110,30 +154,5 @@ impl DatabaseFamily {
         let name = entry.split('=').next().unwrap_or(entry);
         self.variable_prefixes.iter().any(|it| name.starts_with(it))
             && !ADDRESS_ENDINGS.iter().any(|it| name.ends_with(it))
-    }
-
-    /// Whether a mount that outlives its task holds the whole data directory.
-    fn is_saved_in(&self, container: &ContainerSpec) -> bool {
-        let chosen_directory = self
-            .directory_variable
-            .and_then(|name| variable(container, name))
-            .filter(|path| !path.is_empty());
-
-        let mounts = container.mounts.iter();
-        mounts
-            .filter(|mount| !mount.read_only && mount.kind != MountType::Tmpfs)
-            .any(|mount| match chosen_directory {
-                Some(directory) => self.holds(mount, directory),
-                None => self.data_directories.iter().any(|it| self.holds(mount, it)),
-            })
-    }
-
-    fn holds(&self, mount: &Mount, directory: &str) -> bool {
-        // The image may declare a volume at its usual directory, which hides any mount above it.
-        let is_hidden = self
-            .data_directories
-            .iter()
-            .any(|usual| is_within(directory, usual) && !is_within(&mount.target, usual));
-        is_within(directory, &mount.target) && !is_hidden
     }
 }
