@@ -171,6 +171,11 @@ fn is_secret_name(name: &str) -> bool {
 fn is_harmless(value: &str) -> bool {
     // In a message, a bracket or a quote may follow what is hidden already.
     let value = value.trim_end_matches([')', ',', '"', '\'', '`']);
+    // In a dry run, `--token $(...)` leaves the address of the manager as the option's value.
+    if value.ends_with(":2377") {
+        return true;
+    }
+
     let is_boolean = ["true", "false", "yes", "no"].contains(&value);
     let is_small_number = value.len() < 4 && value.bytes().all(|it| it.is_ascii_digit());
     is_boolean || is_small_number || value == MASK || is_path(value) || is_placeholder(value)
