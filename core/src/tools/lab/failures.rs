@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::session::nanoseconds;
 use super::{Error, Lab, Operation};
-use crate::base::time::{DAY, MINUTE};
+use crate::base::time::{DAY, MINUTE, SECOND};
 
 /// How long a node is away, unless a lab or a search says otherwise.
 pub(super) const LASTING_NS: u64 = MINUTE;
@@ -36,7 +36,7 @@ impl Lab {
         self.edited(|scenario| scenario.operations.add_exceptions(operations))
     }
 
-    /// Sets how long a node is drained, down or cut off, up to 30 days. Without it, that is a
+    /// Sets how long a node is drained, down or cut off, from a second to 30 days. Without it, that is a
     /// minute, and [`assert_holds`](Self::assert_holds) also tries failures that outlast every
     /// [tolerance](super::Property::tolerate).
     ///
@@ -44,9 +44,9 @@ impl Lab {
     #[must_use]
     pub fn lasting(mut self, duration: Duration) -> Self {
         let lasting_ns = nanoseconds(duration);
-        if lasting_ns > LASTING_MAX_NS {
+        if !(SECOND..=LASTING_MAX_NS).contains(&lasting_ns) {
             return self.refused(format!(
-                "`lasting` may be 30 days at most, found {duration:?}"
+                "`lasting` has to be from 1 second to 30 days, found {duration:?}"
             ));
         }
         self.lasting_ns = Some(lasting_ns);

@@ -27,8 +27,8 @@ const COVER_FACTOR: usize = 10;
 
 /// Every sequence of up to so many operations is tried.
 const COVERED_DEPTH: usize = 2;
-/// The sample of longer sequences has up to so many operations.
-const SAMPLED_DEPTH: usize = 4;
+/// The sample of longer sequences has up to so many operations. That uses up `max_attempts: 5`.
+pub(super) const SAMPLED_DEPTH: usize = 6;
 
 /// The kinds that are only tried if `only` names them, because they change what a property
 /// describes. A partition always has to be named.
@@ -61,8 +61,8 @@ impl Lab {
     /// - It tries the maintenance of a node, the outage of a node or a zone, updates and rollbacks.
     ///   [`only`](Self::only) names other operations, and [`except`](Self::except) drops some.
     /// - It plays all sequences of two operations, as far as its [`runs`](Self::runs) reach, and a
-    ///   sample of longer ones. Most runs go to the services that the properties name, to those
-    ///   that compete with them, and to their nodes.
+    ///   sample of those with up to six. Most runs go to the services that the properties name, to
+    ///   those that compete with them, and to their nodes.
     /// - One node or zone is away at a time, unless [`failures_at_once`](Self::failures_at_once)
     ///   says more. Some failures outlast every tolerance, unless [`lasting`](Self::lasting) is set.
     /// - Each update that it starts has to finish. A command that you name may roll back.
@@ -124,7 +124,9 @@ impl Lab {
 
     fn search_for_violation(&self) -> Result<PropertyPass, Error> {
         // The steps alone may fail, and a session explains that best.
+        untested::check_names(&self.after_steps()?)?;
         let start = self.play(&[])?;
+
         let scenario = self.scenario_for_searches()?;
         let durations_ns = self.failure_durations_ns(&scenario);
         let longest_ns = durations_ns.iter().copied().max().unwrap_or(LASTING_NS);
@@ -133,12 +135,15 @@ impl Lab {
         untested::check(&whole, &start)?;
         let mut tally = PassTally::new(&whole, &durations_ns);
 
-        // The shortest failures come first, because theirs are the likelier counterexamples.
-        for &lasting_ns in &durations_ns {
+        // The long failures come first. A short one may break a tolerance by bad luck, which would
+        // make a certain fault look rare.
+        for &lasting_ns in durations_ns.iter().rev() {
             let (batch, results) =
                 play(self.space(&scenario, SearchPurpose::Choices, lasting_ns)?)?;
             tally.add(&batch, &results);
-            tally.set_stakes(&batch, &results);
+            if lasting_ns == longest_ns {
+                tally.note_stakes(&batch, &results);
+            }
         }
 
         let (batch, results) = play(self.space(&scenario, SearchPurpose::Length, longest_ns)?)?;

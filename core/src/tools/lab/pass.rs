@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::holds::SAMPLED_DEPTH;
 use super::{Assumption, Operation, OperationKind, TriedOperations};
 use crate::base::collections::{BTreeSet, FlatSet};
 use crate::base::plural::counted;
@@ -47,8 +48,8 @@ impl fmt::Display for PropertyPass {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "The properties held in {}", self.coverage)?;
         if self.longer_count > 0 {
-            let longer = counted(grouped(self.longer_count as u64), "longer one");
-            write!(f, ", and in a sample of {longer}")?;
+            let longer = counted(grouped(self.longer_count as u64), "sequence");
+            write!(f, ", and in a sample of {longer} of up to {SAMPLED_DEPTH}")?;
         }
 
         let kinds = named(&self.tried.counted_kinds());
@@ -140,9 +141,11 @@ impl PassTally {
             .note_uncounted_tasks(results.iter().flat_map(|it| &it.uncounted));
     }
 
-    /// Takes the notes on what was at stake from one search, in place of those of an earlier one.
-    pub(super) fn set_stakes(&mut self, batch: &SequenceBatch, results: &[SequenceResult]) {
-        self.stakes.clear();
+    /// Notes what was at stake in a search, and what it leaves open.
+    pub(super) fn note_stakes(&mut self, batch: &SequenceBatch, results: &[SequenceResult]) {
+        for warning in batch.space.user_scenario.image_warnings(&[]) {
+            self.stakes.push(format!("Warning: {warning}"));
+        }
         for tolerance in batch.untested_tolerances(results) {
             let setting = format!("a `lasting` of {}", Duration(tolerance.needed_ns));
             self.stakes
@@ -154,7 +157,7 @@ impl PassTally {
                 "`{title}` ends before the first operation, and was not tested."
             ));
         }
-        self.stakes.extend(caveats::describe(&batch.space, results));
+        self.stakes.extend(caveats::of_runs(&batch.space, results));
     }
 
     pub(super) fn finish(self) -> PropertyPass {

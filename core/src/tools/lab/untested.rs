@@ -1,6 +1,7 @@
 //! Refuses a property test that would pass without checking anything.
 
 use super::empty_properties::{counted_services, expects_absence};
+use super::view::find_service;
 use super::{Error, Session};
 use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Claim, Expectation, Operation};
@@ -19,6 +20,22 @@ pub(super) fn check(space: &SearchSpace, start: &Session) -> Result<(), Error> {
         Some(why) => Err(Error::Untested(why)),
         None => Ok(()),
     }
+}
+
+/// Fails with a suggestion if a property names a service that does not exist.
+pub(super) fn check_names(start: &Session) -> Result<(), Error> {
+    let expectations = start.initial_scenario().expectations.iter();
+    for expectation in expectations.filter(|it| is_lasting(it)) {
+        if let Claim::Service(claim) = expectation.claim.strict()
+            && claim.exists == Some(false)
+        {
+            continue;
+        }
+        for name in expectation.claim.services() {
+            find_service(start.simulation().swarm(), name)?;
+        }
+    }
+    Ok(())
 }
 
 fn properties(space: &SearchSpace) -> impl Iterator<Item = &Expectation> {

@@ -56,7 +56,7 @@ fn failure(lab: &Lab) -> String {
 #[test]
 fn a_pass_says_what_it_rests_on_and_is_the_same_each_time() {
     let pass = sound_shop().assert_holds().to_string();
-    expect!["The properties held in all 56 sequences of up to 2 operations, and in a sample of 275 longer ones. Tried: 2 maintenances, 3 outages, 1 update and 1 rollback, in 1,251 runs that sample placements and timings, with nodes away for 1m0s. Left out: scale, join, grow, drain, partition, overlap, hung engines and failing processes."].assert_eq(&pass);
+    expect!["The properties held in all 56 sequences of up to 2 operations, and in a sample of 822 sequences of up to 6. Tried: 2 maintenances, 3 outages, 1 update and 1 rollback, in 1,251 runs that sample placements and timings, with nodes away for 1m0s. Left out: scale, join, grow, drain, partition, overlap, hung engines and failing processes."].assert_eq(&pass);
     assert_eq!(sound_shop().assert_holds().to_string(), pass);
 }
 
@@ -239,10 +239,46 @@ fn an_update_has_to_finish_unless_a_command_has_started_it() {
 }
 
 #[test]
+fn a_fault_that_needs_six_operations_is_in_the_sample() {
+    let lab = app(2, &web("restart_policy: {max_attempts: 5}"));
+    let error = lab.at_end(Property::serving("app_web", 1..)).check_holds();
+    assert!(matches!(error, Err(Error::Violated(_))), "{error:?}");
+}
+
+#[test]
+fn a_lost_quorum_is_certain_and_is_not_blamed_on_services() {
+    let lab = deployed(Lab::cluster(2, 1), &web("replicas: 3"));
+    let text = failure(&lab.always(Property::quorum().tolerate(TWO_MINUTES)));
+    expect![[r#"
+        `the managers have a quorum, except for 2m0s at a time` does not hold:
+          at first app_web on manager1 manager2 worker1
+          1. outage manager1, then app_web on manager1 manager2 worker1
+          during step 1: the managers have no quorum for 4m6.6s in all
+          the quorum was lost for 4m1.4s (1 of 2 managers left, 2 needed) because manager1 lost power at 1m3s.
+          4m1.4s  until manager1 was back
+          A node is away for 4m0s in this run. `lasting` sets that time.
+          To replay it, write `lab.check_holds().unwrap_err().replay().unwrap()` to a file for `swarmlab run`"#]].assert_eq(&text);
+}
+
+#[test]
+fn a_pass_names_an_image_that_no_service_has() {
+    let cluster = Lab::new("{cluster: {managers: 1, workers: 1}, images: {ngnix: {warm_up: 20s}}}");
+    let lab = deployed(
+        cluster,
+        &web("replicas: 2, placement: {max_replicas_per_node: 1}"),
+    );
+    let pass = lab
+        .always(Property::serving("app_web", 1..))
+        .runs(20)
+        .assert_holds();
+    expect!["Warning: the entry ngnix of `images` has no effect, because it matches no image that is used; name the image as the command or the stack file does"].assert_eq(&pass.notes.join("\n"));
+}
+
+#[test]
 fn a_test_of_nothing_fails() {
     let nowhere = web("placement: {constraints: [node.labels.dsik==ssd]}");
     let off_managers = Property::running("app_*", ..=0).on("node.role=manager");
-    let labs = [
+    let labs = vec![
         app(2, &web("")),
         sound_shop().always(Property::serving("app_web", 0..)),
         app(2, &nowhere).always(Property::serving("app_web", ..=1)),
@@ -278,16 +314,13 @@ fn a_test_of_nothing_fails() {
         overlap outage w1 and maintain w1: a node is named twice
         the scenario has errors:
         overlap outage w1 and update app_web: expected outages or maintenances, as in `overlap outage w1 and maintain w2`
-        a property is broken:
-          at 2.000s: expected app_wbe: serving at most 1; seen there is no service app_wbe
-          Not shown: app_web. Any task can affect which node the next one gets.
-          To replay it, write `lab.check_holds().unwrap_err().replay().unwrap()` to a file for `swarmlab run`
+        there is no service app_wbe; did you mean app_web?
         the scenario has errors:
         `failures_at_once` has to be at least 1, found 0
         the scenario has errors:
         `runs` has to be from 1 to 1000000, found 0
         the scenario has errors:
-        `lasting` may be 30 days at most, found 18446744073709551615.999999999s
+        `lasting` has to be from 1 second to 30 days, found 18446744073709551615.999999999s
         the scenario has errors:
         with 9 failures at once, outages and maintenance can overlap in more than 20000 ways: allow fewer at once, or name fewer nodes with `only`"#]].assert_eq(&texts.join("\n"));
 }

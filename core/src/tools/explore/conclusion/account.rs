@@ -33,7 +33,8 @@ pub(crate) struct Breach<'r> {
     pub(crate) broken_at: SimTime,
     /// When the claim was false for the last time. It may have held in between.
     until: SimTime,
-    /// The services that the requirement names. If there are none, all of them count.
+    /// The services that the requirement names. If there are none, all of them count, unless it is
+    /// about the quorum.
     pub(crate) services: Vec<&'r str>,
     client: Option<&'r str>,
     claim: Option<&'r Claim>,
@@ -79,7 +80,8 @@ impl<'r> Breach<'r> {
     }
 
     fn concerns(&self, service: &str) -> bool {
-        self.services.is_empty() || self.services.contains(&service)
+        let is_about_quorum = matches!(self.claim, Some(Claim::Quorum(_)));
+        (self.services.is_empty() && !is_about_quorum) || self.services.contains(&service)
     }
 
     const fn may_be_about_duplicates(&self) -> bool {

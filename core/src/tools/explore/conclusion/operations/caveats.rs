@@ -10,7 +10,14 @@ use crate::tools::explore::operations::space::SearchSpace;
 const SHOWN_COUNT_MAX: usize = 3;
 
 /// Returns a sentence for each thing that weakens a pass with these results.
-pub(crate) fn describe(space: &SearchSpace, results: &[SequenceResult]) -> Vec<String> {
+pub(super) fn describe(space: &SearchSpace, results: &[SequenceResult]) -> Vec<String> {
+    let mut sentences = of_runs(space, results);
+    sentences.extend(only_at_end(space));
+    sentences
+}
+
+/// Returns the sentences that follow from what the runs have shown.
+pub(crate) fn of_runs(space: &SearchSpace, results: &[SequenceResult]) -> Vec<String> {
     let mut tolerated = Vec::new();
     let mut unreachable = Vec::new();
     for (index, monitored) in space.requirements.iter().enumerate() {
@@ -27,7 +34,6 @@ pub(crate) fn describe(space: &SearchSpace, results: &[SequenceResult]) -> Vec<S
     [tolerated, unreachable, idle_commands(space, results)]
         .into_iter()
         .flat_map(shortened)
-        .chain(only_at_end(space))
         .collect()
 }
 
