@@ -91,7 +91,7 @@ def places_of(lab: Lab, workers: object = None) -> Places:
     return [*drawn, *(name for name in lab._core.machines() if name not in drawn)]
 
 
-def valid(drawn: Iterable[str], operations: Sequence[str]) -> list[str]:
+def _valid(drawn: Iterable[str], operations: Sequence[str]) -> list[str]:
     """Leave out the operations that cannot be done at their turn."""
     done: list[str] = []
     for operation in drawn:
@@ -125,7 +125,7 @@ def draw_operations(
     picks = dice.several(max_size, length, pick)
 
     drawn = (_first_allowed(rows[row], place, operations) for row, place in picks)
-    return valid(drawn, operations)
+    return _valid(drawn, operations)
 
 
 def _operation_rows(operations: Sequence[str], places: Places) -> list[list[str]]:

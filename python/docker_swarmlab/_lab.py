@@ -158,7 +158,7 @@ class Lab:
         return lab._with_source(replace(lab._source, excepted=excepted))
 
     def lasting(self, duration: Duration) -> Self:
-        """A lab whose nodes are drained, down or cut off for so long, up to 30 days.
+        """A lab whose nodes are drained, down or cut off for so long, from a second to 30 days.
 
         Without it, that is a minute, and `assert_holds` also tries failures that outlast every
         tolerance. `check` and `search` take it in place of their default.
@@ -276,7 +276,7 @@ class Lab:
         return report
 
     def start(self) -> Session:
-        """Start a session at the beginning. Its `settle`, `apply` and `verdict` judge properties."""
+        """Start a session at the beginning. `settle`, `apply` and `verdict` judge properties."""
         return Session(self._core.start())
 
     def __getstate__(self) -> Source:

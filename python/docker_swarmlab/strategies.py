@@ -21,7 +21,7 @@ from hypothesis import strategies as st  # noqa: E402
 
 from ._choices import draw_choices  # noqa: E402
 from ._dice import Dice  # noqa: E402
-from ._draws import draw_cluster, draw_operations, places_of, valid  # noqa: E402
+from ._draws import draw_cluster, draw_operations, places_of  # noqa: E402
 from ._left_out import LabCheck  # noqa: E402
 from ._placements import (  # noqa: E402
     DrawnOperation,

@@ -206,8 +206,8 @@ impl Leak {
 
     /// Returns the same number in MiB, if it was written without a unit and is too small for bytes.
     pub(crate) fn with_likely_unit(self) -> Option<Self> {
-        self.lacks_unit.then(|| Self {
-            amount: Bytes(self.amount.0 << 20),
+        self.lacks_unit.then_some(Self {
+            amount: Bytes(self.amount.0.saturating_mul(1 << 20)),
             lacks_unit: false,
             ..self
         })

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::remedies::advice::one_line;
 use crate::stack_files::projects::Project;

@@ -49,7 +49,7 @@ impl Project {
     pub(crate) fn json(&self, line: &str) -> Value {
         let line = format!("{line} --format json");
         let (out, err, _) = run_in(self.0.path(), &line.split(' ').collect::<Vec<_>>(), &[]);
-        serde_json::from_str(&out).expect(&(out.clone() + &err))
+        serde_json::from_str(&out).unwrap_or_else(|_| panic!("{out}{err}"))
     }
 
     /// The IDs of the findings, in one line.

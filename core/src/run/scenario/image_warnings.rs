@@ -19,7 +19,7 @@ impl ParsedScenario {
     /// of `settings` may name further images, as those of `--vary` do.
     pub fn image_warnings(&self, settings: &[Setting]) -> Vec<String> {
         let mut warnings = Vec::new();
-        for (name, memory) in self.image_memory.iter() {
+        for (name, memory) in &self.image_memory {
             if let Some(leak) = memory.leak
                 && let Some(with_unit) = leak.with_likely_unit()
             {
@@ -63,8 +63,10 @@ impl ParsedScenario {
             }
 
             let advice = match mentions.with_other_tag(&key) {
-                Some(tagged) => format!("an entry is for one tag, so did you mean {tagged}?"),
-                None => "name the image as the command or the stack file does".to_owned(),
+                Some(tagged) if !self.images.contains_key(tagged) => {
+                    format!("an entry is for one tag, so did you mean {tagged}?")
+                }
+                _ => "name the image as the command or the stack file does".to_owned(),
             };
             warnings.push(format!(
                 "the entry {name} of `images` has no effect, because it matches no image that is \

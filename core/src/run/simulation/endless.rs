@@ -39,7 +39,7 @@ impl Simulation {
             && !self.has_dependent_containers();
 
         has_only_tasks_left
-            && RestartActivity::of(swarm).is_some_and(|activity| activity.is_endless(swarm))
+            && RestartActivity::of(swarm).is_some_and(|activity| activity.proves_endless(swarm))
             // A loop that moves on to another node may make room for a pending task.
             && !context.store.tasks().any(|it| it.is_wanted() && it.node_id.is_none())
     }
@@ -113,7 +113,7 @@ impl RestartActivity {
     }
 
     /// Whether none of the loops can end, and their later rounds show nothing new.
-    fn is_endless(mut self, swarm: &Swarm) -> bool {
+    fn proves_endless(mut self, swarm: &Swarm) -> bool {
         let Some(outlook) = self.add_victims(swarm) else {
             return false;
         };

@@ -54,7 +54,7 @@ impl Stage {
                 self.end_program(process, &no_connection("too many connections are open"));
             }
             MachineReply::Runs(machines, remote) => {
-                self.begin_tour(process, call, machines, remote)
+                self.begin_tour(process, call, machines, remote);
             }
         }
     }
