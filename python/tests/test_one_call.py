@@ -17,7 +17,7 @@ from docker_swarmlab import (
     ViolationError,
     search,
 )
-from docker_swarmlab.strategies import stories_on
+from docker_swarmlab.strategies import Story, stories_on
 
 SPREAD = "replicas: 2, placement: {max_replicas_per_node: 1}"
 SERVED = Property.serving("s_web", at_least=1)
@@ -87,7 +87,7 @@ def test_sessions_and_searches_take_the_lasting_of_the_lab() -> None:
 
 
 def test_stories_find_a_fault_among_twenty_services() -> None:
-    def fails(story) -> bool:
+    def fails(story: Story) -> bool:
         try:
             story.play()
         except ViolationError:

@@ -162,7 +162,7 @@ const SERVICE_FLAGS: [&str; 9] = [
     "--restart-max-attempts 10",
 ];
 /// Longer than any leak of `IMAGES` takes to fill a node, with the longest restart delay.
-const ROUND: Duration = Duration::from_secs(120);
+const ROUND: Duration = Duration::from_mins(2);
 
 /// Returns a scenario with a worker of each size, and a service for each image and its flags.
 fn crowded_scenario(sizes_mib: &[u32], services: &[(&str, &str)]) -> String {
