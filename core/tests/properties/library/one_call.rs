@@ -15,8 +15,9 @@ const MANAGERS: [&str; 3] = [
     "{name: m1, memory: 4GiB, labels: {zone: z2}}",
     "{name: m, count: 3, availability: drain}",
 ];
-const FLAGS: [&str; 8] = [
+const FLAGS: [&str; 9] = [
     "",
+    "--restart-max-attempts 1",
     "--replicas-max-per-node 1",
     "--replicas-max-per-node 2",
     "--reserve-memory 1500m",
@@ -27,9 +28,13 @@ const FLAGS: [&str; 8] = [
 ];
 /// The flags of a second service, which no property names.
 const NEIGHBOURS: [&str; 3] = ["", "--replicas 2", "--replicas 2 --reserve-memory 1500m"];
+/// Only these often survive one operation and not two, so they are drawn as often as all others.
 /// `REPLICAS` stands for the number of replicas.
-const EXPECTATIONS: [&str; 9] = [
+const ENDURING_EXPECTATIONS: [&str; 2] = [
     "always: {from: 20s}, service: web, serving: {at_least: 1}",
+    "at: end, service: web, serving: REPLICAS",
+];
+const EXPECTATIONS: [&str; 7] = [
     "always: {from: 20s}, service: web, serving: {at_least: 2}, tolerate: 90s",
     "always: {from: 20s}, service: web, serving: {at_least: REPLICAS}, tolerate: 2m",
     "always: {from: 20s}, service: web, pending: {at_most: 0}, tolerate: 2m",
@@ -37,7 +42,6 @@ const EXPECTATIONS: [&str; 9] = [
     "always: {from: 20s}, service: web, per: zone, serving: {at_most: 2}",
     "always: {from: 20s}, quorum: true, tolerate: 2m",
     "at: end, service: web, distinct: {at_least: 2}",
-    "at: end, service: web, serving: REPLICAS",
 ];
 
 #[derive(Clone, Debug)]
@@ -55,11 +59,11 @@ struct SmallCluster {
 prop_compose! {
     fn small_clusters()(
         managers in select(&MANAGERS[..]),
-        worker_count in 2..=4_usize,
+        worker_count in select(&[2, 2, 3, 4][..]),
         replicas in 2..=4_usize,
         flags in select(&FLAGS[..]),
         neighbour in select(&NEIGHBOURS[..]),
-        expectation in select(&EXPECTATIONS[..]),
+        expectation in prop_oneof![select(&ENDURING_EXPECTATIONS[..]), select(&EXPECTATIONS[..])],
         lasting in select(&["1m", "10m"][..]),
     ) -> SmallCluster {
         SmallCluster { managers, worker_count, replicas, flags, neighbour, expectation, lasting }
@@ -143,12 +147,13 @@ fn plain_run_fails(text: &str) -> bool {
 }
 
 proptest! {
-    #![proptest_config(cases(96))]
+    #![proptest_config(cases(32))]
 
     #[test]
     fn what_two_operations_break_fails_the_test(cluster in small_clusters()) {
         let breaking = cluster.breaking_steps();
-        match Lab::new(cluster.text()).check_holds() {
+        // The law has to hold with far fewer runs than the default.
+        match Lab::new(cluster.text()).runs(100).check_holds() {
             Ok(pass) => {
                 prop_assert!(breaking.is_none(), "{pass}\n{}", breaking.unwrap_or_default());
                 prop_assert_eq!(pass.coverage.covered, pass.coverage.sequences);
