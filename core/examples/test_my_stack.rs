@@ -24,7 +24,7 @@ fn main() -> Result<(), Error> {
     swarm.docker("docker stack deploy --detach -c shop.yml shop")?;
     swarm.converge()?;
 
-    assert_eq!(swarm.serving("shop_web")?, 3);
+    assert_eq!(swarm.available("shop_web")?, 3);
     for task in swarm.tasks("shop_db")? {
         assert_eq!(task.node.as_deref(), Some("manager1"));
     }

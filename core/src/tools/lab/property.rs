@@ -192,7 +192,9 @@ impl Property {
     }
 
     /// Allows the property to be false for up to `duration` at a time under
-    /// [`Lab::always`](super::Lab::always).
+    /// [`Lab::always`](super::Lab::always). Only a longer outage can break it then:
+    /// [`Lab::assert_holds`](super::Lab::assert_holds) tries one, and other tests need
+    /// [`Lab::lasting`](super::Lab::lasting).
     #[must_use]
     pub fn tolerate(self, duration: Duration) -> Self {
         Self(self.0.strict().clone().tolerating(nanoseconds(duration)))
