@@ -168,7 +168,7 @@ class Lab:
     def failures_at_once(self, count: int) -> Self:
         """A lab in which so many nodes or zones can be away, for an outage or a maintenance.
 
-        They go together, and come back one after the other.
+        The nodes go away together, and come back one after the other.
         """
         check_count("failures_at_once", count)
         return self._with_text(self._core.with_operations(None, (), count))

@@ -10,8 +10,8 @@
 //! itself does not read the mask. `finished` is for results that were made without one.
 //!
 //! A link or an export cannot be masked, because it has to run. `held` says which secrets it has.
-//! It shares `written`, with the patterns in `assignments` and `piped`, with the mask: what makes
-//! it warn is hidden in reports.
+//! Both `held` and the mask call `written`, whose patterns are in `assignments` and `piped`. So
+//! reports hide every value for which an export warns.
 //!
 //! Left out: a value that a program has encoded or computed with.
 

@@ -54,8 +54,8 @@ impl Lab {
     }
 
     /// Lets up to `count` nodes or zones be away at the same time, for an outage or a maintenance.
-    /// They go together, and come back one after the other. Without it, each is back before the
-    /// next one goes.
+    /// The nodes go away together, and come back one after the other. By default, each node or zone
+    /// is back before the next one goes.
     #[must_use]
     pub fn failures_at_once(self, count: usize) -> Self {
         match NonZeroUsize::new(count) {

@@ -67,7 +67,7 @@ impl Lab {
     ///   says more. Some failures outlast every tolerance, unless [`lasting`](Self::lasting) is set.
     /// - Each update that it starts has to finish. A command that you name may roll back.
     ///
-    /// The same lab always gives the same result.
+    /// The search is deterministic, so a lab that passes once passes every time.
     ///
     /// # Panics
     ///
@@ -87,8 +87,8 @@ impl Lab {
     /// Does what [`assert_holds`](Self::assert_holds) does, but prints nothing and returns its
     /// failure.
     ///
-    /// That is [`Error::Violated`] for a counterexample, whose [`Error::replay`] is a scenario file.
-    /// It is [`Error::Untested`] if the lab has no property, if a property cannot fail or its
+    /// A counterexample is an [`Error::Violated`], whose [`Error::replay`] is a scenario file. The
+    /// error is [`Error::Untested`] if the lab has no property, if a property cannot fail or its
     /// service never runs, or if an operation that the lab asks for is impossible.
     pub fn check_holds(&self) -> Result<PropertyPass, Error> {
         self.check_holds_with_hint(

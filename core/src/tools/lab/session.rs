@@ -148,8 +148,8 @@ impl Session {
     /// run, no update is left to do, and a job has completed. The error lists the services that do
     /// not get there.
     ///
-    /// It returns `Ok` even if a property has broken meanwhile. [`settle`](Self::settle) judges
-    /// those.
+    /// This method returns `Ok` even if a property has broken meanwhile. [`settle`](Self::settle)
+    /// judges the properties.
     pub fn converge(&mut self) -> Result<(), Error> {
         // First run the steps that are due now, as at the start, because they may create the
         // services to wait for.

@@ -6,7 +6,7 @@
 use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::Service;
 
-/// What the images of one database have in common, whoever publishes them.
+/// The signs by which a service is recognised as one database, in an image of any publisher.
 struct DatabaseFamily {
     /// The names of images, without their publishers.
     image_names: &'static [&'static str],

@@ -253,7 +253,7 @@ impl Claim {
         }
     }
 
-    /// Whether it has a number of tasks or nodes that matches whatever happens.
+    /// Whether the claim has a range of tasks or nodes that holds every number, as `at_least: 0`.
     pub(crate) fn has_boundless_count(&self) -> bool {
         let mut counts = Vec::new();
         match self.strict() {

@@ -91,7 +91,7 @@ pub struct SequenceSearch {
 /// The operations that one search of a property test tries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PropertyReach {
-    /// Those on the services that the properties name, on their rivals and nodes, and on managers.
+    /// The operations on managers, and on the services of the properties, their rivals and nodes.
     Focus,
     All,
 }

@@ -1,7 +1,7 @@
 //! Decides whether the doubled replicas of a `scale` contradict an expectation.
 //!
-//! They do if no placement of them can meet it. A placement that is merely unlucky is a hazard,
-//! which a search has to find.
+//! The replicas contradict it only if no placement meets the expectation. A placement that is
+//! merely unlucky is a hazard, which a search has to find.
 
 use super::derive::replicas;
 use super::lasting::room;
