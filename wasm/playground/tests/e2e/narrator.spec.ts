@@ -6,6 +6,7 @@ import {
   choose,
   delayWorkers,
   goOnTo,
+  halted,
   happened,
   idle,
   line,
@@ -219,10 +220,12 @@ test("a line lands within a running block, and the rest of the block still runs"
   await drop(page, { "a.md": NOTES });
   await button(page, "Run").last().click();
   await expect(happened(page)).toContainText("An update of web-alb began");
-  await expect(state(page)).toHaveAttribute("data-playing", "false");
+  await halted(page);
   const before = await moment(page);
   await button(page, "Console").click();
   for (let count = 1; count <= 2; count += 1) {
+    // A line plays on to the next stop. Another one that is typed just before that stop would begin only after it.
+    await halted(page);
     await type(page, "docker service ps web-alb");
     await expect(page.getByRole("log").locator(".table")).toHaveCount(count);
   }

@@ -37,6 +37,9 @@ async function appearance(page: Page, selector: string) {
 /** Waits until the page may be read once, without polling. */
 export const settled = (page: Page) => appearance(page, SETTLED);
 
+/** Waits until the clock has stopped by itself, and the picture shows that moment. */
+export const halted = (page: Page) => appearance(page, `${SETTLED}[data-playing=false]`);
+
 /** Waits until the page has taken all that was typed, clicked or dropped. */
 export const idle = (page: Page) => appearance(page, ".page[data-busy=false]");
 
