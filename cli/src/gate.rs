@@ -145,7 +145,7 @@ impl<'a> Gate<'a> {
 }
 
 /// Quotes a word of the command line. The value of `NAME=VALUE` is masked, unless it is a path.
-fn masked_word(word: &str) -> String {
+pub(crate) fn masked_word(word: &str) -> String {
     match word.split_once('=') {
         Some((name, value)) if !Path::new(value).exists() => {
             quoted(&format!("{name}={}", mask::current().text(value)))

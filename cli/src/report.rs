@@ -59,12 +59,7 @@ impl Report {
         if let Some(folded) = &mut self.folded
             && let Some(command) = command
         {
-            let text = "Only trade-offs fail. If you can live with them, run this once, and then \
-                        without `--write-accepted`";
-            folded.parts.extend([
-                DocumentPart::Heading(text.to_owned()),
-                DocumentPart::Commands(vec![command]),
-            ]);
+            offer_to_accept(folded, command);
         }
         self
     }
@@ -76,6 +71,16 @@ impl Report {
             _ => &self.whole,
         }
     }
+}
+
+/// Appends the command that accepts the failing findings to a short report.
+pub(crate) fn offer_to_accept(document: &mut Document, command: String) {
+    let text = "Only trade-offs fail. If you can live with them, run this once, and then without \
+                `--write-accepted`";
+    document.parts.extend([
+        DocumentPart::Heading(text.to_owned()),
+        DocumentPart::Commands(vec![command]),
+    ]);
 }
 
 /// Writes a result to standard output and to the files that the caller names. `data` is the result

@@ -9,6 +9,7 @@ use swarmlab_core::experiment::Experiment;
 use swarmlab_core::explore::batch::BatchInput;
 use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::project::StackProject;
+use swarmlab_core::report::document::ShortNames;
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
@@ -46,6 +47,8 @@ pub(crate) struct RunInput {
     pub(crate) project: Option<StackProject>,
     /// The worst findings that the stacks have while nothing fails.
     stack_warnings: Vec<String>,
+    /// The names of the stack file, if the swarm runs a single stack.
+    pub(crate) short_names: Option<ShortNames>,
     /// What the stack files take for granted, and which are refused.
     stack_notes: Vec<String>,
 }
@@ -75,8 +78,10 @@ impl RunInput {
             return Ok(None);
         };
 
+        let (stack_warnings, short_names) = try_deploying_stacks(&subject, request.budget)?;
         Ok(Some(Self {
-            stack_warnings: try_deploying_stacks(&subject, request.budget)?,
+            stack_warnings,
+            short_names,
             stack_notes: subject.stack_notes(),
             project: subject.project,
             batch: subject.input,
@@ -127,6 +132,7 @@ impl RunInput {
             words,
             project: None,
             stack_warnings: Vec::new(),
+            short_names: None,
             stack_notes: Vec::new(),
         }))
     }
@@ -213,10 +219,13 @@ impl RunInput {
 }
 
 /// Deploys the stack files, if there are any, in a simulation of its own, and returns the warnings
-/// about them. Fails if docker refuses them.
-fn try_deploying_stacks(subject: &Subject, budget: Budget) -> io::Result<Vec<String>> {
+/// about them and their short names. Fails if docker refuses them.
+fn try_deploying_stacks(
+    subject: &Subject,
+    budget: Budget,
+) -> io::Result<(Vec<String>, Option<ShortNames>)> {
     let Some(project) = &subject.project else {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), None));
     };
 
     // The review is about the files as they are, without the failures that settings add.
@@ -230,11 +239,11 @@ fn try_deploying_stacks(subject: &Subject, budget: Budget) -> io::Result<Vec<Str
     let review = project
         .review(&scenario, &budget.into())
         .map_err(|why| crate::subject::refusal(project, &why))?;
-    Ok(review.warnings(&scenario))
+    Ok((review.warnings(&scenario), review.short_names()))
 }
 
 /// Returns the arguments that name these inputs, quoted for a command that repeats the run.
-fn input_words(inputs: &Inputs, generated: GeneratedClusterArgs) -> String {
+pub(crate) fn input_words(inputs: &Inputs, generated: GeneratedClusterArgs) -> String {
     let mut words: Vec<String> = inputs
         .files
         .iter()

@@ -21,7 +21,7 @@ class Search:
     faults: int = 1
     """The maximum number of simultaneous faults."""
     kinds: Sequence[str] | None = None
-    """Such as `["power", "network"]`. By default all."""
+    """Such as `["crash", "partition"]`. By default those of `swarmlab check`, except `reboot`."""
     lasting: Duration = "1m"
     moments: int = 16
     """The maximum number of moments at which each fault is tried."""

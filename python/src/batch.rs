@@ -11,10 +11,10 @@ use pyo3::prelude::*;
 use serde_json::json;
 use swarmlab::records::{Journal, first_record, set_aside_superseded};
 use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
-use swarmlab_core::explore::check::{CaseResult, Search};
+use swarmlab_core::explore::check::{CaseResult, RebootRule, Search};
 use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::document::{Extent, document};
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::explore::fault::{FailureKind, Kind};
 use swarmlab_core::explore::findings;
 use swarmlab_core::explore::sequences::{GoOn, SequenceBatch, SequenceResult, SequenceSearch};
 use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
@@ -25,7 +25,7 @@ use swarmlab_core::simulation::Budget;
 use crate::error;
 use crate::lab::Lab;
 use crate::questions::Answer;
-use crate::report::{Masked, WIDTH, render_search};
+use crate::report::{Masked, WIDTH, render};
 
 /// A batch with the players that no thread uses at the moment.
 struct Pool<B: batch::Batch> {
@@ -66,6 +66,7 @@ enum Runs {
 #[derive(Clone)]
 struct CheckRequest {
     search: Search,
+    reboots: RebootRule,
     random_runs: Option<usize>,
     /// The first record of the file to resume, which decides how random runs are stored.
     first_record: String,
@@ -92,9 +93,21 @@ struct Wanted {
 }
 
 impl Wanted {
+    /// Returns how reboots count, which are only tried if `kinds` names them.
+    fn reboot_rule(&self) -> RebootRule {
+        if self.kinds.iter().flatten().any(|name| is_reboot(name)) {
+            RebootRule::Fail
+        } else {
+            RebootRule::Skip
+        }
+    }
+
     fn into_search(self) -> PyResult<Search> {
         let kinds = match self.kinds {
-            Some(names) => fault_kinds(&names)?,
+            Some(mut names) => {
+                names.retain(|name| !is_reboot(name));
+                fault_kinds(&names)?
+            }
             None => Kind::DEFAULT.to_vec(),
         };
         Ok(Search {
@@ -212,6 +225,7 @@ impl Batch {
     fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted, first_record: String) -> PyResult<Self> {
         let request = CheckRequest {
             random_runs: search.random_runs,
+            reboots: search.reboot_rule(),
             search: search.into_search()?,
             first_record,
         };
@@ -274,6 +288,7 @@ fn prepare_check(
         })
         .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
 
+    batch.set_reboots(request.reboots);
     batch.number_runs_like(&request.first_record);
     // The default stands for no `--runs`, so the check may take more runs to try every choice.
     if search.run_count_max == Search::default().run_count_max {
@@ -294,6 +309,10 @@ fn prepare_sequences(
         SequenceBatch::prepare(input, scenario, search, "", go_on)
     })?
     .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))
+}
+
+fn is_reboot(name: &str) -> bool {
+    FailureKind::named(name) == Some(FailureKind::Reboot)
 }
 
 fn fault_kinds(names: &[String]) -> PyResult<Vec<Kind>> {
@@ -551,6 +570,6 @@ impl Findings {
         } else {
             Extent::FULL
         };
-        py.detach(|| render_search(&document(self.0.get(show_values), "", extent), format))
+        py.detach(|| render(&document(self.0.get(show_values), "", extent), format))
     }
 }

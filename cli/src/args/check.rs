@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::{ArgPredicate, PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::explore::fault::FailureKind;
 
 use super::{Overrides, Parts, ReportFile, ReportFormat, duration, report_file};
 
@@ -22,7 +22,7 @@ tried. --ties, the key `ties` and --seeds fix the draws instead, and get no rand
 
 Examples:
   swarmlab check docker-compose.yml
-      the three worst findings of a stack, on a generated cluster; a folder gives all its stacks
+      what becomes of each service, on a generated cluster; a folder gives all its stacks
   swarmlab check scenario.yaml
   swarmlab check --kind crash --lasting 10m scenario.yaml
       nodes that stay down for 10 minutes
@@ -73,9 +73,10 @@ pub(crate) struct Check {
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(..=3))]
     #[arg(default_value_if("depth", ArgPredicate::IsPresent, "0"), help_heading = SEARCH)]
     pub(crate) faults: u8,
-    /// Kinds of failures to inject; default: crash, zone, partition, kill-engine, freeze, kill
+    /// Kinds of failures to inject; default: crash, zone, partition, kill-engine, freeze, kill, and
+    /// reboot, which only warns unless it is named here
     #[arg(long, value_name = "KIND", value_delimiter = ',', value_parser = fault_kind(), help_heading = SEARCH)]
-    pub(crate) kind: Vec<Kind>,
+    pub(crate) kind: Vec<FailureKind>,
     /// How long each failure lasts
     #[arg(long, value_name = "TIME", default_value = "1m", value_parser = duration, help_heading = SEARCH)]
     pub(crate) lasting: u64,
@@ -108,7 +109,7 @@ pub(crate) struct Check {
     /// Also write the result to a file: .html, .md, .xml (JUnit), .json or .txt
     #[arg(long, value_name = "FILE", value_parser = report_file, help_heading = REPORT)]
     pub(crate) report: Vec<ReportFile>,
-    /// Print a shorter report, without details and remedies
+    /// Print a shorter report, without what to do
     #[arg(long, short, help_heading = REPORT)]
     pub(crate) quiet: bool,
     #[command(flatten, next_help_heading = REPORT)]
@@ -145,13 +146,13 @@ fn format() -> impl TypedValueParser<Value = CheckFormat> {
     })
 }
 
-fn fault_kind() -> impl TypedValueParser<Value = Kind> {
-    let value = |kind: &Kind| {
+fn fault_kind() -> impl TypedValueParser<Value = FailureKind> {
+    let value = |kind: FailureKind| {
         let words = kind.words();
         PossibleValue::new(words[0])
             .aliases(words[1..].iter().copied())
             .help(kind.help())
     };
-    PossibleValuesParser::new(Kind::ALL.iter().map(value))
-        .map(|word| Kind::named(&word).expect("a possible value"))
+    PossibleValuesParser::new(FailureKind::all().map(value))
+        .map(|word| FailureKind::named(&word).expect("a possible value"))
 }

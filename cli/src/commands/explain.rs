@@ -174,7 +174,10 @@ fn play_and_explain(
 
     let mut out = output::stdout(color);
     match arguments.format {
-        ExplainFormat::Text => write!(out, "{explanation}")?,
+        ExplainFormat::Text => match &source.short_names {
+            Some(names) => write!(out, "{}", names.sentences(&explanation.to_string()))?,
+            None => write!(out, "{explanation}")?,
+        },
         ExplainFormat::Json => {
             let record = Record {
                 explanation: &explanation,

@@ -392,6 +392,9 @@ export interface CutView {
   to: number[] | null;
 }
 
+/** What becomes of the data of a task that is replaced, the mildest first. */
+export type DataOutcome = "none" | "shared" | "kept" | "per-node" | "at-risk" | "may-be-lost" | "left-behind" | "lost";
+
 /** A race condition whose other outcome would have changed what happened to a service. */
 export interface DecidingRace {
   /** When the race first occurred. */
@@ -606,6 +609,14 @@ export interface ExplanationView {
 /** The topics on which runs are compared: what was measured, the most important first, and then the state. */
 export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation" | "start" | "zones" | "shortage" | "leader" | "image" | "ports" | "replaced" | "removed" | "listed-replicas" | "listed-tasks" | "leading-node" | "managers" | "workers" | "node-status" | "availability" | "container" | "output" | "job-runs" | "job-time" | "failed";
 
+/** A column of a [`ServiceTable`]. */
+export interface FailureColumn {
+  /** The kinds of failures that were tried, as `--kind` names them. */
+  kinds: string[];
+  /** What fails. */
+  title: Message;
+}
+
 /** The result of requests at the end of their second. */
 export type Fate = "ok" | "refused" | "reset" | "open";
 
@@ -614,12 +625,14 @@ export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "l
 
 /** Details that help to act on a finding: its place in the stack files, whether it is obvious, intended or old, how often it occurs, and the fixes that were tested. */
 export interface FindingReview {
-  /** A change that was tested and removes the finding. Only the three worst findings get one. */
+  /** A change that was tested and removes the finding. Only the worst findings get one. */
   change: Advice | null;
   /** The stack file that defines `service`. */
   file: string | null;
   /** Whether the stack file most likely intends this behaviour, as when a migration task is never restarted. */
   is_intended: boolean;
+  /** Whether `lint` reports the finding as a mistake. Only `check` sets this. */
+  is_mistake: boolean | null;
   /** Whether the finding follows from having one replica or one node. */
   is_obvious: boolean;
   /** Whether the finding existed before the deployment. */
@@ -632,6 +645,8 @@ export interface FindingReview {
   rejected: string[];
   /** The service that the finding is about, or that its route leads to. */
   service: string | null;
+  /** The unset variables without which the finding may not exist. Only `check` sets this. */
+  unset_variables: string[] | null;
 }
 
 /** The run in which a finding was observed. */
@@ -671,6 +686,16 @@ export interface FindingView {
 
 /** Identifies everything that happened in a run. */
 export type Fingerprint = string;
+
+/** The fixes that a check advises, the most important first. */
+export interface FixPlan {
+  /** The fixes. If they were tested together, a service has at most one. */
+  fixes: PlannedFix[];
+  /** The check with all of the fixes. Absent if there is none, or if each was tested alone. */
+  together: JointTest | null;
+  /** The findings against which changes were tried in vain. */
+  unfixed: UnfixedFinding[];
+}
 
 /** A condition that a learner has to meet in a lesson, with whether it is met and the feedback if not. */
 export interface Goal {
@@ -726,6 +751,16 @@ export interface ItemView {
   mark: string;
   /** The item's text. */
   text: string;
+}
+
+/** The result of repeating a check with all of its fixes. */
+export interface JointTest {
+  /** How much that check has tried. */
+  certainty: Certainty | null;
+  /** A sentence for each kind of harm that is left, the worst first. */
+  left: string[];
+  /** Whether that check passes, without accepted findings and `--fail-on`. */
+  passes: boolean;
 }
 
 /** The kinds of lines. */
@@ -988,6 +1023,9 @@ export interface MessageArgs {
   /** The health check of a task fails.
    * @example {subjects} turns unhealthy */
   "check.unhealthy": { subjects: string[] };
+  /** A node shuts down its engine, and starts again at once.
+   * @example {node} reboots */
+  "check.reboot": { node: string };
   /** Several failures in one run.
    * @example {first}, {others} */
   "check.failures": { first: Message; others: Message };
@@ -2201,6 +2239,9 @@ export interface MessageArgs {
   /** What helps replicas with a local volume.
    * @example each node has a volume of its own, so move the data to storage that all replicas reach, such as NFS */
   "finding.share_volume": Record<never, never>;
+  /** What helps a service that only uses the volume of another one.
+   * @example it shares its volume with {owner}, so pin {owner} and give it the same constraint. First copy any files that it has written on another node */
+  "finding.follow_volume": { owner: string };
   /** What helps a database without a volume.
    * @example dump the data, mount a named volume there, and restore the data into it */
   "finding.add_volume": Record<never, never>;
@@ -4493,6 +4534,105 @@ export interface MessageArgs {
   /** The managers' counts are out of date.
    * @example No engine is running on {nodes}, but the managers still count the tasks there */
   "explanation.no_engine": { nodes: string[] };
+  /** The title of the column for runs without a failure.
+   * @example nothing fails */
+  "service_table.nothing_fails": Record<never, never>;
+  /** The title of the column for `crash`.
+   * @example a node loses power */
+  "service_table.crash": Record<never, never>;
+  /** The title of the column for `zone`.
+   * @example a zone loses power */
+  "service_table.zone": Record<never, never>;
+  /** The title of the column for failures of the network.
+   * @example a node is cut off */
+  "service_table.cut_off": Record<never, never>;
+  /** The title of the column for failures of an engine whose containers run on.
+   * @example Docker hangs or is killed */
+  "service_table.engine_fails": Record<never, never>;
+  /** The title of the column for failures of the network and of an engine.
+   * @example a node is cut off, or hangs */
+  "service_table.cut_off_or_hangs": Record<never, never>;
+  /** The title of the column for `kill`.
+   * @example its process is killed */
+  "service_table.killed": Record<never, never>;
+  /** The title of the column for `unhealthy`.
+   * @example it turns unhealthy */
+  "service_table.unhealthy": Record<never, never>;
+  /** The title of the column for `kill` and `unhealthy`.
+   * @example it is killed, or unhealthy */
+  "service_table.killed_or_unhealthy": Record<never, never>;
+  /** The title of the column for `reboot`.
+   * @example a node reboots */
+  "service_table.reboot": Record<never, never>;
+  /** The title of the column for `stop-engine`.
+   * @example Docker is stopped */
+  "service_table.engine_stops": Record<never, never>;
+  /** The title of the column for `reboot` and `stop-engine`.
+   * @example a node reboots, or Docker stops */
+  "service_table.reboot_or_stop": Record<never, never>;
+  /** The title of the column for runs with more than one failure.
+   * @example several failures */
+  "service_table.several": Record<never, never>;
+  /** No run has had this failure for the service.
+   * @example not tested */
+  "service_table.not_tested": Record<never, never>;
+  /** The task of the service is a job or a migration.
+   * @example meant to end */
+  "service_table.meant_to_end": Record<never, never>;
+  /** A task of the service was available all the time.
+   * @example up */
+  "service_table.up": Record<never, never>;
+  /** A task was available, but requests to its route or port have failed.
+   * @example up, loses requests */
+  "service_table.loses_requests": Record<never, never>;
+  /** An update of the service did not complete.
+   * @example update stops */
+  "service_table.update_stops": Record<never, never>;
+  /** The service was down only after a healthy worker had been marked down.
+   * @example rarely down {lasting_ns} */
+  "service_table.rarely_down": { lasting_ns: number };
+  /** The service was down, and came back by itself.
+   * @example down {lasting_ns} */
+  "service_table.down": { lasting_ns: number };
+  /** Some tasks of the service were never replaced.
+   * @example may lose tasks */
+  "service_table.loses_tasks": Record<never, never>;
+  /** The service is down for as long as the failure lasts.
+   * @example down until repair */
+  "service_table.down_until_repair": Record<never, never>;
+  /** The service did not come back, even after the repair.
+   * @example may stay down */
+  "service_table.stays_down": Record<never, never>;
+  /** The service does not run even without a failure.
+   * @example never starts */
+  "service_table.never_starts": Record<never, never>;
+  /** A cell whose service also had two containers for one replica.
+   * @example {harm}, runs twice */
+  "service_table.and_runs_twice": { harm: Message };
+  /** The spec of the service shows no data.
+   * @example none */
+  "service_table.no_data": Record<never, never>;
+  /** All nodes reach the data.
+   * @example shared */
+  "service_table.shared_data": Record<never, never>;
+  /** The task can only run on the node that has its data.
+   * @example kept */
+  "service_table.kept_data": Record<never, never>;
+  /** Each node of a global service has data of its own.
+   * @example one per node */
+  "service_table.data_per_node": Record<never, never>;
+  /** The data is in a path of the host, or no run has moved the task.
+   * @example may be left behind */
+  "service_table.data_at_risk": Record<never, never>;
+  /** The image usually has state, and no mount is known to hold it.
+   * @example may be lost */
+  "service_table.data_may_be_lost": Record<never, never>;
+  /** A task has started away from its volume.
+   * @example left behind */
+  "service_table.data_left_behind": Record<never, never>;
+  /** No mount holds the data.
+   * @example lost */
+  "service_table.data_lost": Record<never, never>;
   /** A sentence that is true of runs which no earlier sentence has counted.
    * @deprecated Only results of earlier versions have it. */
   "answer.in_other_runs": { sentence: Message; count: number };
@@ -4599,6 +4739,7 @@ export type Message =
 type LaterMessageCode =
   | "check.seen_to_end"
   | "check.nobody_serves_to_end"
+  | "check.reboot"
   | "experiment.outage_not_tested"
   | "experiment.cache_lost"
   | "experiment.stopped_late"
@@ -4627,6 +4768,7 @@ type LaterMessageCode =
   | "finding.may_be_too_new"
   | "finding.if_path_is_shared"
   | "finding.unless_data_is_moved"
+  | "finding.follow_volume"
   | "finding.copy_data_first"
   | "finding.do_without_key"
   | "finding.spread_over_label"
@@ -4867,6 +5009,39 @@ type LaterMessageCode =
   | "explanation.removed_service"
   | "explanation.no_quorum"
   | "explanation.no_engine"
+  | "service_table.nothing_fails"
+  | "service_table.crash"
+  | "service_table.zone"
+  | "service_table.cut_off"
+  | "service_table.engine_fails"
+  | "service_table.cut_off_or_hangs"
+  | "service_table.killed"
+  | "service_table.unhealthy"
+  | "service_table.killed_or_unhealthy"
+  | "service_table.reboot"
+  | "service_table.engine_stops"
+  | "service_table.reboot_or_stop"
+  | "service_table.several"
+  | "service_table.not_tested"
+  | "service_table.meant_to_end"
+  | "service_table.up"
+  | "service_table.loses_requests"
+  | "service_table.update_stops"
+  | "service_table.rarely_down"
+  | "service_table.down"
+  | "service_table.loses_tasks"
+  | "service_table.down_until_repair"
+  | "service_table.stays_down"
+  | "service_table.never_starts"
+  | "service_table.and_runs_twice"
+  | "service_table.no_data"
+  | "service_table.shared_data"
+  | "service_table.kept_data"
+  | "service_table.data_per_node"
+  | "service_table.data_at_risk"
+  | "service_table.data_may_be_lost"
+  | "service_table.data_left_behind"
+  | "service_table.data_lost"
   | "answer.too_long_to_follow"
   | "answer.requests_keep_failing"
   | "answer.other_tasks"
@@ -5338,6 +5513,18 @@ export interface PlacementReason {
 /** A rule by which Swarm places or removes a task. */
 export type PlacementRule = "handed-on-share" | "filled-first" | "full-group" | "group-tie" | "share" | "fewer-failures" | "turn" | "tie" | "fewer-tasks" | "fewer-service-tasks" | "only-node" | "global" | "no-node" | "all-removed" | "unsettled-slot" | "fullest-node" | "not-running" | "higher-slot";
 
+/** The changes of one service, or one change of the cluster. */
+export interface PlannedFix {
+  /** The IDs of other findings of the service that the fix removes too. */
+  also_removes: string[];
+  /** The IDs of the findings for which the changes were chosen, the worst first. */
+  answers: string[];
+  /** The changes, with their costs. */
+  change: Advice;
+  /** The service whose spec is changed. */
+  service: string | null;
+}
+
 /** A moment at which the playground waits in all columns of an experiment. */
 export interface PlaybackStop {
   /** The time at which the pictures show all that the stop says. */
@@ -5459,6 +5646,10 @@ export interface RatedFinding {
   kind: FindingKind;
   /** `text` in structured form. */
   message: Message;
+  /** Whether a search has found this only by rebooting a node. */
+  needs_reboot: boolean | null;
+  /** Whether the finding passes even with `--fail-on`. That keeps a gate green if only a reboot or `lint` has found it. */
+  only_warns: boolean | null;
   /** What helps, if that is known. */
   remedy: Message | null;
   /** How the finding relates to the user's stack files, and which change removes it. */
@@ -5516,6 +5707,8 @@ export type ReplicaSlotState = "empty" | "pending" | "starting" | "running";
 export interface ReportView {
   /** The findings, in the order of the short report. */
   findings: FindingView[];
+  /** What becomes of each service. */
+  table: ServiceTable | null;
   /** Whether the check passes, and what that rests on. */
   verdict: Verdict;
 }
@@ -5649,6 +5842,21 @@ export interface RunningTimer {
   until_ns: number;
 }
 
+/** The worst that the failures of a column do to a service. */
+export interface ServiceCell {
+  /** The longest outage, if `harm` is `down` or `rarely-down`. Otherwise 0. */
+  down_ns: number;
+  /** The worst harm. */
+  harm: ServiceHarm;
+  /** The cell in words. */
+  message: Message;
+  /** Whether one replica had two containers in some run. */
+  runs_twice: boolean;
+}
+
+/** What a failure does to the availability of a service, the mildest first. */
+export type ServiceHarm = "not-tested" | "meant-to-end" | "up" | "loses-requests" | "update-stops" | "rarely-down" | "down" | "loses-tasks" | "down-until-repair" | "stays-down" | "never-starts";
+
 /** A time in which no task of a service was available. */
 export interface ServiceOutage {
   /** When the outage began. */
@@ -5671,6 +5879,32 @@ export interface ServiceSlots {
   slots: ReplicaSlot[];
   /** The service's spread preferences, such as `node.labels.zone`. */
   spread: string[];
+}
+
+/** What becomes of each service under each kind of failure that a check has tried. */
+export interface ServiceTable {
+  /** The failures. Related kinds share a column. */
+  columns: FailureColumn[];
+  /** The services: first the databases, and then the others, the worst first. */
+  rows: ServiceTableRow[];
+}
+
+/** A row of a [`ServiceTable`]. */
+export interface ServiceTableRow {
+  /** A cell for each column. */
+  cells: ServiceCell[];
+  /** What becomes of the data of a task that is replaced. */
+  data: DataOutcome;
+  /** `data` in words. */
+  data_message: Message;
+  /** The services that this one needs, by `depends_on`, `calls` or the routes of a proxy. */
+  needs: string[];
+  /** The node on which the service has to run, if the cluster has others that it cannot use. */
+  only_node: string | null;
+  /** The name of the service. */
+  service: string;
+  /** The number of replicas, or `global` or `job`. */
+  tasks: string;
 }
 
 /** The availability of a service. */
@@ -6046,6 +6280,14 @@ export interface TurningPoint {
   tasks: number[];
 }
 
+/** A finding for which no fix was found. */
+export interface UnfixedFinding {
+  /** The ID of the finding. */
+  id: string;
+  /** The changes that do not remove the finding, or that work against another fix. */
+  rejected: string[];
+}
+
 /** An update or a rollback that is running or paused. */
 export interface UpdateSight {
   /** The number of slots whose new task runs. */
@@ -6175,6 +6417,8 @@ export interface Verdict {
   failed: string[];
   /** What is wrong with the swarm, the worst first. */
   findings: RatedFinding[] | null;
+  /** The fixes that a check advises. */
+  fixes: FixPlan | null;
   /** The requested features that the simulator does not support. Any entry fails the verdict. */
   not_simulated: string[];
   /** Whether the exit code is 0. Assumptions do not change it. */

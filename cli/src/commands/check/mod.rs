@@ -5,15 +5,15 @@ mod live;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::explore::check::Search;
+use swarmlab_core::explore::check::{RebootRule, Search};
 use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::conclusion::{
     ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
 };
 use swarmlab_core::explore::document::Extent;
-use swarmlab_core::explore::fault::Kind;
+use swarmlab_core::explore::fault::{FailureKind, Kind};
 use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
-use swarmlab_core::project::{ReportSubject, StackProject, StackReview};
+use swarmlab_core::project::{StackProject, StackReview};
 use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
@@ -24,9 +24,10 @@ use self::live::LiveFindings;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, RunFeedback, Sink};
 use crate::exit_code::ExitCode;
-use crate::gate::Gate;
+use crate::gate::{Gate, masked_word};
 use crate::output::{self, complain};
-use crate::report::{self, Report};
+use crate::report;
+use crate::run_input::input_words;
 use crate::subject::Subject;
 use crate::{claims, cluster, files, records};
 
@@ -124,6 +125,12 @@ fn check_arguments(arguments: &args::Check, gate: &Gate<'_>) -> io::Result<()> {
             "with --depth, --kind chooses among the failures of --faults: add --faults 1",
         ));
     }
+    if arguments.depth.is_some() && arguments.kind.contains(&FailureKind::Reboot) {
+        return Err(io::Error::other(
+            "--depth has no reboots: leave it out, or use `--kind stop-engine`, which also stops \
+             the containers in order",
+        ));
+    }
     batch::check_snapshot(parts, &arguments.inputs.engine)
 }
 
@@ -136,26 +143,51 @@ fn writes_report(arguments: &args::Check, gate: &Gate<'_>) -> bool {
     arguments.format != CheckFormat::Jsonl || writes_files(arguments) || gate.is_given()
 }
 
-/// Returns what the search has tried, and suggests `--depth` if the command would accept it.
-fn scope_with_hint(findings: &impl SearchReport, arguments: &args::Check) -> String {
-    let scope = findings.scope();
-    let is_narrowed = !arguments.kind.is_empty() || arguments.moments.is_some();
-    if arguments.depth.is_some() || is_narrowed {
-        return scope;
+/// Returns the `swarmlab run` that reads the same input with the same settings. None if that has
+/// come from standard input.
+fn run_command(arguments: &args::Check) -> Option<String> {
+    let inputs = &arguments.inputs;
+    let mut paths = inputs
+        .files
+        .iter()
+        .chain(&inputs.against)
+        .chain(&inputs.compose_file);
+    if paths.any(|path| path == Path::new("-")) {
+        return None;
     }
 
-    let mut lines: Vec<&str> = scope.lines().collect();
-    lines.push("`--depth 2` tries updates, drains and power losses in a row instead.");
-    lines.join("\n")
+    let mut words = vec![
+        "swarmlab run".to_owned(),
+        input_words(inputs, arguments.generated_cluster),
+    ];
+    for setting in &arguments.overrides.set {
+        words.push(format!("--set {}", masked_word(&setting.to_string())));
+    }
+    Some(words.join(" "))
 }
 
 fn writes_files(arguments: &args::Check) -> bool {
     !arguments.report.is_empty() || arguments.keep.is_some()
 }
 
+/// Returns the faults that `--kind` names, which are all its failures except the reboot.
+fn named_faults(arguments: &args::Check) -> Vec<Kind> {
+    arguments.kind.iter().filter_map(|it| it.fault()).collect()
+}
+
+fn reboot_rule(arguments: &args::Check) -> RebootRule {
+    if arguments.kind.is_empty() {
+        RebootRule::Warn
+    } else if arguments.kind.contains(&FailureKind::Reboot) {
+        RebootRule::Fail
+    } else {
+        RebootRule::Skip
+    }
+}
+
 fn failure_search(arguments: &args::Check, subject: &Subject) -> Search {
-    let mut kinds = arguments.kind.clone();
-    if kinds.is_empty() {
+    let mut kinds = named_faults(arguments);
+    if arguments.kind.is_empty() {
         kinds = Kind::DEFAULT.to_vec();
         let project = subject.project.as_ref();
         if project.is_some_and(StackProject::has_generated_labels) {
@@ -195,7 +227,7 @@ fn sequence_search(arguments: &args::Check, subject: &Subject, depth: u8) -> Seq
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
     search.fault_count_max = arguments.faults.into();
-    search.kinds.clone_from(&arguments.kind);
+    search.kinds = named_faults(arguments);
     search.budget = arguments.limits.budget();
     search.tries_remedies = !arguments.detail.no_remedies && !arguments.quiet;
     search
@@ -235,6 +267,17 @@ impl ReportRequest for CheckReport<'_> {
         !self.arguments.detail.no_remedies && !self.arguments.quiet
     }
 
+    fn tests_fixes_alone(&self) -> bool {
+        let arguments = self.arguments;
+        let mut formats = arguments.report.iter().map(|file| file.format);
+        arguments.format == CheckFormat::Report(ReportFormat::Json)
+            || formats.any(|format| format == ReportFormat::Json)
+    }
+
+    fn tests_fixes_together(&self) -> bool {
+        true
+    }
+
     fn goes_on(&self, _: usize, _: usize) -> bool {
         !batch::is_interrupted()
     }
@@ -248,7 +291,7 @@ impl ReportRequest for CheckReport<'_> {
 
     fn review(&self, verdict: &mut Verdict) -> io::Result<()> {
         if let Some(review) = &self.review {
-            review.judge(verdict, &self.subject.scenario);
+            review.judge_check(verdict, &self.subject.scenario);
         }
         self.gate.decide_what_fails(verdict)
     }
@@ -299,6 +342,7 @@ impl CheckReport<'_> {
                 return Ok(ExitCode::Input);
             }
         };
+        batch.set_reboots(reboot_rule(arguments));
         // Without a limit from the user, the search may take more runs if that covers every choice.
         if arguments.runs.is_none() {
             batch.allow_proof();
@@ -388,56 +432,57 @@ impl CheckReport<'_> {
         Ok(matches!(end, End::Complete))
     }
 
-    fn printed_extent(&self) -> Extent {
-        let arguments = self.arguments;
-        match arguments.format {
-            _ if arguments.quiet => Extent::BRIEF,
-            TEXT if arguments.report.is_empty() && !arguments.detail.all => Extent::SHORT,
-            _ => Extent::FULL,
-        }
-    }
-
-    fn build_report(&self, findings: &impl SearchReport) -> Report {
-        let arguments = self.arguments;
-        let project = self.subject.project.as_ref();
+    fn document(&self, findings: &impl SearchReport, extent: Extent) -> Document {
         let file = self.subject.file.as_deref();
-
         let file_name = file.map(Path::to_string_lossy).unwrap_or_default();
-        let mut document = findings.to_document(&file_name, self.printed_extent());
-        if project.is_none() {
+        let run_command = run_command(self.arguments);
+
+        let mut document = findings.to_overview(&file_name, extent, run_command.as_deref());
+        if self.subject.project.is_none() {
             cluster::locate_test_cases(&mut document, file, &self.subject.scenario);
         }
+        if let Some(review) = &self.review {
+            review.fit_to_files(&mut document);
+        }
+        document
+    }
 
-        let review = if project.is_none() && arguments.quiet {
-            None
+    /// Returns the report for standard output. Only text is shorter than the whole report.
+    fn printed_document(&self, findings: &impl SearchReport) -> Document {
+        let arguments = self.arguments;
+        if arguments.format != TEXT || arguments.detail.all {
+            return self.document(findings, Extent::FULL);
+        }
+
+        let extent = if arguments.quiet {
+            Extent::BRIEF
         } else {
-            self.review.as_ref()
+            Extent::SHORT
         };
+        let mut document = self.document(findings, extent);
+        let project = self.subject.project.as_ref();
         let verdict = findings.verdict();
-        let scope = scope_with_hint(findings, arguments);
-        let report_subject = ReportSubject::Other(verdict, &scope);
-        let accept_command = self
+        if let Some(command) = self
             .gate
-            .accepting_command(verdict, &arguments.inputs, project);
-        Report::new(document, review, report_subject, arguments.detail)
-            .with_accept_command(accept_command)
+            .accepting_command(verdict, &arguments.inputs, project)
+        {
+            report::offer_to_accept(&mut document, command);
+        }
+        document
     }
 
     /// Writes the report to its files and to standard output, and the scenarios of `--keep`.
     fn write(&self, findings: &impl SearchReport) -> io::Result<()> {
         let arguments = self.arguments;
-        let report = self.build_report(findings);
-
-        for file in &arguments.report {
-            let document = with_verdict_first(&report.whole, file.format);
-            report::write_files(&document, findings, std::slice::from_ref(file))?;
+        if !arguments.report.is_empty() {
+            let whole = self.document(findings, Extent::FULL);
+            report::write_files(&whole, findings, &arguments.report)?;
         }
 
         let mut out = output::stdout(self.color);
         match arguments.format {
             CheckFormat::Report(format) => {
-                let document = with_verdict_first(report.printed(format), format);
-                report::print(&mut out, &document, findings, format)?;
+                report::print(&mut out, &self.printed_document(findings), findings, format)?;
             }
             CheckFormat::Prometheus => {
                 out.write_all(prometheus(findings.verdict()).as_bytes())?;
@@ -463,15 +508,6 @@ fn warn_of_unused_random_runs(arguments: &args::Check, verdict: &Verdict) {
             "swarmlab: warning: --random-runs has no effect, because --ties, the key `ties` or \
              --seeds fixes the draws"
         );
-    }
-}
-
-/// Lays out a report so that it begins with its verdict in this format.
-fn with_verdict_first(document: &Document, format: ReportFormat) -> Document {
-    if format == ReportFormat::Text {
-        document.with_headline_first()
-    } else {
-        document.clone()
     }
 }
 

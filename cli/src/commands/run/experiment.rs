@@ -81,11 +81,12 @@ fn write_result(
         file: source.path.to_string_lossy(),
         result,
     };
-    let document = result.document();
+    let document = report_with_names(result, source, ExperimentResult::document);
+    let requested = || report_with_names(result, source, |it| requested_document(it, arguments));
     report::write_files(&document, &record, &arguments.report)?;
 
     match arguments.format.output_mode() {
-        RunOutputMode::Live(Live::Text) => print_text(out, result, arguments),
+        RunOutputMode::Live(Live::Text) => print_without_headline(out, requested(), result),
         RunOutputMode::Live(Live::Json | Live::Jsonl) => {
             out.write_json(&serde_json::to_value(&record)?.to_string())
         }
@@ -93,10 +94,24 @@ fn write_result(
         RunOutputMode::Report(format @ (ReportFormat::Markdown | ReportFormat::Html))
             if arguments.quiet =>
         {
-            report::print(out, &requested_document(result, arguments), &record, format)
+            report::print(out, &requested(), &record, format)
         }
         RunOutputMode::Report(format) => report::print(out, &document, &record, format),
     }
+}
+
+/// Returns a report on a result. For a single stack, it has the names of the stack file.
+fn report_with_names(
+    result: &ExperimentResult,
+    source: &RunInput,
+    write: impl Fn(&ExperimentResult) -> Document,
+) -> Document {
+    let Some(names) = &source.short_names else {
+        return write(result);
+    };
+    let mut document = write(&result.with_short_names(names));
+    names.shorten_document(&mut document);
+    document
 }
 
 /// Returns as much of the report as the arguments ask for.
@@ -114,7 +129,14 @@ pub(super) fn print_text(
     result: &ExperimentResult,
     arguments: &Run,
 ) -> io::Result<()> {
-    let mut document = requested_document(result, arguments);
+    print_without_headline(out, requested_document(result, arguments), result)
+}
+
+fn print_without_headline(
+    out: &mut SafeStdout,
+    mut document: Document,
+    result: &ExperimentResult,
+) -> io::Result<()> {
     // Text has the headline last, where it would only repeat the answers at the top.
     document.headline.clear();
     report::print(out, &document, result, ReportFormat::Text)

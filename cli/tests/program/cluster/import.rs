@@ -95,17 +95,17 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
     expect![[r#"
         Stack shop: 0 to create, 1 to change, 0 to remove; 1 stays as it is
 
-          ! shop_web is a single point of failure. It is down when its node fails.
+          ! web is a single point of failure. It is down when its node fails.
 
           ~ service shop_web (2 of 2 tasks are replaced)
               Image: shop/web:1 → shop/web:2
 
         Fewer tasks than before for a while:
-          shop_web drops to 1 of 2 tasks, and lacks tasks for 5.6s in total
+          web drops to 1 of 2 tasks, and lacks tasks for 5.6s in total
 
         Existing risks:
           Runs on one node only
-              shop_web: alpha
+              web: alpha
           The only manager, so nothing can be changed and no task is replaced while it is down: alpha
           Managers that run tasks: alpha
 

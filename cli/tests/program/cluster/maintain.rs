@@ -218,7 +218,7 @@ fn a_size_names_its_limit() {
         &expect![[r#"
             The smallest cluster that survives the loss of a node
 
-              ! shop_db is a single point of failure. It is down when its node fails.
+              ! db is a single point of failure. It is down when its node fails.
 
               node                 tasks  CPUs reserved  free  memory reserved   free
               manager1 and 1 more      2              2     0             4GiB  12GiB
@@ -226,13 +226,13 @@ fn a_size_names_its_limit() {
               db1                      2              1     1             2GiB  14GiB
 
             What fails with one worker less:
-              ! if db1 fails, shop_web.3 cannot be scheduled: no suitable node (insufficient resources on 2
-                nodes; 1 node not available for new tasks)
+              ! if db1 fails, web.3 cannot be scheduled: no suitable node (insufficient resources on 2 nodes; 1
+                node not available for new tasks)
                   → Not tested: free 1 CPU on manager2.
 
             No number of workers helps:
-              ✗ if db1 fails, shop_db.1 cannot be scheduled: no suitable node (scheduling constraints not
-                satisfied on 3 nodes; 1 node not available for new tasks)
+              ✗ if db1 fails, db.1 cannot be scheduled: no suitable node (scheduling constraints not satisfied
+                on 3 nodes; 1 node not available for new tasks)
                   → Not tested: drop the constraint node.hostname==db1.
 
             Assumed:
@@ -241,7 +241,7 @@ fn a_size_names_its_limit() {
               what the files refer to exists: node db1
                   → `--against` with your cluster
 
-            ! 3 managers and 1 worker are enough. More workers do not protect shop_db against the loss of db1.
+            ! 3 managers and 1 worker are enough. More workers do not protect db against the loss of db1.
         "#]],
     );
     check(
@@ -251,7 +251,7 @@ fn a_size_names_its_limit() {
         &expect![[r#"
             The smallest cluster that survives the loss of a zone (label zone)
 
-              ! shop_db is a single point of failure. It is down when its node fails.
+              ! db is a single point of failure. It is down when its node fails.
 
               node                 tasks  CPUs reserved  free  memory reserved   free
               db1                      3              2     2             4GiB  12GiB
@@ -259,12 +259,14 @@ fn a_size_names_its_limit() {
 
               `--all` shows the whole report, with 2 routine assumptions.
 
-            ! 3 managers without workers are enough. More workers do not protect shop_db against the loss of
-              zone=a.
+            ! 3 managers without workers are enough. More workers do not protect db against the loss of zone=a.
         "#]],
     );
     let (text, _, code) = run(&["size", &shop, "--against", &two, "--lose", "nothing"], "");
-    expect!["✗ The cluster is just large enough with its 1 worker. But at any size, no node takes shop_db.1."].assert_eq(text.lines().last().unwrap_or_default());
+    expect![
+        "✗ The cluster is just large enough with its 1 worker. But at any size, no node takes db.1."
+    ]
+    .assert_eq(text.lines().last().unwrap_or_default());
     assert_eq!(code, Some(1));
     std::fs::remove_dir_all(directory).expect("the directory goes");
 }

@@ -68,7 +68,7 @@ volumes: {data: {}}
         "      Image: shop/web:1 → shop/web:2\n",
         "      Env: + A\n",
         "Stack shop: 1 to create, 1 to change, 1 to remove; 1 stays as it is\n",
-        "      shop_db: shop_data at /data\n",
+        "      db: data at /data\n",
         "  The only manager, ",
     ] {
         assert!(stdout.contains(part), "{part}\n{stdout}");
@@ -83,7 +83,7 @@ volumes: {data: {}}
     let (stdout, _, code) = run(&["plan", &shop, "--nodes", "1+0", "--all"], "");
     assert_eq!(code, Some(1), "{stdout}");
     assert!(
-        stdout.contains("shop_web.2: no suitable node (insufficient resources on 1 node)"),
+        stdout.contains("web.2: no suitable node (insufficient resources on 1 node)"),
         "{stdout}"
     );
     std::fs::write(

@@ -592,7 +592,7 @@ fn a_size_is_not_enough_if_workers_or_addresses_run_out() {
     }
     expect![[r#"
         ✗ No number of workers is enough, with up to 256 added.
-        ✗ 3 managers and 9 workers are enough. But at any size, no node takes s_a.
+        ✗ 3 managers and 9 workers are enough. But at any size, no node takes a.
     "#]]
     .assert_eq(&told);
 }

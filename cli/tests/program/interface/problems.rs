@@ -124,18 +124,18 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
         STACK,
         1,
         &expect![[r#"
-            What breaks if something fails
-
-            ✗ 1 finding fails the check.
+            What breaks if something fails?
 
               ✗ line 3: docker stack deploy -c shop.yml shop: open shop.yml: no such file or directory
+              Hint: shop.yml: put it beside the scenario file, or into `files` in it
 
-            Hint: shop.yml: put it beside the scenario file, or into `files` in it
-            `--depth 2` tries updates, drains and power losses in a row instead.
-
+              `--depth 2` tries updates, drains and outages in a row.
               Not known: there is no requirement to check, because no service keeps running, and the scenario
                 has no expectation with `always` or `at: end`
               `--all` shows the whole report.
+
+            ✗ The check fails. Its 21 runs cover every placement, with the earliest and latest timings. No
+              failure was tried.
         "#]],
     );
 }
@@ -147,27 +147,31 @@ fn a_check_tells_what_never_runs() {
         NOWHERE,
         1,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 1 finding fails the check. The search played 1 directed run (every placement, earliest and latest
-            timings) and 20 random runs.
+              ✗ nowhere does not run, even if nothing fails.
 
-              ✗ nowhere has 0 of 1 task running; nowhere.1 waits for a node: no suitable node (scheduling
-                constraints not satisfied on 3 nodes).
-                  250ms so far, and nowhere.1 is pending with "no suitable node (scheduling constraints not
-                    satisfied on 3 nodes)"
-                  → Fix, tested with every placement in 22 runs: drop the constraint `node.labels.gpu==1` of
-                    nowhere.
+                       tasks  nothing fails  data when it is replaced
+              nowhere  1      never starts   none
+              web      3      up             none
+
+            What to do, worst first:
+              1. Drop the constraint `node.labels.gpu==1` of nowhere.
+                  nowhere has 0 of 1 task running; nowhere.1 waits for a node: no suitable node (scheduling
+                    constraints not satisfied on 3 nodes).
                       docker service update --detach --constraint-rm node.labels.gpu==1 nowhere
                   In a stack file, that is `deploy: {placement: {constraints: []}}`.
                   To try it in the simulator, add:
                       --set nowhere.constraint-rm=node.labels.gpu==1
                   Cost: during an update, nowhere is down for 600ms.
                   The fix assumes that nowhere works without `node.labels.gpu==1`.
+              The fix was tested with every placement in 22 runs. Afterwards, the check passes.
 
-            `--depth 2` tries updates, drains and power losses in a row instead.
-
+              `--depth 2` tries updates, drains and outages in a row.
               `--all` shows the whole report.
+
+            ✗ The check fails. Its 21 runs cover every placement, with the earliest and latest timings. No
+              failure was tried.
         "#]],
     );
     check(
@@ -175,21 +179,21 @@ fn a_check_tells_what_never_runs() {
         TYPOS,
         1,
         &expect![[r#"
-            What breaks if something fails
-
-            ✗ 2 findings fail the check.
+            What breaks if something fails?
 
               ✗ line 4: docker service create -d --name web --replcas 3 nginx: unknown flag: --replcas
               ✗ line 5: dokcer service ls: dokcer: command not found (`help` lists what is simulated)
+              Hint: did you mean --replicas?
+              Even without a failure, a step fails in line 6: docker service scale wbe=5: wbe: Error response
+                from daemon: service wbe not found
 
-            Hint: did you mean --replicas?
-            Even without a failure, a step fails in line 6: docker service scale wbe=5: wbe: Error response from
-            daemon: service wbe not found
-            `--depth 2` tries updates, drains and power losses in a row instead.
-
+              `--depth 2` tries updates, drains and outages in a row.
               Not known: there is no requirement to check, because no service keeps running, and the scenario
                 has no expectation with `always` or `at: end`
               `--all` shows the whole report.
+
+            ✗ The check fails. Its 21 runs cover every placement, with the earliest and latest timings. No
+              failure was tried.
         "#]],
     );
     // The scenario itself expects nothing of that service.

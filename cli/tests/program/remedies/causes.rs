@@ -114,7 +114,7 @@ fn a_whole_report_has_each_fix_and_each_warning_once() {
     for (line, said) in [
         (
             "check a.yml --kind power --ties by-name --all",
-            "Cost: a task of a_db does not run",
+            "Cost: db does not run",
         ),
         (
             "check b.yml --faults 0 --ties by-name --all",
@@ -146,7 +146,7 @@ fn a_plan_names_the_ports_that_merging_drops() {
             ("b.yml", &format!("services: {{web: {{{later}}}}}")),
         ]);
         let report = project.words("plan -c a.yml -c b.yml s --no-remedies");
-        let dropped = report.split_once("s_web does not publish ");
+        let dropped = report.split_once("web does not publish ");
         let dropped = dropped.and_then(|(_, rest)| rest.split(',').next());
         assert_eq!(dropped, said, "{report}");
     }
@@ -183,7 +183,10 @@ fn the_command_that_accepts_findings_works_in_a_checkout_with_another_name() {
             (out + &err, code)
         };
         let (out, _) = run("shop", "check . --kind power --ties by-name --no-remedies");
-        let command = out.lines().find_map(|it| it.strip_prefix("  swarmlab "));
+        let command = out
+            .lines()
+            .rev()
+            .find_map(|it| it.strip_prefix("  swarmlab "));
         let (gate, _) = command
             .and_then(|it| it.split_once(" --write-accepted"))
             .expect(&out);

@@ -210,7 +210,7 @@ fn a_plan_fails_for_the_paused_update_of_a_task_that_runs_once() {
     for said in [
         "its update is paused",
         "even with exit code 0",
-        "✗ s_a is not updated",
+        "✗ a is not updated",
     ] {
         assert!(report.contains(said), "{report}");
     }

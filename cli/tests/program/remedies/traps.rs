@@ -15,7 +15,7 @@ fn no_advice_is_harmful() {
         (
             "migrate: {image: app, deploy: {restart_policy: {condition: on-failure, max_attempts: 1}}}",
             "meant to end",
-            "Fix",
+            "Restart",
         ),
         (
             "a: {image: app, ports: ['80:81'], deploy: {replicas: 3}}",
@@ -30,7 +30,7 @@ fn no_advice_is_harmful() {
         (
             "a: {image: 'postgres:16', environment: {POSTGRES_PASSWORD: $DB_KEY}}",
             "DB_KEY",
-            "Fix",
+            "Export",
         ),
         (
             "a: {image: app, volumes: ['data:/data'], deploy: {replicas: 2}}",
@@ -39,12 +39,12 @@ fn no_advice_is_harmful() {
         ),
         (
             "a: {image: redis, ports: ['1:1']}",
-            "Each update of s_a drops requests",
+            "Each update of a drops requests",
             "start-first",
         ),
         (
             "a: {image: redis, volumes: ['data:/data']}",
-            "Cost: a task of s_a does not run",
+            "Cost: a does not run",
             "node.hostname",
         ),
         (
@@ -59,13 +59,13 @@ fn no_advice_is_harmful() {
         ),
         (
             "a: {image: redis, volumes: ['data:/data']}, b: {image: app, volumes: ['data:/data'], deploy: {replicas: 0}}",
-            "the other users of its volume (s_b) run on that node too",
+            "the other users of its volume (b) run on that node too",
             "node.hostname",
         ),
         (
             "a: {image: app, deploy: {resources: {reservations: {memory: 900G}}}}",
             "unusually large machine",
-            "Fix",
+            "reservations",
         ),
     ] {
         let report = one_line(
@@ -87,7 +87,7 @@ fn a_broken_requirement_does_not_reject_the_fix_of_another_finding() {
     );
     let report = one_line(&owner.ask("check --kind network --runs 60").0);
     assert!(
-        report.contains("runs: update s_a in the order stop-first."),
+        report.contains("and update a in the order stop-first."),
         "{report}"
     );
 }
@@ -109,8 +109,7 @@ configs: {site: {file: site.conf}}";
     let project = Project::of(&[("s.yml", stack), ("site.conf", site)]);
     let report = one_line(&project.run("check s.yml --kind process").0);
     assert!(
-        report
-            .contains("s.yml:2: 359 of 359 requests fail for s_proxy:80/api. s_proxy:80/api: 502"),
+        report.contains("s.yml:2: 359 of 359 requests fail for proxy:80/api. proxy:80/api: 502"),
         "{report}"
     );
 
@@ -152,10 +151,11 @@ steps: [{at: 1s, run: docker service create -d --name web --replicas 2 nginx}]";
     let project = Project::of(&[("s.yaml", scenario)]);
     let report = one_line(&project.run("check s.yaml --kind power").0);
     for said in [
-        "! if m1 loses power, web is down for",
+        "! In rare cases, the loss of the leader disrupts web.",
+        "If m1 loses power, web is down for",
         "only when a healthy worker reaches the new leader too late",
         "with none of 100 other seeds",
-        "The check passes with 1 warning",
+        "! The check passes.",
     ] {
         assert!(report.contains(said), "{report}");
     }
@@ -201,6 +201,7 @@ volumes: {data: {}}";
     let move_in = |report: String| {
         let report = one_line(&report);
         let (_, rest) = report.split_once("finds an empty volume").expect(&report);
+        let (_, rest) = rest.split_once(" on ").expect(&report);
         rest.split_once(',').expect(&report).0.to_owned()
     };
     let (report, _) = project.run("check app.yml --runs 400 --no-remedies --keep kept");

@@ -21,28 +21,49 @@ fn everything_goes_wrong_once() {
         SCENARIO,
         1,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 2 findings fail the check, and 1 is a warning. The search played 91 directed runs (every
-            placement, earliest and latest timings) and 200 random runs.
-
-              ✗ if worker1 loses power, web is down for 1m2.5s.
-                  because worker1 lost power at 12.1s
+              ✗ The requirement `web: serving at least 1` does not hold (observed: serving 0 for 1m2.5s).
+                  The shortest counterexample:
+                  at first web on worker1
+                  1. worker1 loses power at 16.462s
+                  at 1m16.4s, worker1 comes back
+                  in the end web on worker1
+                  during step 1: serving 0 for 1m2.5s
+                  web was down for 1m2.5s because worker1 lost power at 16.4s.
                   1m1.4s until worker1 was back; web.1 was pending with "no suitable node (1 node not available
                     for new tasks; scheduling constraints not satisfied on 1 node)"
                   1.1s until web.1 had started on worker1
-                  → No fix was found. Tried: run 2 replicas of web; add a worker like worker1; run 3 managers.
-              ✗ if worker1 is cut off, web runs twice for 250ms.
-              ! if manager1 loses power, the quorum is lost for 1m1.4s, with manager1 unreachable (0 of 1 left),
-                so nothing can be changed and no task is replaced.
-                  because manager1 lost power at 12.1s
-                  1m1.4s until manager1 was back
-                  → Fix, tested in a sample of 944 runs: run 3 managers.
+                  In other runs, it breaks if worker1 is cut off (at worst: serving 0 (1 running but not
+                    available) for 1m0s).
+                  In other runs, it breaks if the process of web.1 ends (at worst: serving 0 for 5.6s).
+
+              ✗ web can be down until a failed node is back.
+              ! The managers can lose their quorum, and then no task is replaced.
+
+                          a node loses                                      its process  a node   data when it
+                   tasks  power              a node is cut off, or hangs    is killed    reboots  is replaced
+              web  1      down until repair  down until repair, runs twice  down 6s      down 7s  none
+
+            What to do, worst first:
+              1. If worker1 loses power, web is down for 1m2.5s. A longer failure can keep it down longer.
+                  → No fix was found. Tried: run 2 replicas of web; add a worker like worker1.
+              2. Run 3 managers.
+                  If manager1 loses power, the quorum is lost for 1m1.4s, with manager1 unreachable (0 of 1
+                    left), so nothing can be changed and no task is replaced.
                   To try it in the simulator, add:
                       --set managers=+2
                   Cost: it takes 2 more machines.
+              3. If worker1 is cut off, web runs twice for 250ms.
+              The fix was tested in a sample of 944 runs. Afterwards, this is left:
+                  1 expectation can break.
+                  web can be down until a failed node is back.
 
               `--all` shows the whole report.
+
+            ✗ The check fails. Its 291 runs cover every placement, with the earliest and latest timings. Each
+              run had one failure (crash, partition, kill-engine, freeze, kill), repaired after 1m0s. A sample
+              of 40 further runs had a reboot. The times are the longest in these runs.
         "#]],
     );
     let calm = [
@@ -59,17 +80,15 @@ fn everything_goes_wrong_once() {
         SCENARIO,
         0,
         &expect![[r#"
-            What breaks if something fails
-
-            ✓ No requirement broke in 33 directed runs (every placement, earliest and latest timings) and 60
-            random runs
+            What breaks if something fails?
 
               ✓ `web: serving at least 1` held.
               ✓ `web: running 1` held.
 
-            Each run had one failure (freeze), repaired after 5s.
-
               `--all` shows the whole report.
+
+            ✓ The check passes. Its 93 runs cover every placement, with the earliest and latest timings. Each
+              run had one failure (freeze), repaired after 5s.
         "#]],
     );
 }
@@ -248,12 +267,14 @@ expect: [{always: {from: 1m}, service: web, serving: {at_most: 4}}]
         scenario,
     );
     for said in [
-        "every placement, earliest and latest timings",
-        "random runs",
-        "one failure (power), repaired after 1m",
+        "every placement, with the earliest and latest timings",
+        "one failure (crash), repaired after 1m",
         "at most one worker",
     ] {
-        assert!(stdout.contains(said), "{stdout}");
+        assert!(
+            crate::remedies::advice::one_line(&stdout).contains(said),
+            "{stdout}"
+        );
     }
 }
 

@@ -176,10 +176,10 @@ steps: [{at: 1s, run: docker service create -d --name web --update-order start-f
     expect![[r#"
         Search for sequences of operations
 
-        ✗ 1 finding fails the check. The search played 4 directed runs (every placement, earliest and latest
-        timings) and 40 random runs.
+          ✗ An update of web can stop before its end.
 
-          ✗ after `docker service update -d --reserve-memory 1t web`, web has a problem: its update waits
+        What to do, worst first:
+          1. After `docker service update -d --reserve-memory 1t web`, web has a problem: its update waits
             for web.1: no suitable node (insufficient resources on 2 nodes; 1 node not available for new
             tasks).
               The shortest counterexample:
@@ -191,10 +191,12 @@ steps: [{at: 1s, run: docker service create -d --name web --update-order start-f
               web stays stuck until an operator acts.
               → Not tested: lower the memory reservation to 8 GiB, or add 1016 GiB of memory to w1.
 
-        The search covers the only sequence of up to 1 operation. Partitions, frozen engines and failing
-        processes need `--faults 1`. For partitions alone, write `operations: {only: [partition]}`.
-
+          Partitions, frozen engines and failing processes need `--faults 1`. For partitions alone, write
+            `operations: {only: [partition]}`.
           `--all` shows the whole report.
+
+        ✗ The check fails. Its 44 runs cover every placement, with the earliest and latest timings. The
+          search covers the only sequence of up to 1 operation.
     "#]].assert_eq(&report(2, scenario, SEQUENCES));
 }
 
@@ -208,8 +210,9 @@ expect: [{at: end, service: web, running: 2}]";
     expect![[r#"
         Search for sequences of operations
 
-        ✓ No requirement broke in 2 directed runs (every placement, earliest and latest timings) and 40
-        random runs
+          ✓ `web: running 2` held.
+
+          ✓ web kept serving, recovered and finished each update.
 
           ✓ `web: running 2` held.
           ✓ web kept serving, recovered and finished each update.
@@ -223,5 +226,10 @@ expect: [{at: end, service: web, running: 2}]";
         Tried: 1 update, in 1 sequence.
 
         `at: end` was checked only after each operation had settled. `always` also checks during it.
+
+        Its 42 runs cover every placement, with the earliest and latest timings. The search covers the only
+        sequence of up to 1 operation.
+
+        ✓ The check passes.
     "#]].assert_eq(&report(2, scenario, "--depth 1 --all"));
 }

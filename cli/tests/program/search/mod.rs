@@ -4,4 +4,7 @@ mod check;
 mod counterexamples;
 mod merge;
 mod network_waits;
+mod overview;
+mod overview_laws;
+mod reboots;
 mod restart_loops;

@@ -86,15 +86,15 @@ fn a_search_begins_during_a_loop_of_the_set_up_and_still_tests_the_other_service
     let report = Project::of(&[("s.yml", stack)])
         .words("check s.yml --nodes 1+1 --depth 1 --no-remedies --all");
     assert!(
-        report.contains("s_app, whose tasks keep restarting"),
+        report.contains("app, whose tasks keep restarting"),
         "{report}"
     );
     assert!(report.contains("operations begin at 1m"), "{report}");
-    assert!(report.contains("s_web goes down"), "{report}");
+    assert!(report.contains("web goes down"), "{report}");
 
     // Random runs deploy the two services in either order, and must wait for the healthy one.
-    assert!(!report.contains("s_web has 0 of 1"), "{report}");
-    assert_eq!(report.matches("`, s_app has 0 of").count(), 0, "{report}");
+    assert!(!report.contains("web has 0 of 1"), "{report}");
+    assert_eq!(report.matches("`, app has 0 of").count(), 0, "{report}");
 }
 
 #[test]

@@ -20,7 +20,10 @@ fn every_command_takes_the_stated_stacks_and_no_others() {
     for command in COMMANDS.into_iter().chain(["run", "lint --diff"]) {
         for folder in [".", "deploy"] {
             let report = project.words(&format!("{command} {folder}"));
-            assert!(report.contains("live"), "{command}: {report}");
+            // These two name no stack, but its services.
+            let names_services = command.starts_with("size") || command.starts_with("maintain");
+            let stated = if names_services { "rows" } else { "live" };
+            assert!(report.contains(stated), "{command}: {report}");
             assert!(
                 !report.contains("mem_limit") && !report.contains("is a guess"),
                 "{report}"

@@ -52,19 +52,24 @@ fn accepted_findings_pass_until_they_get_worse() {
     "##]]
     .assert_eq(&std::fs::read_to_string(folder.join("a.yml")).expect("the file"));
     expect![[r#"
-        What breaks if something fails
+        What breaks if something fails?
 
-        ! The check passes with 1 warning. The search played a sample of 1 seed.
+          ! shop_db can be down until a failed node is back. That is accepted.
+          ✓ The managers keep their quorum if one of them fails.
 
-          shop_db recovered, never ran twice and left no data behind.
-          Assumed: these likely mistakes are not played: shop_db runs postgres, which exits at its first
-            start unless POSTGRES_PASSWORD is set
+                   tasks  a node loses power  data when it is replaced
+          shop_db  1      down until repair   lost
+
+        To watch it:
+          swarmlab run c.yaml --if 'crash node-of:shop_db.1'
 
           ! The accepted entry check/served/gone is stale. Remove it if its finding is fixed.
-
-        Each run had one failure (power), repaired after 30s.
-
+          Assumed: these likely mistakes are not played: shop_db runs postgres, which exits at its first
+            start unless POSTGRES_PASSWORD is set
           `--all` shows the whole report, with 1 accepted finding.
+
+        ! The check passes. It played a sample of 1 seed. Each run had one failure (crash), repaired after
+          30s.
     "#]]
     .assert_eq(&run("check c.yaml --kind power --lasting 30s --accepted a.yml").0);
     // A longer outage is worse than the entry of `check`, but not than that of `maintain`.
@@ -111,14 +116,14 @@ fn a_plan_has_the_worst_first_and_fails_for_it_on_request() {
     });
     expect![[r#"
         Some(0)
-        ::warning title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::shop_db starts without its data; shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set; everything else would run, after 9.1s; shop_db is down for 2.4s.
+        ::warning title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::db starts without its data; db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set; everything else would run, after 9.1s; db is down for 2.4s.
         ::warning file=moved.yml,line=2,title=shop_db::starts without its data, because each task gets a new anonymous volume at /var/lib/postgresql%0Afinds an empty volume shop_data on worker2, while its data is on worker1
         Some(1)
-        ::error title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::shop_db starts without its data; shop_db is down for 1m42.4s; everything would run, after 1m43.9s. Findings: 2 failing, 2 below --fail-on.
+        ::error title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::db starts without its data; db is down for 1m42.4s; everything would run, after 1m43.9s. Findings: 2 failing, 2 below --fail-on.
         ::error file=moved.yml,line=2,title=plan/shop/data-left-behind/shop_db::shop_db.1 finds an empty volume shop_data on worker2, while its data is on worker1
         ::error file=moved.yml,line=2,title=plan/shop/one-node/shop_db::shop_db can run on worker2 only, so it is unavailable while that node is down
         Some(0)
-        ::warning title=Stack shop%3A 1 to create%2C 0 to change%2C 1 to remove; 1 stays as it is::shop_db is removed and leaves its data unused; everything would run, after 3.8s.
+        ::warning title=Stack shop%3A 1 to create%2C 0 to change%2C 1 to remove; 1 stays as it is::db is removed and leaves its data unused; everything would run, after 3.8s.
         ::warning file=other.yml,title=shop_db::is removed, and no task uses its volume shop_data on worker1 any more
         Some(2)
 

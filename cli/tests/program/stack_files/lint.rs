@@ -108,7 +108,7 @@ fn the_patch_keeps_the_comments_and_says_what_comes_first() {
         +  # Before you deploy, run:
         +  # docker node update --label-add shop_cache=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_cache)"
         +  # This labels the node where the task runs now, the wrong one if it has left its data.
-        +  # The stack name shop is a guess. If no such service runs, write the node for $(...).
+        +  # The stack name shop is a guess. If no such service runs, replace $(...) with the name of the node.
            cache:
              image: redis:7
              volumes:
@@ -162,7 +162,7 @@ volumes: {data: {}, dumps: {}}
         +    # Before you deploy, run:
         +    # docker node update --label-add shop_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_db)"
         +    # This labels the node where the task runs now, the wrong one if it has left its data.
-        +    # The stack name shop is a guess. If no such service runs, write the node for $(...).
+        +    # The stack name shop is a guess. If no such service runs, replace $(...) with the name of the node.
              db:
                  image: redis:7
                  volumes: [data:/data]
@@ -176,7 +176,7 @@ volumes: {data: {}, dumps: {}}
         +    # Before you deploy, run:
         +    # docker node update --label-add shop_dumps=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_backup)"
         +    # This labels the node where the task runs now, the wrong one if it has left its data.
-        +    # The stack name shop is a guess. If no such service runs, write the node for $(...).
+        +    # The stack name shop is a guess. If no such service runs, replace $(...) with the name of the node.
              backup:
                  image: example/backup:1
                  volumes: [dumps:/dumps]

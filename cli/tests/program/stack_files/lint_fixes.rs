@@ -251,7 +251,7 @@ fn a_plan_gives_a_volume_of_its_own_only_to_a_database_that_does_not_run_yet() {
         let old = stack_of(&[database]).replace("s0:", running);
         let project = Project::of(&[("old.yml", &old), ("shop.yml", &both), ("c.yaml", cluster)]);
         let report = project.words("plan shop.yml --against c.yaml");
-        assert_eq!(report.contains("mount shop_shared-s0"), has_fix, "{report}");
+        assert_eq!(report.contains("mount shared-s0"), has_fix, "{report}");
     }
 }
 
@@ -311,7 +311,7 @@ fn a_plan_warns_if_its_update_can_get_stuck_by_chance() {
     ]);
 
     let (report, code) = project.run("plan site=fixed.yml --against stuck.yaml");
-    assert!(report.contains("site_s0 depends on chance"), "{report}");
+    assert!(report.contains("s0 depends on chance"), "{report}");
     assert_eq!(code, Some(0), "{report}");
 
     let report = project.words("plan site=fixed.yml --against healthy.yaml");
@@ -341,12 +341,12 @@ services: {db: {<<: *data, image: redis}}
 volumes: {data: {}}";
     let project = Project::of(&[("s.yml", stack)]);
 
-    for command in ["lint", "check --kind power --runs 10"] {
+    for (command, fix) in [("lint", "Fix"), ("check --kind power --runs 10", "Under `")] {
         let alone = project.words(&format!("{command} live=s.yml"));
-        assert!(alone.contains("Fix"), "{alone}");
+        assert!(alone.contains(fix), "{alone}");
 
         let shared = project.words(&format!("{command} live=s.yml test=s.yml"));
-        assert!(!shared.contains("Fix"), "{shared}");
+        assert!(!shared.contains(fix), "{shared}");
     }
     assert!(
         project
@@ -396,7 +396,7 @@ fn a_plan_says_that_a_database_without_a_volume_loses_its_data() {
     for (file, is_lost) in [("new.yml", true), ("old.yml", false)] {
         let report = project.words(&format!("plan shop={file} --against c.yaml"));
         assert_eq!(
-            report.contains("shop_db starts without its data"),
+            report.contains("db starts without its data"),
             is_lost,
             "{report}"
         );

@@ -28,9 +28,9 @@ fn explain_takes_a_stack_and_passes_on_what_is_assumed() {
 
     assert_eq!(code, Some(0));
     expect![[r#"
-        shop_db has 1 task on worker1 since it was created at 1s.
-        shop_db.1 goes to worker1, because it is the only node that passes the filters.
-        shop_db has no task on manager1, because the node does not meet the constraint node.role==worker.
+        db has 1 task on worker1 since it was created at 1s.
+        db.1 goes to worker1, because it is the only node that passes the filters.
+        db has no task on manager1, because the node does not meet the constraint node.role==worker.
 
                               worker1
           1s  it was created        1

@@ -137,11 +137,11 @@ steps: [run: docker stack deploy -d -c shop.yml shop]
     std::fs::remove_dir_all(folder).expect("the directory");
     expect![[r#"
         plan shop.yml --detailed-exitcode --against c.yaml: 0 ✓ Everything runs and stays as it is.
-        plan shop.yml --detailed-exitcode --against c.yaml --save two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web is down for 2.6s.
+        plan shop.yml --detailed-exitcode --against c.yaml --save two.yaml: 2 ✓ Everything would run, after 9.1s; web is down for 2.6s.
         plan shop.yml --detailed-exitcode --against two.yaml: 0 ✓ Everything runs and stays as it is.
-        plan shop.yml --detailed-exitcode --against two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web is down for 2.6s.
-        plan shop.yml --detailed-exitcode --against c.yaml: 2 ! shop_web starts without its data; everything would run, after 9.1s; shop_web is down for 2.6s.
-        plan shop.yml --detailed-exitcode --against c.yaml: 2 ✓ Everything would run, after 9.1s; shop_web is down for 2.6s.
+        plan shop.yml --detailed-exitcode --against two.yaml: 2 ✓ Everything would run, after 9.1s; web is down for 2.6s.
+        plan shop.yml --detailed-exitcode --against c.yaml: 2 ! web starts without its data; everything would run, after 9.1s; web is down for 2.6s.
+        plan shop.yml --detailed-exitcode --against c.yaml: 2 ✓ Everything would run, after 9.1s; web is down for 2.6s.
         size blog.yml --lose nothing --against c.yaml: 0 ✓ The cluster is just large enough with its 1 worker.
         size blog.yml --lose nothing --against c.yaml: 1 ✗ The cluster is too small: it needs 2 workers, and has 1.
     "#]].assert_eq(&said.concat());
@@ -170,7 +170,7 @@ fn each_file_of_size_is_a_stack_with_its_own_name_and_folder() {
     .map(|line| last_line(&folder, line, &[]));
     std::fs::remove_dir_all(folder).expect("the directory");
     expect![[r#"
-        plan shop/compose.prod.yml --nodes 1+0: 1 ✗ compose-prod_app lacks tasks.
+        plan shop/compose.prod.yml --nodes 1+0: 1 ✗ app lacks tasks.
         size --lose nothing shop/compose.prod.yml ./shop/compose.prod.yml: 0 ✓ 3 managers without workers are enough.
         size --lose nothing shop/compose.prod.yml blog/compose.prod.yml: 0 ✓ 3 managers and 1 worker are enough.
         size --lose nothing shop/compose.prod.yml blog/compose.prod.yml old/blog/compose.prod.yml: 0 ✓ 3 managers and 3 workers are enough.

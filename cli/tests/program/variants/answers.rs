@@ -516,8 +516,8 @@ fn update_settings_are_not_tried_without_an_update() {
 fn a_removed_stack_is_no_harm_and_leaves_its_volume() {
     ask(
         "five.yml --if 'docker stack rm five'",
-        &["✓ five_db*are removed."],
-        "the volume five_data on manager1 is still there",
+        &["✓ db*are removed."],
+        "the volume data on manager1 is still there",
     );
 }
 

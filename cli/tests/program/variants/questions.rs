@@ -225,7 +225,7 @@ fn a_deployment_undoes_a_scale_by_hand() {
         "shop.yml --set 'run=docker service scale shop_web=9' --vary 'run=docker stack deploy -c shop.yml shop'",
         &[
             "as it is:*ends with 9/9",
-            "stack deploy -c shop.yml shop:*ends with 3/3*6 tasks of shop_web are added and removed again",
+            "stack deploy -c shop.yml shop:*ends with 3/3*6 tasks of web are added and removed again",
         ],
         "",
     );
@@ -249,7 +249,7 @@ fn depends_on_does_not_hold_a_service_back() {
     ask(
         slow,
         &[
-            "! warm_up=30s:*start of dep_db takes 31s*calls are not followed*--set calls=dep_app,dep_db@0s",
+            "! warm_up=30s:*start of db takes 31s*calls are not followed*--set calls=dep_app,dep_db@0s",
         ],
         "",
     );
@@ -259,7 +259,7 @@ fn depends_on_does_not_hold_a_service_back() {
             "✓ as it is:*No requests fail",
             "! warm_up=30s: 280 of 590 requests fail",
         ],
-        "dep_db did not listen yet",
+        "db did not listen yet",
     );
 }
 
@@ -302,7 +302,7 @@ fn a_secret_changes_only_under_a_new_name() {
         "sec.yml --vary 'run=docker stack deploy -c same.yml sec,docker stack deploy -c renamed.yml sec'",
         &[
             "! -c same.yml: `stack deploy -c same.yml sec` fails",
-            "renamed.yml: sec_web is down for",
+            "renamed.yml: web is down for",
         ],
         "only updates to Labels are allowed",
     );
@@ -363,8 +363,8 @@ fn a_service_that_a_change_leaves_alone_is_named() {
 fn the_cause_of_a_lasting_outage_has_no_duration() {
     ask(
         "shop.yml --set web.constraint=node.hostname==worker1 --vary drain=worker1",
-        &["✗ shop_web stays down"],
-        "shop_web stays down because worker1 was drained at 13s at the end, ",
+        &["✗ web stays down"],
+        "web stays down because worker1 was drained at 13s at the end, ",
     );
 }
 
@@ -439,11 +439,7 @@ fn five_services_fit_forty_lines_and_get_a_row_each_in_the_table() {
         "vote, fewest replicas",
         "worker, fewest replicas",
     ] {
-        assert_eq!(
-            full.matches(&format!("  five_{row}  ")).count(),
-            1,
-            "{full}"
-        );
+        assert_eq!(full.matches(&format!("\n  {row}  ")).count(), 1, "{full}");
     }
 }
 

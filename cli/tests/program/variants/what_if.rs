@@ -280,7 +280,7 @@ fn a_stack_is_running_before_its_node_fails_and_a_refused_one_is_an_error() {
     let ask = |line| run_in(&directory, &words(line), &[]);
     let (out, error, code) = ask("run slow.yml --seeds 0 --vary down=worker1");
     assert!(
-        code == Some(0) && out.contains("slow_web is down for"),
+        code == Some(0) && out.contains("web is down for"),
         "{out}{error}"
     );
     assert_eq!(ask("run bad.yml --vary down=worker1").2, Some(2));

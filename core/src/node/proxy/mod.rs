@@ -435,6 +435,15 @@ impl Proxies {
         self.declared.keys().map(String::as_str)
     }
 
+    /// Returns the services that a service is declared to call.
+    pub(crate) fn called_by(&self, service: &str) -> impl Iterator<Item = &str> {
+        let calls = match self.declared.get(service).map(|it| &**it) {
+            Some(Handling::Calls(calls)) => &calls[..],
+            _ => &[],
+        };
+        calls.iter().map(|call| &*call.service)
+    }
+
     /// Notes that a node has received a task.
     pub(crate) fn note(&mut self, task: &Arc<Task>) {
         if !self.tasks.contains_key(&task.id)

@@ -80,6 +80,8 @@ messages! {
     gossip(subjects: AnyOf) = "the gossip of {subjects} is blocked";
     /// The health check of a task fails.
     unhealthy(subjects: AnyOf) = "{subjects} turns unhealthy";
+    /// A node shuts down its engine, and starts again at once.
+    reboot(node: &str) = "{node} reboots";
     /// Several failures in one run.
     failures(first: Message, others: Message) = "{first}, {others}";
 

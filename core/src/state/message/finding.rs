@@ -180,6 +180,10 @@ messages! {
     create_path() = "create the path on each of these nodes, or put a file that is only read into `configs`";
     /// What helps replicas with a local volume.
     share_volume() = "each node has a volume of its own, so move the data to storage that all replicas reach, such as NFS";
+    /// What helps a service that only uses the volume of another one.
+    follow_volume(owner: &str) =
+        "it shares its volume with {owner}, so pin {owner} and give it the same constraint. First copy any files that it \
+         has written on another node";
     /// What helps a database without a volume.
     add_volume() = "dump the data, mount a named volume there, and restore the data into it";
     /// What a health check has to test.

@@ -36,6 +36,7 @@ pub(crate) mod reason;
 mod retired;
 pub mod risk;
 pub mod service;
+pub(crate) mod service_table;
 pub mod task;
 pub mod tip;
 pub mod traffic;
@@ -253,6 +254,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         page::CATALOG,
         reason::CATALOG,
         explanation::CATALOG,
+        service_table::CATALOG,
     ];
     parts.into_iter().flatten()
 }

@@ -25,6 +25,7 @@ pub mod check {
     pub use super::failures::check::{CaseDraws, CaseResult, Check, Search, Violations};
     pub use super::failures::coverage::DrawTally;
     pub use super::failures::player::{CaseProgress, CheckPlayer};
+    pub use super::failures::reboots::RebootRule;
     pub use super::requirements::fault::Case;
     pub use crate::compat::in_tools_explore_check::*;
 }
@@ -46,7 +47,7 @@ pub mod document {
 pub mod fault {
     //! The faults that a check injects.
 
-    pub use super::requirements::fault::{Kind, Mishap, Target, TimedFault};
+    pub use super::requirements::fault::{FailureKind, Kind, Mishap, Target, TimedFault};
     pub use crate::compat::in_tools_explore_fault::*;
 }
 
@@ -58,6 +59,9 @@ pub mod findings {
     };
     pub use super::conclusion::failures::odds::WayOdds;
     pub use super::conclusion::failures::remedy::CheckRemedy;
+    pub use super::conclusion::table::{
+        DataOutcome, FailureColumn, ServiceCell, ServiceHarm, ServiceTable, ServiceTableRow,
+    };
     pub use crate::compat::in_tools_explore_findings::*;
 }
 

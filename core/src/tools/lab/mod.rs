@@ -100,7 +100,7 @@ use crate::run::simulation;
 use crate::run::simulation::RunOptions;
 use crate::shell::Line;
 use crate::tools::batch::BatchInput;
-use crate::tools::explore::check::Check;
+use crate::tools::explore::check::{Check, RebootRule};
 use crate::tools::project::conclude_reviewed;
 use crate::tools::rehearse::next_second;
 
@@ -414,13 +414,29 @@ impl Lab {
         search: &Search,
         count: Option<usize>,
     ) -> Result<Findings, Error> {
+        self.check_under(search, count, RebootRule::Skip)
+    }
+
+    /// Like [`check`](Self::check), but also reboots each node, which can end a server with the
+    /// restart condition `on-failure` for good. What a reboot breaks fails the check.
+    pub fn check_with_reboots(&self, search: &Search) -> Result<Findings, Error> {
+        self.check_under(search, None, RebootRule::Fail)
+    }
+
+    fn check_under(
+        &self,
+        search: &Search,
+        count: Option<usize>,
+        reboots: RebootRule,
+    ) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
         let search = Search {
             lasting_ns: self.lasting_for_search_ns(search.lasting_ns),
             ..search.clone()
         };
-        let check =
+        let mut check =
             Check::prepare_with_random_runs(&scenario, &self.budget.into(), &search, count)?;
+        check.set_reboots(reboots);
         Ok(conclude_reviewed(&check, &check.play_all(), None))
     }
 

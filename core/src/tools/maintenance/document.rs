@@ -440,7 +440,11 @@ fn failures(turn: &NodeMaintenance) -> Vec<String> {
             "the managers lose their quorum while {node} is down"
         ));
     }
-    lines.extend(judge::reboot_findings(turn).iter().map(ToString::to_string));
+    lines.extend(
+        judge::found_by_reboots(turn)
+            .iter()
+            .map(ToString::to_string),
+    );
     for outage in turn.outages() {
         lines.push(format!(
             "{} is down for {} during the maintenance of {node}",

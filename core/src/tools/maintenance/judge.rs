@@ -42,7 +42,7 @@ fn rated_findings(
         findings.extend(rate_event(maintenance, event));
     }
     for turn in &maintenance.nodes {
-        findings.extend(reboot_findings(turn).into_iter().map(RatedFinding::from));
+        findings.extend(found_by_reboots(turn).into_iter().map(RatedFinding::from));
     }
     for route in &maintenance.routes {
         let failed = SwarmFinding::requests(&route.route, route.failed_requests, route.requests);
@@ -125,7 +125,7 @@ fn rate_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFi
 
 /// Returns the findings about a rebooted node itself: that it stays locked, or does not become
 /// ready again.
-pub(super) fn reboot_findings(turn: &NodeMaintenance) -> Vec<SwarmFinding> {
+pub(super) fn found_by_reboots(turn: &NodeMaintenance) -> Vec<SwarmFinding> {
     let node = &turn.node;
     let mut findings = Vec::new();
     if turn.is_locked {

@@ -39,7 +39,7 @@ pub fn render(plan: &DeploymentPlan) -> String {
 /// Returns the report of a plan as a [`Document`], which can be rendered in several formats.
 pub fn document(plan: &DeploymentPlan) -> Document {
     let mut parts = Vec::new();
-    let changes: Vec<ListItem> = plan.changes.iter().filter_map(change_item).collect();
+    let changes = change_items(plan);
     if !changes.is_empty() {
         parts.push(DocumentPart::List(changes));
     }
@@ -71,6 +71,11 @@ pub fn document(plan: &DeploymentPlan) -> Document {
 }
 
 /// Adds a list with its heading, unless the list is empty.
+/// Returns an item for each object that the deployment creates, changes or removes.
+pub(crate) fn change_items(plan: &DeploymentPlan) -> Vec<ListItem> {
+    plan.changes.iter().filter_map(change_item).collect()
+}
+
 fn add_section(parts: &mut Vec<DocumentPart>, heading: &str, items: Vec<ListItem>) {
     if !items.is_empty() {
         parts.push(DocumentPart::Heading(heading.to_owned()));

@@ -37,7 +37,7 @@ pub use super::rehearse::{Risk, RiskKind, SettledCluster, Unplaced};
 pub use assume_nodes::assume_nodes;
 pub(crate) use assume_nodes::{RequiredNodeAttributes, specs_of};
 pub use changes::{ChangeKind, Field, ObjectChange};
-pub(crate) use document::folded_parts;
+pub(crate) use document::{change_items, folded_parts};
 pub use document::{document, render};
 pub use external::{assume_external, assume_unread};
 pub use losses::Loss;

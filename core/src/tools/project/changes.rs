@@ -12,7 +12,7 @@ use crate::swarm::Swarm;
 use crate::tools::explore::conclusion::ReviewedInput;
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::remedy::{
-    NodeKnowledge, RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure,
+    NodeKnowledge, RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, joined_edits,
 };
 use crate::tools::sizing::{Lose, ResizableCluster, Sizing};
 
@@ -32,12 +32,19 @@ impl RemedyInput for StackReview<'_> {
         }
     }
 
-    fn changed(&self, scenario: &ParsedScenario, change: &RemedyChange) -> Option<ParsedScenario> {
+    fn with_changes(
+        &self,
+        scenario: &ParsedScenario,
+        changes: &[&RemedyChange],
+    ) -> Option<ParsedScenario> {
         if self.takes_settings() {
-            return change.set_in(scenario);
+            return RemedyChange::set_all_in(changes, scenario);
         }
 
-        let mut changed = change.applied_to(scenario)?;
+        let mut changed = scenario.clone();
+        for change in changes {
+            changed = change.applied_to(&changed)?;
+        }
         if let Some(nodes) = self.project.regenerated(scenario, &changed.edits) {
             changed.nodes = nodes;
         }
@@ -77,7 +84,7 @@ impl RemedyInput for StackReview<'_> {
 
         let service = change.service().unwrap_or_default();
         stack_edits.extend(self.write_version(service, &keys.join(", ")));
-        stack_edits
+        joined_edits(stack_edits)
     }
 }
 
@@ -97,7 +104,7 @@ impl StackReview<'_> {
     ) {
         let maintenance_options = options_to_repeat(maintenance);
         let mut maintain_with = |change: &RemedyChange| {
-            let changed = self.changed(scenario, change)?;
+            let changed = self.with_changes(scenario, &[change])?;
             let rehearsal = Rehearsal::prepare(&changed, options, &maintenance_options).ok()?;
             let results = rehearsal
                 .orders()
@@ -128,7 +135,7 @@ impl StackReview<'_> {
         options: &RunOptions,
     ) {
         let mut deploy_with = |change: &RemedyChange| {
-            let changed = self.changed(scenario, change)?;
+            let changed = self.with_changes(scenario, &[change])?;
             let review = self.project.review(&changed, options).ok()?;
             Some((review.baseline_verdict(&changed), review.simulation))
         };
@@ -184,11 +191,15 @@ impl StackReview<'_> {
     /// Returns a line for each of the worst findings that the stacks have while nothing fails.
     /// Findings of low severity are left out, unless they are of a kind that every report mentions.
     pub fn warnings(&self, scenario: &ParsedScenario) -> Vec<String> {
+        let names = self.short_names();
         self.baseline_verdict(scenario)
             .worst_findings()
             .into_iter()
             .filter(|it| it.severity > FindingSeverity::Low || it.kind.is_remark())
-            .map(RatedFinding::placed_text)
+            .map(|finding| match &names {
+                Some(names) => names.text(&finding.placed_text()),
+                None => finding.placed_text(),
+            })
             .collect()
     }
 

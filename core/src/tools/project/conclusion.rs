@@ -65,7 +65,7 @@ impl ReportRequest for ScenarioRequest<'_> {
 
     fn review(&self, verdict: &mut Verdict) -> Result<(), Infallible> {
         if let Some(review) = &self.review {
-            review.judge(verdict, self.scenario);
+            review.judge_check(verdict, self.scenario);
         }
         Ok(())
     }

@@ -1,13 +1,15 @@
 //! A user's stack files as the input of `lint`, `plan`, `check`, `maintain`, `size` and `sweep`.
 //!
 //! `files` groups the files into stacks, `refusals` handles stacks that docker refuses, and
-//! `cluster` generates a swarm. `review` relates each finding to the files, `changes` repeats a
-//! command with a remedy, and `stack_edits` writes the remedy as YAML. `plans` plans several
-//! stacks. `conclusion` has [`conclude_reviewed`], which gives a library's search the same review.
+//! `cluster` generates a swarm. `review` relates each finding to the files, and `check_review` adds
+//! what `lint` knows to a check. `changes` repeats a command with a remedy, and `stack_edits`
+//! writes the remedy as YAML. `plans` plans several stacks. `conclusion` has
+//! [`conclude_reviewed`], which gives a library's search the same review.
 //! `page_report` has the report of a check for the playground. [`lint`] looks for mistakes in the
 //! files alone. `facts` reads what the owner has stated in `.swarmlab.yaml`.
 
 mod changes;
+mod check_review;
 mod cluster;
 mod conclusion;
 mod facts;

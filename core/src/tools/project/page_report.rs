@@ -18,7 +18,7 @@ use crate::state::message::{self, Message, joined};
 use crate::tools::explore::check::{CaseResult, Check, Search};
 use crate::tools::explore::document::Extent;
 use crate::tools::explore::fault::{Kind, Mishap};
-use crate::tools::explore::findings::Findings;
+use crate::tools::explore::findings::{Findings, ServiceTable};
 use crate::tools::explore::sequences::GoOn;
 
 /// A scenario that the playground checks, with the stack files that it deploys.
@@ -46,6 +46,8 @@ pub struct StackMistake {
 pub struct ReportView {
     /// The findings, in the order of the short report.
     pub findings: Vec<FindingView>,
+    /// What becomes of each service.
+    pub table: Option<ServiceTable>,
     /// Whether the check passes, and what that rests on.
     pub verdict: Verdict,
 }
@@ -216,6 +218,7 @@ impl CheckedInput {
             findings: listed
                 .map(|entry| self.finding_view(entry.finding, entry.is_minor, &findings))
                 .collect(),
+            table: findings.table.clone(),
             verdict: findings.verdict.clone(),
         };
         (findings, view)

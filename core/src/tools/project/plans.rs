@@ -154,7 +154,7 @@ impl<'p> ProjectPlans<'p> {
     fn plan_with(&self, change: &RemedyChange) -> Option<(Verdict, Simulation)> {
         // Apply the spec edits only to the new deployment, not to the services that are already
         // running.
-        let changed = self.review.changed(&self.given_cluster, change)?;
+        let changed = self.review.with_changes(&self.given_cluster, &[change])?;
         let mut cluster = self.given_cluster.clone();
         cluster.nodes = changed.scenario.nodes;
         let start = self

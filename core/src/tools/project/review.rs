@@ -20,13 +20,14 @@ use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
 use crate::state::message::finding as message;
 use crate::state::model::{Service, ServiceMode, UpdateOrder};
-use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
+use crate::swarm::{Entrance, Swarm};
 use crate::tools::plan::{self, DeploymentPlan};
 use crate::tools::rehearse::{
     SettledCluster, depends_on, dropped_ports, is_one_off, may_be_one_off, may_run_twice, replicas,
     spec_findings,
 };
+use crate::tools::remedy::{may_get_replica, volume_owner};
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
 /// The kinds of findings that are about the cluster itself. They are dropped if the cluster was
@@ -47,7 +48,7 @@ pub enum ReportSubject<'r> {
     Plan(&'r DeploymentPlan),
     /// A cluster size. The short report keeps the nodes, and what fails with fewer.
     Size(&'r Sizing),
-    /// The result of `check` or `maintain`, with a sentence for the short report.
+    /// The result of `maintain`, with a sentence for the short report.
     Other(&'r Verdict, &'r str),
 }
 
@@ -59,7 +60,7 @@ pub struct StackReview<'p> {
     /// The published ports and the routes of proxies through which clients reach the services.
     entrances: Vec<Entrance>,
     /// The assumptions of the project, cached because computing them parses all its files.
-    assumed: Vec<Assumption>,
+    pub(super) assumed: Vec<Assumption>,
     pub(super) outlines: FlatMap<&'p str, StackOutline>,
     /// The services of the stack files, keyed by their names in the swarm.
     pub(super) services: FlatMap<String, WrittenService<'p>>,
@@ -266,7 +267,7 @@ impl<'p> StackReview<'p> {
 
     /// Gives a finding its line and its review, and fits it to what the files say of its service.
     /// That can change its remedy, lower its severity, and keep it from failing the command.
-    fn mark_finding(&self, finding: &mut RatedFinding) {
+    pub(super) fn mark_finding(&self, finding: &mut RatedFinding) {
         let services = self.services_of(finding);
         self.assign_blame(finding, &services);
 
@@ -274,7 +275,7 @@ impl<'p> StackReview<'p> {
         let Some(service) = services.first() else {
             return;
         };
-        adapt_remedy(finding, service);
+        adapt_remedy(finding, self.simulation.swarm(), service);
         if finding.kind == FindingKind::Route && self.may_deploy_with_other_labels(service) {
             finding.fails = false;
         }
@@ -314,7 +315,7 @@ impl<'p> StackReview<'p> {
     /// Whether a service could have another replica on another node.
     fn may_scale(&self, service: &Service) -> bool {
         let swarm = self.simulation.swarm();
-        may_run_twice(service) && swarm.eligible_nodes(service).nth(1).is_some()
+        may_get_replica(service) && swarm.eligible_nodes(service).nth(1).is_some()
     }
 
     /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder
@@ -544,17 +545,29 @@ impl<'p> StackReview<'p> {
             ReportSubject::Other(_, "") => Vec::new(),
             ReportSubject::Other(_, note) => vec![DocumentPart::Paragraph(note.to_owned())],
         };
-        let short = verdict.short_report(&document, &kept_parts);
-        let full = if self.project.stacks.is_empty() {
+        let mut short = verdict.short_report(&document, &kept_parts);
+        let mut full = if self.project.stacks.is_empty() {
             document
         } else {
             verdict.with_worst_first(document)
         };
+
+        if let Some(names) = self.short_names() {
+            // A plan lists its changes under the names that docker prints.
+            let mut lists_of_changes = Vec::new();
+            if let ReportSubject::Plan(plan) = subject {
+                lists_of_changes.push(DocumentPart::List(plan::change_items(plan)));
+                lists_of_changes.extend(kept_parts(PartsForm::Usual));
+                lists_of_changes.extend(kept_parts(PartsForm::Compact));
+            }
+            names.shorten_except(&mut short, &lists_of_changes);
+            names.shorten_except(&mut full, &lists_of_changes);
+        }
         (full, short)
     }
 
     /// Begins the headline with the number of stacks that were left out, if there are any.
-    fn note_refusals_in_headline(&self, document: &mut Document) {
+    pub(super) fn note_refusals_in_headline(&self, document: &mut Document) {
         let refused_count = self.project.refusals().count();
         if refused_count > 0 {
             let total = self.project.stacks.len() + refused_count;
@@ -579,7 +592,7 @@ impl<'p> StackReview<'p> {
 
     /// Points the test cases of a report at the stack files, because the user has never seen the
     /// generated scenario.
-    fn place_test_cases(&self, document: &mut Document) {
+    pub(super) fn place_test_cases(&self, document: &mut Document) {
         let Some(first_stack) = self.project.stacks.first() else {
             return;
         };
@@ -599,7 +612,7 @@ impl<'p> StackReview<'p> {
 }
 
 /// Replaces the general advice of a finding where it does not suit the service.
-fn adapt_remedy(finding: &mut RatedFinding, service: &Service) {
+fn adapt_remedy(finding: &mut RatedFinding, swarm: &Swarm, service: &Service) {
     // With several replicas, advise a shared volume instead of pinning, because no single node has
     // all their data.
     let follows_move = matches!(
@@ -608,6 +621,12 @@ fn adapt_remedy(finding: &mut RatedFinding, service: &Service) {
     ) && !finding.has_detail(&FindingDetail::UnmountedData);
     if follows_move && finding.remedy.is_some() && replicas(service) > Some(1) {
         finding.remedy = Some(message::share_volume());
+    } else if follows_move
+        && finding.remedy.is_some()
+        && let Some(owner) = volume_owner(swarm, service)
+    {
+        // A label of its own could keep the service apart from the volume for good.
+        finding.remedy = Some(message::follow_volume(owner.name()));
     }
 
     match finding.kind {

@@ -9,6 +9,7 @@ use crate::docker::compose::{self, StackOutline, TreeEdit};
 use crate::run::report::finding::StackEdit;
 use crate::shell::absolute;
 use crate::state::model::{MountType, SpecEdit, SpecRepair};
+use crate::tools::remedy::flow_entries;
 
 /// The number of keys in the path of a service: `services` and its name.
 const SERVICE_DEPTH: usize = 2;
@@ -279,26 +280,5 @@ impl EditWriter<'_> {
             removed_item: removed.map(|index| index + 1),
             is_shared,
         });
-    }
-}
-
-/// Returns what stands between the brackets of a list or a mapping in flow style.
-fn flow_entries(value: &Value) -> String {
-    let entries: Vec<String> = match value {
-        Value::Array(items) => items.iter().map(flow_value).collect(),
-        Value::Object(fields) => fields
-            .iter()
-            .map(|(key, value)| format!("{key}: {}", flow_value(value)))
-            .collect(),
-        _ => Vec::new(),
-    };
-    entries.join(", ")
-}
-
-fn flow_value(value: &Value) -> String {
-    match value {
-        Value::Array(_) => format!("[{}]", flow_entries(value)),
-        Value::Object(_) => format!("{{{}}}", flow_entries(value)),
-        _ => value.to_string(),
     }
 }

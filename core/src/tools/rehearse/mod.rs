@@ -68,6 +68,18 @@ pub(crate) fn restarting_services(simulation: &Simulation) -> FlatSet<ServiceId>
         .collect()
 }
 
+/// Returns the services that have a task on a node, or on the nodes with a label.
+pub(crate) fn services_on(swarm: &Swarm, nodes: &str) -> FlatSet<String> {
+    let store = &swarm.kernel.store;
+    store
+        .nodes()
+        .filter(|node| matches_name_or_label(node, nodes))
+        .flat_map(|node| store.tasks_of_node(node.id))
+        .filter(|task| task.is_wanted())
+        .filter_map(|task| Some(store.service(task.service_id?)?.name().to_owned()))
+        .collect()
+}
+
 /// Whether the object with these labels belongs to a stack.
 pub(crate) fn belongs(labels: &Labels, stack: &str) -> bool {
     labels

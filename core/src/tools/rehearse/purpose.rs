@@ -44,6 +44,17 @@ const TIMER_WORDS: [&str; 7] = [
     "scheduler",
 ];
 
+/// Words in the names of services and images that keep their state in memory. Two tasks would each
+/// have a part of it.
+const IN_MEMORY_WORDS: [&str; 6] = [
+    "alertmanager",
+    "jaeger",
+    "loki",
+    "pushgateway",
+    "tempo",
+    "zipkin",
+];
+
 /// Returns the words of a service's name, without the name of its stack.
 fn name_words(service: &Service) -> impl Iterator<Item = &str> {
     let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
@@ -109,15 +120,15 @@ pub(super) fn is_server(service: &Service) -> bool {
 pub(crate) fn may_run_twice(service: &Service) -> bool {
     let container = &service.spec.task.container;
     let words = image_name(container.origin()).split(['-', '_']);
-    let has_timer = words
+    let must_run_alone = words
         .chain(name_words(service))
-        .any(|it| TIMER_WORDS.contains(&it));
+        .any(|it| TIMER_WORDS.contains(&it) || IN_MEMORY_WORDS.contains(&it));
 
     match replicas(service) {
         Some(1) => {
             container.mounts.iter().all(|it| it.read_only)
                 && !is_stateful(service)
-                && !has_timer
+                && !must_run_alone
                 && !may_be_one_off(service)
         }
         Some(2..) => true,

@@ -1,5 +1,6 @@
 //! Lists the changes that may remove a finding, by the kind of the finding and its cause.
 
+use super::database_signs::has_database_image;
 use super::pin::pin;
 use super::{RemedyChange, TrialCluster, repairs};
 use crate::base::collections::StableSort as _;
@@ -65,7 +66,8 @@ impl<'n> RemedyNeed<'n> {
             claim: None,
             others: Vec::new(),
             lost: Vec::new(),
-            has_failure: finding.cause.as_ref().is_some_and(|it| it.blames_node),
+            has_failure: finding.needs_reboot
+                || finding.cause.as_ref().is_some_and(|it| it.blames_node),
             has_update: finding.cause.as_ref().is_some_and(|it| it.blames_update),
             may_repeat: false,
             client: None,
@@ -74,6 +76,7 @@ impl<'n> RemedyNeed<'n> {
 
     fn is_about_quorum(&self) -> bool {
         self.finding.kind == FindingKind::Quorum
+            || self.finding.needs_hung_manager
             || matches!(self.claim.map(Claim::strict), Some(Claim::Quorum(_)))
     }
 
@@ -116,7 +119,7 @@ impl<'n> RemedyNeed<'n> {
 
 impl TrialCluster<'_> {
     /// Returns the changes that may remove a finding, the smallest first.
-    pub(super) fn candidates(&self, need: &RemedyNeed<'_>) -> Vec<RemedyChange> {
+    pub(crate) fn candidates(&self, need: &RemedyNeed<'_>) -> Vec<RemedyChange> {
         if let Some(client) = need.client {
             return Vec::from_iter(self.resilient_client(client));
         }
@@ -489,7 +492,7 @@ impl TrialCluster<'_> {
     fn more_replicas(&self, service: &Service) -> Vec<SpecEdit> {
         let mut edits = Vec::new();
         if let Some(count) = replicas(service)
-            && may_run_twice(service)
+            && may_get_replica(service)
         {
             edits.push(SpecEdit::Replicas(count + 1, None));
             for limit in self.per_node_limits(service, count + 1) {
@@ -563,6 +566,11 @@ impl TrialCluster<'_> {
         let status = ServiceStatus::of(self.swarm(), service);
         status.started() < status.wanted.max(1)
     }
+}
+
+/// Whether a service can take one more replica for good. One with data cannot.
+pub(crate) fn may_get_replica(service: &Service) -> bool {
+    may_run_twice(service) && !has_local_data(&service.spec.task) && !has_database_image(service)
 }
 
 fn stop_first(service: &Service) -> Option<SpecEdit> {

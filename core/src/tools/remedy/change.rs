@@ -9,8 +9,8 @@ use crate::shell::quoted;
 use crate::state::message::listed;
 use crate::state::model::{SpecEdit, UpdateOrder};
 use crate::swarm::Swarm;
-use crate::swarm::local_data::has_local_data;
-use crate::tools::rehearse::replicas;
+use crate::swarm::local_data::{has_local_data, host_path};
+use crate::tools::rehearse::{is_stateful, replicas};
 
 /// A change to a service, the nodes or a client that is tested as a fix for a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,6 +91,15 @@ impl RemedyChange {
         set_all(&mut new, &self.settings())?;
         self.change_client(&mut new);
         Some(new)
+    }
+
+    /// Like [`Self::set_in`], for several changes.
+    pub(crate) fn set_all_in(
+        changes: &[&Self],
+        scenario: &ParsedScenario,
+    ) -> Option<ParsedScenario> {
+        let mut changes = changes.iter();
+        changes.try_fold(scenario.clone(), |changed, change| change.set_in(&changed))
     }
 
     /// Returns the values of `--set` that add the machines or the label of the change.
@@ -285,6 +294,10 @@ impl RemedyChange {
         match self {
             Self::Pin { service, .. } => {
                 assumptions.extend(shared_volume_assumption(swarm, service));
+                assumptions.extend(cluster_member_assumption(swarm, service));
+            }
+            Self::Spec(service, edits) if matches!(edits[..], [SpecEdit::Replicas(..)]) => {
+                assumptions.extend(host_path_assumption(swarm, service));
             }
             Self::ForcedUpdate(service) if has_one_replica(swarm, service) => {
                 assumptions.push(restart_assumption(service));
@@ -342,6 +355,27 @@ fn shared_volume_assumption(swarm: &Swarm, service: &str) -> Option<String> {
     })
 }
 
+/// Returns a note that a database must not be pinned beside another service with its image, which
+/// may be a member of the same cluster.
+fn cluster_member_assumption(swarm: &Swarm, name: &str) -> Option<String> {
+    let store = &swarm.kernel.store;
+    let service = store.service_by_name(name).filter(|it| is_stateful(it))?;
+    let image = service.spec.task.container.origin();
+    let mut others = store.services().filter(|other| other.id != service.id);
+    others
+        .any(|other| other.spec.task.container.origin() == image)
+        .then(|| format!("{name} does not share its node with a copy of its data, so look first"))
+}
+
+/// Returns a note that a further task needs the paths of the host that a service mounts.
+fn host_path_assumption(swarm: &Swarm, name: &str) -> Option<String> {
+    let service = swarm.kernel.store.service_by_name(name)?;
+    let mut mounts = service.spec.task.container.mounts.iter();
+    mounts
+        .any(|mount| host_path(mount).is_some())
+        .then(|| format!("every node has the files that {name} mounts from its host"))
+}
+
 fn restart_assumption(service: &str) -> String {
     format!("{service} may start again and again, unlike a migration")
 }
@@ -352,10 +386,11 @@ fn edit_cost(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
     let reserved = &service.spec.task.resources.reservations;
 
     match (edit, u64::try_from(reserved.memory_bytes)) {
-        (SpecEdit::Replicas(..), Ok(bytes @ 1..)) => {
-            Some(format!("one more task runs, and reserves {}", Bytes(bytes)))
-        }
-        (SpecEdit::Replicas(..), _) => Some("one more task runs".to_owned()),
+        (SpecEdit::Replicas(..), Ok(bytes @ 1..)) => Some(format!(
+            "one more task of {name} runs, and reserves {}",
+            Bytes(bytes)
+        )),
+        (SpecEdit::Replicas(..), _) => Some(format!("one more task of {name} runs")),
         _ => edit
             .is_of_placement()
             .then(|| format!("it takes a forced update of {name} to move its tasks")),
@@ -370,7 +405,8 @@ fn edit_assumption(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String>
             if has_one_replica(swarm, name) =>
         {
             Some(format!(
-                "{name} may run twice at once, unlike a scheduler or a queue"
+                "{name} may run twice at once, unlike a scheduler, a queue or a program that keeps \
+                 its state in memory"
             ))
         }
         SpecEdit::RestartAlways | SpecEdit::UnlimitedRestarts | SpecEdit::RestartWindow(_) => {

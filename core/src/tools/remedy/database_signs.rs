@@ -125,6 +125,12 @@ const FAMILIES: &[DatabaseFamily] = &[
 /// The endings of the variables that only tell a client where its database is.
 const ADDRESS_ENDINGS: [&str; 5] = ["_HOST", "_HOSTNAME", "_PORT", "_URI", "_URL"];
 
+/// Whether the image of a service has the name of a database, whoever has published it.
+pub(crate) fn has_database_image(service: &Service) -> bool {
+    let name = image_name(service.spec.task.container.origin());
+    FAMILIES.iter().any(|it| it.image_names.contains(&name))
+}
+
 /// Whether an unknown image looks like a database. Publishers and versions differ in where they keep
 /// the data, so no mount is known to hold it.
 pub(super) fn may_be_unsaved_database(service: &Service) -> bool {

@@ -5,21 +5,31 @@
 //! which unknown images may keep data. `change` applies and describes a change, and `pin` and
 //! `repairs` build the fixes for plain mistakes. `trial` tests the candidates in turn: `probe`
 //! updates the changed service and drains its nodes, and then the user's command is repeated.
-//! `proposal` hands the candidates to `lint`, which tests them by editing the files.
+//! `together` turns the changes that a check has tested at once into one fix for each service, and
+//! `joint_edits` joins their edits of stack files. `proposal` hands the candidates to `lint`, which
+//! tests them by editing the files.
 
 mod candidates;
 mod change;
 mod database_signs;
+mod joint_edits;
 mod pin;
 mod probe;
 mod proposal;
 mod repairs;
 mod restart;
 mod safety;
+mod together;
 mod trial;
 
-pub(crate) use candidates::RemedyNeed;
+pub(crate) use candidates::{RemedyNeed, may_get_replica};
 pub(crate) use change::RemedyChange;
+pub(crate) use database_signs::has_database_image;
+pub(crate) use joint_edits::{flow_entries, joined_edits};
+pub(crate) use pin::volume_owner;
 pub(crate) use proposal::{ProposedFix, updates_and_drains};
 pub(crate) use restart::{NodeKnowledge, RestartRisk, may_have_data_on_node, risk_of_waiting};
-pub(crate) use trial::{RemedyInput, ScenarioInput, TrialCluster, TrialFailure, Trials};
+pub(crate) use together::ChosenChange;
+pub(crate) use trial::{
+    ProbedChange, RemedyInput, ScenarioInput, TrialCluster, TrialFailure, Trials,
+};

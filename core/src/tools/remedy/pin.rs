@@ -52,6 +52,19 @@ pub(super) fn other_volume_users<'s>(swarm: &'s Swarm, service: &Service) -> Vec
         .collect()
 }
 
+/// Returns the service that decides on which node the local volumes of `service` are, if that is
+/// another one.
+pub(crate) fn volume_owner<'s>(swarm: &'s Swarm, service: &Service) -> Option<&'s Service> {
+    let volumes = || mounts(service).filter(|mount| is_local_volume(mount));
+    if volumes().any(|it| is_main_user(swarm, service, it)) {
+        return None;
+    }
+
+    let volume = volumes().next()?;
+    let mut services = swarm.kernel.store.services().map(|it| &**it);
+    services.find(|other| is_main_user(swarm, other, volume) && replicas(other) == Some(1))
+}
+
 fn mounts(service: &Service) -> impl Iterator<Item = &Mount> {
     service.spec.task.container.mounts.iter()
 }

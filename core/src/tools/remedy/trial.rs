@@ -27,9 +27,13 @@ pub(crate) trait RemedyInput: Sync {
         true
     }
 
-    /// Returns the scenario that the command would play if its input had a change.
-    fn changed(&self, scenario: &ParsedScenario, change: &RemedyChange) -> Option<ParsedScenario> {
-        change.set_in(scenario)
+    /// Returns the scenario that the command would play if its input had these changes.
+    fn with_changes(
+        &self,
+        scenario: &ParsedScenario,
+        changes: &[&RemedyChange],
+    ) -> Option<ParsedScenario> {
+        RemedyChange::set_all_in(changes, scenario)
     }
 
     /// Adds the findings and annotations that the command would add to the result of a changed
@@ -97,8 +101,9 @@ pub(crate) struct TrialCluster<'c> {
 }
 
 /// What a change makes worse when its service is updated and its nodes are drained.
-#[derive(Default)]
-struct SideEffects {
+#[derive(Clone, Default)]
+pub(crate) struct ProbedChange {
+    adds_nodes: bool,
     costs: Vec<String>,
     /// The findings of the update that `costs` describes.
     update_findings: Vec<SwarmFinding>,
@@ -126,45 +131,60 @@ impl TrialCluster<'_> {
     pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, rerun: RerunWithChange<'_>) -> Trials {
         let mut trials = Trials::default();
         for change in self.candidates(need) {
-            let untested = self.describe(&change);
-            let what = untested.what.clone();
-            match self.try_change(need.finding, &change, untested, &mut *rerun) {
+            match self.try_change(need.finding, &change, &mut *rerun) {
                 Ok(mut advice) => {
                     self.add_instructions(&mut advice, &change);
                     trials.found = Some((change, advice));
                     break;
                 }
-                Err(TrialFailure::Rejected) => trials.rejected.push(what),
-                Err(TrialFailure::RejectedFor(reason)) => {
-                    trials.rejected.push(format!("{what} ({reason})"));
-                }
-                Err(TrialFailure::Untried) => trials.untried.push(what),
+                Err(failure) => self.note_failure(&mut trials, &change, failure),
             }
         }
         trials
     }
 
-    /// Tests one change against a finding. If the change helps, returns `advice` with its side
-    /// effects and the certainty of the test.
+    /// Adds a change that is no remedy to `trials`.
+    pub(crate) fn note_failure(
+        &self,
+        trials: &mut Trials,
+        change: &RemedyChange,
+        why: TrialFailure,
+    ) {
+        let what = self.describe(change).what;
+        match why {
+            TrialFailure::Rejected => trials.rejected.push(what),
+            TrialFailure::RejectedFor(reason) => trials.rejected.push(format!("{what} ({reason})")),
+            TrialFailure::Untried => trials.untried.push(what),
+        }
+    }
+
+    /// Tests one change against a finding. If the change helps, describes it with its side effects
+    /// and the certainty of the test.
     fn try_change(
         &self,
         finding: &RatedFinding,
         change: &RemedyChange,
-        mut advice: Advice,
         rerun: RerunWithChange<'_>,
     ) -> Result<Advice, TrialFailure> {
         // `rerun` shows the changed cluster to this closure before its long search, so that the
         // probe can reject the change early.
-        let mut adds_nodes = false;
-        let mut update_findings = Vec::new();
-        let mut after = rerun(change, &mut |settled| {
-            adds_nodes = node_count(settled.swarm()) > node_count(self.swarm());
-            let effects = self.probe(finding, change, settled)?;
-            advice.costs.extend(effects.costs);
-            update_findings.extend(effects.update_findings);
+        let mut probed = ProbedChange::default();
+        let after = rerun(change, &mut |settled| {
+            probed = self.probe(finding, change, settled)?;
             Ok(())
         })?;
+        self.evaluate(finding, change, &probed, after)
+    }
 
+    /// Decides whether a change has removed a finding. `after` is the result of the user's command
+    /// with the change.
+    pub(crate) fn evaluate(
+        &self,
+        finding: &RatedFinding,
+        change: &RemedyChange,
+        probed: &ProbedChange,
+        mut after: Verdict,
+    ) -> Result<Advice, TrialFailure> {
         // Reject the change if its test was aborted, because the test may have stopped before the
         // finding could appear.
         if after.is_aborted() {
@@ -173,7 +193,7 @@ impl TrialCluster<'_> {
 
         // Ignore the findings that the change cannot have caused. A new node can cause any, since
         // it can take tasks of any service.
-        if !adds_nodes {
+        if !probed.adds_nodes {
             after.findings.retain(|other| {
                 other.id == finding.id
                     || other.kind_and_subject() == finding.kind_and_subject()
@@ -181,12 +201,13 @@ impl TrialCluster<'_> {
             });
         }
 
+        let mut advice = self.describe(change);
+        advice.costs.extend_from_slice(&probed.costs);
         for added in self.added_findings(finding, change, &after)? {
             // A plan updates the service as the probe does, so both can have seen the same thing.
-            let is_listed = update_findings.iter().any(|it| it.message == added.message);
-            if !is_listed {
-                let note = self.note_on(added, change);
-                advice.costs.push(format!("{}{note}", added.text));
+            let mut of_update = probed.update_findings.iter();
+            if !of_update.any(|it| it.message == added.message) {
+                advice.costs.extend(self.cost_of(added, change));
             }
             advice.adds.push(added.id.clone());
         }
@@ -198,7 +219,7 @@ impl TrialCluster<'_> {
     }
 
     /// Adds the edits of stack files and the values of `--set` that make a change to its advice.
-    fn add_instructions(&self, advice: &mut Advice, change: &RemedyChange) {
+    pub(crate) fn add_instructions(&self, advice: &mut Advice, change: &RemedyChange) {
         let shown = change.masked(self.swarm());
         advice.edits = self.input.stack_edits(change, &shown);
         if self.input.takes_settings() {
@@ -208,14 +229,19 @@ impl TrialCluster<'_> {
 
     /// Updates the changed service and drains its nodes. Returns the side effects of the change, or
     /// an error if they rule it out. `changed` is the settled cluster with the change.
-    fn probe(
+    pub(crate) fn probe(
         &self,
         finding: &RatedFinding,
         change: &RemedyChange,
         changed: &Simulation,
-    ) -> Result<SideEffects, TrialFailure> {
+    ) -> Result<ProbedChange, TrialFailure> {
+        let count = node_count(changed.swarm());
+        let adds_nodes = count > node_count(self.swarm());
         let Some(service) = change.service() else {
-            return Ok(SideEffects::default());
+            return Ok(ProbedChange {
+                adds_nodes,
+                ..ProbedChange::default()
+            });
         };
 
         let with_change = ServiceProbe::run(changed, service);
@@ -226,16 +252,9 @@ impl TrialCluster<'_> {
         let without_change = ServiceProbe::run(self.settled, service);
         let mut costs = Vec::new();
         if with_change.waiting_count > without_change.waiting_count {
-            costs.push(drain_cost(
-                changed.swarm(),
-                change,
-                service,
-                with_change.waiting_count,
-            ));
+            costs.push(drain_cost(change, service, with_change.waiting_count));
         }
-
-        let count = node_count(changed.swarm());
-        if count > node_count(self.swarm()) {
+        if adds_nodes {
             costs.push(format!(
                 "it needs more machines, so the test had a cluster of {count} nodes"
             ));
@@ -249,7 +268,8 @@ impl TrialCluster<'_> {
         }
         costs.extend(deeper_drop_cost(service, &without_change, &with_change));
 
-        Ok(SideEffects {
+        Ok(ProbedChange {
+            adds_nodes,
             costs,
             update_findings,
         })
@@ -323,20 +343,28 @@ impl TrialCluster<'_> {
         self.verdict.certainty.is_some_and(|it| it.kind == kind)
     }
 
-    /// Returns an explanation to append to a finding that a change adds. It starts with a period,
-    /// and is empty for most findings.
-    fn note_on(&self, added: &RatedFinding, change: &RemedyChange) -> &'static str {
-        let may_be_old = self.has_certainty(CertaintyKind::Sample);
-        let is_about_other_service =
-            change.service().is_some() && added.service() != change.service();
+    /// Describes a finding that a change adds. None for the outage of a pinned service, which is as
+    /// long as the simulated failure, and which the cost of the pin has already.
+    fn cost_of(&self, added: &RatedFinding, change: &RemedyChange) -> Option<String> {
+        let text = &added.text;
+        let service = change.service();
+        if service.is_some() && added.service() != service {
+            let may_be_old = self.has_certainty(CertaintyKind::Sample);
+            return Some(if may_be_old {
+                format!("{text}. The first search may only have missed that")
+            } else {
+                text.clone()
+            });
+        }
 
-        if may_be_old && is_about_other_service {
-            ". The first search may only have missed that"
-        } else if added.kind == FindingKind::TwoWriters && added.is_single_point_of_failure() {
-            ". A node that comes back starts the new task while the old one stops, so the program \
-             has to lock its files"
-        } else {
-            ""
+        match added.kind {
+            FindingKind::Outage if matches!(change, RemedyChange::Pin { .. }) => None,
+            FindingKind::TwoWriters if added.is_single_point_of_failure() => Some(format!(
+                "{} has to lock its files, because a node that comes back starts the new task \
+                 while the old one stops",
+                added.subject.name
+            )),
+            _ => Some(text.clone()),
         }
     }
 
@@ -352,7 +380,9 @@ impl TrialCluster<'_> {
         let stays = after.findings.iter().any(|other| {
             let is_alike = other.kind_and_subject() == finding.kind_and_subject()
                 && other.severity >= finding.severity;
-            other.id == finding.id || is_alike && !other.is_single_point_of_failure()
+            // What needs a slow node can hit nearly any service, whatever is changed.
+            let is_rarer = other.needs_slow_node && !finding.needs_slow_node;
+            !is_rarer && (other.id == finding.id || is_alike && !other.is_single_point_of_failure())
         });
         if stays || after.error_count() > self.verdict.error_count() {
             return Err(TrialFailure::Rejected);
@@ -400,7 +430,7 @@ impl TrialCluster<'_> {
         let was_reported = self
             .old_findings(added.severity)
             .any(|old| old.id == added.id);
-        if was_reported {
+        if was_reported || added.needs_slow_node {
             return false;
         }
         let is_never_acceptable = matches!(
@@ -452,30 +482,15 @@ fn rejected_for(reason: impl Into<String>) -> TrialFailure {
     TrialFailure::RejectedFor(reason.into())
 }
 
-/// Says that `waiting_count` tasks of a service wait during a drain. `swarm` has the change.
-fn drain_cost(swarm: &Swarm, change: &RemedyChange, service: &str, waiting_count: usize) -> String {
-    if waiting_count != 1 {
-        return format!(
-            "{waiting_count} tasks of {service} do not run while their node is drained"
-        );
+/// Says that `waiting_count` tasks of a service wait during a drain.
+fn drain_cost(change: &RemedyChange, service: &str, waiting_count: usize) -> String {
+    match (change, waiting_count) {
+        (RemedyChange::Pin { .. }, 1) => format!(
+            "{service} does not run while its node is drained or down, however long that takes"
+        ),
+        (_, 1) => format!("a task of {service} does not run while its node is drained"),
+        _ => format!("{waiting_count} tasks of {service} do not run while their node is drained"),
     }
-
-    if matches!(change, RemedyChange::Pin { .. })
-        && let Some(pinned) = swarm.kernel.store.service_by_name(service)
-    {
-        // Name the labelled node: other side effects mention it, and it may differ from the node in
-        // the finding.
-        let labelled = match swarm.eligible_nodes(pinned).next() {
-            Some(node) => format!(" (the test has labelled {})", node.hostname()),
-            None => String::new(),
-        };
-        return format!(
-            "a task of {service} does not run while its node{labelled} is drained or down, \
-             however long that takes"
-        );
-    }
-
-    format!("a task of {service} does not run while its node is drained")
 }
 
 /// Returns what goes wrong in an update with a change (`new`), but not without it (`old`).

@@ -6,7 +6,9 @@ use std::fmt;
 use super::causes::separated;
 use super::reply::VariantReply;
 use super::{ExperimentResult, OutcomeGap, OutcomeRow, VariantOutcome, table};
-use crate::run::report::document::{self, Document, DocumentPart, ListItem, Rating, TestCase};
+use crate::run::report::document::{
+    self, Document, DocumentPart, ListItem, Rating, ShortNames, TestCase,
+};
 use crate::shell::quoted;
 use crate::state::message::listed;
 
@@ -49,6 +51,20 @@ impl ExperimentResult {
     /// Returns a document with only the answers, and what failed or is not known.
     pub fn brief_document(&self) -> Document {
         self.report(BRIEF)
+    }
+
+    /// Returns a copy for reports, whose timetables have the names of the stack file.
+    #[must_use]
+    pub fn with_short_names(&self, names: &ShortNames) -> Self {
+        let mut result = self.clone();
+        let runs = result
+            .variants
+            .iter_mut()
+            .filter_map(|it| it.shown_run.as_mut());
+        for row in runs.flat_map(|run| &mut run.timetable.rows) {
+            row.text = names.text(&row.text);
+        }
+        result
     }
 
     /// Returns the full report without its timetables, as `swarmlab run -q --all` prints it.

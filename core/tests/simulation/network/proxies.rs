@@ -498,39 +498,39 @@ fn a_check_sends_clients_to_the_routes() {
         .map(Check::run)
         .expect("a valid scenario");
     expect![[r#"
-        What breaks if something fails
+        What breaks if something fails?
 
-        ✗ 4 of 10 requirements break; the others held in 140 directed runs (a sample of placements and
-        timings) and 260 random runs
+          ✗ shop_db, shop_traefik and shop_web can be down until a failed node is back.
+          ! The managers can lose their quorum, and then no task is replaced.
+          ✗ Requests to shop.example.com can fail.
 
-          ✗ If manager1 fails
-              shop_db is down for 1m32.5s (with 25 of 60 seeds), shop_traefik is down for 1m32.5s [stop,
-                data, gossip]
-              requests fail for shop.example.com (186 of 389 fail) [stop, data, gossip]
-          ✗ If worker1 fails
-              shop_db is down for 1m0s (with 11 of 60 seeds), shop_web is down for 1m0s (with 48 of 60
-                seeds) [stop, data, gossip]
-              requests fail for shop.example.com (111 of 389 fail) (with 48 of 60 seeds) [stop, data,
-                gossip]
-          ✗ If worker2 fails
-              shop_db is down for 1m0s (with 24 of 60 seeds), shop_web is down for 1m0s (with 12 of 60
-                seeds) [stop, data, gossip]
-              requests fail for shop.example.com (111 of 389 fail) (with 12 of 60 seeds) [stop, data,
-                gossip]
+                                                  it turns                       data when it
+                        tasks  a node is cut off  unhealthy   Docker is stopped  is replaced
+          shop_db       1      down until repair  not tested  down until repair  lost
+          shop_traefik  1      down until repair  not tested  down until repair  none
+          shop_web      1      down until repair  not tested  down 22s           none
 
-        Also found:
-          ! if the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 unreachable
-            (0 of 1 left), so nothing can be changed and no task is replaced
+        What to do, worst first:
+          1. If the engine of manager1 shuts down, shop_db is down for 1m32.5s. A longer failure can keep it
+            down longer.
+              If the engine of manager1 shuts down, shop_traefik is down for 1m32.5s. A longer failure can
+                keep it down longer.
+              If the data path of worker1 is blocked, shop_web is down for 1m0s (seen from outside worker1).
+                A longer failure can keep it down longer.
+              → Not tested: for shop_traefik and shop_web, replicas on several nodes would keep serving.
+          2. If the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 unreachable
+            (0 of 1 left), so nothing can be changed and no task is replaced.
               → Not tested: three managers survive the loss of one, and five the loss of two. Spread them
                 over three zones.
+          3. If the engine of manager1 shuts down, 145 of 389 requests fail for shop.example.com.
 
-        What helps:
-          Not tested, against an outage: replicas on several nodes would keep serving
-
-        13 runs, 12 of them with one failure that lasts 1m0s; 140 directed runs in all, counting other ties
-        and timings
-
-        Only single failures were tried. `--depth 2` also tries one operation after another.
+        The worst runs and their causes:
+          ! if the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 unreachable
+            (0 of 1 left), so nothing can be changed and no task is replaced.
+          ✗ if the engine of manager1 shuts down, shop_db is down for 1m32.5s.
+          ✗ if the engine of manager1 shuts down, shop_traefik is down for 1m32.5s.
+          ✗ if the data path of worker1 is blocked, shop_web is down for 1m0s (seen from outside worker1).
+          ✗ if the engine of manager1 shuts down, 145 of 389 requests fail for shop.example.com.
 
         Not known:
           ! only a sample of placements and timings was tested, so raise `--runs` to test more
@@ -540,6 +540,11 @@ fn a_check_sends_clients_to_the_routes() {
           these likely mistakes are not played: shop_db runs postgres, which exits at its first start unless
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
+
+        It played 400 runs, a sample of placements and timings. Each run had one failure (stop-engine,
+        block-data, block-gossip, unhealthy), repaired after 1m0s. The times are the longest in these runs.
+
+        ✗ The check fails.
     "#]]
     .assert_eq(&findings.to_string());
 }

@@ -252,29 +252,44 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
         "{PINNED}expect: [{{always: {{from: 10s}}, service: app_db, serving: {{at_least: 1}}}}]"
     ));
     expect![[r#"
-        What breaks if something fails
+        What breaks if something fails?
 
-        ✗ 1 of 3 requirements break; the others held in a sample of 1 seed
-
-          ✗ If worker1 fails
-              app_db is down for 1m2.5s [power]
-
-        Causes in the worst runs:
-          app_db was down for 1m2.5s because worker1 lost power at 12.1s.
+          ✗ The requirement `app_db: serving at least 1` does not hold (observed: serving 0 for 1m2.5s).
+              The shortest counterexample:
+              at first app_db on worker1
+              1. worker1 loses power at 12.1s
+              at 1m12.1s, worker1 comes back
+              in the end app_db on worker1
+              during step 1: serving 0 for 1m2.5s
+              app_db was down for 1m2.5s because worker1 lost power at 12.1s.
               1m1.4s until worker1 was back; app_db.1 was pending with "no suitable node (4 nodes not
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               1.1s until app_db.1 had started on worker1
 
-        What helps:
-          Not tested, against an outage: replicas on several nodes would keep serving
+          ✗ app_db can be down until a failed node is back.
+          ✓ The managers keep their quorum if one of them fails.
 
-        6 runs, 5 of them with one failure that lasts 1m0s
+                  tasks  a node loses power  data when it is replaced
+          app_db  1      down until repair   lost
 
-        Only single failures were tried. `--depth 2` also tries one operation after another.
+        What to do, worst first:
+          1. If worker1 loses power, app_db is down for 1m2.5s. A longer failure can keep it down longer.
+
+        The worst runs and their causes:
+          ✗ the requirement `app_db: serving at least 1` does not hold (observed: serving 0 for 1m2.5s).
+          ✗ if worker1 loses power, app_db is down for 1m2.5s.
+              because worker1 lost power at 12.1s
+              1m1.4s until worker1 was back; app_db.1 was pending with "no suitable node (4 nodes not
+                available for new tasks; scheduling constraints not satisfied on 1 node)"
+              1.1s until app_db.1 had started on worker1
 
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
           ! failures were tested only at some moments. Raise `--moments` to test more
+
+        It played a sample of 1 seed. Each run had one failure (crash), repaired after 1m0s.
+
+        ✗ The check fails.
     "#]]
     .assert_eq(&lab.check(&power()).expect("a check").to_string());
     let mut search = SequenceSearch::new(1);
@@ -337,9 +352,7 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
               To try it in the simulator, add:
                   --set node-label=worker1:rows=true --set db.constraint-add=node.labels.rows==true
-              Cost: a task of db does not run while its node (the test has labelled worker1) is drained or
-                down, however long that takes.
-              Cost: after `maintain worker1`, db is down for 59.6s.
+              Cost: db does not run while its node is drained or down, however long that takes.
 
         The search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1, worker2. A
         node is drained or down for 1m0s.

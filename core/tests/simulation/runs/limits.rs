@@ -268,9 +268,11 @@ steps:
     let verdicts = check.cases().iter().map(|it| check.play(it)).collect();
     let findings = check.clone().findings(verdicts);
     assert!(!findings.hold());
-    let text = findings.to_string();
+    let report = findings.to_string();
+    let text = report.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         text.contains("the run is over its budget of work, 20000 steps"),
         "{text}"
     );
+    assert!(!text.contains("for good"), "{text}");
 }

@@ -159,9 +159,11 @@ fn the_verdict_says_what_was_tried() {
             ..Search::default()
         };
         let check = lab.check(&wanted).expect("a valid scenario").to_string();
-        [sequences, check]
-            .map(|it| it.split("\n\n").nth(1).unwrap_or_default().to_owned())
-            .join("\n")
+        // One report has its verdict below its title, and the other ends with it.
+        let verdict = sequences.split("\n\n").nth(1).unwrap_or_default();
+        let paragraphs: Vec<&str> = check.trim_end().split("\n\n").collect();
+        let ending = &paragraphs[paragraphs.len() - 2..];
+        format!("{verdict}\n{}", ending.join("\n"))
     };
     let untested = safe
         .replace("always: {from: 10s}", "at: 10s")
@@ -176,18 +178,25 @@ fn the_verdict_says_what_was_tried() {
     expect![[r#"
         ✓ No requirement broke in 14 directed runs (every placement, earliest and latest timings) and 220
         random runs
-        ✓ No requirement broke in 7 directed runs (every placement, earliest and latest timings) and 80
-        random runs
+        Its 87 runs cover every placement, with the earliest and latest timings. Each run had one failure
+        (crash), repaired after 1m0s.
+        ✓ The check passes.
         ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
-        ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
+        It played 8 runs, a sample of placements and timings. Each run had one failure (crash), repaired
+        after 1m0s.
+        ! The check passes.
         ✗ 1 of 1 requirements break. The search played 11 directed runs (a sample of placements and timings)
         and 0 random runs
-        ✗ 1 of 1 requirements break. The search played 7 directed runs (every placement, earliest and latest
-        timings) and 80 random runs
+        Its 87 runs cover every placement, with the earliest and latest timings. Each run had one failure
+        (crash), repaired after 1m0s.
+        ✗ The check fails.
         ! No requirement broke in a sample of 1 seed
-        ! No requirement broke in a sample of 1 seed
+        It played a sample of 1 seed. Each run had one failure (crash), repaired after 1m0s.
+        ! The check passes.
         ✗ No requirement was tested: not decided
-        ! No requirement was tested"#]]
+        Its 95 runs cover every placement, with the earliest and latest timings. Each run had one failure
+        (crash), repaired after 1m0s.
+        ! The check passes."#]]
     .assert_eq(&all.join("\n"));
 }
 
@@ -210,13 +219,9 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
     let kept = findings.kept(0, 0).expect("a way").to_yaml();
     assert!(matches!(Lab::new(kept).run(), Err(Error::Failed(_))));
     expect![[r#"
-        What breaks if something fails
+        What breaks if something fails?
 
-          ✗ If all nodes with zone=b fail
-              `web: serving at least 1` does not hold (observed: serving 0 for 22s) (with 9 of 100 seeds)
-
-        Causes in the worst runs:
-          the requirement `web: serving at least 1` does not hold (observed: serving 0 for 22s).
+          ✗ The requirement `web: serving at least 1` does not hold (observed: serving 0 for 22s).
               The shortest counterexample:
               at first web on b1 b2 b3
               1. every node with zone=b loses power at 12.1s, then web on a1 a2 b1
@@ -228,22 +233,21 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
               That depends on chance, and happened with 9 of 100 seeds. This run needs 4 choices, which
                 `--keep` writes down.
 
-        What helps:
-          `web: serving at least 1` does not hold
-              → Fix, tested with every placement in 120 runs: spread web over node.labels.zone.
+        What to do, worst first:
+          1. Spread web over node.labels.zone.
+              This is about the expectation `web: serving at least 1`.
                   docker service update --detach --force --placement-pref-add spread=node.labels.zone web
               In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
               To try it in the simulator, add:
                   --set web.placement-pref-add=spread=node.labels.zone
               Cost: it takes a forced update of web to move its tasks.
+          Each fix was tested alone, by repeating the check with it.
 
-        3 runs, 2 of them with one failure that lasts 1m0s; 90 directed runs in all, counting other ties and
-        timings
+          `--all` shows the whole report.
 
-        Only single failures were tried. `--depth 2` also tries one operation after another.
-
-        ✗ 1 of 1 requirements break. The search played 90 directed runs (every placement, earliest and
-          latest timings) and 60 random runs
+        ✗ The check fails. Its 150 runs cover every placement, with the earliest and latest timings. Each
+          run had one failure (zone), repaired after 1m0s. The nodes of a zone fail and come back at the
+          same moment.
     "#]].assert_eq(&text(&document(&findings, "", Extent::SHORT), 100));
 }
 

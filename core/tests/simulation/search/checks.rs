@@ -37,48 +37,46 @@ fn one_thing_at_a_time() {
         SHOP,
         &few,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
+              ✗ An update of shop can stop before its end.
+              ✗ shop can be down for 4s, and then recovers.
+              ! The managers can lose their quorum, and then no task is replaced.
+              ✗ Requests to people can fail.
 
-              ✗ If m fails
-                  shop is down for 3.7s [freeze]
-                  requests fail for people (33 of 125 fail) [power, network, engine, freeze]
-                  the update of shop does not complete (paused) [network, freeze]
-              ✗ If a fails
-                  shop is down for 2.6s [power, network]
-                  requests fail for people (36 of 125 fail) [power, network, engine, freeze]
-                  the update of shop does not complete (paused) [power, network, engine, freeze]
-              ✗ If b fails
-                  shop is down for 2.6s [power, network]
-                  requests fail for people (35 of 125 fail) [power, network, engine, freeze]
-                  the update of shop does not complete (paused) [power, network, engine, freeze]
-              ✗ If the process of a task ends
-                  shop is down for 2.6s
-                  requests fail for people (15 of 125 fail)
-                  the update of shop does not complete (paused)
+                           a node       a node is cut  its process  data when it
+                    tasks  loses power  off, or hangs  is killed    is replaced
+              shop  2      down 3s      down 4s        down 3s      none
 
-            Also found:
-              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
-                can be changed and no task is replaced
+            What to do, worst first:
+              1. If m is cut off, shop has a problem: its update is paused, though no old task is left.
+                  → Not tested: `docker service update shop` resumes it, and `docker service rollback shop`
+                    returns to the previous version.
+              2. If b loses power, shop is down for 2.6s.
+                  → Not tested: if its tasks gather on one node, allow more nodes and set
+                    `max_replicas_per_node`.
+              3. If m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
+                can be changed and no task is replaced.
                   → Not tested: three managers survive the loss of one, and five the loss of two. Spread them
                     over three zones.
+              4. If m loses power, 33 of 125 requests fail for people.
+                  → Not tested: let clients retry, or use a load balancer that checks the health of the nodes.
 
-            What helps:
-              Not tested, against an outage: if its tasks gather on one node, allow more nodes and set
-                `max_replicas_per_node`
-              Not tested, against an update that does not complete: `docker service update shop` resumes it, and
-                `docker service rollback shop` returns to the previous version
-              Not tested, against failed requests: let clients retry, or use a load balancer that checks the
-                health of the nodes
-
-            54 runs, 53 of them with one failure that lasts 1m0s
-
-            Only single failures were tried. `--depth 2` also tries one operation after another.
+            The worst runs and their causes:
+              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
+                can be changed and no task is replaced.
+              ✗ if m is cut off, shop has a problem: its update is paused, though no old task is left.
+              ✗ if m loses power, 33 of 125 requests fail for people.
+              ✗ if b loses power, shop is down for 2.6s.
 
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
+
+            It played a sample of 1 seed. Each run had one failure (crash, partition, kill-engine, freeze,
+            kill), repaired after 1m0s. The times are the longest in these runs.
+
+            ✗ The check fails.
         "#]],
     );
 }
@@ -103,23 +101,15 @@ expect:
         &text,
         &wanted,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 1 of 2 requirements break; the others held in a sample of 1 seed
+              ✗ The requirement `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not
+                available) for 2.6s).
+                  That happens if a loses power.
 
-              ✗ If a fails
-                  `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not available)
-                    for 2.6s) [power]
-              ✗ If b fails
-                  `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not available)
-                    for 2.6s) [power]
-              ✗ If the process of a task ends
-                  `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not available)
-                    for 2.6s)
-
-            67 runs, 66 of them with one failure that lasts 5s
-
-            Only single failures were tried. `--depth 2` also tries one operation after another.
+            The worst runs and their causes:
+              ✗ the requirement `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not
+                available) for 2.6s).
 
             Not known:
               ! a failure of m was not tested at 1 of 16 moments, because a command runs on that node before it
@@ -128,6 +118,10 @@ expect:
                 checked under failures
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
+
+            It played a sample of 1 seed. Each run had one failure (crash, kill), repaired after 5s.
+
+            ✗ The check fails.
         "#]],
     );
 }
@@ -145,43 +139,44 @@ fn what_needs_two_faults_is_told_only_once() {
         SHOP,
         &wanted,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
+              ✗ An update of shop can stop before its end.
+              ✗ shop can be down until a failed node is back.
+              ! The managers can lose their quorum, and then no task is replaced.
+              ✗ Requests to people can fail.
 
-              ✗ If b fails
-                  shop is down for 300ms [power]
-                  requests fail for people (29 of 125 fail) [power]
-                  the update of shop does not complete (paused) [power]
-              ✗ If a fails
-                  requests fail for people (27 of 125 fail) [power]
-                  the update of shop does not complete (paused) [power]
-              ✗ If a loses power and b loses power
-                  shop is down for 1m2.5s
-              ✗ If b loses power, and after its repair a loses power
-                  shop is down for 18.9s
-              ✗ If m loses power and a loses power
-                  shop is down for 2.5s
-              ✗ If m fails
-                  requests fail for people (27 of 125 fail) [power]
+                    tasks  a node loses power  several failures   data when it is replaced
+              shop  2      down 1s             down until repair  none
 
-            Also found:
-              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
-                can be changed and no task is replaced
+            What to do, worst first:
+              1. If a loses power, shop has a problem: its update is paused, though no old task is left.
+                  → Not tested: `docker service update shop` resumes it, and `docker service rollback shop`
+                    returns to the previous version.
+              2. If a loses power, b loses power, shop is down for 1m2.5s. A longer failure can keep it down
+                longer.
+              3. If m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
+                can be changed and no task is replaced.
                   → Not tested: three managers survive the loss of one, and five the loss of two. Spread them
                     over three zones.
+              4. If m loses power, 27 of 125 requests fail for people.
+                  → Not tested: let clients retry, or use a load balancer that checks the health of the nodes.
 
-            What helps:
-              Not tested, against an update that does not complete: `docker service update shop` resumes it, and
-                `docker service rollback shop` returns to the previous version
-              Not tested, against failed requests: let clients retry, or use a load balancer that checks the
-                health of the nodes
-
-            28 runs, 6 of them with one failure that lasts 1m0s, 21 with several
+            The worst runs and their causes:
+              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
+                can be changed and no task is replaced.
+              ✗ if a loses power, b loses power, shop is down for 1m2.5s.
+              ✗ if a loses power, shop has a problem: its update is paused, though no old task is left.
+              ✗ if m loses power, 27 of 125 requests fail for people.
 
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
+
+            It played a sample of 1 seed. Each run had up to 2 failures (crash), repaired after 1m0s. The times
+            are the longest in these runs.
+
+            ✗ The check fails.
         "#]],
     );
 }
@@ -204,17 +199,22 @@ expect:
         text,
         &wanted,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 1 of 4 requirements break; the others held in a sample of 20 seeds
+              ✗ The requirement `web on manager1: running 1` does not hold (observed: running 0).
 
-              ✗ Without any failure
-                  `web on manager1: running 1` does not hold (observed: running 0)
+                   tasks  nothing fails  data when it is replaced
+              web  1      up             none
 
-            20 runs without a failure
+            The worst runs and their causes:
+              ✗ the requirement `web on manager1: running 1` does not hold (observed: running 0).
 
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
+
+            It played a sample of 20 seeds. No failure was tried.
+
+            ✗ The check fails.
         "#]],
     );
 }
@@ -300,7 +300,7 @@ fn an_expectation_about_tasks_does_not_hide_a_paused_update() {
     assert!(
         findings
             .to_string()
-            .contains("shop does not complete (paused)"),
+            .contains("✗ An update of shop can stop before its end."),
         "{findings}"
     );
 }
@@ -321,22 +321,18 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
         text,
         &wanted,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 1 of 1 requirements break. The search played 17 directed runs (every placement, earliest and
-            latest timings) and 80 random runs
+              ✗ The requirement `web: serving at least 3` does not hold (observed: serving 2 for 1m7s).
+                  That happens if manager1 loses power.
 
-              ✗ If manager1 fails
-                  `web: serving at least 3` does not hold (observed: serving 2 for 1m7s) [power]
-              ✗ If worker1 fails
-                  `web: serving at least 3` does not hold (observed: serving 2 for 22s) [power]
-              ✗ If worker2 fails
-                  `web: serving at least 3` does not hold (observed: serving 2 for 22s) [power]
+            The worst runs and their causes:
+              ✗ the requirement `web: serving at least 3` does not hold (observed: serving 2 for 1m7s).
 
-            4 runs, 3 of them with one failure that lasts 1m0s; 17 directed runs in all, counting other ties and
-            timings
+            Its 97 runs cover every placement, with the earliest and latest timings. Each run had one failure
+            (crash), repaired after 1m0s.
 
-            Only single failures were tried. `--depth 2` also tries one operation after another.
+            ✗ The check fails.
         "#]],
     );
     wanted.kinds = vec![Kind::Zone];
@@ -344,15 +340,15 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
         text,
         &wanted,
         &expect![[r#"
-            What breaks if something fails
-
-            ✗ No requirement was tested: not decided
-
-            1 run without a failure
+            What breaks if something fails?
 
             Not known:
               ✗ line 3: web: serving at least 3: no run has a failure while it applies, because the cluster then
                 has no target for these kinds of failure
+
+            It played 21 runs, a sample of placements and timings. No failure was tried.
+
+            ✗ The check is not decided.
         "#]],
     );
 }
@@ -476,18 +472,18 @@ expect: [{at: end, service: app, serving: 1}]
         text,
         &wanted,
         &expect![[r#"
-            What breaks if something fails
+            What breaks if something fails?
 
-            ✗ 1 of 1 requirements break. The search played 150 directed runs (a sample of placements and
-            timings) and 80 random runs
+              ✗ The requirement `app: serving 1` does not hold (observed: serving 0).
+                  That happens if worker1 loses power and worker2 loses power.
 
-              ✗ If worker1 loses power, and after its repair worker2 loses power
-                  `app: serving 1` does not hold (observed: serving 0) (with 87 of 100 seeds)
-              ✗ If worker2 loses power, and after its repair worker1 loses power
-                  `app: serving 1` does not hold (observed: serving 0) (with 13 of 100 seeds)
+            The worst runs and their causes:
+              ✗ the requirement `app: serving 1` does not hold (observed: serving 0).
 
-            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 150 directed runs in all,
-            counting other ties and timings
+            It played 230 runs, a sample of placements and timings. Each run had up to 2 failures (crash),
+            repaired after 1m0s.
+
+            ✗ The check fails.
         "#]],
     );
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, DocumentPart, ListItem, Rating, Table, code_of};
+use super::{Document, DocumentPart, ListItem, Rating, Table, code_of, unbroken};
 use crate::base::escape;
 
 const STYLE: &str = include_str!("style.css");
@@ -90,7 +90,11 @@ fn write_item(page: &mut String, item: &ListItem) {
 fn write_table(page: &mut String, table: &Table) {
     let write_cell = |page: &mut String, tag: &str, is_number: bool, text: &str| {
         let class = if is_number { " class=\"number\"" } else { "" };
-        let _ = write!(page, "<{tag}{class}>{}</{tag}>", escape::html(text));
+        let _ = write!(
+            page,
+            "<{tag}{class}>{}</{tag}>",
+            escape::html(&unbroken(text))
+        );
     };
 
     page.push_str("<div class=\"wide\"><table>\n<thead><tr>");

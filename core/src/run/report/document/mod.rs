@@ -9,6 +9,8 @@ mod annotations;
 mod chart;
 mod html;
 mod markdown;
+mod short_names;
+mod table;
 mod text;
 mod view;
 
@@ -16,7 +18,9 @@ pub use annotations::annotations;
 pub use chart::{Chart, ChartRow};
 pub use html::html;
 pub use markdown::markdown;
-pub(crate) use text::{aligned, write_parts};
+pub use short_names::ShortNames;
+pub(crate) use table::aligned;
+pub(crate) use text::write_parts;
 pub use text::{text, wrapped};
 pub use view::{DocumentView, ItemView, PartView};
 
@@ -128,6 +132,17 @@ pub(crate) fn verbatim(code: &str) -> String {
 /// Returns the code of a detail, if it is [`verbatim`].
 pub(crate) fn code_of(detail: &str) -> Option<&str> {
     detail.strip_prefix('\t')
+}
+
+/// Marks the spaces in a title or a cell of a table as places at which a narrow terminal may break
+/// the line.
+pub(crate) fn breakable(text: &str) -> String {
+    text.replace(' ', "\n")
+}
+
+/// Returns a [`breakable`] text on one line.
+fn unbroken(text: &str) -> String {
+    text.replace('\n', " ")
 }
 
 /// A table. Columns of numbers are aligned to the right.

@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, DocumentPart, ListItem, Table, code_of};
+use super::table::fitted;
+use super::{Document, DocumentPart, ListItem, code_of};
 
 /// Continuation lines of items and commands are indented by this much.
 const INDENT: &str = "    ";
@@ -55,7 +56,7 @@ pub(crate) fn write_parts(
                     write_item(text, item, width);
                 }
             }
-            DocumentPart::Table(table) => text.push_str(&aligned(table, margin)),
+            DocumentPart::Table(table) => text.push_str(&fitted(table, margin, width)),
             DocumentPart::Commands(lines) => {
                 for line in lines {
                     let _ = writeln!(text, "  {line}");
@@ -118,34 +119,4 @@ fn wrap(text: &mut String, paragraph: &str, first_indent: &str, later_indent: &s
         text.push('\n');
         indent = later_indent;
     }
-}
-
-/// Formats a table with padded columns. Each line begins with `margin`.
-pub(crate) fn aligned(table: &Table, margin: &str) -> String {
-    let titles: Vec<String> = table
-        .columns
-        .iter()
-        .map(|(title, _)| title.clone())
-        .collect();
-    let rows = || std::iter::once(&titles).chain(&table.rows);
-    let column_width = |column: usize| {
-        let cells = rows().filter_map(|row| row.get(column));
-        cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
-    };
-    let widths: Vec<usize> = (0..table.columns.len()).map(column_width).collect();
-
-    let mut text = String::new();
-    for row in rows() {
-        let mut line = String::new();
-        for ((cell, width), (_, is_number)) in row.iter().zip(&widths).zip(&table.columns) {
-            let _ = if *is_number {
-                write!(line, "  {cell:>width$}")
-            } else {
-                write!(line, "  {cell:<width$}")
-            };
-        }
-        // The margin takes the place of the gap before the first column.
-        text.extend([line.replacen("  ", margin, 1).trim_end(), "\n"]);
-    }
-    text
 }

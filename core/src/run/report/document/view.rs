@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Document, DocumentPart, Rating, html};
+use super::{Document, DocumentPart, Rating, html, unbroken};
 
 /// The width of a chart in characters.
 const CHART_WIDTH: usize = 80;
@@ -110,8 +110,12 @@ fn part_view(part: DocumentPart) -> PartView {
             }
         }
         DocumentPart::Table(table) => PartView::Table {
-            columns: table.columns.into_iter().map(|(title, _)| title).collect(),
-            rows: table.rows,
+            columns: table.columns.iter().map(|it| unbroken(&it.0)).collect(),
+            rows: table
+                .rows
+                .iter()
+                .map(|row| row.iter().map(|cell| unbroken(cell)).collect())
+                .collect(),
         },
         DocumentPart::Picture { svg, caption } => PartView::Picture { svg, caption },
     }

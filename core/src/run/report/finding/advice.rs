@@ -89,7 +89,7 @@ impl StackEdit {
             None => "set:".to_owned(),
         };
         let within = if self.is_flow {
-            " between the brackets,"
+            " between the brackets and separated by commas,"
         } else {
             ""
         };
@@ -112,10 +112,12 @@ impl Advice {
     pub(crate) fn label_cautions(&self) -> [String; 2] {
         let name_caution = match &self.guessed_stack {
             Some(stack) => format!(
-                "The stack name {stack} is a guess. If no such service runs, write the node for \
-                 $(...)."
+                "The stack name {stack} is a guess. If no such service runs, replace $(...) with \
+                 the name of the node."
             ),
-            None => "If the service does not run, write the node for $(...).".to_owned(),
+            None => {
+                "If the service does not run, replace $(...) with the name of the node.".to_owned()
+            }
         };
         [LABEL_CAUTION.to_owned(), name_caution]
     }
@@ -128,49 +130,76 @@ impl Advice {
             None => format!("→ Fix, tested: {}.", self.what),
         }];
 
-        if self.edits.is_empty() {
-            lines.extend(self.command_lines());
-        } else {
-            lines.extend(self.stack_edit_lines());
+        lines.extend(Self::instructions(&[self], true));
+        lines.extend(self.caveats());
+        lines
+    }
+
+    /// Says what to type to make all `changes`. `has_cautions` adds what to mind before the first
+    /// node is labelled.
+    pub(crate) fn instructions(changes: &[&Self], mut has_cautions: bool) -> Vec<String> {
+        let mut lines = Vec::new();
+        let mut stack_lines = Vec::new();
+        for change in changes {
+            if change.edits.is_empty() {
+                lines.extend(change.command_lines(has_cautions));
+                stack_lines.extend(&change.stack_line);
+            } else {
+                lines.extend(change.stack_edit_lines(has_cautions));
+            }
+            has_cautions &= change.preparation.is_none();
         }
 
-        if !self.settings.is_empty() {
-            let flags = self
-                .settings
-                .iter()
-                .map(|setting| format!("--set {}", quoted(setting)));
+        stack_lines.dedup();
+        for stack_line in stack_lines {
+            lines.push(format!("In a stack file, that is `{stack_line}`."));
+        }
+
+        let settings = changes.iter().flat_map(|change| &change.settings);
+        let flags: Vec<String> = settings.map(|it| format!("--set {}", quoted(it))).collect();
+        if !flags.is_empty() {
             lines.push("To try it in the simulator, add:".to_owned());
-            lines.push(verbatim(&flags.collect::<Vec<_>>().join(" ")));
-        }
-
-        lines.extend(self.costs.iter().map(|it| format!("Cost: {it}.")));
-        if let Some(assumption) = &self.assumes {
-            lines.push(format!("The fix assumes that {assumption}."));
+            lines.push(verbatim(&flags.join(" ")));
         }
         lines
     }
 
+    /// Returns a sentence for each cost, and one for the assumption.
+    pub(crate) fn caveats(&self) -> Vec<String> {
+        self.cost_lines().chain(self.assumption_line()).collect()
+    }
+
+    pub(crate) fn cost_lines(&self) -> impl Iterator<Item = String> {
+        self.costs.iter().map(|cost| format!("Cost: {cost}."))
+    }
+
+    pub(crate) fn assumption_line(&self) -> Option<String> {
+        let assumption = self.assumes.as_ref()?;
+        Some(format!("The fix assumes that {assumption}."))
+    }
+
     /// Says how to make the change with a docker command.
-    fn command_lines(&self) -> Vec<String> {
+    fn command_lines(&self, has_cautions: bool) -> Vec<String> {
         let mut lines = Vec::new();
-        if self.preparation.is_some() {
+        if has_cautions && self.preparation.is_some() {
             lines.push(LABEL_CAUTION.to_owned());
         }
         if let Some(command) = &self.command {
             lines.push(verbatim(command));
         }
-        if let Some(stack_line) = &self.stack_line {
-            lines.push(format!("In a stack file, that is `{stack_line}`."));
-        }
         lines
     }
 
     /// Says how to make the change in the stack files.
-    fn stack_edit_lines(&self) -> Vec<String> {
+    fn stack_edit_lines(&self, has_cautions: bool) -> Vec<String> {
         let mut lines = Vec::new();
         if let Some(command) = &self.preparation {
-            let cautions = self.label_cautions().join(" ");
-            lines.push(format!("First run the command below. {cautions}"));
+            lines.push(if has_cautions {
+                let cautions = self.label_cautions().join(" ");
+                format!("First run the command below. {cautions}")
+            } else {
+                "First run:".to_owned()
+            });
             lines.push(verbatim(command));
         }
         lines.extend(self.edits.iter().flat_map(StackEdit::lines));

@@ -204,7 +204,7 @@ findings! {
     ImageRisk "image-risk", Service, Low..=Low;
     /// An engine before 29.6.0 has caused or prolonged an outage by a wait for an overlay network. It never fails a command.
     NetworkWait "network-wait", Service, Low..=Low, finding::upgrade_for_networks;
-    /// With the restart condition `on-failure`, a server may stay down after a reboot or a restart of Docker. Only `lint` reports it.
+    /// With the restart condition `on-failure`, a server may stay down after a reboot or a restart of Docker. Only `lint` reports it, since `check` plays the reboot.
     EndsWithEngine "ends-with-engine" or &["restarts-used-up", "recovers"], Service, Low..=Low, finding::restart_always;
 }
 

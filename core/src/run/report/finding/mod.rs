@@ -8,6 +8,7 @@
 mod advice;
 pub mod causes;
 mod detail;
+mod fix_plan;
 mod kind;
 mod network_waits;
 mod observer;
@@ -23,6 +24,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use advice::trial_lines;
 pub use advice::{Advice, StackEdit, untested};
 pub(crate) use detail::FindingDetail;
+pub(crate) use fix_plan::{FixPlan, JointTest, PlannedFix, UnfixedFinding};
 pub use kind::{FindingKind, SubjectKind};
 pub(crate) use network_waits::AddedDowntime;
 pub(crate) use observer::{SwarmObserver, outage_remedy, quorum_remedy, worst_first};
@@ -66,10 +68,13 @@ pub struct SwarmFinding {
     pub remedy: Option<Message>,
     /// The uninterrupted duration, if the finding is a period such as an outage. Otherwise 0.
     pub lasting_ns: u64,
-    /// Whether a search has found this only after a healthy node had reached a new leader too late,
+    /// Whether a search has found this only after a healthy node had reached the leader too late,
     /// and was marked down.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) needs_slow_node: bool,
+    /// Whether the node of `needs_slow_node` was late because the only manager hung.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) needs_hung_manager: bool,
     /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
@@ -106,6 +111,7 @@ impl SwarmFinding {
             remedy: kind.remedy(),
             lasting_ns: 0,
             needs_slow_node: false,
+            needs_hung_manager: false,
             from: SimTime::ZERO,
             is_over: false,
             cause: None,
@@ -161,6 +167,7 @@ pub struct Acceptance {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct RatedFinding {
     /// The ID, made of the command, its word for the kind of finding, and the subject:
     /// `check/served/shop_db`. It contains no time, count or line number.
@@ -200,6 +207,19 @@ pub struct RatedFinding {
     /// See [`SwarmFinding::needs_slow_node`].
     #[serde(skip)]
     pub(crate) needs_slow_node: bool,
+    /// See [`SwarmFinding::needs_hung_manager`].
+    #[serde(skip)]
+    pub(crate) needs_hung_manager: bool,
+    /// Whether a search has found this only by rebooting a node.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) needs_reboot: bool,
+    /// Whether the run of a search without failures and operations has this finding.
+    #[serde(skip)]
+    pub(crate) needs_no_failure: bool,
+    /// Whether the finding passes even with `--fail-on`. That keeps a gate green if only a reboot
+    /// or `lint` has found it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) only_warns: bool,
     /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
@@ -244,6 +264,10 @@ impl From<SwarmFinding> for RatedFinding {
             is_over: finding.is_over,
             lasting_ns: finding.lasting_ns,
             needs_slow_node: finding.needs_slow_node,
+            needs_hung_manager: finding.needs_hung_manager,
+            needs_reboot: false,
+            needs_no_failure: false,
+            only_warns: false,
             cause: finding.cause,
             from: finding.from,
             review: None,
@@ -303,6 +327,7 @@ impl RatedFinding {
     /// such as an update or a slow worker, has none.
     pub fn fitting_remedy(&self) -> Option<&Message> {
         match self.cause.as_deref() {
+            _ if self.needs_hung_manager => self.remedy.as_ref(),
             Some(chain) if chain.remedy.is_some() => chain.remedy.as_ref(),
             Some(chain) if self.kind == FindingKind::Outage && !chain.blames_one_node => None,
             _ => self.remedy.as_ref(),
@@ -315,7 +340,7 @@ impl RatedFinding {
     }
 
     /// See [`FindingReview::odds`].
-    pub(super) fn odds(&self) -> Option<Odds> {
+    pub(crate) fn odds(&self) -> Option<Odds> {
         self.review.as_ref()?.odds
     }
 
@@ -396,6 +421,30 @@ impl RatedFinding {
     /// See [`FindingReview::is_intended`].
     pub(crate) fn is_intended(&self) -> bool {
         self.review.as_ref().is_some_and(|it| it.is_intended)
+    }
+
+    /// See [`FindingReview::is_mistake`].
+    pub(crate) fn is_mistake(&self) -> bool {
+        self.review.as_ref().is_some_and(|it| it.is_mistake)
+    }
+
+    /// See [`FindingReview::unset_variables`].
+    pub(crate) fn unset_variables(&self) -> &[String] {
+        self.review.as_ref().map_or(&[], |it| &it.unset_variables)
+    }
+
+    /// Whether a check has this finding only because `lint` reports it.
+    pub(crate) const fn is_only_from_lint(&self) -> bool {
+        self.only_warns && !self.needs_reboot
+    }
+
+    /// Whether a task may end and never be replaced, against the owner's wish.
+    pub(crate) fn risks_staying_down(&self) -> bool {
+        let is_by_policy = matches!(
+            self.kind,
+            FindingKind::NeverRestarts | FindingKind::EndsIfUnhealthy
+        );
+        (is_by_policy || self.kind.is_shortage()) && !self.is_intended()
     }
 
     /// See [`FindingReview::is_obvious`].

@@ -11,7 +11,7 @@ use crate::run::cause::SWARM;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause, check, cluster, finding as message};
 use crate::state::model::{Service, UpdateOrder};
-use crate::swarm::container_data::leaves_data_behind;
+use crate::swarm::container_data::{container_data, leaves_data_behind};
 use crate::swarm::{Degradation, DegradedPeriod, ServiceHistory, Swarm};
 
 /// Returns all that has gone wrong in a run so far, and all that is wrong now and will not end by
@@ -428,6 +428,12 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
         None
     } else if leaves_data_behind(&service.spec.task.container) {
         Some(check::share_data())
+    } else if container_data(&service.spec.task.container)
+        .next()
+        .is_some()
+    {
+        // A second task would have other data, or write to the same files.
+        None
     } else if let [node, _, ..] = nodes[..] {
         // Suggest allowing more nodes only if the tasks share a real node, not if they are all
         // pending.

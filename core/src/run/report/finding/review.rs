@@ -23,6 +23,12 @@ pub(crate) struct FindingReview {
     /// Whether the stack file most likely intends this behaviour, as when a migration task is never
     /// restarted.
     pub(crate) is_intended: bool,
+    /// Whether `lint` reports the finding as a mistake. Only `check` sets this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_mistake: bool,
+    /// The unset variables without which the finding may not exist. Only `check` sets this.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) unset_variables: Vec<String>,
     /// Whether the finding existed before the deployment.
     pub(crate) is_old: bool,
     /// Whether the service has one replica, and nothing in its spec rules out a second one on
@@ -31,7 +37,7 @@ pub(crate) struct FindingReview {
     pub(crate) may_scale: bool,
     /// How often the finding occurred in random runs, if it depends on ties and timing.
     pub(crate) odds: Option<Odds>,
-    /// A change that was tested and removes the finding. Only the three worst findings get one.
+    /// A change that was tested and removes the finding. Only the worst findings get one.
     pub(crate) change: Option<Advice>,
     /// Why the patch of `lint` leaves out a change that might remove the finding.
     #[serde(skip)]

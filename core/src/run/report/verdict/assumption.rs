@@ -345,6 +345,12 @@ impl Verdict {
         }
     }
 
+    /// Returns what an assumption applies to. Empty if it is not made.
+    pub(crate) fn subjects_of(&self, kind: AssumptionKind) -> &[String] {
+        let assumption = self.assumed.iter().find(|it| it.is(kind));
+        assumption.map_or(&[], |it| &it.subjects)
+    }
+
     /// Adds the tasks that expectations have not counted. Many runs can name the same ones.
     pub(crate) fn note_uncounted_tasks<'t>(&mut self, tasks: impl Iterator<Item = &'t String>) {
         let tasks: FlatSet<&String> = tasks.collect();

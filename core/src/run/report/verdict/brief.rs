@@ -1,5 +1,6 @@
-//! The short report. It explains the worst findings with their causes and remedies, gives other
-//! notable ones a line each, and ends with a line that counts what only `--all` shows.
+//! The short report of `plan`, `maintain` and `size`, whose closing notes `check` has too. It
+//! explains the worst findings with their causes and remedies, gives other notable ones a line
+//! each, and ends with a line that counts what only `--all` shows.
 
 use super::ranking::WORST_COUNT;
 use super::{Assumption, AssumptionKind, Certainty, CertaintyKind, Verdict};
@@ -116,18 +117,21 @@ impl Verdict {
     /// [`Self::append_to`].
     pub(crate) fn with_worst_first(&self, mut document: Document) -> Document {
         let items = self.opening_list(ReportLength::Full).items;
-        self.set_headline(&mut document, &items);
+        self.set_headline(&mut document);
         self.drop_repetitions(&mut document);
         document.parts.splice(..0, self.opening(items));
+        self.soften_cases_if_passed(&mut document);
+        document
+    }
 
-        // If the command passes, turn failing test cases into warnings. That includes those of a
-        // requirement whose violation is intended.
+    /// If the command passes, turns failing test cases into warnings. That includes those of a
+    /// requirement whose violation is intended.
+    pub(crate) fn soften_cases_if_passed(&self, document: &mut Document) {
         if self.passes {
             for case in &mut document.cases {
                 case.verdict = case.verdict.min(Rating::Warning);
             }
         }
-        document
     }
 
     /// Removes from a document the findings, counterexamples and tested fixes that its opening
@@ -143,18 +147,8 @@ impl Verdict {
             }
         }
 
-        retain_items(document, |item| {
-            if explained_items.contains(item) {
-                return false;
-            }
-            if item.details.is_empty() {
-                return true;
-            }
-            for passage in &explained_passages {
-                remove_passage(&mut item.details, passage);
-            }
-            !item.details.is_empty()
-        });
+        retain_items(document, |item| !explained_items.contains(item));
+        drop_passages(document, &explained_passages);
     }
 
     /// Returns the short form of a document that has been through [`Self::append_to`], in the first
@@ -194,7 +188,7 @@ impl Verdict {
         let uncounted_lines = code_line_count(&list.items);
 
         let mut document = full.clone();
-        self.set_headline(&mut document, &list.items);
+        self.set_headline(&mut document);
         document.parts = self.short_parts(list, command_parts(layout.parts_form));
 
         let total_lines = text(&document, WIDTH).lines().count();
@@ -210,65 +204,23 @@ impl Verdict {
         list: OpeningList,
         command_parts: Vec<DocumentPart>,
     ) -> Vec<DocumentPart> {
-        let mut parts = Vec::new();
-        if self.is_passed_search() {
-            let assumptions = self.unusual_assumptions().map(ListItem::new).collect();
-            parts.extend(self.held_under(assumptions));
-        }
-        parts.extend(self.opening(list.items));
+        let mut parts = self.opening(list.items);
         parts.extend(command_parts);
         parts.push(DocumentPart::List(self.closing_notes(list.hidden_count)));
         parts
     }
 
-    /// Sets the headline and the rating of the document. If a search has findings, its headline
-    /// counts the failures and warnings in `items`. Otherwise the headline is kept, and a serious
-    /// finding is appended if there is one.
-    fn set_headline(&self, document: &mut Document, items: &[ListItem]) {
-        let count = |rating| items.iter().filter(|it| it.verdict == Some(rating)).count();
-        let failing = count(Rating::Bad);
-        let warnings = count(Rating::Warning);
-
-        if let Some(certainty) = self.certainty
-            && certainty.kind != CertaintyKind::NotDecided
-            && (failing > 0 || !self.findings.is_empty())
-        {
-            document.headline = self.search_headline(certainty, failing, warnings);
-            if warnings > 0 {
-                document.verdict = document.verdict.max(Rating::Warning);
-            }
-        } else if let Some(worst) = self.headline_finding(document.verdict) {
-            if !document.headline.contains(&worst.text) {
-                let headline = document.headline.trim_end_matches('.');
-                document.headline = format!("{headline}. But {}.", worst.text);
-            }
-            document.verdict = Rating::Warning;
-        }
-    }
-
-    /// Returns the headline of a search with these numbers of failing findings and of warnings.
-    fn search_headline(&self, certainty: Certainty, failing: usize, warnings: usize) -> String {
-        let result = match failing {
-            0 => "The check passes".to_owned(),
-            1 => "1 finding fails the check".to_owned(),
-            _ => format!("{failing} findings fail the check"),
+    /// Appends a serious finding to the headline if there is one, and then rates the document as a
+    /// warning.
+    fn set_headline(&self, document: &mut Document) {
+        let Some(worst) = self.headline_finding(document.verdict) else {
+            return;
         };
-        let summary = match warnings {
-            0 => result,
-            _ if failing == 0 => format!("{result} with {}", counted(warnings, "warning")),
-            1 => format!("{result}, and 1 is a warning"),
-            _ => format!("{result}, and {warnings} are warnings"),
-        };
-
-        // A check also passes if its broken requirements are accepted or intended.
-        let is_any_broken = self.findings.iter().any(|it| it.requirement_word.is_some());
-        if failing == 0 && !is_any_broken {
-            format!("{summary}. No requirement broke {certainty}.")
-        } else if self.error_count() > 0 {
-            format!("{summary}.")
-        } else {
-            format!("{summary}. The search played {}.", certainty.played())
+        if !document.headline.contains(&worst.text) {
+            let headline = document.headline.trim_end_matches('.');
+            document.headline = format!("{headline}. But {}.", worst.text);
         }
+        document.verdict = Rating::Warning;
     }
 
     /// Returns a finding that is so serious that a headline with `rating` would be misleading
@@ -291,17 +243,27 @@ impl Verdict {
 
     /// Returns the first parts of a report: the generated cluster, if there is one, and `items`.
     fn opening(&self, items: Vec<ListItem>) -> Vec<DocumentPart> {
-        let mut parts: Vec<DocumentPart> = self
-            .assumed
-            .iter()
-            .filter(|assumption| assumption.is(AssumptionKind::Cluster))
-            .flat_map(|assumption| &assumption.subjects)
-            .map(|cluster| DocumentPart::Paragraph(format!("Generated cluster: {cluster}.")))
-            .collect();
+        let cluster = self.generated_cluster_line();
+        let mut parts = Vec::from_iter(cluster.map(DocumentPart::Paragraph));
         if !items.is_empty() {
             parts.push(DocumentPart::List(items));
         }
         parts
+    }
+
+    /// Returns the line that describes the cluster, if it was generated.
+    pub(crate) fn generated_cluster_line(&self) -> Option<String> {
+        let cluster = self.subjects_of(AssumptionKind::Cluster).first()?;
+        Some(format!("Generated cluster: {cluster}."))
+    }
+
+    /// Returns a warning for each entry in the file of accepted findings that matches no finding.
+    pub(crate) fn stale_items(&self) -> impl Iterator<Item = ListItem> {
+        self.stale.iter().map(|id| {
+            let text =
+                format!("The accepted entry {id} is stale. Remove it if its finding is fixed.");
+            ListItem::judged(Rating::Warning, text)
+        })
     }
 
     /// Lists the errors, the findings, the single points of failure, the stale accepted entries and
@@ -326,7 +288,7 @@ impl Verdict {
                 items.push(explained_item(group, &mut shown_fixes).with(self.entry_lines(group)));
             } else if worst.is_always_listed() {
                 items.push(unexplained_item(group).with(self.entry_lines(group)));
-            } else if let Some(remark) = worst.remark(length) {
+            } else if let Some(remark) = worst.remark(length != ReportLength::Full) {
                 remarks.push(ListItem::new(remark));
             } else {
                 hidden_count += 1;
@@ -334,11 +296,7 @@ impl Verdict {
         }
 
         items.extend(self.single_point_items());
-        for id in &self.stale {
-            let text =
-                format!("The accepted entry {id} is stale. Remove it if its finding is fixed.");
-            items.push(ListItem::judged(Rating::Warning, text));
-        }
+        items.extend(self.stale_items());
         items.append(&mut remarks);
 
         OpeningList {
@@ -350,7 +308,7 @@ impl Verdict {
     /// Returns the lines that help to maintain the file of accepted findings: the ID and severity
     /// of each finding that fails, or whose entry has an owner, ticket or expiry date. Returns none
     /// unless [`Self::gate`] was called.
-    fn entry_lines(&self, findings: &[&RatedFinding]) -> Vec<String> {
+    pub(crate) fn entry_lines(&self, findings: &[&RatedFinding]) -> Vec<String> {
         if !self.is_gated {
             return Vec::new();
         }
@@ -424,7 +382,7 @@ impl Verdict {
 
     /// Returns the closing notes of the short report: open questions, unusual assumptions, and a
     /// line that counts what only `--all` shows.
-    fn closing_notes(&self, hidden_finding_count: usize) -> Vec<ListItem> {
+    pub(crate) fn closing_notes(&self, hidden_finding_count: usize) -> Vec<ListItem> {
         let questions = self.closing_questions();
 
         let mut lines = Vec::new();
@@ -432,10 +390,7 @@ impl Verdict {
             lines.push(format!("{snapshot}."));
         }
         lines.extend(questions.lines);
-        // A search that passes has its assumptions at the start of its report.
-        if !self.is_passed_search() {
-            lines.extend(self.unusual_assumptions());
-        }
+        lines.extend(self.unusual_assumptions());
         lines.push(self.full_report_hint(hidden_finding_count, questions.hidden_count));
         lines.into_iter().map(ListItem::new).collect()
     }
@@ -468,7 +423,7 @@ impl Verdict {
 
     /// Returns the line that counts what only `--all` shows.
     fn full_report_hint(&self, minor_finding_count: usize, open_question_count: usize) -> String {
-        // The generated cluster opens the report, and the unusual assumptions are spelled out.
+        // The generated cluster and the unusual assumptions are spelled out.
         let routine = self.assumed.iter().filter(|assumption| {
             !assumption.is(AssumptionKind::Cluster) && !self.is_unusual(assumption)
         });
@@ -507,27 +462,27 @@ impl RatedFinding {
     }
 
     /// Whether this finding gets a line of its own even if it is not explained.
-    fn is_always_listed(&self) -> bool {
+    pub(crate) fn is_always_listed(&self) -> bool {
         self.fails
             || self.needs_slow_node
             || (self.is_notable() && self.severity > FindingSeverity::Low)
     }
 
     /// Returns the neutral note, if any, that this finding gets when it is not listed.
-    fn remark(&self, length: ReportLength) -> Option<String> {
+    pub(crate) fn remark(&self, is_short_report: bool) -> Option<String> {
         if self.kind == FindingKind::Exits
             && let Some(remedy) = &self.remedy
         {
             return Some(format!("Note: {}. So {remedy}.", self.text));
         }
 
-        let is_shown = length != ReportLength::Full && self.kind.is_remark() && !self.is_intended();
+        let is_shown = is_short_report && self.kind.is_remark() && !self.is_intended();
         is_shown.then(|| format!("Note: {}.", self.text))
     }
 
     /// Returns a sentence, after a space, on how often this finding occurred, or else on whether it
     /// is older than the deployment. Empty if there is nothing to say.
-    fn occurrence_note(&self) -> String {
+    pub(crate) fn occurrence_note(&self) -> String {
         match self.odds() {
             Some(odds) => format!(" That happened {odds}."),
             None if self.is_old() => " The cluster has this already.".to_owned(),
@@ -566,6 +521,19 @@ fn retain_items(document: &mut Document, keep: impl Fn(&mut ListItem) -> bool) {
     }
 }
 
+/// Removes these passages from the details of each list item, and the items that have no others.
+pub(crate) fn drop_passages(document: &mut Document, passages: &[Vec<String>]) {
+    retain_items(document, |item| {
+        if item.details.is_empty() {
+            return true;
+        }
+        for passage in passages {
+            remove_passage(&mut item.details, passage);
+        }
+        !item.details.is_empty()
+    });
+}
+
 /// Removes the first occurrence of `passage` from `lines`.
 fn remove_passage(lines: &mut Vec<String>, passage: &[String]) {
     if !passage.is_empty()
@@ -586,7 +554,7 @@ fn code_line_count(items: &[ListItem]) -> usize {
 
 /// Names the services of `findings` as single points of failure, and says what else can happen to
 /// them. Returns `None` if there are no such services.
-fn single_point_text(findings: &[&RatedFinding]) -> Option<String> {
+pub(crate) fn single_point_text(findings: &[&RatedFinding]) -> Option<String> {
     let services = service_names(findings, |_| true);
     let names = named(&services);
     let opening = match services.len() {
@@ -621,7 +589,7 @@ fn single_point_text(findings: &[&RatedFinding]) -> Option<String> {
 }
 
 /// Suggests a second replica for those services of `findings` whose specs allow one.
-fn scaling_hint(findings: &[&RatedFinding]) -> Option<String> {
+pub(crate) fn scaling_hint(findings: &[&RatedFinding]) -> Option<String> {
     let scalable = service_names(findings, |finding| {
         finding.review.as_ref().is_some_and(|it| it.may_scale)
     });

@@ -67,8 +67,25 @@ impl Verdict {
         self.update_result();
     }
 
+    /// Adds a finding if its ID is new. One that fails also takes the place of a milder one.
+    /// Returns the ID if the finding was added.
+    pub(crate) fn add_if_new_or_failing_worse(&mut self, finding: RatedFinding) -> Option<String> {
+        let id = format!("{}{}", self.id_prefix, finding.id);
+        if let Some(index) = self.findings.iter().position(|it| it.id == id) {
+            let known = &self.findings[index];
+            let is_worse = !known.fails || known.severity < finding.severity;
+            if !finding.fails || !is_worse {
+                return None;
+            }
+            self.findings.remove(index);
+        }
+
+        self.add_findings(vec![finding]);
+        Some(id)
+    }
+
     /// Lets accepted findings pass. With `fail_on`, the other findings fail if they have at least
-    /// that severity, unless their kind is only a remark. Without it, they are unchanged. Errors
+    /// that severity, unless they are remarks or only warn. Without it, they are unchanged. Errors
     /// that kept the command from reaching a result always fail it.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
         for finding in &mut self.findings {
@@ -80,7 +97,8 @@ impl Verdict {
                 Some(threshold) => finding.severity >= threshold,
                 None => finding.fails,
             };
-            finding.fails = would_fail && finding.accepted.is_none() && !finding.kind.is_remark();
+            let can_fail = !finding.kind.is_remark() && !finding.only_warns;
+            finding.fails = would_fail && can_fail && finding.accepted.is_none();
         }
 
         self.accept_dropped_requests();
@@ -314,7 +332,7 @@ impl Acceptance {
 }
 
 impl RatedFinding {
-    pub(super) const fn rating(&self) -> Rating {
+    pub(crate) const fn rating(&self) -> Rating {
         if self.fails {
             Rating::Bad
         } else if self.accepted.is_some() {

@@ -21,7 +21,7 @@ use serde::Serialize;
 pub use self::assumption::{Assumption, AssumptionKind};
 pub use super::certainty::{Certainty, CertaintyKind, Odds};
 pub use super::engine_bugs::BugExposure;
-use super::finding::RatedFinding;
+use super::finding::{FixPlan, RatedFinding};
 use super::problems::Problem;
 pub use super::races::DecidingRace;
 use crate::base::collections::{FlatSet, StableSort as _};
@@ -75,9 +75,15 @@ pub struct Verdict {
     /// When the snapshot was taken, if the cluster is imported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<SnapshotDate>,
-    /// Sentences that name the requirements which no run of a search has broken.
+    /// The fixes that a check advises.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) fixes: Option<Box<FixPlan>>,
+    /// Sentences that name the expectations which no run of a search has broken.
     #[serde(skip)]
-    pub(crate) held: Vec<String>,
+    pub(crate) held_expectations: Vec<String>,
+    /// Sentences that name the built-in requirements which no run of a search has broken.
+    #[serde(skip)]
+    pub(crate) held_built_in: Vec<String>,
     /// The commands that failed while the cluster was being set up.
     #[serde(skip)]
     setup: Vec<String>,
@@ -93,7 +99,7 @@ pub struct Verdict {
     pub(super) id_prefix: String,
     /// Whether [`Self::gate`] has applied the accepted findings and `--fail-on`.
     #[serde(skip)]
-    pub(super) is_gated: bool,
+    pub(crate) is_gated: bool,
 }
 
 /// When a snapshot of a real cluster was taken.
@@ -133,7 +139,9 @@ impl Verdict {
             engine_bugs: Vec::new(),
             stale: Vec::new(),
             snapshot: None,
-            held: Vec::new(),
+            fixes: None,
+            held_expectations: Vec::new(),
+            held_built_in: Vec::new(),
             setup: Vec::new(),
             errors: Vec::new(),
             is_aborted: false,
@@ -248,7 +256,8 @@ impl Verdict {
             &mut self.failed,
             &mut self.not_simulated,
             &mut self.cut_short,
-            &mut self.held,
+            &mut self.held_expectations,
+            &mut self.held_built_in,
             &mut self.setup,
             &mut self.errors,
         ];

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use super::Verdict;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::finding::{
-    Advice, FindingKind, FindingReview, FindingSeverity, RatedFinding,
+    Advice, FindingKind, FindingReview, FindingSeverity, FixPlan, RatedFinding,
 };
 use crate::state::message::Message;
 
@@ -72,7 +72,8 @@ impl RatedFinding {
         let is_rated_alike = self.kind == other.kind
             && self.fails == other.fails
             && self.is_notable() == other.is_notable()
-            && self.needs_slow_node == other.needs_slow_node;
+            && self.needs_slow_node == other.needs_slow_node
+            && self.needs_hung_manager == other.needs_hung_manager;
         if !is_rated_alike {
             return false;
         }
@@ -131,7 +132,7 @@ impl Verdict {
     }
 
     /// Returns the findings that no other one makes redundant, sorted by their subjects.
-    fn findings_without_implied(&self) -> Vec<&RatedFinding> {
+    pub(crate) fn findings_without_implied(&self) -> Vec<&RatedFinding> {
         let mut by_subject: Vec<&RatedFinding> = self.findings.iter().collect();
         by_subject.order_by(|a, b| a.subject.cmp(&b.subject));
 
@@ -177,8 +178,14 @@ impl Verdict {
 
     /// Whether the verdict fails only for what the user may well choose to live with: single points
     /// of failure, and outages of less than a minute, failed requests or duplicate tasks that have
-    /// no tested fix, are probably intended, or occurred in no random run.
+    /// no tested fix, are probably intended, or occurred in no random run. It never does beside a
+    /// mistake or a risk of staying down, even if that is only a warning.
     pub fn fails_only_for_trade_offs(&self) -> bool {
+        let mut open = self.findings.iter().filter(|it| it.accepted.is_none());
+        if open.any(|it| it.is_mistake() || it.risks_staying_down()) {
+            return false;
+        }
+
         let mut failing = self.findings.iter().filter(|it| it.fails);
         !self.passes && self.error_count() == 0 && failing.all(RatedFinding::is_trade_off)
     }
@@ -195,6 +202,20 @@ impl Verdict {
             review.change = change.cloned();
             review.rejected = rejected.to_vec();
         }
+    }
+
+    /// Records the fixes that a check advises, and notes each on its findings. An empty plan is
+    /// dropped.
+    pub(crate) fn set_fixes(&mut self, plan: FixPlan) {
+        for fix in &plan.fixes {
+            for (id, change) in fix.answers.iter().zip(&fix.changes_by_answer) {
+                self.note_trial(&|it| it.id == *id, Some(change), &[]);
+            }
+        }
+        for unfixed in &plan.unfixed {
+            self.note_trial(&|it| it.id == unfixed.id, None, &unfixed.rejected);
+        }
+        self.fixes = (plan != FixPlan::default()).then(|| Box::new(plan));
     }
 
     pub(crate) fn reviews(

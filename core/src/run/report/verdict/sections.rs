@@ -18,18 +18,23 @@ impl Verdict {
 
     /// Whether this is the verdict of a search that passes. Its report opens with what held, and
     /// with the assumptions under which it did.
-    pub(super) const fn is_passed_search(&self) -> bool {
+    const fn is_passed_search(&self) -> bool {
         self.passes && self.certainty.is_some()
     }
 
-    /// Returns the list of what held in a search that passes, followed by `assumptions`.
-    pub(super) fn held_under(&self, assumptions: Vec<ListItem>) -> Option<DocumentPart> {
-        // Like the headline, a requirement gets no tick while questions are open.
-        let rating = self.cut_short.is_empty().then_some(Rating::Good);
-        let held = self.held.iter().map(|sentence| ListItem {
-            verdict: rating,
+    /// Returns a list item for a sentence on what has held. It gets no tick while questions are
+    /// open.
+    pub(crate) fn held_item(&self, sentence: &str) -> ListItem {
+        ListItem {
+            verdict: self.cut_short.is_empty().then_some(Rating::Good),
             ..ListItem::new(sentence)
-        });
+        }
+    }
+
+    /// Returns the list of what held in a search that passes, followed by `assumptions`.
+    fn held_under(&self, assumptions: Vec<ListItem>) -> Option<DocumentPart> {
+        let sentences = self.held_expectations.iter().chain(&self.held_built_in);
+        let held = sentences.map(|sentence| self.held_item(sentence));
         let items: Vec<ListItem> = held.chain(assumptions).collect();
         (!items.is_empty()).then_some(DocumentPart::List(items))
     }

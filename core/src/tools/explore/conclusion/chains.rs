@@ -22,7 +22,7 @@ pub(crate) struct FindingOrigin {
     /// The index of the first run that had the finding.
     pub(crate) run: usize,
     /// The message that the finding has in that run.
-    observed: Message,
+    pub(crate) observed: Message,
     /// The finding as the search reports it, with the failures or operations of that run.
     pub(crate) reported: SwarmFinding,
 }
@@ -35,14 +35,7 @@ impl FindingOrigin {
 
     /// Returns the recipe of the first draw that has this finding, with the same message.
     pub(crate) fn recipe(&self, runner: &mut dyn RecipeRunner) -> Option<RunRecipe> {
-        let mut first = None;
-        runner.each_draw(self.run, &mut |_, findings, recipe| {
-            if findings.iter().any(|it| it.message == self.observed) {
-                first = Some(recipe);
-            }
-            first.is_none()
-        });
-        first
+        recipe_with_finding(runner, self.run, &self.observed)
     }
 
     /// Returns the worst finding of each kind and subject over all runs. Of equally bad ones, it
@@ -63,7 +56,7 @@ impl FindingOrigin {
                 .min_by_key(|&(run, finding)| rank(run, finding))?;
 
             let mut message = observed.message.clone();
-            if observed.needs_slow_node {
+            if observed.needs_slow_node && !observed.needs_hung_manager {
                 message = finding::with_slow_node(message);
             }
             Some(Self {
@@ -77,6 +70,22 @@ impl FindingOrigin {
         });
         origins.collect()
     }
+}
+
+/// Returns the recipe of the first draw of a run in which a finding has this message.
+pub(crate) fn recipe_with_finding(
+    runner: &mut dyn RecipeRunner,
+    run: usize,
+    observed: &Message,
+) -> Option<RunRecipe> {
+    let mut first = None;
+    runner.each_draw(run, &mut |_, findings, recipe| {
+        if findings.iter().any(|it| it.message == *observed) {
+            first = Some(recipe);
+        }
+        first.is_none()
+    });
+    first
 }
 
 /// Attaches chains of causes to the worst findings of a verdict. The runs of `runner` must be

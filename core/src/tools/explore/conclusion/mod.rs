@@ -4,35 +4,41 @@
 // A violating run is a `RunRecipe`. `reduction` shrinks it, `odds` repeats it with random seeds,
 // and `chains` plays it with a log of causes. `counterexample` presents it with the `account` that
 // `swarmlab run` would give, and `remedies` tests changes against it. `failures` and `operations`
-// choose the runs for that, and hold the results in the two released forms. `report` writes the
-// verdict of both.
+// choose the runs for that, and hold the results in the two released forms. `table` says what
+// becomes of each service, and `fix_plan` tests fixes together. `overview` writes the report of
+// both searches, and `report` lists their requirements.
 pub(crate) mod account;
 pub(crate) mod chains;
 pub(crate) mod counterexample;
 pub(crate) mod failures;
+pub(crate) mod fix_plan;
 mod listed;
 pub(crate) mod odds;
 pub(crate) mod operations;
+pub(crate) mod overview;
 pub(crate) mod reduction;
 pub(crate) mod remarks;
 pub(crate) mod remedies;
 pub(crate) mod report;
+pub(crate) mod table;
 
 use std::convert::Infallible;
 
 use serde::Serialize;
 
 use self::failures::document::document;
-use self::failures::findings::{Findings, ZONE_BOUND};
+use self::failures::findings::Findings;
+use self::fix_plan::plan_fixes;
 pub use self::listed::ListedSearch;
 use self::odds::measure_slow_node_odds;
 use self::operations::findings::SequenceFindings;
+use self::overview::SearchOverview;
 use self::report::Extent;
+use crate::base::collections::FlatMap;
 use crate::run::report::document::Document;
 use crate::run::report::finding::RatedFinding;
-use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::{OperationKind, ParsedScenario};
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::tools::explore::failures::batch::CaseBatch;
 use crate::tools::explore::failures::check::{CaseResult, Check};
@@ -62,6 +68,18 @@ pub trait ReportRequest {
 
     /// Whether remedies are tested.
     fn tries_remedies(&self) -> bool;
+
+    /// Whether each remedy is tested alone, as the `remedies` of the JSON have them. This only
+    /// counts if remedies are tested.
+    fn tests_fixes_alone(&self) -> bool {
+        true
+    }
+
+    /// Whether the fixes that a report lists are tested together. This only counts if remedies are
+    /// tested.
+    fn tests_fixes_together(&self) -> bool {
+        false
+    }
 
     /// Called before each run that tests a remedy, with the numbers of finished and known runs.
     /// False stops the test.
@@ -101,6 +119,12 @@ pub trait SearchReport: Serialize {
 
     /// Returns the report. `file` is the path of the scenario.
     fn to_document(&self, file: &str, extent: Extent) -> Document;
+
+    /// Returns the report of `swarmlab check`, which opens with its answer. `run_command` is the
+    /// `swarmlab run` that plays the checked input. The report adds an `--if` to it.
+    fn to_overview(&self, file: &str, extent: Extent, _run_command: Option<&str>) -> Document {
+        self.to_document(file, extent)
+    }
 
     /// Returns the lines of the short report that say what the search tried.
     fn scope(&self) -> String;
@@ -203,6 +227,9 @@ impl PlayedSearch for Check {
     }
 
     fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
+        if let Some(table) = &mut findings.table {
+            table.mark_one_offs(&findings.verdict);
+        }
         findings.measure_odds(request.extent());
         let mut runner = CaseRunner::new(&findings.check, CheckPlayer::default(), None);
         measure_slow_node_odds(&mut findings.verdict, &findings.origins, &mut runner);
@@ -211,8 +238,16 @@ impl PlayedSearch for Check {
         if shows_causes(&findings.verdict, request.extent()) {
             findings.explain();
         }
-        if request.tries_remedies() {
+        if !request.tries_remedies() {
+            return;
+        }
+        if request.tests_fixes_alone() {
             findings.add_remedies(request);
+        }
+        if request.tests_fixes_together()
+            && let Some(plan) = plan_fixes(findings, request)
+        {
+            findings.verdict.set_fixes(plan);
         }
     }
 }
@@ -270,33 +305,18 @@ impl PlayedSearch for SequenceBatch {
         if shows_causes(&findings.verdict, request.extent()) {
             self.explain(findings);
         }
-        if request.tries_remedies() {
+        if request.tries_remedies() && request.tests_fixes_alone() {
             self.add_remedies(findings, request);
         }
-    }
-}
-
-/// Returns the line of the short report about a failed step. The verdict omits the hints of such
-/// steps, and omits the steps that only the cluster refuses.
-fn describe_failed_step(problem: &Problem) -> Option<String> {
-    if !matches!(problem, Problem::Line(_) | Problem::Fault(_)) {
-        return None;
-    }
-    match problem.severity() {
-        ProblemSeverity::Error => Some(format!("Hint: {}", problem.remedy()?)),
-        // The verdict names a step that no file has.
-        _ if problem.line() == Some(0) => None,
-        _ => Some(format!("Even without a failure, a step fails in {problem}")),
+        if request.tries_remedies() && request.tests_fixes_together() {
+            self.add_fix_plan(findings, request);
+        }
     }
 }
 
 impl SearchReport for Findings {
     fn scope(&self) -> String {
-        let mut lines: Vec<String> = self
-            .problems
-            .iter()
-            .filter_map(describe_failed_step)
-            .collect();
+        let mut lines = self.failed_steps();
         if self.hold() {
             lines.push(self.bounds());
         }
@@ -311,12 +331,18 @@ impl SearchReport for Findings {
         document(self, file, extent)
     }
 
+    fn to_overview(&self, file: &str, extent: Extent, run_command: Option<&str>) -> Document {
+        self.report(file, extent, run_command)
+    }
+
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
         self.promises
             .iter()
             .enumerate()
             .filter_map(|(index, finding)| {
-                let scenario = self.kept(index, self.reported_failure_set(index))?;
+                let scenario = self
+                    .kept(index, self.reported_failure_set(index))
+                    .or_else(|| self.reboot_breaking(index))?;
                 Some((finding.promise.to_string(), scenario))
             })
             .collect()
@@ -325,18 +351,7 @@ impl SearchReport for Findings {
 
 impl SearchReport for SequenceFindings {
     fn scope(&self) -> String {
-        let has_zone_outage = self
-            .operations
-            .iter()
-            .any(|it| it.kind == OperationKind::Outage && it.subject.contains('='));
-
-        let mut text = self.covered();
-        if self.verdict.passes && has_zone_outage {
-            text += ZONE_BOUND;
-        }
-        text += self.untried_failures();
-
-        let mut lines = vec![text];
+        let mut lines = vec![self.covered_with_zones() + self.untried_failures()];
         lines.extend(self.tried_and_left_out());
         lines.join("\n")
     }
@@ -347,6 +362,19 @@ impl SearchReport for SequenceFindings {
 
     fn to_document(&self, file: &str, extent: Extent) -> Document {
         self.document(file, extent)
+    }
+
+    fn to_overview(&self, file: &str, extent: Extent, _: Option<&str>) -> Document {
+        let overview = SearchOverview {
+            verdict: &self.verdict,
+            table: None,
+            failed_steps: Vec::new(),
+            worst_failures: FlatMap::new(),
+            scope: self.covered_with_zones(),
+            scope_notes: self.scope_notes(),
+            run_command: None,
+        };
+        overview.document(self.document(file, extent), extent)
     }
 
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {

@@ -62,7 +62,9 @@ pub(crate) fn measure_slow_node_odds(
         return;
     }
 
-    let with_slow_node = origins.iter().filter(|it| it.reported.needs_slow_node);
+    let with_slow_node = origins
+        .iter()
+        .filter(|it| it.reported.needs_slow_node && !it.reported.needs_hung_manager);
     let mut repeated_runs = FlatSet::new();
     for first in with_slow_node.clone() {
         // The findings of one run share its repetitions.

@@ -1,12 +1,15 @@
 //! Tests remedies for the findings of either search: replays the counterexample with a change, and
 //! then searches again.
 
-use std::cell::LazyCell;
+use std::cell::OnceCell;
 
 use super::report::Extent;
+use super::table::ServiceTable;
 use super::{ListedSearch, ReportRequest, ReviewedInput};
 use crate::base::time::{SECOND, SimTime};
-use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SwarmObserver};
+use crate::run::report::finding::{
+    Advice, FindingKind, FixPlan, PlannedFix, RatedFinding, SwarmObserver, UnfixedFinding,
+};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::verdict::ranking::WORST_COUNT;
 use crate::run::scenario::{ParsedScenario, Step, When};
@@ -44,15 +47,20 @@ pub(crate) trait RemedySearch: Sync {
     /// Returns a scenario that repeats a finding. `index` is that of the finding's requirement.
     fn reproduction(&self, finding: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario>;
 
-    /// Repeats the search, with all of its options, on a scenario that has a change. Stops as soon
-    /// as `requirement` breaks.
+    /// Repeats the search, with all of its options, on a scenario that has some `changes`. Stops as
+    /// soon as one of the `watched` requirements breaks.
     fn search_again(
         &self,
         scenario: &ParsedScenario,
-        change: &RemedyChange,
-        requirement: Option<&Requirement>,
+        changes: &[&RemedyChange],
+        watched: &[&Requirement],
         should_continue: GoOn<'_>,
-    ) -> Result<(Verdict, Option<Coverage>), TrialFailure>;
+    ) -> Result<RepeatedSearch, StoppedSearch>;
+
+    /// Returns what the search has found to become of each service, if it tells that.
+    fn table(&self) -> Option<&ServiceTable> {
+        None
+    }
 
     /// Returns the broken requirement for which `finding` is the main finding, the one that carries
     /// its ID.
@@ -60,6 +68,27 @@ pub(crate) trait RemedySearch: Sync {
         self.broken()
             .into_iter()
             .find(|(_, monitored)| monitored.requirement.is_reported_as(finding))
+    }
+}
+
+/// The result of a search whose scenario has the changes under test.
+pub(crate) struct RepeatedSearch {
+    pub(crate) verdict: Verdict,
+    pub(crate) table: Option<ServiceTable>,
+    /// The sequences that a search with `--depth` has covered.
+    pub(crate) coverage: Option<Coverage>,
+}
+
+/// Why a search with changes has ended without a result.
+pub(crate) struct StoppedSearch {
+    /// The position among the watched requirements of one that still breaks.
+    pub(crate) broken: Option<usize>,
+    pub(crate) why: TrialFailure,
+}
+
+impl From<TrialFailure> for StoppedSearch {
+    fn from(why: TrialFailure) -> Self {
+        Self { broken: None, why }
     }
 }
 
@@ -81,9 +110,43 @@ impl FindingTrials {
     }
 }
 
-/// Tests remedies for the findings that a report explains. Those are the worst ones of the reviewed
-/// input. A report with details goes on with the broken requirements, as far as `--runs` has room
-/// for a search for each.
+/// Returns the plan of fixes that were each tested alone.
+pub(crate) fn separate_fixes(tested: &[FindingTrials]) -> FixPlan {
+    let mut plan = FixPlan::default();
+    for FindingTrials {
+        finding, trials, ..
+    } in tested
+    {
+        let id = finding.id.clone();
+        let Some((change, advice)) = &trials.found else {
+            let rejected = trials.rejected.clone();
+            plan.unfixed.push(UnfixedFinding { id, rejected });
+            continue;
+        };
+
+        match plan
+            .fixes
+            .iter_mut()
+            .find(|it| it.change.what == advice.what)
+        {
+            Some(same) => same.answers.push(id),
+            None => plan.fixes.push(PlannedFix {
+                changes_by_answer: Vec::new(),
+                service: change.service().map(str::to_owned),
+                answers: vec![id],
+                also_removes: Vec::new(),
+                change: advice.clone(),
+                caveats: advice.caveats(),
+                group: plan.fixes.len(),
+            }),
+        }
+    }
+    plan
+}
+
+/// Tests remedies one by one for the findings that a report explains. Those are the worst ones of
+/// the reviewed input. A report with details goes on with the broken requirements, as far as
+/// `--runs` has room for a search for each.
 pub(crate) fn try_remedies(
     search: &impl RemedySearch,
     request: &impl ReportRequest,
@@ -136,92 +199,149 @@ fn add_broken_requirements(
 pub(crate) fn try_changes<'n>(
     search: &'n impl RemedySearch,
     input: &dyn RemedyInput,
-    mut need: RemedyNeed<'n>,
+    need: RemedyNeed<'n>,
     should_continue: GoOn<'_>,
 ) -> Option<FindingTrials> {
-    let finding = need.finding;
-    let (requirement_index, monitored) = search.reported_as(finding).unzip();
-    // An expectation that always fails is a mistake in the scenario, which `swarmlab run` explains.
-    if finding.kind == FindingKind::Expected
-        && requirement_index.is_some_and(|it| search.is_always_violated(it))
-    {
-        return None;
-    }
-
     let (scenario, budget) = search.subject()?;
     let cluster = SearchedCluster::new(scenario, budget)?;
-    let settled = &cluster.settled;
-    need.claim = monitored.and_then(MonitoredRequirement::claim);
-    search.add_cause(&mut need, requirement_index, settled.swarm());
-
-    // Reducing a counterexample can take longer than the search, and there may be no change to
-    // test.
-    let counterexample = LazyCell::new(|| search.reproduction(finding, requirement_index));
-    let unchanged = TrialCluster {
-        input,
-        scenario,
-        settled,
-        before: settled.swarm(),
-        verdict: search.verdict(),
-    };
+    let searched = SearchedNeed::new(search, need, &cluster)?;
+    let unchanged = cluster.unchanged(input, search.verdict());
 
     // Each change has to pass three tests: the counterexample, an update and drains on the settled
     // cluster, and a whole new search. The trials end with the first change that helps, so the
     // last search is the one with that change.
     let mut last_coverage = None;
-    let trials = unchanged.try_changes(&need, &mut |change, try_update_and_drains| {
-        if let Some(counterexample) = &*counterexample {
-            cluster.replay(counterexample, change, input, finding)?;
-        }
+    let trials = unchanged.try_changes(&searched.need, &mut |change, try_update_and_drains| {
+        searched.replay(search, &cluster, change, input)?;
 
-        let changed = input
-            .changed(scenario, change)
-            .ok_or(TrialFailure::Rejected)?;
-        let changed_cluster = SettledCluster::of(&changed, &cluster.options)
-            .or(Err(TrialFailure::Rejected))?
-            .simulation;
-        try_update_and_drains(&changed_cluster)?;
+        let changed = cluster.with_changes(input, &[change])?;
+        try_update_and_drains(&changed.settled)?;
 
-        let requirement = monitored.map(|it| &it.requirement);
-        let (mut verdict, coverage) =
-            search.search_again(&changed, change, requirement, should_continue)?;
-        last_coverage = coverage;
-        // Add the findings that the user's command has beyond those of the search.
-        input.complete(&mut verdict, &changed, &changed_cluster);
-        Ok(verdict)
+        let watched = searched.requirement.as_slice();
+        let repeated = changed
+            .search(search, &[change], watched, should_continue)
+            .map_err(|stopped| stopped.why)?;
+        last_coverage = repeated.coverage;
+        Ok(repeated.verdict)
     });
 
     Some(FindingTrials {
-        finding: finding.clone(),
-        requirement: requirement_index,
+        finding: searched.need.finding.clone(),
+        requirement: searched.requirement_index,
         trials,
         coverage: last_coverage,
-        idle_at: next_second(settled),
+        idle_at: next_second(&cluster.settled),
     })
 }
 
-/// Plays a search whose scenario has the change under test, and returns its findings.
+/// A finding that needs a remedy, with what a search knows of its cause.
+pub(super) struct SearchedNeed<'n> {
+    pub(super) need: RemedyNeed<'n>,
+    /// The requirement that holds once the finding is gone.
+    pub(super) requirement: Option<&'n Requirement>,
+    requirement_index: Option<usize>,
+    /// Reducing a counterexample can take longer than the search, so it waits for a change to test.
+    counterexample: OnceCell<Option<ParsedScenario>>,
+}
+
+impl<'n> SearchedNeed<'n> {
+    /// Returns None for an expectation that always fails. That is a mistake in the scenario, which
+    /// `swarmlab run` explains.
+    pub(super) fn new(
+        search: &'n impl RemedySearch,
+        mut need: RemedyNeed<'n>,
+        cluster: &SearchedCluster<'_>,
+    ) -> Option<Self> {
+        let (requirement_index, monitored) = search.reported_as(need.finding).unzip();
+        if need.finding.kind == FindingKind::Expected
+            && requirement_index.is_some_and(|it| search.is_always_violated(it))
+        {
+            return None;
+        }
+
+        need.claim = monitored.and_then(MonitoredRequirement::claim);
+        search.add_cause(&mut need, requirement_index, cluster.settled.swarm());
+        Some(Self {
+            need,
+            requirement: monitored.map(|it| &it.requirement),
+            requirement_index,
+            counterexample: OnceCell::new(),
+        })
+    }
+
+    /// Rejects a change with which the counterexample still has the finding.
+    pub(super) fn replay(
+        &self,
+        search: &impl RemedySearch,
+        cluster: &SearchedCluster<'_>,
+        change: &RemedyChange,
+        input: &dyn RemedyInput,
+    ) -> Result<(), TrialFailure> {
+        let finding = self.need.finding;
+        let counterexample = self
+            .counterexample
+            .get_or_init(|| search.reproduction(finding, self.requirement_index));
+        match counterexample {
+            Some(counterexample) => cluster.replay(counterexample, change, input, finding),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The scenario of a search with some changes, and its cluster once that has settled.
+pub(super) struct ChangedCluster<'i> {
+    input: &'i dyn RemedyInput,
+    scenario: ParsedScenario,
+    pub(super) settled: Simulation,
+}
+
+impl ChangedCluster<'_> {
+    /// Repeats the search, and adds the findings that the user's command has beyond its own.
+    pub(super) fn search(
+        &self,
+        search: &impl RemedySearch,
+        changes: &[&RemedyChange],
+        watched: &[&Requirement],
+        should_continue: GoOn<'_>,
+    ) -> Result<RepeatedSearch, StoppedSearch> {
+        let mut repeated =
+            search.search_again(&self.scenario, changes, watched, should_continue)?;
+        self.input
+            .complete(&mut repeated.verdict, &self.scenario, &self.settled);
+        Ok(repeated)
+    }
+}
+
+/// Plays a search whose scenario has the changes under test, and returns its findings.
 ///
-/// Fails as soon as the requirement with the index `requirement` breaks. `rejection` makes that
-/// error from the number of the turn or the run that broke it.
+/// `watched` has the index of each watched requirement, if the search still has it. The search
+/// stops as soon as one breaks, and `rejection` says why from the number of that turn or run.
 pub(crate) fn play_trial<S: ListedSearch>(
     mut search: S,
-    requirement: Option<usize>,
+    watched: &[Option<usize>],
     should_continue: GoOn<'_>,
     rejection: fn(&S, usize) -> TrialFailure,
-) -> Result<S::Findings, TrialFailure> {
+) -> Result<S::Findings, StoppedSearch> {
     let mut player = S::Player::default();
+    let stop_if = |search: &S, number: usize, breaks: &dyn Fn(usize) -> bool| match watched
+        .iter()
+        .position(|it| it.is_some_and(breaks))
+    {
+        None => Ok(()),
+        broken => Err(StoppedSearch {
+            broken,
+            why: rejection(search, number),
+        }),
+    };
 
     // Play the turns from which the search learns which runs it needs.
     while let Some(level) = search.level() {
         let mut turns = Vec::new();
         for number in level.clone() {
             let turn = search.play_level(&mut player, number);
-            if requirement.is_some_and(|index| S::turn_breaks(&turn, index)) {
-                return Err(rejection(&search, number));
-            }
+            stop_if(&search, number, &|index| S::turn_breaks(&turn, index))?;
             if !should_continue(number, level.end) {
-                return Err(TrialFailure::Untried);
+                return Err(TrialFailure::Untried.into());
             }
             turns.push(turn);
         }
@@ -234,15 +354,27 @@ pub(crate) fn play_trial<S: ListedSearch>(
         let result = search
             .play(&mut player, number, None)
             .or(Err(TrialFailure::Rejected))?;
-        if S::broken(&result).any(|index| Some(index) == requirement) {
-            return Err(rejection(&search, number));
-        }
+        stop_if(&search, number, &|index| {
+            S::broken(&result).any(|it| it == index)
+        })?;
         if !should_continue(number, search.run_count()) {
-            return Err(TrialFailure::Untried);
+            return Err(TrialFailure::Untried.into());
         }
         results.push(result);
     }
     Ok(search.evaluate(&results, Extent::BRIEF))
+}
+
+/// Returns the index of each of the `watched` requirements among those of a changed scenario.
+pub(crate) fn indexes_of(
+    watched: &[&Requirement],
+    requirements: &[MonitoredRequirement],
+) -> Vec<Option<usize>> {
+    let index_of = |wanted: &&Requirement| {
+        let mut candidates = requirements.iter();
+        candidates.position(|it| it.requirement == **wanted)
+    };
+    watched.iter().map(index_of).collect()
 }
 
 /// Returns a copy of `counterexample` in which the steps from `first_step` on, and the end, come
@@ -268,7 +400,7 @@ fn postpone(
 }
 
 /// The scenario of a search, with its cluster after all steps have run and the swarm has settled.
-struct SearchedCluster<'s> {
+pub(super) struct SearchedCluster<'s> {
     scenario: &'s ParsedScenario,
     options: RunOptions,
     settled: Simulation,
@@ -277,7 +409,7 @@ struct SearchedCluster<'s> {
 impl<'s> SearchedCluster<'s> {
     /// Returns None if the set-up alone exceeds the budget. Every run would then use the whole
     /// budget and decide nothing.
-    fn new(scenario: &'s ParsedScenario, budget: Budget) -> Option<Self> {
+    pub(super) fn new(scenario: &'s ParsedScenario, budget: Budget) -> Option<Self> {
         let options = RunOptions {
             untraced: true,
             forget_past: true,
@@ -287,6 +419,40 @@ impl<'s> SearchedCluster<'s> {
         (!settled.is_over_budget()).then_some(Self {
             scenario,
             options,
+            settled,
+        })
+    }
+
+    /// Returns the cluster against which changes are compared. `verdict` is that of the search.
+    pub(super) fn unchanged<'c>(
+        &'c self,
+        input: &'c dyn RemedyInput,
+        verdict: &'c Verdict,
+    ) -> TrialCluster<'c> {
+        TrialCluster {
+            input,
+            scenario: self.scenario,
+            settled: &self.settled,
+            before: self.settled.swarm(),
+            verdict,
+        }
+    }
+
+    /// Makes changes to the input, and lets the cluster settle.
+    pub(super) fn with_changes<'i>(
+        &self,
+        input: &'i dyn RemedyInput,
+        changes: &[&RemedyChange],
+    ) -> Result<ChangedCluster<'i>, TrialFailure> {
+        let scenario = input
+            .with_changes(self.scenario, changes)
+            .ok_or(TrialFailure::Rejected)?;
+        let settled = SettledCluster::of(&scenario, &self.options)
+            .or(Err(TrialFailure::Rejected))?
+            .simulation;
+        Ok(ChangedCluster {
+            input,
+            scenario,
             settled,
         })
     }

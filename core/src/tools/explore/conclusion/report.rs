@@ -1,6 +1,7 @@
-//! Turns a [`SearchSummary`] into the report of `check`, with or without `--depth`: findings,
-//! coverage, headline and test cases.
+//! Lists the requirements of a search with their results: as the test cases of any report, and as
+//! the list of counterexamples that a search for sequences has.
 
+use super::overview::push_list;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
 };
@@ -50,7 +51,7 @@ pub(crate) struct RequirementResult<'r> {
     pub(crate) details: Vec<String>,
 }
 
-/// The results of `check`, in a form that is the same with and without `--depth`.
+/// The results of a search for sequences, requirement by requirement.
 pub(crate) struct SearchSummary<'r> {
     pub(crate) title: String,
     pub(crate) verdict: &'r Verdict,
@@ -59,9 +60,6 @@ pub(crate) struct SearchSummary<'r> {
     /// What is wrong without any failure or operation.
     pub(crate) problems: Vec<ListItem>,
     pub(crate) violations: Vec<ListItem>,
-    /// The chains of causes and the remedies, unless they stand with their violations.
-    pub(crate) causes: Vec<ListItem>,
-    pub(crate) remedies: Vec<ListItem>,
     /// The paragraphs that say what the search has tried.
     pub(crate) scope: Vec<String>,
 }
@@ -80,17 +78,6 @@ pub(crate) fn rare_item(titles: &[String]) -> Option<ListItem> {
             format!("Rare ties and timings also break {}", listed(titles)),
         )
     })
-}
-
-/// Adds a list with its heading, unless the list is empty.
-fn push_list(parts: &mut Vec<DocumentPart>, heading: Option<&str>, items: Vec<ListItem>) {
-    if items.is_empty() {
-        return;
-    }
-    if let Some(heading) = heading {
-        parts.push(DocumentPart::Heading(heading.to_owned()));
-    }
-    parts.push(DocumentPart::List(items));
 }
 
 fn test_case(name: &str, verdict: Rating, text: &str) -> TestCase {
@@ -157,7 +144,7 @@ impl SearchSummary<'_> {
     /// Returns the report. `file` is the path of the scenario.
     pub(crate) fn document(self, file: &str, extent: Extent) -> Document {
         let headline = self.headline();
-        let cases = self.cases(file);
+        let cases = test_cases(&self.requirements, self.verdict, self.is_interrupted, file);
         let is_listed = |finding: &RatedFinding| {
             let mut broken = self.requirements.iter().filter(|it| it.is_broken());
             is_problem(finding) || broken.any(|it| it.requirement.is_violated_by(finding))
@@ -166,13 +153,7 @@ impl SearchSummary<'_> {
         let mut parts = Vec::new();
         push_list(&mut parts, None, self.problems);
         push_list(&mut parts, None, self.violations);
-        if extent.has_details {
-            push_list(&mut parts, Some("Causes in the worst runs"), self.causes);
-        }
         parts.extend(self.verdict.other_findings(is_listed, extent.has_details));
-        if extent.has_details {
-            push_list(&mut parts, Some("What helps"), self.remedies);
-        }
         parts.extend(self.scope.into_iter().map(DocumentPart::Paragraph));
 
         // The verdict adds its limits and assumptions, and lowers the rating if the check fails.
@@ -259,31 +240,35 @@ impl SearchSummary<'_> {
         }
         line
     }
+}
 
-    /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for
-    /// what it has tried.
-    fn cases(&self, file: &str) -> Vec<TestCase> {
-        let mut cases: Vec<TestCase> = self
-            .requirements
-            .iter()
-            .map(|result| result.to_test_case(file, self.verdict))
-            .collect();
+/// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for what
+/// it has tried. `file` is the path of the scenario.
+pub(crate) fn test_cases(
+    requirements: &[RequirementResult<'_>],
+    verdict: &Verdict,
+    is_interrupted: bool,
+    file: &str,
+) -> Vec<TestCase> {
+    let mut cases: Vec<TestCase> = requirements
+        .iter()
+        .map(|result| result.to_test_case(file, verdict))
+        .collect();
 
-        if self.is_interrupted {
-            cases.push(test_case(
-                "the search is complete",
-                Rating::Bad,
-                "it was interrupted",
-            ));
-        }
-        if let Some(certainty) = self.verdict.certainty {
-            cases.push(if certainty.kind == CertaintyKind::NotDecided {
-                test_case("What holds is not decided", Rating::Bad, "")
-            } else {
-                let name = format!("The search played {}", certainty.played());
-                test_case(&name, Rating::Good, "")
-            });
-        }
-        cases
+    if is_interrupted {
+        cases.push(test_case(
+            "the search is complete",
+            Rating::Bad,
+            "it was interrupted",
+        ));
     }
+    if let Some(certainty) = verdict.certainty {
+        cases.push(if certainty.kind == CertaintyKind::NotDecided {
+            test_case("What holds is not decided", Rating::Bad, "")
+        } else {
+            let name = format!("The search played {}", certainty.played());
+            test_case(&name, Rating::Good, "")
+        });
+    }
+    cases
 }

@@ -9,6 +9,7 @@ use super::cases::CaseList;
 use super::check::{CaseDraws, CaseResult, Check, Search, Violations};
 use super::player::{CaseProgress, CheckPlayer};
 use super::random_runs::{BLOCK_RUN_COUNT, RandomBlock};
+use super::reboots::RebootRule;
 use crate::base::collections::BTreeSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::mask::ValueMask;
@@ -224,6 +225,11 @@ impl CaseBatch {
         if is_listed {
             self.list(&|_, _| true);
         }
+    }
+
+    /// See [`Check::set_reboots`]. It changes neither the runs nor the ID of the batch.
+    pub const fn set_reboots(&mut self, rule: RebootRule) {
+        self.check.set_reboots(rule);
     }
 
     /// Returns the prepared check whose cases this batch runs.

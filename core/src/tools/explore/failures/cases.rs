@@ -162,7 +162,10 @@ fn describe_spared(subjects: FlatSet<&str>, spared_count: usize, moment_count: u
 }
 
 /// Returns the nodes on which the scenario runs a command during a period.
-fn nodes_with_commands(scenario: &Scenario, period: RangeInclusive<SimTime>) -> FlatSet<&String> {
+pub(super) fn nodes_with_commands(
+    scenario: &Scenario,
+    period: RangeInclusive<SimTime>,
+) -> FlatSet<&String> {
     let nodes = scenario.steps.iter().filter_map(|step| match &step.action {
         Action::Run { on, .. } if period.contains(&step.at) => Some(on),
         _ => None,

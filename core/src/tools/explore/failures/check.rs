@@ -13,6 +13,7 @@ use super::client_groups::ClientGroups;
 use super::clients::{self, GeneratedClients};
 use super::lanes::CaseLanes;
 use super::player::CheckPlayer;
+use super::reboots::RebootRule;
 use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
@@ -31,9 +32,10 @@ use crate::tools::explore::requirements::requirement::{
     Cost, MonitoredRequirement, Requirement, expectations, first_monitored_at, requirements,
 };
 use crate::tools::explore::requirements::restart_loops::RestartLoops;
+use crate::tools::explore::requirements::slow_nodes::SlowNodes;
 use crate::tools::explore::requirements::unrelated::Unrelated;
 use crate::tools::explore::requirements::{as_written, rating};
-use crate::tools::explore::requirements::{network_waits, slow_nodes, symmetry};
+use crate::tools::explore::requirements::{network_waits, symmetry};
 use crate::tools::explore::scheduler::{draws, listing};
 
 /// The faults to try, and the limits of the search.
@@ -82,6 +84,7 @@ pub struct Check {
     pub(crate) user_scenario: ParsedScenario,
     /// The faults to try, and the limits of the search.
     pub(crate) search: Search,
+    pub(crate) reboots: RebootRule,
     /// The state for enumerating ties and timings. None if the seeds decide them instead.
     pub(crate) draws: Option<CaseLanes>,
     pub(crate) requirements: Vec<MonitoredRequirement>,
@@ -424,6 +427,7 @@ impl Check {
             options: case_options(options, &user_scenario, search),
             user_scenario,
             search: search.clone(),
+            reboots: RebootRule::Skip,
             list,
             requirements,
             unrelated,
@@ -494,9 +498,15 @@ impl Check {
     }
 
     fn without_case(&self) -> impl Iterator<Item = &MonitoredRequirement> {
-        self.requirements.iter().filter(|monitored| {
+        // Reboots that only warn cannot fail a requirement, so they are no test of it.
+        let reboot_moments = match self.reboots {
+            RebootRule::Fail => self.reboot_moments(),
+            RebootRule::Skip | RebootRule::Warn => Vec::new(),
+        };
+        self.requirements.iter().filter(move |monitored| {
             self.search.fault_count_max > 0
                 && !self.cases.iter().any(|case| monitored.is_tested_by(case))
+                && !reboot_moments.iter().any(|&at| monitored.applies_at(at))
         })
     }
 
@@ -618,8 +628,16 @@ impl Check {
     /// Returns the scenario's fixed end, if it has one, postponed as needed to leave time for
     /// recovery from the faults.
     fn until(&self, case: &Case) -> Option<SimTime> {
+        self.until_after(case.faults.iter().map(|fault| fault.until_ns))
+    }
+
+    /// Like [`Self::until`], for failures that end at the times of `repairs`.
+    pub(super) fn until_after(
+        &self,
+        repairs: impl IntoIterator<Item = SimTime>,
+    ) -> Option<SimTime> {
         let until = self.options.until.or(self.scenario.until)?;
-        let recoveries = case.faults.iter().map(|fault| fault.until_ns + RECOVERY_NS);
+        let recoveries = repairs.into_iter().map(|at| at + RECOVERY_NS);
         Some(recoveries.fold(until, SimTime::max))
     }
 
@@ -676,7 +694,16 @@ impl Check {
     pub(crate) fn finish(&self, run: &mut Simulation, case: &Case) -> End {
         let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
         steps.order_by_key(|step| step.at);
-        let until = self.until(case);
+        self.finish_with(run, steps, self.until(case))
+    }
+
+    /// Adds the steps of a failure, and runs to the end.
+    pub(super) fn finish_with(
+        &self,
+        run: &mut Simulation,
+        steps: Vec<Step>,
+        until: Option<SimTime>,
+    ) -> End {
         run.add_steps(steps, until);
 
         if let Some(restart_loops) = &self.restart_loops {
@@ -699,10 +726,11 @@ fn moments_of(faults: &[TimedFault]) -> Vec<SimTime> {
 
 /// The requirements that the run of a case violates.
 pub(crate) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
+    let slow_nodes = SlowNodes::of(run, &case.faults);
     let mut violations = Vec::new();
     for (number, monitored) in check.requirements.iter().enumerate() {
         let requirement = &monitored.requirement;
-        if !monitored.counts_case(case) || slow_nodes::exempts_requirement(requirement, run) {
+        if !monitored.counts_case(case) || slow_nodes.exempt(requirement) {
             continue;
         }
 

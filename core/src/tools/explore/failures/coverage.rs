@@ -1,6 +1,7 @@
 //! Decides whether the directed runs of a check have tried every choice, or a sample.
 
 use super::check::{CaseResult, Check};
+use super::reboots::RebootRule;
 use crate::base::time::SimTime;
 use crate::run::report::certainty::grouped;
 use crate::run::report::verdict::Certainty;
@@ -54,6 +55,11 @@ impl Check {
         (0..self.requirements.len()).any(|it| self.has_later_step(it) || self.lacks_moments(it))
     }
 
+    /// Whether reboots can break a requirement. They only get random runs.
+    fn samples_reboots(&self) -> bool {
+        self.reboots == RebootRule::Fail
+    }
+
     /// Whether the check has every failure at the chosen moments.
     fn has_all_failures(&self) -> bool {
         let tried_count = self.cases.iter().filter(|it| it.faults.len() == 1).count();
@@ -83,7 +89,8 @@ impl Check {
         let has_every_choice = self.has_all_cases()
             && !self.lacks_choices()
             && !tally.is_sample
-            && !self.has_untried_moments();
+            && !self.has_untried_moments()
+            && !self.samples_reboots();
 
         Certainty::new(
             has_every_choice,
@@ -146,6 +153,7 @@ impl Check {
             .is_some_and(symmetry::depends_on_unenumerable_randomness);
         let is_exhaustive = self.has_all_cases()
             && !depends_on_seed
+            && !self.samples_reboots()
             && draws
                 .clone()
                 .all(|of_case| of_case.is_some_and(|it| it.is_whole));

@@ -372,6 +372,7 @@ impl Check {
         let draws = self.draws.as_ref();
         let asked = draws.and_then(|it| it.random.budget.asked);
         let mut check = Self::begin(scenario, &options, &self.search, CaseList::Current, asked)?;
+        check.reboots = self.reboots;
 
         if let Some(draws) = draws
             && draws.finish_count.is_some()

@@ -10,7 +10,8 @@ use crate::run::simulation::{End, Simulation};
 use crate::state::chance::Tape;
 use crate::tools::explore::requirements::fault::{Case, TimedFault};
 use crate::tools::explore::requirements::requirement::Cost;
-use crate::tools::explore::requirements::{coverage, rating, slow_nodes};
+use crate::tools::explore::requirements::slow_nodes::SlowNodes;
+use crate::tools::explore::requirements::{coverage, rating};
 use crate::tools::explore::scheduler::draws::DrawQueue;
 use crate::tools::explore::scheduler::recipe::{RecipeDraw, RunRecipe};
 use crate::tools::explore::scheduler::rounds::LaneNeed;
@@ -61,11 +62,11 @@ pub(crate) enum CaseDraw {
 /// A finished run of a case.
 pub(crate) struct CaseRun<'c> {
     pub(crate) run: Simulation,
-    end: End,
+    pub(super) end: End,
     /// The seed and the faults of the run. Those of a random run differ from those of its case.
-    case: &'c Case,
-    draw: CaseDraw,
-    excused: &'c [usize],
+    pub(super) case: &'c Case,
+    pub(super) draw: CaseDraw,
+    pub(super) excused: &'c [usize],
 }
 
 /// Receives each finished run of a case. Returns true to get the next one.
@@ -110,8 +111,8 @@ impl CaseRun<'_> {
             return Vec::new();
         };
         let observer = SwarmObserver::of(&self.run).after_waiting(self.end == End::Overtime);
-        let mut findings =
-            slow_nodes::marked(rating::beyond(baseline, observer.findings()), &self.run);
+        let mut findings = SlowNodes::of(&self.run, &self.case.faults)
+            .marked(rating::beyond(baseline, observer.findings()));
 
         for &index in self.excused {
             let excused = &check.requirements[index].requirement;
@@ -343,6 +344,17 @@ impl Check {
         })
     }
 
+    /// Returns the requirements that `run` goes on to miss even without faults, only because of the
+    /// ties and timing of its seed. The user's own expectations are never excused.
+    pub(super) fn excused_from(&self, run: &Simulation, seed: u64) -> Vec<usize> {
+        if self.search.only_expected {
+            return Vec::new();
+        }
+        let mut ended = run.fork();
+        self.finish(&mut ended, &Case::without_faults(seed));
+        self.excused_requirements(&ended)
+    }
+
     /// Returns the number of directed runs that a case gets.
     fn draw_count(&self, case: &Case) -> usize {
         self.draws
@@ -557,16 +569,9 @@ impl CheckPlayer {
     ) -> bool {
         let point = self.branch_point(check, RecipeDraw::Random, case.seed, from);
 
-        // Find out once which requirements this seed misses even without faults, only because of
-        // its ties and timing. The user's own expectations are never excused.
-        let excused = point.excused.get_or_insert_with(|| {
-            if check.search.only_expected {
-                return Vec::new();
-            }
-            let mut ended = point.run.fork();
-            check.finish(&mut ended, &Case::without_faults(case.seed));
-            check.excused_requirements(&ended)
-        });
+        let excused = point
+            .excused
+            .get_or_insert_with(|| check.excused_from(&point.run, case.seed));
 
         let (run, end) = check.finish_fork(case, &|| {
             let mut run = point.run.fork();

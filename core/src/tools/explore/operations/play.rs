@@ -13,8 +13,9 @@ use crate::run::simulation::{PeakValues, ToleranceDoubt};
 use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
+use crate::tools::explore::requirements::slow_nodes::SlowNodes;
 use crate::tools::explore::requirements::unrelated::PlacementDigests;
-use crate::tools::explore::requirements::{coverage, rating, slow_nodes};
+use crate::tools::explore::requirements::{coverage, rating};
 use crate::tools::explore::scheduler::draws::{DrawQueue, REPEAT_COUNT};
 use crate::tools::explore::scheduler::recipe::{RecipeDraw, RunRecipe};
 use crate::tools::explore::scheduler::rounds::LaneNeed;
@@ -474,6 +475,7 @@ impl SearchSpace {
                 observed.message = finding::after(observed.message.clone(), cause.clone());
             }
         }
-        Some(slow_nodes::marked(findings, &branch.run))
+        let injected = branch.faults.iter().map(|it| &it.fault);
+        Some(SlowNodes::of(&branch.run, injected).marked(findings))
     }
 }

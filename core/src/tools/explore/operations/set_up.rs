@@ -24,7 +24,9 @@ use crate::tools::explore::requirements::requirement::{
     MonitoredRequirement, Requirement, at_least, expectations, requirements,
 };
 use crate::tools::explore::requirements::restart_loops::RestartLoops;
-use crate::tools::explore::requirements::{as_written, network_waits, slow_nodes};
+use crate::tools::explore::requirements::slow_nodes::SlowNodes;
+use crate::tools::explore::requirements::{as_written, network_waits};
+use crate::tools::explore::scheduler::recipe::BranchFault;
 use crate::tools::rehearse::{ConvergenceRule, PATIENCE_NS, without_reads};
 
 /// How long clients keep sending requests. This is longer than any sequence.
@@ -105,7 +107,7 @@ impl SetUpAnalysis {
             let is_over =
                 matches!(written.when(), When::Always { to: Some(to), .. } if to < last_step_at);
             let fails_if_prolonged = run.is_over_budget()
-                || (!is_exempt(&monitored, run) && is_violated(&monitored, index, run));
+                || (!is_exempt(&monitored, run, &[]) && is_violated(&monitored, index, run));
 
             if holds_as_written && (is_over || fails_if_prolonged) {
                 untested.push(written.clone());
@@ -286,8 +288,12 @@ pub(super) fn untraced_options(seed: u64, budget: Budget) -> RunOptions {
 
 /// Whether a built-in requirement does not count in a run: its service has lost a task on a healthy
 /// node, or only a wait for a network breaks it.
-pub(super) fn is_exempt(monitored: &MonitoredRequirement, run: &Simulation) -> bool {
-    slow_nodes::exempts_requirement(&monitored.requirement, run)
+pub(super) fn is_exempt(
+    monitored: &MonitoredRequirement,
+    run: &Simulation,
+    faults: &[BranchFault],
+) -> bool {
+    SlowNodes::of(run, faults.iter().map(|it| &it.fault)).exempt(&monitored.requirement)
         || network_waits::exempts_requirement(&monitored.requirement, run)
 }
 

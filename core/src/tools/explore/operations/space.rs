@@ -447,7 +447,7 @@ impl SearchSpace {
         monitored: &MonitoredRequirement,
         branch: &SequenceBranch,
     ) -> bool {
-        if is_exempt(monitored, &branch.run) {
+        if is_exempt(monitored, &branch.run, &branch.faults) {
             return true;
         }
 

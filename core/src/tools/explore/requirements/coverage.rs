@@ -105,7 +105,7 @@ pub(crate) fn assign_certainty<'r>(
         }
     }
 
-    verdict.held = describe_held(&unbroken, verdict);
+    note_held(verdict, &unbroken);
 
     if !unbroken.is_empty() {
         certainty.kind = if titles_by_gap.is_empty() {
@@ -122,9 +122,9 @@ pub(crate) fn assign_certainty<'r>(
     }
 }
 
-/// Returns a sentence for each expectation that held, and one for each group of services or
-/// clients that met the same built-in requirements.
-fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
+/// Notes a sentence for each expectation that held, and one for each group of services or clients
+/// that met the same built-in requirements.
+fn note_held(verdict: &mut Verdict, unbroken: &[&Requirement]) {
     let mut on_expectations = Vec::new();
     let mut outcomes_by_subject = FlatMap::<&str, Vec<&str>>::new();
     for requirement in unbroken {
@@ -157,9 +157,8 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
             .push(outcome);
     }
 
-    let mut sentences = with_surplus_counted(on_expectations);
-    sentences.extend(describe_outcomes(outcomes_by_subject));
-    sentences
+    verdict.held_expectations = with_surplus_counted(on_expectations);
+    verdict.held_built_in = describe_outcomes(outcomes_by_subject);
 }
 
 /// Keeps the first sentences on expectations that held, and replaces the others by their number.

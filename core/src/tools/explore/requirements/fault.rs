@@ -6,13 +6,72 @@
 use std::cmp::Ordering;
 use std::fmt;
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
+use crate::base::collections::StableSort as _;
 use crate::base::time::SimTime;
 use crate::run::scenario::Step;
 use crate::state::message::{AnyOf, Message};
 
 pub use crate::run::scenario::{FaultKind as Kind, FaultTarget as Target};
+
+/// A kind of failure, as `--kind` names it. Unlike [`Kind`], it can get further variants.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum FailureKind {
+    /// A fault that the cases of a check inject.
+    Fault(Kind),
+    /// A node shuts down its engine, and starts again at once.
+    Reboot,
+}
+
+impl FailureKind {
+    /// Returns all kinds.
+    pub fn all() -> impl Iterator<Item = Self> {
+        let faults = Kind::ALL.iter().copied().map(Self::Fault);
+        faults.chain([Self::Reboot])
+    }
+
+    /// Returns the words for this kind: first the one that reports use, then the other spellings.
+    pub fn words(self) -> Vec<&'static str> {
+        match self {
+            Self::Fault(kind) => kind.words(),
+            Self::Reboot => vec!["reboot"],
+        }
+    }
+
+    /// Returns the word that reports use for this kind.
+    pub(crate) fn word(self) -> &'static str {
+        self.words()[0]
+    }
+
+    /// Finds a kind by any of its [words](Self::words).
+    pub fn named(word: &str) -> Option<Self> {
+        Self::all().find(|kind| kind.words().contains(&word))
+    }
+
+    /// Returns the description for the program's help.
+    pub fn help(self) -> String {
+        match self {
+            Self::Fault(kind) => kind.help(),
+            Self::Reboot => "A node reboots".to_owned(),
+        }
+    }
+
+    /// Returns the kind of fault, if a [`Search`](crate::explore::check::Search) can name it.
+    pub const fn fault(self) -> Option<Kind> {
+        match self {
+            Self::Fault(kind) => Some(kind),
+            Self::Reboot => None,
+        }
+    }
+}
+
+impl Serialize for FailureKind {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.word())
+    }
+}
 
 /// A fault that lasts for a while.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -67,6 +126,16 @@ impl Case {
     pub(crate) fn report_order(&self, other: &Self) -> Ordering {
         let rank = |case: &Self| (case.faults.len(), case.has_overlapping_faults());
         rank(self).cmp(&rank(other)).then_with(|| self.cmp(other))
+    }
+
+    /// Returns the steps of the faults in order of time, without the repairs that follow the last
+    /// fault.
+    pub(crate) fn unrepaired_steps(&self) -> Vec<Step> {
+        let last_at = self.faults.last().map(|fault| fault.at_ns);
+        let mut steps: Vec<Step> = self.faults.iter().flat_map(TimedFault::steps).collect();
+        steps.retain(|step| Some(step.at) <= last_at);
+        steps.order_by_key(|step| step.at);
+        steps
     }
 
     fn has_overlapping_faults(&self) -> bool {

@@ -72,6 +72,10 @@ pub(crate) fn rate_findings(
             rated.push(rate_without_requirement(finding));
         }
     }
+
+    for finding in &mut rated {
+        finding.needs_no_failure = baseline.iter().any(|it| it.message == finding.message);
+    }
     rated
 }
 

@@ -1,57 +1,98 @@
-//! Harm that needs a healthy node to be marked down after an election.
+//! Harm that needs a healthy node to be marked down, because it has reached the leader too late.
 //!
 //! When the leader of three managers is lost, that happens to about one worker in a hundred,
-//! wherever its tasks are. Any service with two replicas can then go down, and a gate would fail
-//! for nearly every stack. So such harm breaks no built-in requirement, and is a warning with its
-//! odds. The user's own expectations are judged as in any other run.
+//! wherever its tasks are. When the only manager hangs, it can happen to all nodes. Any service
+//! with two replicas can then go down, and a gate would fail for nearly every stack. So such harm
+//! breaks no built-in requirement, and is a warning. Lost data still fails, and the user's own
+//! expectations are judged as in any other run.
 
+use super::fault::{Kind, TimedFault};
 use super::requirement::Requirement;
 use crate::run::report::finding::{FindingKind, SwarmFinding};
 use crate::run::simulation::Simulation;
+use crate::state::message::finding::more_managers;
+use crate::state::model::NodeRole;
 
-/// The kinds of requirements that are lifted. Lost data is too grave for that, and a client belongs
-/// to no service.
-const WAIVED: [fn(String) -> Requirement; 4] = [
+/// The kinds of requirements that are lifted.
+const WAIVED: [fn(String) -> Requirement; 5] = [
     |service| Requirement::Served { service },
     |service| Requirement::Alone { service },
     |service| Requirement::Recovers { service },
     |service| Requirement::Updated { service },
+    |client| Requirement::Answered { client },
 ];
 
-/// Whether a requirement does not count in a run, because its service has lost a task on a healthy
-/// node.
-pub(crate) fn exempts_requirement(requirement: &Requirement, run: &Simulation) -> bool {
-    let service = requirement.subject();
-    run.swarm().kernel.incidents.has_slow_node(service)
-        && WAIVED
-            .iter()
-            .any(|requirement_for| requirement_for(service.to_owned()) == *requirement)
+/// The healthy nodes that may have been marked down in a run.
+#[derive(Clone, Copy)]
+pub(crate) struct SlowNodes<'r> {
+    run: &'r Simulation,
+    has_hung_manager: bool,
+}
+
+impl<'r> SlowNodes<'r> {
+    /// `faults` are those that the search has injected into `run`. A hang in the scenario's own
+    /// steps does not count, because it would lift the requirements of every run.
+    pub(crate) fn of<'f>(
+        run: &'r Simulation,
+        faults: impl IntoIterator<Item = &'f TimedFault>,
+    ) -> Self {
+        let has_hung_manager = faults.into_iter().any(|fault| {
+            fault.mishap.kind == Kind::Freeze && is_only_manager(run, &fault.mishap.subject)
+        });
+        Self {
+            run,
+            has_hung_manager,
+        }
+    }
+
+    /// Whether the run concerns the service or the client with this name. Only a hung manager
+    /// concerns a client, since that belongs to no service.
+    fn concern(self, subject: &str) -> bool {
+        self.has_hung_manager || self.run.swarm().kernel.incidents.has_slow_node(subject)
+    }
+
+    /// Whether a requirement does not count in the run.
+    pub(crate) fn exempt(self, requirement: &Requirement) -> bool {
+        let subject = requirement.subject();
+        self.concern(subject)
+            && WAIVED
+                .iter()
+                .any(|requirement_for| requirement_for(subject.to_owned()) == *requirement)
+    }
+
+    /// Marks the findings of the run whose requirements are lifted in it.
+    pub(crate) fn marked(self, mut findings: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
+        for finding in &mut findings {
+            if !self.concern(&finding.subject.name) || requirement_word(finding.kind).is_none() {
+                continue;
+            }
+
+            finding.needs_slow_node = true;
+            finding.needs_hung_manager = self.has_hung_manager;
+            if self.has_hung_manager {
+                finding.remedy = Some(more_managers());
+            } else if matches!(finding.kind, FindingKind::Outage | FindingKind::RunsTwice) {
+                // The advice for these two kinds guards against a node that has failed, and the
+                // slow node has not failed.
+                finding.remedy = None;
+            }
+        }
+        findings
+    }
+}
+
+fn is_only_manager(run: &Simulation, hostname: &str) -> bool {
+    let nodes = run.swarm().kernel.store.nodes();
+    let managers = nodes.filter(|node| node.role == NodeRole::Manager);
+    managers.map(|node| node.hostname()).eq([hostname])
 }
 
 /// Returns the word in the ID of the requirement that a finding of this kind would break, if
-/// [`exempts_requirement`] can lift that.
+/// [`SlowNodes::exempt`] can lift that.
 pub(crate) fn requirement_word(kind: FindingKind) -> Option<&'static str> {
     WAIVED
         .iter()
         .map(|requirement_for| requirement_for(String::new()))
         .find(|requirement| requirement.finding_kinds().contains(&kind))
         .map(|requirement| requirement.id_word())
-}
-
-/// Marks the findings of a run whose requirements are lifted in it.
-pub(crate) fn marked(mut findings: Vec<SwarmFinding>, run: &Simulation) -> Vec<SwarmFinding> {
-    let incidents = &run.swarm().kernel.incidents;
-    for finding in &mut findings {
-        finding.needs_slow_node = incidents.has_slow_node(&finding.subject.name)
-            && requirement_word(finding.kind).is_some();
-
-        // The advice for these two kinds guards against a node that has failed, and the slow node
-        // has not failed.
-        if finding.needs_slow_node
-            && matches!(finding.kind, FindingKind::Outage | FindingKind::RunsTwice)
-        {
-            finding.remedy = None;
-        }
-    }
-    findings
 }

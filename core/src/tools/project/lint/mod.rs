@@ -26,6 +26,7 @@ mod view;
 use serde::Serialize;
 
 pub use explain::{explanation, reported_kinds};
+pub(super) use rating::deciding_keys;
 pub use view::LintView;
 
 use super::StackProject;
@@ -151,6 +152,26 @@ impl StackProject {
             guessed_facts: guesses::as_facts(&self, &options),
             options,
         })
+    }
+
+    /// Returns the mistakes in the services of stacks that docker takes, under their names in the
+    /// swarm. It uses the nodes of the project's generated cluster, and tests no fix.
+    pub(super) fn mistakes(&self, mask: &ValueMask) -> Vec<RatedFinding> {
+        let options = LintOptions {
+            mask: mask.clone(),
+            node_source: self
+                .node_source
+                .clone()
+                .unwrap_or_else(|| self.node_source_for(None)),
+            ..LintOptions::default()
+        };
+        let stacks = self.clone().deploy_each_alone(&options).unwrap_or_default();
+
+        let rated = stacks.iter().zip(neighbours::compare(&stacks, &options));
+        rated
+            .flat_map(|(stack, neighbourhood)| stack.rate(neighbourhood).findings)
+            .filter(|finding| finding.fails && finding.service().is_some())
+            .collect()
     }
 
     /// Sets the nodes of the generated swarms. `--nodes` takes precedence over what the project

@@ -527,7 +527,7 @@ impl StackRating<'_> {
 }
 
 /// Returns the keys of a service whose values decide whether it has a kind of finding.
-const fn deciding_keys(kind: FindingKind) -> &'static [&'static str] {
+pub(in crate::tools::project) const fn deciding_keys(kind: FindingKind) -> &'static [&'static str] {
     use FindingKind as Kind;
 
     match kind {

@@ -6,14 +6,17 @@ use std::cmp::Reverse;
 use super::findings::Findings;
 use super::odds::FailureSetIndex;
 use crate::base::collections::StableSort as _;
-use crate::run::report::finding::{FindingDetail, RatedFinding};
+use crate::run::report::finding::{FindingDetail, FindingKind, RatedFinding};
+use crate::run::report::verdict::ranking::WORST_COUNT;
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::state::message::Message;
 use crate::state::message::finding::violated;
+use crate::tools::explore::conclusion::chains::recipe_with_finding;
 use crate::tools::explore::conclusion::counterexample::{
     Counterexample, FindingDetails, StoryFault, StoryStep,
 };
 use crate::tools::explore::conclusion::leading_findings;
+use crate::tools::explore::conclusion::table::{HarmSource, ServiceCell};
 use crate::tools::explore::failures::player::{CheckPlayer, RunRecording};
 use crate::tools::explore::failures::runner::CaseRunner;
 use crate::tools::explore::requirements::fault::Target;
@@ -99,10 +102,18 @@ impl Findings {
     /// breaks a requirement.
     pub(crate) fn scenario_reproducing(&self, finding: &RatedFinding) -> Option<ParsedScenario> {
         let mut origins = self.origins.iter();
-        let origin = origins.find(|it| it.reported.message == finding.message)?;
+        match origins.find(|it| it.reported.message == finding.message) {
+            Some(origin) => Some(self.scenario_with(origin.run, &origin.observed)),
+            None => self.reboot_reproducing(finding),
+        }
+    }
+
+    /// Returns a scenario that repeats the run of a case in which a finding has this message.
+    fn scenario_with(&self, case: usize, observed: &Message) -> ParsedScenario {
         let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
-        let without_choices = || RunRecipe::of_case(&self.check.cases[origin.run], RecipeDraw::Own);
-        let mut recipe = origin.recipe(&mut runner).unwrap_or_else(without_choices);
+        let without_choices = || RunRecipe::of_case(&self.check.cases[case], RecipeDraw::Own);
+        let mut recipe =
+            recipe_with_finding(&mut runner, case, observed).unwrap_or_else(without_choices);
 
         if matches!(recipe.draw, RecipeDraw::Directed(_)) {
             recipe.choices = runner.choices(&recipe);
@@ -110,7 +121,25 @@ impl Findings {
 
         let mut scenario = self.check.scenario(&recipe.case());
         recipe.apply_choices_to(&mut scenario);
-        Some(scenario)
+        scenario
+    }
+
+    /// Returns a scenario in which a plain run shows the harm in a cell of [`Self::table`]. None if
+    /// the cell has no harm, or one that needs no failure.
+    pub fn kept_for(&self, cell: &ServiceCell) -> Option<ParsedScenario> {
+        match cell.source.as_ref()? {
+            HarmSource::Finding { case, observed } => Some(self.scenario_with(*case, observed)),
+            HarmSource::Violation(index) => self.kept(index.requirement, index.way),
+            HarmSource::Unrepaired(index) => {
+                let recipe = self.recipe(*index)?;
+                let mut scenario = self.scenario_of(&recipe, index.requirement);
+                scenario.steps.clone_from(&self.check.scenario.steps);
+                scenario.steps.extend(recipe.case().unrepaired_steps());
+                scenario.steps.order_by_key(|step| step.at);
+                Some(scenario)
+            }
+            HarmSource::Reboot(reboot) => Some(self.kept_reboot(*reboot, None)),
+        }
     }
 
     /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`,
@@ -153,13 +182,22 @@ impl Findings {
         leading.filter_map(|it| self.violated_by(it)).collect()
     }
 
-    /// Attaches counterexamples to the violated expectations that the short report explains. Other
-    /// findings already name their failure and its causes.
+    /// Returns the indexes of the broken expectations whose counterexamples a report shows.
+    pub(crate) fn shown_expectations(&self) -> Vec<usize> {
+        let open = self.verdict.findings.iter().filter(|finding| {
+            finding.kind == FindingKind::Expected
+                && finding.accepted.is_none()
+                && finding.review.is_some()
+        });
+        let broken = open.filter_map(|finding| self.violated_by(finding));
+        broken.take(WORST_COUNT).collect()
+    }
+
+    /// Attaches counterexamples to the broken expectations that a report shows. Other findings
+    /// already name their failure.
     pub(crate) fn note_counterexamples(&mut self) {
-        for requirement in self.leading_requirements() {
-            if self.promises[requirement].promise.is_expectation() {
-                self.note_counterexample(requirement);
-            }
+        for requirement in self.shown_expectations() {
+            self.note_counterexample(requirement);
         }
     }
 

@@ -1,334 +1,151 @@
-//! The findings of `check` as a document: grouped by what fails, the worst first.
+//! The findings of `check` as a document.
 
-use std::fmt::Write as _;
-
-use super::causes::{EffectGroup, FailingPart, FaultEffect, groups};
 use super::findings::Findings;
-use super::odds::FailureSetIndex;
 use crate::base::collections::{FlatMap, FlatSet};
-use crate::base::time::{briefly, format_duration};
-use crate::run::report::certainty::grouped;
-use crate::run::report::document::{Document, ListItem, Rating};
-use crate::run::report::problems::ProblemSeverity;
-use crate::state::message::{NAME_COUNT_MAX, listed};
-use crate::tools::explore::conclusion::report::{
-    Extent, RequirementResult, SearchSummary, is_problem, rare_item,
-};
-use crate::tools::explore::requirements::fault::{Kind, Mishap};
-use crate::tools::explore::requirements::requirement::Requirement;
-
-/// A chain of causes takes about as many lines as this many failures, so a report shows fewer.
-const FAILURES_PER_CHAIN: usize = 3;
-
-impl FailingPart<'_> {
-    fn text(self) -> String {
-        match self {
-            Self::Nothing => "Without any failure".to_owned(),
-            Self::Node(name) => format!("If {name} fails"),
-            Self::Zone(label) => format!("If all nodes with {label} fail"),
-            Self::Process => "If the process of a task ends".to_owned(),
-            Self::InARow(first, second) => format!("If {first}, and after its repair {second}"),
-            Self::Several(failures) => {
-                let failures: Vec<String> = failures.iter().map(Mishap::to_string).collect();
-                format!("If {}", failures.join(" and "))
-            }
-        }
-    }
-}
-
-impl FaultEffect<'_> {
-    /// Says what happens to the subject of the requirement.
-    fn text(&self) -> String {
-        let lasting = || format_duration(briefly(self.cost.size));
-        let cost = &self.cost.text;
-        match self.requirement {
-            Requirement::Served { service } => format!("{service} is down for {}", lasting()),
-            Requirement::Alone { service } => format!("{service} runs twice for {}", lasting()),
-            Requirement::Recovers { service } => format!("{service} does not recover ({cost})"),
-            Requirement::Updated { service } => {
-                format!("the update of {service} does not complete ({cost})")
-            }
-            Requirement::Answered { client } => format!("requests fail for {client} ({cost})"),
-            Requirement::Expected { claim, .. } => {
-                format!("`{claim}` does not hold (observed: {cost})")
-            }
-            Requirement::KeepsData { .. } => cost.clone(),
-        }
-    }
-}
-
-/// Names the kind of harm that violating a requirement does, such as `an outage`. The report uses
-/// the name to label advice, and lists effects with the same name on one line.
-fn heading(requirement: &Requirement) -> String {
-    match requirement {
-        Requirement::Served { .. } => "an outage".to_owned(),
-        Requirement::Alone { .. } => "a task that runs twice".to_owned(),
-        Requirement::Recovers { .. } => "a service that does not recover".to_owned(),
-        Requirement::Updated { .. } => "an update that does not complete".to_owned(),
-        Requirement::Answered { .. } => "failed requests".to_owned(),
-        Requirement::KeepsData { .. } => "data that is left behind".to_owned(),
-        Requirement::Expected { claim, .. } => claim.clone(),
-    }
-}
-
-impl EffectGroup<'_> {
-    /// A line for each kind of effect, with the kinds of faults that cause it.
-    fn details(&self, findings: &Findings) -> Vec<String> {
-        let mut headings: Vec<String> = Vec::new();
-        for effect in &self.effects {
-            let heading = heading(effect.requirement);
-            if !headings.contains(&heading) {
-                headings.push(heading);
-            }
-        }
-        headings
-            .iter()
-            .map(|harm| self.describe_effects(harm, findings))
-            .collect()
-    }
-
-    /// Lists the effects whose [`heading`] is `harm` on one line.
-    fn describe_effects(&self, harm: &str, findings: &Findings) -> String {
-        let mut texts = Vec::new();
-        let mut fault_kinds = FlatSet::<Kind>::new();
-        for effect in &self.effects {
-            if heading(effect.requirement) != harm {
-                continue;
-            }
-            texts.push(match findings.odds_of(effect.worst) {
-                Some(odds) => format!("{} ({odds})", effect.text()),
-                None => effect.text(),
-            });
-            fault_kinds.extend(&effect.kinds);
-        }
-
-        let mut line = listed(&texts);
-        if matches!(self.cause, FailingPart::Node(_)) {
-            let names: Vec<&str> = fault_kinds.iter().map(|kind| kind.as_str()).collect();
-            let _ = write!(line, " [{}]", names.join(", "));
-        }
-        line
-    }
-}
-
-/// In a short report, removes from `groups` the effects that no random run reproduced. Returns the
-/// titles of their requirements.
-fn take_rare(
-    groups: &mut Vec<EffectGroup<'_>>,
-    findings: &Findings,
-    extent: Extent,
-) -> Vec<String> {
-    let is_rare = |effect: &FaultEffect<'_>| {
-        findings
-            .odds_of(effect.worst)
-            .is_some_and(|it| it.broken == 0)
-    };
-    let mut rare = Vec::new();
-    // Keep the rare effects if nothing else was found.
-    if extent != Extent::SHORT || groups.iter().flat_map(|it| &it.effects).all(is_rare) {
-        return rare;
-    }
-
-    for group in &mut *groups {
-        for effect in group.effects.extract_if(.., |it| is_rare(it)) {
-            let title = format!("`{}`", effect.requirement.title());
-            if !rare.contains(&title) {
-                rare.push(title);
-            }
-        }
-    }
-    groups.retain(|it| !it.effects.is_empty());
-    rare
-}
-
-/// Returns the effects that a document of this [`Extent`] may list by name. The document only
-/// counts the other effects.
-pub(crate) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<FailureSetIndex> {
-    if !extent.has_details {
-        return FlatSet::new();
-    }
-    let mut groups = groups(findings);
-    groups.truncate(extent.failure_count_max);
-    take_rare(&mut groups, findings, extent);
-
-    let mut named = FlatSet::new();
-    for group in groups {
-        let mut counts = FlatMap::<String, usize>::new();
-        for effect in group.effects {
-            let count = counts.entry(heading(effect.requirement)).or_default();
-            *count += 1;
-            if *count <= NAME_COUNT_MAX {
-                named.insert(effect.worst);
-            }
-        }
-    }
-    named
-}
-
-/// Lists the failures with their effects.
-fn failures(findings: &Findings, extent: Extent) -> Vec<ListItem> {
-    let mut groups = groups(findings);
-    let omitted_count = groups.len().saturating_sub(extent.failure_count_max);
-    groups.truncate(extent.failure_count_max);
-    let rare = take_rare(&mut groups, findings, extent);
-
-    let mut items = Vec::new();
-    for group in &groups {
-        let mut item = ListItem::judged(Rating::Bad, group.cause.text());
-        if extent.has_details {
-            item = item.with(group.details(findings));
-        }
-        items.push(item);
-    }
-
-    items.extend(rare_item(&rare));
-    if omitted_count > 0 {
-        let plural = if omitted_count == 1 { "" } else { "s" };
-        items.push(ListItem::new(format!(
-            "and {omitted_count} more failure{plural} with less effect"
-        )));
-    }
-    items
-}
+use crate::run::report::document::{Document, DocumentPart, ListItem, Rating};
+use crate::run::report::finding::RatedFinding;
+use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::tools::explore::conclusion::overview::{SearchOverview, push_list};
+use crate::tools::explore::conclusion::report::{Extent, RequirementResult, test_cases};
+use crate::tools::explore::failures::check::Search;
+use crate::tools::explore::requirements::fault::Kind;
 
 /// The findings as a document. `file` is the path of the scenario.
 pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
-    let requirements =
-        (0..findings.promises.len()).map(|index| requirement_result(findings, index));
-    let summary = SearchSummary {
-        title: match findings.title() {
-            Some(title) => format!("{title}: what breaks if something fails"),
-            None => "What breaks if something fails".to_owned(),
-        },
-        verdict: &findings.verdict,
-        requirements: requirements.collect(),
-        is_interrupted: findings.missing > 0,
-        problems: problems(findings, extent),
-        violations: failures(findings, extent),
-        causes: chains(findings, extent),
-        remedies: remedies(findings),
-        scope: scope(findings, extent),
-    };
-    summary.document(file, extent)
+    findings.report(file, extent, None)
 }
 
-fn requirement_result(findings: &Findings, index: usize) -> RequirementResult<'_> {
-    let finding = &findings.promises[index];
-    let details = finding
-        .rows()
-        .into_iter()
-        .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when));
-    RequirementResult {
-        requirement: &finding.promise,
-        is_tested: finding.is_tested,
-        certainty: findings.certainties[index],
-        repeats: findings.repeated_by(index),
-        line: findings.line_of(&finding.promise),
-        details: details.collect(),
-    }
-}
-
-/// Returns the paragraphs that say what the check has tried.
-fn scope(findings: &Findings, extent: Extent) -> Vec<String> {
-    let mut paragraphs = Vec::new();
-    if extent.has_details {
-        paragraphs.push(tried(findings));
-    }
-
-    // `runs` has an entry for each number of faults, beginning with none.
-    let has_only_single_failures = findings.runs.len() == 2;
-    if has_only_single_failures && (extent.has_details || findings.hold()) {
-        paragraphs.push(
-            "Only single failures were tried. `--depth 2` also tries one operation after another."
-                .to_owned(),
-        );
-    }
-    paragraphs
-}
-
-/// Lists the counterexamples and the chains of causes of the findings that violate a requirement.
-fn chains(findings: &Findings, extent: Extent) -> Vec<ListItem> {
-    let failing = findings
-        .verdict
-        .findings
-        .iter()
-        .filter(|it| is_problem(it) || findings.violated_by(it).is_some());
-
-    let mut items = Vec::new();
-    for finding in failing.clone() {
-        let lines = finding.counterexample_lines();
-        if !lines.is_empty() {
-            items.push(ListItem::new(format!("{}.", finding.text)).with(lines));
-        }
-    }
-
-    let count_max = extent.failure_count_max.div_ceil(FAILURES_PER_CHAIN);
-    for chain in failing.filter_map(|it| it.cause.as_ref()) {
-        let item = ListItem::new(format!("{}.", chain.message)).with(chain.part_lines());
-        if !items.contains(&item) && items.len() < count_max {
-            items.push(item);
-        }
-    }
-    items
-}
-
-/// What is wrong without any failure.
-fn problems(findings: &Findings, extent: Extent) -> Vec<ListItem> {
-    let problems = findings.problems.iter().map(|problem| {
-        let verdict = match problem.severity() {
-            ProblemSeverity::Error => Rating::Bad,
-            ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
+impl Findings {
+    /// Returns the report. `run_command` plays the checked input, and gets an `--if` for the worst
+    /// finding.
+    pub(crate) fn report(&self, file: &str, extent: Extent, run_command: Option<&str>) -> Document {
+        let overview = SearchOverview {
+            verdict: &self.verdict,
+            table: self.table.as_ref(),
+            failed_steps: self.failed_steps(),
+            worst_failures: self.worst_failures(),
+            scope: self.bounds(),
+            scope_notes: Vec::from_iter(self.depth_hint()),
+            run_command,
         };
-        let item = ListItem::judged(verdict, problem.to_string());
-        if !extent.has_details {
-            return item;
-        }
 
-        let why = problem.why().map(|why| why.trim_end().to_owned());
-        let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
-        item.with(why.into_iter().chain(remedy))
-    });
-    problems.collect()
-}
-
-/// Returns a sentence that says how many runs were made, including the repetitions with other ties
-/// and timing.
-fn tried(findings: &Findings) -> String {
-    let draw_count = findings.verdict.certainty.map_or(0, |it| it.runs);
-    let cases = findings.tried();
-    if draw_count > findings.runs.iter().sum::<usize>() as u64 {
-        format!(
-            "{cases}; {} directed runs in all, counting other ties and timings",
-            grouped(draw_count)
-        )
-    } else {
-        cases.to_string()
+        let requirements: Vec<_> = (0..self.promises.len())
+            .map(|index| self.requirement_result(index))
+            .collect();
+        let details = self.verdict.append_to(Document {
+            title: match self.title() {
+                Some(title) => format!("{title}: what breaks if something fails?"),
+                None => "What breaks if something fails?".to_owned(),
+            },
+            cases: test_cases(&requirements, &self.verdict, self.missing > 0, file),
+            parts: self.details(&overview.spelled_ids()),
+            ..Document::default()
+        });
+        overview.document(details, extent)
     }
-}
 
-/// Lists the remedies: the changes that were tested, and each piece of general advice once, with
-/// the kind of violation that it is for.
-fn remedies(findings: &Findings) -> Vec<ListItem> {
-    let mut items: Vec<ListItem> = Vec::new();
-    for (index, finding) in findings.promises.iter().enumerate() {
-        if finding.ways.is_empty() {
-            continue;
-        }
-
-        let tested = findings.remedies.iter().find(|it| it.promise == index);
-        if let Some(tested) = tested {
-            items.push(ListItem::new(finding.promise.violation()).with(tested.lines()));
-        }
-
-        if let Some(remedy) = findings.untested_remedy(index) {
-            let item = ListItem::new(match &finding.promise {
-                Requirement::Expected { .. } => remedy.to_string(),
-                requirement => format!("Not tested, against {}: {remedy}", heading(requirement)),
-            });
-            if !items.contains(&item) {
-                items.push(item);
+    /// Returns the worst failure of each broken expectation, by the ID of its finding.
+    fn worst_failures(&self) -> FlatMap<&str, String> {
+        let mut failures = FlatMap::new();
+        for result in self
+            .promises
+            .iter()
+            .filter(|it| it.promise.is_expectation())
+        {
+            let mut findings = self.verdict.findings.iter();
+            if let Some(way) = result.ways.first()
+                && !way.worst.faults.is_empty()
+                && let Some(finding) = findings.find(|it| result.promise.is_violated_by(it))
+            {
+                let faults = way.worst.faults.iter();
+                let words: Vec<String> = faults.map(|it| it.mishap.to_string()).collect();
+                failures.insert(finding.id.as_str(), words.join(" and "));
             }
         }
+        failures
     }
-    items
+
+    /// Suggests `--depth`, unless the search has chosen kinds or moments, which it refuses.
+    fn depth_hint(&self) -> Option<String> {
+        let search = &self.check.search;
+        let default = Search::default();
+        // A generated cluster gets no zone failures by default.
+        let without_zone = |kinds: &[Kind]| -> Vec<Kind> {
+            let others = kinds.iter().filter(|&&kind| kind != Kind::Zone);
+            others.copied().collect()
+        };
+
+        let is_default = without_zone(&search.kinds) == without_zone(&default.kinds)
+            && search.moment_count_max == default.moment_count_max;
+        is_default.then(|| "`--depth 2` tries updates, drains and outages in a row.".to_owned())
+    }
+
+    /// Returns the lines of the short report about failed steps. The verdict omits the hints of
+    /// such steps, and omits the steps that only the cluster refuses.
+    pub(crate) fn failed_steps(&self) -> Vec<String> {
+        let steps = self.problems.iter();
+        let steps = steps.filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_)));
+        let lines = steps.filter_map(|problem| match problem.severity() {
+            ProblemSeverity::Error => Some(format!("Hint: {}", problem.remedy()?)),
+            // The verdict names a step that no file has.
+            _ if problem.line() == Some(0) => None,
+            _ => Some(format!("Even without a failure, a step fails in {problem}")),
+        });
+        lines.collect()
+    }
+
+    fn requirement_result(&self, index: usize) -> RequirementResult<'_> {
+        let finding = &self.promises[index];
+        let rows = finding.rows().into_iter();
+        let mut details: Vec<String> = rows
+            .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when))
+            .collect();
+        let of_reboots = self.verdict.findings.iter().filter(|it| it.needs_reboot);
+        let violations = of_reboots.filter(|it| finding.promise.is_violated_by(it));
+        details.extend(violations.map(|it| it.text.clone()));
+
+        RequirementResult {
+            requirement: &finding.promise,
+            is_tested: finding.is_tested,
+            certainty: self.certainties[index],
+            repeats: self.repeated_by(index),
+            line: self.line_of(&finding.promise),
+            details,
+        }
+    }
+
+    /// Returns what only the whole report has: what is wrong without any failure, and every finding
+    /// with its causes. A finding among `spelled_ids` is only repeated for its causes.
+    fn details(&self, spelled_ids: &FlatSet<String>) -> Vec<DocumentPart> {
+        let (notable, minor): (Vec<_>, Vec<_>) = self
+            .verdict
+            .findings
+            .iter()
+            .filter(|it| !spelled_ids.contains(&it.id) || !it.cause_lines().is_empty())
+            .partition(|it| it.is_notable() || it.is_always_listed());
+
+        let mut parts = Vec::new();
+        let problems = self.problems.iter().map(problem_item).collect();
+        push_list(&mut parts, Some("Without any failure"), problems);
+        let notable = notable.into_iter().map(finding_item).collect();
+        push_list(&mut parts, Some("The worst runs and their causes"), notable);
+        let minor = minor.into_iter().map(RatedFinding::item).collect();
+        push_list(&mut parts, Some("Minor findings"), minor);
+        parts
+    }
+}
+
+fn finding_item(finding: &RatedFinding) -> ListItem {
+    let text = format!("{}.{}", finding.placed_text(), finding.occurrence_note());
+    ListItem::judged(finding.rating(), text).with(finding.cause_lines())
+}
+
+fn problem_item(problem: &Problem) -> ListItem {
+    let rating = match problem.severity() {
+        ProblemSeverity::Error => Rating::Bad,
+        ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
+    };
+    let why = problem.why().map(|why| why.trim_end().to_owned());
+    let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
+    ListItem::judged(rating, problem.to_string()).with(why.into_iter().chain(remedy))
 }

@@ -8,8 +8,10 @@ use serde::Serialize;
 
 use super::document::document;
 use super::odds::{FailureSetIndex, FailureSetOrigin, WayOdds};
+use super::reboots::{self, RebootFinding};
 use super::remedy::CheckRemedy;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::plural::counted;
 use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::finding::{FindingKind, SwarmFinding};
@@ -19,13 +21,15 @@ use crate::state::message::{AnyOf, Message, check as message, finding, joined};
 use crate::state::model::NodeRole;
 use crate::tools::explore::conclusion::chains::{self, FindingOrigin};
 use crate::tools::explore::conclusion::report::Extent;
+use crate::tools::explore::conclusion::table::ServiceTable;
 use crate::tools::explore::failures::batch::CaseBatch;
 use crate::tools::explore::failures::check::{CaseResult, Check, Violations};
 use crate::tools::explore::failures::coverage::DrawTally;
 use crate::tools::explore::failures::player::CheckPlayer;
+use crate::tools::explore::failures::reboots::RebootResult;
 use crate::tools::explore::failures::runner::CaseRunner;
 use crate::tools::explore::requirements::coverage::{self, SearchEvidence};
-use crate::tools::explore::requirements::fault::{Case, Kind, Mishap, Target};
+use crate::tools::explore::requirements::fault::{Case, FailureKind, Kind, Mishap, Target};
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
 use crate::tools::explore::requirements::tolerance::{self, UntestedTolerance};
@@ -66,6 +70,11 @@ pub struct Findings {
     /// The changes that were tested against the worst findings: see [`Self::try_remedies`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remedies: Vec<CheckRemedy>,
+    /// What becomes of each service. Absent if only the scenario's expectations count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub table: Option<ServiceTable>,
+    /// The number of runs in which a node has rebooted. `runs` does not count them.
+    pub reboot_count: usize,
     /// Whether the check passes, with its findings and assumptions.
     pub verdict: Verdict,
     /// The search that was made.
@@ -75,6 +84,11 @@ pub struct Findings {
     pub(crate) origins: Vec<FindingOrigin>,
     #[serde(skip)]
     pub(crate) failure_set_origins: FlatMap<FailureSetIndex, FailureSetOrigin>,
+    #[serde(skip)]
+    pub(crate) reboots: Vec<RebootResult>,
+    /// The findings that the verdict has from the reboots.
+    #[serde(skip)]
+    pub(crate) found_by_reboots: Vec<RebootFinding>,
 }
 
 /// A requirement and the faults that violate it.
@@ -504,12 +518,18 @@ impl Findings {
             .collect();
         let runs = runs_by_fault_count(&check);
         let origins = worst_findings(&check, results);
-        let evidence = evidence_by_requirement(&check, &promises, results, missing);
+        let mut evidence = evidence_by_requirement(&check, &promises, results, missing);
+        let reboots = if missing == 0 {
+            check.play_reboots()
+        } else {
+            Vec::new()
+        };
 
         // Extend the verdict on the run without faults. The certainty comes last, because it
         // depends on the rated findings, and on whether a note has marked the verdict as aborted.
         let mut verdict = check.baseline_verdict.clone();
         rate_violations(&mut verdict, &check, &promises, &origins);
+        let found_by_reboots = reboots::rate(&mut verdict, &mut evidence, &check, &reboots);
         note_untested_requirements(&mut verdict, &check, &promises, results, missing);
         note_limits_of_search(&mut verdict, &check, &runs, results, missing);
         coverage::assign_certainty(
@@ -518,7 +538,7 @@ impl Findings {
             promises.iter().map(|it| &it.promise).zip(&evidence),
         );
 
-        Self {
+        let mut findings = Self {
             schema_version: SCHEMA_VERSION,
             runs,
             missing,
@@ -529,11 +549,17 @@ impl Findings {
             certainties: evidence.iter().map(SearchEvidence::certainty).collect(),
             odds: Vec::new(),
             remedies: Vec::new(),
+            table: None,
+            reboot_count: reboots.len(),
             verdict,
             check,
             origins,
             failure_set_origins,
-        }
+            reboots,
+            found_by_reboots,
+        };
+        findings.table = ServiceTable::new(&findings, results);
+        findings
     }
 
     /// Plays the runs with the worst findings again, and gives those findings their chains of
@@ -553,6 +579,7 @@ impl Findings {
                 chains::note_failed_requests(finding, ended.get_or_init(|| check.ended_baseline()));
             }
         }
+        self.explain_reboots();
     }
 
     /// Whether every run was simulated and met every requirement, and the scenario itself has no
@@ -561,24 +588,38 @@ impl Findings {
         self.verdict.passes
     }
 
-    /// Says which failures were tried, so that a passing report states what it covers.
+    /// Says which failures were tried, so that a report states what it covers.
     pub(crate) fn bounds(&self) -> String {
         let failures = self.check.cases.iter().flat_map(|it| &it.faults);
-        let kinds: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
-        let has_zone = kinds.iter().any(|it| it.target() == Target::Zone);
-        let kinds: Vec<&str> = kinds.iter().map(|it| it.as_str()).collect();
+        let faults: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
+        let words: Vec<&str> = faults
+            .iter()
+            .map(|it| FailureKind::Fault(*it).word())
+            .collect();
 
-        let count = match self.runs.len() {
-            0 | 1 => return "No failure was tried.".to_owned(),
-            2 => "one failure".to_owned(),
-            length => format!("up to {} failures", length - 1),
-        };
-        format!(
-            "Each run had {count} ({}), repaired after {}.{}",
-            kinds.join(", "),
-            Duration(self.lasting_ns),
-            if has_zone { ZONE_BOUND } else { "" }
-        )
+        let mut sentences = Vec::new();
+        if self.runs.len() > 1 {
+            let count = match self.runs.len() {
+                2 => "one failure".to_owned(),
+                length => format!("up to {} failures", length - 1),
+            };
+            let has_zone = faults.iter().any(|it| it.target() == Target::Zone);
+            sentences.push(format!(
+                "Each run had {count} ({}), repaired after {}.{}",
+                words.join(", "),
+                Duration(self.lasting_ns),
+                if has_zone { ZONE_BOUND } else { "" }
+            ));
+        }
+        if self.reboot_count > 0 {
+            let runs = counted(self.reboot_count, "further run");
+            sentences.push(format!("A sample of {runs} had a reboot."));
+        }
+
+        if sentences.is_empty() {
+            return "No failure was tried.".to_owned();
+        }
+        sentences.join(" ")
     }
 
     /// The line of the scenario that a requirement is about, if there is one.
@@ -631,8 +672,7 @@ fn failures(case: &Case) -> Vec<&Mishap> {
 
 impl fmt::Display for Findings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let document = document(self, "", Extent::SHORT);
-        f.write_str(&text(&document.with_headline_first(), TEXT_WIDTH))
+        f.write_str(&text(&document(self, "", Extent::FULL), TEXT_WIDTH))
     }
 }
 

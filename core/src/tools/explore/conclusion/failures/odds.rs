@@ -3,7 +3,6 @@
 use serde::Serialize;
 
 use super::causes::groups;
-use super::document::named_effects;
 use super::findings::{Findings, Way};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::verdict::Odds;
@@ -171,7 +170,7 @@ impl Findings {
         // for an unmeasured one.
         let mut meter = OddsMeter::default();
         loop {
-            let shown = self.shown_effects(extent, &effects, &unmeasured);
+            let shown = self.shown_effects(&effects, &unmeasured);
             let due: Vec<FailureSetIndex> = unmeasured
                 .extract_if(.., |effect| {
                     extent == Extent::FULL || shown.contains(effect)
@@ -204,12 +203,11 @@ impl Findings {
     /// Returns the effects whose odds a report needs, as far as the odds so far can tell.
     fn shown_effects(
         &self,
-        extent: Extent,
         effects: &[FailureSetIndex],
         unmeasured: &[FailureSetIndex],
     ) -> FlatSet<FailureSetIndex> {
-        let mut shown = named_effects(self, extent);
-        for requirement in self.leading_requirements() {
+        let mut shown = FlatSet::new();
+        for requirement in [self.leading_requirements(), self.shown_expectations()].concat() {
             let candidates = unmeasured.iter().filter(|it| it.requirement == requirement);
             if self.promises[requirement].promise.is_expectation() {
                 shown.extend(candidates);

@@ -8,7 +8,7 @@ use super::findings::Findings;
 use super::odds::FailureSetIndex;
 use crate::base::collections::FlatSet;
 use crate::run::mask::ValueMask;
-use crate::run::report::finding::{Advice, RatedFinding, trial_lines};
+use crate::run::report::finding::{Advice, RatedFinding};
 use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
@@ -16,12 +16,13 @@ use crate::state::message::Message;
 use crate::swarm::Swarm;
 use crate::tools::batch::BatchIds;
 use crate::tools::explore::conclusion::remedies::{
-    RemedySearch, play_trial, try_changes, try_remedies,
+    RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial, separate_fixes,
+    try_changes, try_remedies,
 };
+use crate::tools::explore::conclusion::table::ServiceTable;
 use crate::tools::explore::conclusion::{FullRequest, ReportRequest};
 use crate::tools::explore::failures::batch::CaseBatch;
 use crate::tools::explore::failures::check::Check;
-use crate::tools::explore::operations::tree::Coverage;
 use crate::tools::explore::requirements::fault::Case;
 use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
 use crate::tools::explore::scheduler::GoOn;
@@ -64,12 +65,6 @@ pub struct ClientRemedy {
     pub yaml: String,
 }
 
-impl CheckRemedy {
-    pub(crate) fn lines(&self) -> Vec<String> {
-        trial_lines(self.found.as_ref(), &self.rejected, &self.untried)
-    }
-}
-
 impl Findings {
     /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is
     /// tested by the whole check, with the same options.
@@ -78,7 +73,9 @@ impl Findings {
     }
 
     pub(crate) fn add_remedies(&mut self, request: &impl ReportRequest) {
-        for tested in try_remedies(self, request) {
+        let all_tested = try_remedies(self, request);
+        let plan = separate_fixes(&all_tested);
+        for tested in all_tested {
             let advice = tested.advice().cloned();
             let trials = tested.trials;
             let is_tested_finding = |finding: &RatedFinding| finding.id == tested.finding.id;
@@ -97,6 +94,7 @@ impl Findings {
                 });
             }
         }
+        self.verdict.set_fixes(plan);
     }
 
     /// Tests whether retries and node checks fix the requirement with this index. None if they do
@@ -262,21 +260,28 @@ impl RemedySearch for Findings {
     fn search_again(
         &self,
         scenario: &ParsedScenario,
-        _: &RemedyChange,
-        requirement: Option<&Requirement>,
+        _: &[&RemedyChange],
+        watched: &[&Requirement],
         should_continue: GoOn<'_>,
-    ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
+    ) -> Result<RepeatedSearch, StoppedSearch> {
         let check = self
             .check
             .begin_with_fix(scenario)
             .or(Err(TrialFailure::Rejected))?;
-        let index = check
-            .requirements
-            .iter()
-            .position(|it| Some(&it.requirement) == requirement);
+        let watched = indexes_of(watched, &check.requirements);
 
         let batch = CaseBatch::of(BatchIds::default(), ValueMask::default(), check);
-        let findings = play_trial(batch, index, should_continue, |_, _| TrialFailure::Rejected)?;
-        Ok((findings.verdict, None))
+        let findings = play_trial(batch, &watched, should_continue, |_, _| {
+            TrialFailure::Rejected
+        })?;
+        Ok(RepeatedSearch {
+            verdict: findings.verdict,
+            table: findings.table,
+            coverage: None,
+        })
+    }
+
+    fn table(&self) -> Option<&ServiceTable> {
+        self.table.as_ref()
     }
 }

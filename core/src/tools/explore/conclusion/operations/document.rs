@@ -12,6 +12,7 @@ use crate::run::scenario::OperationKind;
 use crate::state::context::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
+use crate::tools::explore::conclusion::failures::findings::ZONE_BOUND;
 use crate::tools::explore::conclusion::report::{
     Extent, RequirementResult, SearchSummary, is_problem, rare_item,
 };
@@ -77,9 +78,6 @@ impl SequenceFindings {
             is_interrupted: self.is_interrupted,
             problems: self.problems(),
             violations: self.counterexamples(extent),
-            // Each counterexample has its own causes and remedies.
-            causes: Vec::new(),
-            remedies: Vec::new(),
             scope: [scope]
                 .into_iter()
                 .chain(self.tried_and_left_out())
@@ -169,6 +167,28 @@ impl SequenceFindings {
         )
     }
 
+    /// Like [`Self::covered`], with what a pass assumes about the outage of a zone.
+    pub(crate) fn covered_with_zones(&self) -> String {
+        let has_zone_outage = self
+            .operations
+            .iter()
+            .any(|it| it.kind == OperationKind::Outage && it.subject.contains('='));
+        if self.verdict.passes && has_zone_outage {
+            self.covered() + ZONE_BOUND
+        } else {
+            self.covered()
+        }
+    }
+
+    /// Returns lines on what was tried and left out, and on how to ask for failures.
+    pub(crate) fn scope_notes(&self) -> Vec<String> {
+        let mut lines = self.tried_and_left_out();
+        if self.fault_count_max == 0 {
+            lines.push(self.untried_failures().trim_start().to_owned());
+        }
+        lines
+    }
+
     /// Says how to ask for failures, with a leading space. It is empty if the search had some.
     pub(crate) fn untried_failures(&self) -> &'static str {
         let mut kinds = self.operations.iter().map(|it| it.kind);
@@ -210,7 +230,7 @@ impl SequenceFindings {
     }
 
     fn describe_failures(&self) -> Option<String> {
-        let names: Vec<&str> = self.kinds.iter().map(|it| it.as_str()).collect();
+        let names: Vec<&str> = self.kinds.iter().map(|it| it.words()[0]).collect();
         let kinds = names.join(", ");
         match self.fault_count_max {
             0 => None,

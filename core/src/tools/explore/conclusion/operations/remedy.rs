@@ -14,8 +14,10 @@ use crate::swarm::Swarm;
 use crate::tools::batch::BatchInput;
 use crate::tools::explore::conclusion::ReportRequest;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
+use crate::tools::explore::conclusion::fix_plan::plan_fixes;
 use crate::tools::explore::conclusion::remedies::{
-    FindingTrials, RemedySearch, play_trial, try_changes, try_remedies,
+    FindingTrials, RemedySearch, RepeatedSearch, StoppedSearch, indexes_of, play_trial,
+    try_changes, try_remedies,
 };
 use crate::tools::explore::operations::batch::SequenceBatch;
 use crate::tools::explore::operations::space::SearchSpace;
@@ -173,6 +175,17 @@ impl SequenceBatch {
             findings.note_trial(&finding, index, RemedyTrial::of(tested));
         }
     }
+
+    pub(crate) fn add_fix_plan(
+        &self,
+        findings: &mut SequenceFindings,
+        request: &impl ReportRequest,
+    ) {
+        let space = &self.space;
+        if let Some(plan) = plan_fixes(&SearchedSequences { space, findings }, request) {
+            findings.verdict.set_fixes(plan);
+        }
+    }
 }
 
 struct SearchedSequences<'s> {
@@ -259,23 +272,26 @@ impl RemedySearch for SearchedSequences<'_> {
     fn search_again(
         &self,
         scenario: &ParsedScenario,
-        change: &RemedyChange,
-        requirement: Option<&Requirement>,
+        changes: &[&RemedyChange],
+        watched: &[&Requirement],
         should_continue: GoOn<'_>,
-    ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
+    ) -> Result<RepeatedSearch, StoppedSearch> {
         let mut space = SearchSpace::new(scenario, &RunOptions::default(), &self.space.search)
             .or(Err(TrialFailure::Rejected))?;
-        if let RemedyChange::ForcedUpdate(service) = change {
-            space.afterwards = Some(Operation::update(service));
+        for change in changes {
+            if let RemedyChange::ForcedUpdate(service) = change {
+                space.afterwards = Some(Operation::update(service));
+            }
         }
-        let index = space
-            .requirements
-            .iter()
-            .position(|it| Some(&it.requirement) == requirement);
+        let watched = indexes_of(watched, &space.requirements);
 
         let batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
-        let findings = play_trial(batch, index, should_continue, rejection_by_run)?;
-        Ok((findings.verdict, Some(findings.coverage)))
+        let findings = play_trial(batch, &watched, should_continue, rejection_by_run)?;
+        Ok(RepeatedSearch {
+            verdict: findings.verdict,
+            table: None,
+            coverage: Some(findings.coverage),
+        })
     }
 }
 

@@ -1,0 +1,184 @@
+//! Makes one fix for each service of the changes that a check has tested together.
+
+use std::mem::discriminant;
+
+use super::joint_edits::joined_stack_line;
+use super::{RemedyChange, RestartRisk, TrialCluster, joined_edits};
+use crate::base::collections::FlatSet;
+use crate::run::report::finding::{Advice, PlannedFix, StackEdit};
+use crate::state::model::SpecEdit;
+
+/// A change that has removed a finding.
+pub(crate) struct ChosenChange<'c> {
+    pub(crate) finding_id: &'c str,
+    pub(crate) change: &'c RemedyChange,
+    /// The change with its costs, but without its edits of stack files.
+    pub(crate) advice: Advice,
+}
+
+/// Whether two edits of one service set the same key to different values, or ask for opposites.
+fn edits_conflict(one: &SpecEdit, other: &SpecEdit) -> bool {
+    use SpecEdit::{Constraint, PerNode, Repair, Replicas, Spread};
+
+    match (one, other) {
+        _ if one == other => false,
+        (Replicas(..), PerNode(_) | Constraint(_)) | (PerNode(_) | Constraint(_), Replicas(..)) => {
+            true
+        }
+        (Repair(one), Repair(other)) => discriminant(one) == discriminant(other),
+        (Spread(_), Spread(_)) => false,
+        _ => discriminant(one) == discriminant(other),
+    }
+}
+
+impl RemedyChange {
+    /// Whether two different changes cannot both be made.
+    pub(crate) fn works_against(&self, other: &Self) -> bool {
+        if self.service().is_none() && other.service().is_none() {
+            return self != other && discriminant(self) == discriminant(other);
+        }
+
+        let other_edits = other.spec_edits();
+        self.spec_edits().iter().any(|(service, edit)| {
+            let mut of_service = other_edits.iter().filter(|(it, _)| it == service);
+            of_service.any(|(_, other_edit)| edits_conflict(edit, other_edit))
+        })
+    }
+
+    /// Whether two changes do the same, each to its own service.
+    fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Spec(_, edits), Self::Spec(_, other_edits)) => edits == other_edits,
+            (Self::Pin { .. }, Self::Pin { .. }) => true,
+            _ => false,
+        }
+    }
+}
+
+/// The changes of one service, or one change of the cluster, with the findings that they remove.
+#[derive(Default)]
+struct ChangeSet<'c> {
+    changes: Vec<&'c RemedyChange>,
+    /// The advice for each of `changes`.
+    advice: Vec<Advice>,
+    finding_ids: Vec<String>,
+    /// The advice for each of `finding_ids`.
+    advice_by_finding: Vec<Advice>,
+}
+
+impl ChangeSet<'_> {
+    fn takes(&self, change: &RemedyChange) -> bool {
+        let first = self.changes[0];
+        first == change || first.service().is_some() && first.service() == change.service()
+    }
+
+    /// Returns the sentences on the costs of all changes, and then those on their assumptions.
+    fn caveats(&self) -> Vec<String> {
+        let costs = self.advice.iter().flat_map(Advice::cost_lines);
+        let assumptions = self.advice.iter().filter_map(Advice::assumption_line);
+        costs.chain(assumptions).collect()
+    }
+
+    /// Drops the warning that a new task may leave its data, if one of the changes pins it.
+    fn drop_risk_that_pin_ends(&mut self) {
+        for change in &self.changes {
+            if let RemedyChange::Pin { service, .. } = change {
+                let warning = RestartRisk::Unpinned.warning(service);
+                for advice in &mut self.advice {
+                    advice.costs.retain(|cost| *cost != warning);
+                }
+            }
+        }
+    }
+
+    fn is_like(&self, other: &Self) -> bool {
+        let mut pairs = self.changes.iter().zip(&other.changes);
+        self.changes.len() == other.changes.len() && pairs.all(|(one, other)| one.is_like(other))
+    }
+}
+
+impl TrialCluster<'_> {
+    /// Returns a fix for each changed service and for each other change, in the order of `chosen`.
+    pub(crate) fn planned_fixes(&self, chosen: Vec<ChosenChange<'_>>) -> Vec<PlannedFix> {
+        let mut sets: Vec<ChangeSet<'_>> = Vec::new();
+        for ChosenChange {
+            finding_id,
+            change,
+            mut advice,
+        } in chosen
+        {
+            let index = sets.iter().position(|set| set.takes(change));
+            let index = index.unwrap_or_else(|| {
+                sets.push(ChangeSet::default());
+                sets.len() - 1
+            });
+
+            let set = &mut sets[index];
+            self.add_instructions(&mut advice, change);
+            if !set.changes.contains(&change) {
+                set.changes.push(change);
+                set.advice.push(advice.clone());
+            }
+            set.finding_ids.push(finding_id.to_owned());
+            set.advice_by_finding.push(advice);
+        }
+
+        sets.iter_mut().for_each(ChangeSet::drop_risk_that_pin_ends);
+
+        let mut fixes = Vec::new();
+        for (index, set) in sets.iter().enumerate() {
+            fixes.push(PlannedFix {
+                service: set.changes[0].service().map(str::to_owned),
+                answers: set.finding_ids.clone(),
+                also_removes: Vec::new(),
+                change: joined_advice(&set.advice),
+                changes_by_answer: set.advice_by_finding.clone(),
+                caveats: set.caveats(),
+                group: sets.iter().position(|it| it.is_like(set)).unwrap_or(index),
+            });
+        }
+        gather_edits_outside_services(&mut fixes);
+        fixes
+    }
+}
+
+/// Describes several changes of one service as one.
+fn joined_advice(parts: &[Advice]) -> Advice {
+    let distinct = |texts: fn(&Advice) -> &[String]| -> Vec<String> {
+        let mut seen = FlatSet::new();
+        let all = parts.iter().flat_map(texts);
+        all.filter(|&it| seen.insert(it)).cloned().collect()
+    };
+    let joined = |texts: fn(&Advice) -> &[String], separator: &str| {
+        Some(distinct(texts).join(separator)).filter(|it| !it.is_empty())
+    };
+
+    Advice {
+        what: distinct(|it| std::slice::from_ref(&it.what)).join(", and "),
+        command: joined(|it| it.command.as_slice(), " && "),
+        stack_line: joined_stack_line(&distinct(|it| it.stack_line.as_slice())),
+        costs: distinct(|it| &it.costs),
+        assumes: joined(|it| it.assumes.as_slice(), ", and that "),
+        preparation: joined(|it| it.preparation.as_slice(), " && "),
+        edits: joined_edits(parts.iter().flat_map(|it| it.edits.clone())),
+        settings: distinct(|it| &it.settings),
+        adds: distinct(|it| &it.adds),
+        ..parts[0].clone()
+    }
+}
+
+/// Moves the edits of a file's `version` and `volumes` to the first fix that has one. Typed one
+/// after the other, they would replace each other.
+fn gather_edits_outside_services(fixes: &mut [PlannedFix]) {
+    let is_top_level = |edit: &StackEdit| edit.path.is_empty();
+    let has_one = |fix: &PlannedFix| fix.change.edits.iter().any(is_top_level);
+    let Some(first) = fixes.iter().position(has_one) else {
+        return;
+    };
+
+    let mut gathered = Vec::new();
+    for fix in &mut *fixes {
+        gathered.extend(fix.change.edits.extract_if(.., |edit| is_top_level(edit)));
+    }
+    fixes[first].change.edits.extend(joined_edits(gathered));
+}
