@@ -2,7 +2,9 @@
 //! page can show the progress.
 
 use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::explore::check::{CaseResult, Check, CheckPlayer, Search as SearchOptions};
+use swarmlab_core::explore::check::{
+    CaseResult, Check, CheckPlayer, RebootRule, Search as SearchOptions,
+};
 use swarmlab_core::explore::findings::Findings;
 use swarmlab_core::explore::summary::{CauseView, Sheet};
 use swarmlab_core::project::{CheckedInput, conclude_reviewed};
@@ -61,11 +63,12 @@ impl Search {
     }
 
     fn prepare(input: CheckedInput, options: SearchOptions) -> Result<Self, Diagnostics> {
-        let check = Check::prepare(
+        let mut check = Check::prepare(
             input.scenario(),
             &RunOptions::default(),
             &input.narrowed(options),
         )?;
+        check.set_reboots(RebootRule::Warn);
         Ok(Self {
             input,
             run_count: check.cases().len(),

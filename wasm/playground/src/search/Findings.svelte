@@ -5,6 +5,7 @@
   import { sentence } from "../narrator/sentences";
   import Prose from "../widgets/Prose.svelte";
   import type { RankedReport } from "../simulation/protocol";
+  import Services from "./Services.svelte";
   import { texts } from "./texts";
 
   interface Props {
@@ -34,6 +35,7 @@
   </div>
 {/snippet}
 
+{#if report.table}<Services table={report.table} />{/if}
 <ol class="findings">
   {#each shown as [worst, ...others], index (index)}
     {#if worst}

@@ -5,7 +5,11 @@ const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 
 
 const en = {
   title: "What if something fails?",
-  about: "One failure at a time, for a minute each: a node loses power, network or engine, or a container dies.",
+  about: "One failure at a time: a node loses power, network or engine for a minute, it reboots, or a container dies.",
+  tableTitle: "What becomes of each service",
+  service: "service",
+  tasks: "tasks",
+  data: "data when it is replaced",
   afterRemedy: "Failures come only after the remedy has taken effect.",
   problems: "Wrong even without a failure",
   nothing: "Nothing to break: no service runs at the end.",
@@ -101,7 +105,12 @@ const en = {
 
 export const ko: typeof en = {
   title: "장애가 나면?",
-  about: "한 번에 하나씩, 1분 동안 장애를 일으킵니다. 노드의 전원이나 네트워크, 엔진이 끊기거나 컨테이너가 종료됩니다.",
+  about:
+    "한 번에 하나씩 장애를 일으킵니다. 노드의 전원이나 네트워크, 엔진이 1분 동안 끊기거나, 노드가 재부팅되거나, 컨테이너가 종료됩니다.",
+  tableTitle: "서비스별 결과",
+  service: "서비스",
+  tasks: "태스크",
+  data: "교체될 때 데이터",
   afterRemedy: "장애는 해결책이 적용된 뒤에만 일으킵니다.",
   problems: "장애가 없어도 잘못된 것",
   nothing: "시험할 것이 없습니다. 마지막에 실행 중인 서비스가 없습니다.",

@@ -51,6 +51,11 @@ test("Break it has one row for each service, ordered by harm", async ({ page }) 
   const worst = page.locator(".findings > li").first();
   await expect(worst).toContainText("Tested fix: pin app_db");
   await expect(worst).not.toContainText(/app_proxy|only have missed/);
+
+  const table = page.getByRole("region", { name: "What becomes of each service" });
+  await expect(table.getByRole("rowheader")).toHaveCount(5);
+  await expect(table.getByRole("columnheader", { name: "a node reboots" })).toBeVisible();
+  await expect(table.getByRole("row", { name: /^app_db/ })).toContainText(/down \d+s.*left behind/s);
 });
 
 test("the loss of data comes first, is played, and is fixed in the text", async ({ page }) => {
