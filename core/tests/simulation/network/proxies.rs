@@ -524,14 +524,6 @@ fn a_check_sends_clients_to_the_routes() {
                 over three zones.
           3. If the engine of manager1 shuts down, 145 of 389 requests fail for shop.example.com.
 
-        The worst runs and their causes:
-          ! if the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 unreachable
-            (0 of 1 left), so nothing can be changed and no task is replaced.
-          ✗ if the engine of manager1 shuts down, shop_db is down for 1m32.5s.
-          ✗ if the engine of manager1 shuts down, shop_traefik is down for 1m32.5s.
-          ✗ if the data path of worker1 is blocked, shop_web is down for 1m0s (seen from outside worker1).
-          ✗ if the engine of manager1 shuts down, 145 of 389 requests fail for shop.example.com.
-
         Not known:
           ! only a sample of placements and timings was tested, so raise `--runs` to test more
           ! failures were tested only at some moments. Raise `--moments` to test more

@@ -62,13 +62,6 @@ fn one_thing_at_a_time() {
               4. If m loses power, 33 of 125 requests fail for people.
                   → Not tested: let clients retry, or use a load balancer that checks the health of the nodes.
 
-            The worst runs and their causes:
-              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
-                can be changed and no task is replaced.
-              ✗ if m is cut off, shop has a problem: its update is paused, though no old task is left.
-              ✗ if m loses power, 33 of 125 requests fail for people.
-              ✗ if b loses power, shop is down for 2.6s.
-
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
@@ -161,13 +154,6 @@ fn what_needs_two_faults_is_told_only_once() {
                     over three zones.
               4. If m loses power, 27 of 125 requests fail for people.
                   → Not tested: let clients retry, or use a load balancer that checks the health of the nodes.
-
-            The worst runs and their causes:
-              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
-                can be changed and no task is replaced.
-              ✗ if a loses power, b loses power, shop is down for 1m2.5s.
-              ✗ if a loses power, shop has a problem: its update is paused, though no old task is left.
-              ✗ if m loses power, 27 of 125 requests fail for people.
 
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
