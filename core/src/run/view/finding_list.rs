@@ -32,7 +32,7 @@ impl Verdict {
             .flatten()
             .map(|finding| FindingListEntry {
                 finding,
-                is_minor: !finding.is_notable(),
+                is_minor: !finding.is_notable() && !finding.needs_hung_manager,
             });
         let mut findings: Vec<_> = ranked
             .chain(obvious.into_iter().map(|finding| FindingListEntry {

@@ -64,6 +64,9 @@
     vertical-align: bottom;
     font-weight: 400;
   }
+  tbody th {
+    white-space: nowrap;
+  }
   tbody tr {
     border-top: 1px solid var(--line);
   }

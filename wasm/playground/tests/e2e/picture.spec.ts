@@ -171,10 +171,9 @@ test("a file is typed over, and a command says that it is not saved", async ({ p
 test("Break it names each finding once, with its cause", async ({ page }) => {
   await open(page, "#playground@10");
   await page.getByRole("button", { name: "Break it" }).click();
-  await expect(page.locator(".findings .fails")).toHaveText([
-    /If swarm-\w+ (loses power|is cut off), .*people/,
-    /If the engine of swarm-manager freezes, web-alb is down.*marked as down.*run 3 managers/,
-  ]);
+  await expect(page.locator(".findings .fails")).toHaveText([/If swarm-\w+ (loses power|is cut off), .*people/]);
+  const hang = page.locator(".findings .told:not(.fails)", { hasText: "If the engine of swarm-manager freezes" });
+  await expect(hang).toContainText("web-alb is down");
   await expect(page.locator(".story")).toHaveText([/web-alb is served/], { timeout: 120_000 });
   expect(await violations(page)).toEqual([]);
 });
