@@ -565,11 +565,6 @@ impl Findings {
     }
 
     fn render(&self, py: Python<'_>, format: &str, show_values: bool) -> PyResult<String> {
-        let extent = if format == "text" {
-            Extent::SHORT
-        } else {
-            Extent::FULL
-        };
-        py.detach(|| render(&document(self.0.get(show_values), "", extent), format))
+        py.detach(|| render(&document(self.0.get(show_values), "", Extent::FULL), format))
     }
 }

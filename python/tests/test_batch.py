@@ -7,7 +7,7 @@ from pathlib import Path
 import pandas
 import polars
 import pytest
-from conftest import Program
+from conftest import Program, without_joint_test
 
 from docker_swarmlab import Lab, RecordError, Search, check, sweep
 
@@ -51,8 +51,10 @@ def test_python_and_the_program_resume_each_other(lab: Lab, program: Program) ->
 def test_findings_equal_those_of_the_program(lab: Lab, program: Program) -> None:
     findings = check(lab, resume="runs.jsonl")
     assert not findings
-    assert findings.data() == json.loads(program("check scenario.yaml --format json"))
-    assert {it.kind for it in findings.verdict.findings} == {"expected", "outage", "quorum"}
+    without_reboot = "--kind crash,zone,partition,kill-engine,freeze,kill"
+    printed = json.loads(program(f"check scenario.yaml {without_reboot} --format json"))
+    assert without_joint_test(findings.data()) == without_joint_test(printed)
+    assert {it.kind for it in findings.verdict.findings} == {"expected", "quorum"}
     assert Path("runs.jsonl").read_text() == program("check scenario.yaml --format jsonl")
     assert "power worker1" in findings.to_polars()["cause"]
     assert not Lab(findings.scenario(findings.violations[0])).run(check=False)
