@@ -46,11 +46,11 @@ impl RemedyChange {
     }
 
     /// Whether two changes do the same, each to its own service.
-    fn is_like(&self, other: &Self) -> bool {
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Spec(_, edits), Self::Spec(_, other_edits)) => edits == other_edits,
             (Self::Pin { .. }, Self::Pin { .. }) => true,
-            _ => false,
+            _ => self == other,
         }
     }
 }

@@ -21,7 +21,10 @@ use crate::tools::remedy::{
 /// The most findings that get a fix. The others keep their untested advice.
 const FINDING_COUNT_MAX: usize = 24;
 /// After so many searches, a rejected change is no longer replaced by another.
-const SEARCH_COUNT_MAX: usize = 12;
+const SEARCH_COUNT_MAX: usize = 4;
+/// A change that has failed for this many findings of one kind is not tried for further ones. A
+/// large cluster has many alike services, and each test takes several runs.
+const ALIKE_FAILURE_COUNT_MAX: usize = 2;
 
 /// A finding, and the changes that may remove it.
 struct FixSlot<'s> {
@@ -55,6 +58,8 @@ struct FixPlanner<'p, S> {
     unchanged: TrialCluster<'p>,
     /// The findings, the worst first.
     slots: Vec<FixSlot<'p>>,
+    /// The changes that have failed, each with the kind of its finding.
+    failures: Vec<(FindingKind, RemedyChange)>,
     should_continue: GoOn<'p>,
 }
 
@@ -97,6 +102,7 @@ pub(crate) fn plan_fixes(
         cluster: &cluster,
         unchanged,
         slots,
+        failures: Vec::new(),
         should_continue: &|done, known| request.goes_on(done, known),
     };
     planner.plan()
@@ -145,11 +151,23 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         (0..self.slots.len()).filter(|&index| self.slots[index].chosen.is_some())
     }
 
-    fn reject(&mut self, index: usize, why: TrialFailure) {
+    fn note_failure(&mut self, index: usize, change: RemedyChange, why: TrialFailure) {
         let slot = &mut self.slots[index];
-        if let Some((change, _)) = slot.chosen.take() {
-            self.unchanged.note_failure(&mut slot.failed, &change, why);
+        self.unchanged.note_failure(&mut slot.failed, &change, why);
+        self.failures
+            .push((slot.searched.need.finding.kind, change));
+    }
+
+    fn reject(&mut self, index: usize, why: TrialFailure) {
+        if let Some((change, _)) = self.slots[index].chosen.take() {
+            self.note_failure(index, change, why);
         }
+    }
+
+    fn has_often_failed(&self, kind: FindingKind, change: &RemedyChange) -> bool {
+        let failures = self.failures.iter();
+        let alike = failures.filter(|(it, failed)| *it == kind && failed.is_like(change));
+        alike.count() >= ALIKE_FAILURE_COUNT_MAX
     }
 
     /// Gives a finding without a change the first candidate that passes the tests before the
@@ -163,11 +181,13 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
                 return;
             };
 
-            let result = self.test_alone(&self.slots[index].searched, &change);
-            let slot = &mut self.slots[index];
-            match result {
-                Ok(probed) => slot.chosen = Some((change, probed)),
-                Err(why) => self.unchanged.note_failure(&mut slot.failed, &change, why),
+            let searched = &self.slots[index].searched;
+            if self.has_often_failed(searched.need.finding.kind, &change) {
+                continue;
+            }
+            match self.test_alone(searched, &change) {
+                Ok(probed) => self.slots[index].chosen = Some((change, probed)),
+                Err(why) => self.note_failure(index, change, why),
             }
         }
     }
@@ -190,9 +210,12 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
 
     fn search_together(&self) -> JointResult {
         let changes = self.changes();
+        // A search can stop at the first finding that stays. With several changes it goes on, since
+        // one whole search tells all that fail.
         let (watching, watched): (Vec<usize>, Vec<_>) = self
             .chosen_indexes()
             .filter_map(|index| Some((index, self.slots[index].searched.requirement?)))
+            .filter(|_| changes.len() == 1)
             .unzip();
 
         let repeated = match self.cluster.with_changes(self.input, &changes) {
@@ -234,11 +257,12 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
             }
         }
 
-        // Several changes can be blamed for one new finding, so only the least important goes.
+        // Several changes can be blamed for one new finding. So the useless ones go first, and then
+        // only the least important.
         match last_harmful {
+            _ if !staying.is_empty() => JointResult::Failed(staying),
             Some(failure) => JointResult::Failed(vec![failure]),
-            None if staying.is_empty() => JointResult::Passed(Box::new(after), advice),
-            None => JointResult::Failed(staying),
+            None => JointResult::Passed(Box::new(after), advice),
         }
     }
 

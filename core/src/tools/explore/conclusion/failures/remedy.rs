@@ -251,10 +251,9 @@ impl RemedySearch for Findings {
     }
 
     fn reproduction(&self, finding: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario> {
-        match index {
-            Some(index) => self.kept(index, self.reported_failure_set(index)),
-            None => self.scenario_reproducing(finding),
-        }
+        // A test needs no short counterexample, and reducing one can take longer than the search.
+        let reduced = || self.kept(index?, self.reported_failure_set(index?));
+        self.scenario_reproducing(finding).or_else(reduced)
     }
 
     fn search_again(
