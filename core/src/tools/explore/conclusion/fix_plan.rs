@@ -257,6 +257,11 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
             }
         }
 
+        // Changes that compete for room all fail, although the more important ones may fit.
+        if self.lacks_further_tasks(&after.verdict) {
+            staying.drain(..staying.len().saturating_sub(1));
+        }
+
         // Several changes can be blamed for one new finding. So the useless ones go first, and then
         // only the least important.
         match last_harmful {
@@ -264,6 +269,13 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
             Some(failure) => JointResult::Failed(vec![failure]),
             None => JointResult::Passed(Box::new(after), advice),
         }
+    }
+
+    /// Whether the changes leave a service without some of its tasks.
+    fn lacks_further_tasks(&self, after: &Verdict) -> bool {
+        let before = &self.unchanged.verdict.findings;
+        let mut shortages = after.findings.iter().filter(|it| it.kind.is_shortage());
+        shortages.any(|shortage| before.iter().all(|it| it.id != shortage.id))
     }
 
     /// Returns a verdict without the findings that another change is blamed for. That is the first
