@@ -312,6 +312,20 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         }
     }
 
+    /// Adds to the verdict of the second search what `lint` has added to the first, unless a fix
+    /// may have removed it.
+    fn carry_over_mistakes(&self, plan: &FixPlan, after: &mut Verdict) {
+        let findings = self.unchanged.verdict.findings.iter();
+        for mistake in findings.filter(|it| it.is_mistake()) {
+            let mut changed = plan.fixes.iter().map(|fix| fix.service.as_deref());
+            if let Some(same) = after.findings.iter_mut().find(|it| it.id == mistake.id) {
+                same.review.get_or_insert_default().is_mistake = true;
+            } else if mistake.is_only_from_lint() && !changed.any(|it| it == mistake.service()) {
+                after.findings.push(mistake.clone());
+            }
+        }
+    }
+
     fn finish(&self, mut after: RepeatedSearch, advice: Vec<Advice>) -> FixPlan {
         let with_change = self
             .slots
@@ -342,6 +356,7 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
             }
         }
 
+        self.carry_over_mistakes(&plan, &mut after.verdict);
         if let Some(table) = &mut after.table {
             table.mark_one_offs(&after.verdict);
         }

@@ -65,6 +65,10 @@ impl FindingImpact {
             Kind::LocalVolume if finding.is_mistake() => Self::LosesData,
             Kind::SharedData => Self::SharesData,
             Kind::TwoWriters if finding.is_mistake() => Self::SharesData,
+            // Without a length, the finding comes from the update order, and not from a failure.
+            Kind::TwoWriters if finding.lasting_ns == 0 && row.is_some_and(|it| it.is_database) => {
+                Self::SharesData
+            }
 
             Kind::UpdateStuck | Kind::UpdatePaused | Kind::RolledBack => Self::UpdateStops,
             // An outage without a length has tasks that run, but were never available.

@@ -68,7 +68,7 @@ pub struct ServiceTableRow {
     #[serde(skip)]
     constraints: Vec<String>,
     #[serde(skip)]
-    is_database: bool,
+    pub(crate) is_database: bool,
     /// The line for `run --if` that leaves the data behind, if one does so in a settled swarm.
     #[serde(skip)]
     pub(crate) data_event: Option<String>,
