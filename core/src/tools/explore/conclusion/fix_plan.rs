@@ -318,9 +318,13 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         let findings = self.unchanged.verdict.findings.iter();
         for mistake in findings.filter(|it| it.is_mistake()) {
             let mut changed = plan.fixes.iter().map(|fix| fix.service.as_deref());
+            if changed.any(|it| it == mistake.service()) {
+                continue;
+            }
+
             if let Some(same) = after.findings.iter_mut().find(|it| it.id == mistake.id) {
                 same.review.get_or_insert_default().is_mistake = true;
-            } else if mistake.is_only_from_lint() && !changed.any(|it| it == mistake.service()) {
+            } else if mistake.is_only_from_lint() {
                 after.findings.push(mistake.clone());
             }
         }
