@@ -56,10 +56,10 @@ impl StackReview<'_> {
     fn unset_variables_behind(&self, finding: &RatedFinding) -> Vec<String> {
         let needs_failure = finding.kind.is_shortage() && !finding.needs_no_failure;
         let keys = deciding_keys(finding.kind);
-        let Some(name) = finding
-            .service()
-            .filter(|_| !keys.is_empty() && !needs_failure)
-        else {
+        if keys.is_empty() || needs_failure {
+            return Vec::new();
+        }
+        let Some(name) = finding.service() else {
             return Vec::new();
         };
         let Some(written) = self.services.get(name) else {

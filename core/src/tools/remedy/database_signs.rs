@@ -125,7 +125,7 @@ const FAMILIES: &[DatabaseFamily] = &[
 /// The endings of the variables that only tell a client where its database is.
 const ADDRESS_ENDINGS: [&str; 5] = ["_HOST", "_HOSTNAME", "_PORT", "_URI", "_URL"];
 
-/// Whether the image of a service has the name of a database, whoever has published it.
+/// Whether the name of a service's image is that of a database, in any registry or namespace.
 pub(crate) fn has_database_image(service: &Service) -> bool {
     let name = image_name(service.spec.task.container.origin());
     FAMILIES.iter().any(|it| it.image_names.contains(&name))

@@ -212,11 +212,16 @@ impl<S: RemedySearch> FixPlanner<'_, S> {
         let changes = self.changes();
         // A search can stop at the first finding that stays. With several changes it goes on, since
         // one whole search tells all that fail.
-        let (watching, watched): (Vec<usize>, Vec<_>) = self
-            .chosen_indexes()
-            .filter_map(|index| Some((index, self.slots[index].searched.requirement?)))
-            .filter(|_| changes.len() == 1)
-            .unzip();
+        let mut watching = Vec::new();
+        let mut watched = Vec::new();
+        if changes.len() == 1 {
+            for index in self.chosen_indexes() {
+                if let Some(requirement) = self.slots[index].searched.requirement {
+                    watching.push(index);
+                    watched.push(requirement);
+                }
+            }
+        }
 
         let repeated = match self.cluster.with_changes(self.input, &changes) {
             Ok(changed) => changed.search(self.search, &changes, &watched, self.should_continue),

@@ -27,7 +27,7 @@ const RUN_SHARE: usize = 10;
 /// The number of reboots that even a very small search has room for.
 const RUN_COUNT_MIN: usize = 10;
 
-/// Whether a check reboots nodes, and what comes of the harm that only a reboot does.
+/// Whether a check reboots nodes, and whether a finding that needs a reboot warns or fails.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RebootRule {
@@ -174,7 +174,7 @@ impl Check {
     }
 
     /// Returns the nodes that are up, and on which the scenario runs no command soon after `at`.
-    /// Those with the most services come first, in case the runs are too few for all.
+    /// The nodes with the most services come first, in case the runs are too few for all.
     fn nodes_to_reboot(&self, before: &Simulation, at: SimTime) -> Vec<String> {
         let busy = super::cases::nodes_with_commands(&self.scenario, at..=at + RECOVERY_NS);
         let swarm = before.swarm();

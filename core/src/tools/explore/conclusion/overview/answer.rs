@@ -264,7 +264,10 @@ impl<'a> CheckAnswer<'a> {
     fn what_holds(&self) -> Vec<ListItem> {
         let verdict = self.verdict;
         let Some(table) = self.table else {
-            let sentences = verdict.held_built_in.iter().filter(|_| verdict.passes);
+            if !verdict.passes {
+                return Vec::new();
+            }
+            let sentences = verdict.held_built_in.iter();
             return sentences.map(|it| verdict.held_item(it)).collect();
         };
 

@@ -156,7 +156,7 @@ pub(crate) enum HarmSource {
     Finding { case: usize, observed: Message },
     /// The worst run of a set of failures that violates a requirement.
     Violation(FailureSetIndex),
-    /// The same run, without the repair of its failure.
+    /// The worst run of a set of failures, played again without their repair.
     Unrepaired(FailureSetIndex),
     /// The reboot with this index.
     Reboot(usize),
