@@ -17,6 +17,8 @@ What-if questions:
       all managers lose power, and are back two minutes later
   swarmlab run docker-compose.yml --if 'crash node-of:db.1'
       the node of your database dies
+  swarmlab run --if 'crash worker1; tick 30s; docker node ls; curl -s worker2'
+      end a line with commands to see what they print
 
 A line for --if has these parts, separated by `;`:
   docker ...           any docker command, typed at a manager
@@ -35,7 +37,7 @@ A line for --if has these parts, separated by `;`:
   tick 90s             time passes
 The line begins 10s after the last step of the scenario. After a command, a drain or a reboot, 10s
 pass unless a tick follows. `help` in `swarmlab shell` has more events.
-In an answer, ✗ is harm that lasts, ! is harm that ends or a doubt, and #1 is the run with seed 1.
+In an answer, ✗ is harm that lasts, ! is harm that ends or a doubt.
 Each published port gets requests.
 
 NODES:
@@ -105,7 +107,8 @@ pub(crate) struct Run {
     /// Play each variant with this many more seeds, for the odds [default: up to 100]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=i64::from(Experiment::SEED_COUNT_MAX)))]
     pub(crate) seeds: Option<u16>,
-    /// Print the timeline of one variant: its own run, or that with one of the further seeds
+    /// Print the timeline of one variant: its own run, or that with one of the further seeds. If
+    /// the report has one variant, the seed is enough
     #[arg(long, value_name = "VARIANT[#SEED]", allow_hyphen_values = true)]
     pub(crate) replay: Option<String>,
     /// Rerun with other service settings and show how many requests would fail

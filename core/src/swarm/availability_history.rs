@@ -43,8 +43,8 @@ pub(crate) struct ServiceHistory {
     /// Whether the first available task is in one of `delayed_slots`.
     pub(crate) has_delayed_start: bool,
     /// While the service starts: the slots in which a task has failed, was shut down or cut off, or
-    /// found no node.
-    delayed_slots: FlatSet<SlotKey>,
+    /// found no node. If all that has happened is that one task was shut down, a slot has that task.
+    delayed_slots: FlatMap<SlotKey, Option<TaskId>>,
     /// Whether any task has been available.
     pub(crate) has_started: bool,
     has_had_outage: bool,
@@ -115,7 +115,9 @@ impl ServiceHistory {
     fn note_start(&mut self, task: &Task) {
         self.has_started = true;
         let delayed_slots = std::mem::take(&mut self.delayed_slots);
-        self.has_delayed_start = delayed_slots.contains(&task.slot_key());
+        // A task that starts although the managers have given it up has not waited for anything.
+        let setback = delayed_slots.get(&task.slot_key());
+        self.has_delayed_start = setback.is_some_and(|given_up| *given_up != Some(task.id));
     }
 
     /// Records the counts from a moment on, if they have changed. `service` is none if it has been
@@ -308,7 +310,10 @@ impl AvailabilityHistory {
 
         if is_setback && history.is_starting() {
             self.uncounted.push(service);
-            Arc::make_mut(history).delayed_slots.insert(task.slot_key());
+            let slots = &mut Arc::make_mut(history).delayed_slots;
+            let is_only_given_up =
+                task.status.err.is_empty() && !slots.contains_key(&task.slot_key());
+            slots.insert(task.slot_key(), is_only_given_up.then_some(task.id));
         }
 
         if let slot @ SlotKey::Node(node) = task.slot_key() {
@@ -471,7 +476,7 @@ impl AvailabilityHistory {
         let history = Arc::make_mut(history);
         // The first available task starts the service. One that is cut off delays that start.
         if !history.has_started && is_unreachable {
-            history.delayed_slots.insert(task.slot_key());
+            history.delayed_slots.insert(task.slot_key(), None);
         } else if !history.has_started && is_available {
             history.note_start(task);
         }

@@ -1,7 +1,8 @@
 //! Says what is data in a container, and where it lies. The rules about specs and the account of a
 //! run both ask [`container_data`], so they agree.
 
-use super::local_data::{is_local_data, is_written_storage};
+use super::local_data::{is_local_data, is_written_storage, may_be_local_data};
+use crate::state::context::{SharedPaths, is_within};
 use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::{ContainerSpec, Mount, MountType};
 
@@ -58,9 +59,9 @@ impl<'c> ContainerData<'c> {
     }
 
     /// Whether the data is known to be on the node of its task, and on no other.
-    pub(crate) fn is_local(&self) -> bool {
+    pub(crate) fn is_local(&self, shared: &SharedPaths) -> bool {
         match self.place {
-            DataPlace::Mount(mount) => is_local_data(mount),
+            DataPlace::Mount(mount) => is_local_data(mount, shared),
             DataPlace::Task { is_certain, .. } => is_certain,
         }
     }
@@ -85,8 +86,8 @@ pub(crate) fn container_data(container: &ContainerSpec) -> impl Iterator<Item = 
 }
 
 /// Whether a container has data that stays on its node when its task moves.
-pub(crate) fn leaves_data_behind(container: &ContainerSpec) -> bool {
-    container_data(container).any(|data| data.mount().is_some_and(is_local_data))
+pub(crate) fn leaves_data_behind(container: &ContainerSpec, shared: &SharedPaths) -> bool {
+    container_data(container).any(|data| data.mount().is_some() && data.is_local(shared))
 }
 
 /// Returns the data directory of a well-known image.
@@ -140,7 +141,7 @@ fn mounted_data<'c>(mount: &'c Mount, container: &ContainerSpec) -> Option<Conta
             // With driver options, each new volume may show the same files of a server.
             is_certain: mount.options.volume_driver_opts.is_empty(),
         }
-    } else if is_local_data(mount) || is_written_storage(mount) {
+    } else if may_be_local_data(mount) || is_written_storage(mount) {
         DataPlace::Mount(mount)
     } else {
         return None;
@@ -260,10 +261,4 @@ fn variable<'c>(container: &'c ContainerSpec, name: &str) -> Option<&'c str> {
         .env
         .iter()
         .find_map(|it| it.strip_prefix(name)?.strip_prefix('='))
-}
-
-/// Whether a path is a folder or lies below it.
-pub(crate) fn is_within(path: &str, folder: &str) -> bool {
-    let remainder = path.strip_prefix(folder.trim_end_matches('/'));
-    remainder.is_some_and(|it| it.is_empty() || it.starts_with('/'))
 }

@@ -295,7 +295,7 @@ fn duplicate_task(
         .iter()
         .flatten()
         .any(|config| config.order == UpdateOrder::StartFirst);
-    Some(match shared_storage(old, new) {
+    Some(match shared_storage(old, new, &swarm.kernel.shared_paths) {
         Some(storage) => Degradation::TwoWriters(storage.to_owned()),
         None if starts_first && old.spec_version != new.spec_version => Degradation::Overlap,
         None => Degradation::Twice {

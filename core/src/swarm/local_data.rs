@@ -4,7 +4,7 @@ use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::manager::scheduler::filters::AnyChange;
 use crate::manager::scheduler::filters::constraint::ConstraintChange;
 use crate::state::constraint::Constraint;
-use crate::state::context::Context;
+use crate::state::context::{Context, SharedPaths};
 use crate::state::model::{Mount, MountType, Task, TaskSpec};
 
 /// Whether a mount is a local volume. One with a template in its name does not count: each node is
@@ -62,12 +62,25 @@ fn is_everywhere(path: &str) -> bool {
 
 /// Whether tasks can write to the disk of their node. Advice does not move such tasks, even if the
 /// files are only settings, which another node may lack. `container_data` says which are data.
-pub(crate) fn has_local_data(spec: &TaskSpec) -> bool {
-    spec.container.mounts.iter().any(is_local_data)
+pub(crate) fn has_local_data(spec: &TaskSpec, shared: &SharedPaths) -> bool {
+    spec.container
+        .mounts
+        .iter()
+        .any(|mount| is_local_data(mount, shared))
 }
 
 /// Whether a mount keeps what a task writes on the disk of its node.
-pub(crate) fn is_local_data(mount: &Mount) -> bool {
+pub(crate) fn is_local_data(mount: &Mount, shared: &SharedPaths) -> bool {
+    may_be_local_data(mount) && !is_shared_path(mount, shared)
+}
+
+/// Whether a mount has a path of the host that the user says all nodes share.
+pub(crate) fn is_shared_path(mount: &Mount, shared: &SharedPaths) -> bool {
+    !shared.is_empty() && host_path(mount).is_some_and(|path| shared.contains(path))
+}
+
+/// Whether a task writes through a mount to a local volume, or to any path of the host.
+pub(crate) fn may_be_local_data(mount: &Mount) -> bool {
     is_local_volume(mount) || (!mount.read_only && host_path(mount).is_some())
 }
 
@@ -85,10 +98,15 @@ pub(crate) fn has_local_volume(spec: &TaskSpec) -> bool {
 
 /// A volume or a path to which two tasks both write: on the disk of their common node, or in
 /// storage that nodes share.
-pub(super) fn shared_storage<'t>(one: &'t Task, other: &Task) -> Option<&'t str> {
+pub(super) fn shared_storage<'t>(
+    one: &'t Task,
+    other: &Task,
+    shared: &SharedPaths,
+) -> Option<&'t str> {
     let is_shared = |mount: &&Mount| {
         let is_on_node = is_local_volume(mount) || host_path(mount).is_some();
         let reaches_both = match mount.kind {
+            _ if is_shared_path(mount, shared) => true,
             _ if is_on_node => one.node_id == other.node_id,
             MountType::Volume => has_fixed_source(mount),
             kind => kind == MountType::Cluster,
@@ -105,7 +123,7 @@ pub(super) fn shared_storage<'t>(one: &'t Task, other: &Task) -> Option<&'t str>
 
 /// Whether a change that places a task cannot start it away from its data.
 pub(crate) fn keeps_data(context: &Context, spec: &TaskSpec, remedy: &Remedy) -> bool {
-    if !has_local_data(spec) {
+    if !has_local_data(spec, &context.shared_paths) {
         return true;
     }
 

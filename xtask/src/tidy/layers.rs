@@ -12,8 +12,15 @@ const FOLDERS: [&str; 9] = [
     "base", "shell", "state", "manager", "node", "swarm", "docker", "run", "tools",
 ];
 const CORE: &str = "core/src/";
-/// A module of a layer whose own folders have an order too.
-const NESTED: [&str; 2] = ["tools", "explore"];
+/// The folders within layers whose own modules have an order too.
+const NESTED: [&str; 6] = [
+    "tools/explore",
+    "tools/variants",
+    "tools/variants/facts",
+    "tools/variants/table",
+    "tools/variants/answer",
+    "tools/variants/report",
+];
 /// The module with the aliases. It uses all layers.
 const COMPAT: &str = "compat";
 /// The texts before the two lists of a header.
@@ -26,8 +33,8 @@ const SUPER: &str = "super::";
 /// The rules of the folders, by name.
 pub(super) struct Layers {
     folders: BTreeMap<&'static str, Layer>,
-    /// The folders of [`NESTED`], in their order.
-    nested: Vec<String>,
+    /// The modules of each folder of [`NESTED`], in their order.
+    nested: BTreeMap<&'static str, Vec<String>>,
 }
 
 struct Layer {
@@ -58,8 +65,12 @@ impl Layers {
             layers.insert(folder, Layer { may_use, modules });
         }
 
-        let name = format!("{CORE}{}/mod.rs", NESTED.join("/"));
-        let nested = names_after(&read(&name).context(name)?, MODULES).unwrap_or_default();
+        let mut nested = BTreeMap::new();
+        for folder in NESTED {
+            let name = format!("{CORE}{folder}/mod.rs");
+            let order = names_after(&read(&name).context(name)?, MODULES);
+            nested.insert(folder, order.unwrap_or_default());
+        }
         Ok(Self {
             folders: layers,
             nested,
@@ -102,14 +113,22 @@ impl Layers {
 
     /// Whether the module `importer`, which belongs to `layer`, may use a path.
     fn allows(&self, layer: &Layer, importer: &[&str], path: &[String]) -> bool {
-        let is_in_nested = importer.len() > NESTED.len() && importer.starts_with(&NESTED);
+        // The two paths part in the innermost folder that has both.
+        let depth = importer
+            .iter()
+            .zip(path)
+            .take_while(|(a, b)| a == b)
+            .count();
+        if let Some(order) = self.nested.get(importer[..depth].join("/").as_str())
+            && let (Some(used), Some(user)) = (path.get(depth), importer.get(depth))
+        {
+            return is_in_order(order, used, user);
+        }
+
         match path {
             // A module exports its own aliases and those of its inline modules, and no others.
             [folder, aliases, _] if folder == COMPAT => {
                 format!("{aliases}_").starts_with(&format!("in_{}_", importer.join("_")))
-            }
-            [folder, module, used, ..] if is_in_nested && [folder, module] == NESTED => {
-                is_in_order(&self.nested, used, importer[NESTED.len()])
             }
             [folder, used, ..] if folder == importer[0] => {
                 match (&layer.modules, importer.get(1)) {

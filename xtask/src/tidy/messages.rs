@@ -35,7 +35,7 @@ const ACCESSES: [MessageAccess; 2] = [
         allowed: &[
             "run/report/verdict/ranking.rs",
             "tools/project/lint/report.rs",
-            "tools/variants/causes.rs",
+            "tools/variants/table/causes.rs",
         ],
     },
 ];
@@ -75,7 +75,7 @@ mod tests {
     #[test]
     fn only_readers_of_stored_results_look_into_messages() {
         let count_in = |name| findings(name, "let sent = value.arg(name);").len();
-        assert_eq!(count_in("core/src/tools/variants/causes.rs"), 1);
+        assert_eq!(count_in("core/src/tools/variants/table/causes.rs"), 1);
         assert_eq!(count_in("core/src/tools/sweep/stored_value.rs"), 0);
         assert_eq!(count_in("core/src/state/message/wording.rs"), 0);
     }

@@ -156,9 +156,12 @@ pub(super) fn replay(
         .as_deref()
         .unwrap_or_default()
         .replace('\u{2060}', "");
-    // The whole text is tried as a name before it is read as `VARIANT#SEED`.
+    // The whole text is tried as a name before it is read as `VARIANT#SEED` or `SEED`.
     let replayed = experiment.replay(wanted, None).or_else(|| {
-        let (name, seed) = wanted.rsplit_once('#')?;
+        let (name, seed) = match wanted.rsplit_once('#') {
+            Some(name_and_seed) => name_and_seed,
+            None => (experiment.sole_variant()?, wanted.as_str()),
+        };
         experiment.replay(name, Some(seed.parse().ok()?))
     });
 
@@ -168,7 +171,8 @@ pub(super) fn replay(
             .map(|(name, _)| format!("`{name}`"))
             .collect();
         complain!(
-            "swarmlab: --replay: there is no variant `{wanted}`; the variants are {}",
+            "swarmlab: --replay: there is no variant `{wanted}`; the variants are {}, and `#SEED` \
+             may follow a name",
             names.join(", ")
         );
         return Ok(ExitCode::Input);
@@ -195,6 +199,11 @@ pub(super) fn play(
     experiment = experiment.strict(arguments.strict);
     if !arguments.measure.is_empty() {
         experiment = experiment.measuring(&arguments.measure);
+    }
+    for topic in experiment.unknown_subjects() {
+        complain!(
+            "swarmlab: warning: `{topic}` measures nothing, because no service or client has that name"
+        );
     }
     if let Some(count) = arguments.seeds {
         experiment = experiment.seeds(count);

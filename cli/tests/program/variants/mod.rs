@@ -8,6 +8,7 @@ mod events;
 mod experiments;
 pub(crate) mod questions;
 mod rules;
+mod shown_run;
 mod sweep;
 mod true_causes;
 pub(crate) mod what_if;

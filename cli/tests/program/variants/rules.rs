@@ -255,3 +255,42 @@ fn a_job_that_is_not_tried_again_names_the_restart_condition() {
         "--if 'docker service create --mode replicated-job --restart-condition none alpine false'";
     assert!(stated(SwarmRule::RestartCondition.id(), question, "").is_some());
 }
+
+#[test]
+fn no_rule_is_stated_under_a_run_that_shows_its_exception() {
+    let slow_stop = "--set web.stop-grace-period=3m --set images.nginx.stop=3m";
+    let slow_start = "--set web.replicas=1 --set web.update-order=start-first \
+                      --set web.health-check=on --set images.nginx.warm_up=40s";
+    for (rule, question) in [
+        (
+            SwarmRule::Drain,
+            format!("{slow_stop} --if 'drain worker1'"),
+        ),
+        (
+            SwarmRule::StopFirst,
+            format!("{slow_stop} --if 'docker service update -d --force web'"),
+        ),
+        (
+            SwarmRule::StartFirst,
+            format!(
+                "{slow_start} --if 'tick 60s; docker service update -d --force web; docker service scale -d web=2'"
+            ),
+        ),
+    ] {
+        assert_eq!(stated(rule.id(), &question, ""), None, "{question}");
+    }
+}
+
+#[test]
+fn a_placement_that_only_sets_the_scene_has_no_rule() {
+    let question =
+        "--if 'docker service create --name api --constraint node.role==worker nginx; kill api.1'";
+    assert_eq!(stated(SwarmRule::Constraints.id(), question, ""), None);
+}
+
+#[test]
+fn a_quiet_report_names_a_bug() {
+    let question = "run -q --seeds 2 --if 'docker service update --publish-add 81:80 web'";
+    let (out, ..) = run(&words(question), "");
+    assert!(out.contains("bug"), "{out}");
+}

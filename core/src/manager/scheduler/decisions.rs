@@ -11,7 +11,7 @@ use super::view::SchedulerView;
 use super::{MESSAGE_ASSIGNED, MESSAGE_CONFIRMED};
 use crate::base::ids::{NodeId, TaskId, VolumeId};
 use crate::base::time::SimTime;
-use crate::state::context::Context;
+use crate::state::context::{Context, PendingReason};
 use crate::state::model::{
     GenericResource, Task, TaskState, Text, VolumeAttachment, VolumeAvailability,
     VolumePublishState, VolumePublishStatus,
@@ -37,7 +37,10 @@ pub(super) enum DecisionKind {
         is_preassigned: bool,
     },
     /// The task stays pending with this error.
-    Failed { err: Text },
+    Failed {
+        err: Text,
+        reason: Option<PendingReason>,
+    },
     /// The task is shut down before it was ever assigned.
     ShutDown,
 }
@@ -65,7 +68,7 @@ impl DecisionKind {
                     task.volumes.clear();
                 }
             }
-            Self::Failed { err } => task.status.err = err.clone(),
+            Self::Failed { err, .. } => task.status.err = err.clone(),
             Self::ShutDown => {
                 task.status.state = TaskState::Shutdown;
                 task.status.err = Text::EMPTY;
@@ -104,10 +107,10 @@ impl SchedulingDecision {
         }
     }
 
-    pub(super) fn failed(task: &Arc<Task>, err: Text) -> Self {
+    pub(super) fn failed(task: &Arc<Task>, err: Text, reason: Option<PendingReason>) -> Self {
         Self {
             task: Arc::clone(task),
-            kind: DecisionKind::Failed { err },
+            kind: DecisionKind::Failed { err, reason },
         }
     }
 
@@ -131,7 +134,7 @@ impl SchedulingDecision {
                     || status.message != message(*is_preassigned)
                     || !status.err.is_empty()
             }
-            DecisionKind::Failed { err } => {
+            DecisionKind::Failed { err, .. } => {
                 status.state != self.task.status.state
                     || status.message != self.task.status.message
                     || status.err != *err
@@ -177,6 +180,10 @@ pub(super) fn apply(
             DecisionResult::Written => {
                 if decision.is_assigned() {
                     applied.assigned.push(decision.task.id);
+                } else if let DecisionKind::Failed { reason, .. } = decision.kind {
+                    context
+                        .incidents
+                        .note_pending(now, decision.task.id, reason);
                 }
             }
             DecisionResult::Unchanged => {

@@ -427,11 +427,16 @@ impl Scheduler {
 
         let mut pipeline = filters::Pipeline::new(task);
         if !pipeline.process(&self.view, info, &context.ids) {
-            return Some(SchedulingDecision::failed(task, pipeline.explain().into()));
+            let failure = pipeline.failure();
+            return Some(SchedulingDecision::failed(
+                task,
+                failure.text.into(),
+                failure.reason,
+            ));
         }
         let volumes = match self.view.volumes().choose(task, &info.node) {
             Ok(volumes) => volumes,
-            Err(error) => return Some(SchedulingDecision::failed(task, error.into())),
+            Err(error) => return Some(SchedulingDecision::failed(task, error.into(), None)),
         };
 
         let generic = self.view.add_task(node, task).unwrap_or_default();

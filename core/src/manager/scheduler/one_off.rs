@@ -8,7 +8,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use super::filters::Pipeline;
+use super::filters::{Pipeline, PipelineFailure};
 use super::order::OrderKey;
 use super::placement::{Keys, Observer, PlacedTask, PlacementState, Placing, Turn, place_task};
 use super::view::SchedulerView;
@@ -41,9 +41,9 @@ struct TaskShape {
 
 /// The error for the tasks of a shape that fit on no node.
 struct CachedExplanation {
-    /// The revision of the view for which the text holds.
+    /// The revision of the view for which it holds.
     revision: u64,
-    text: String,
+    failure: PipelineFailure,
 }
 
 impl OneOffs {
@@ -52,7 +52,7 @@ impl OneOffs {
         &mut self,
         placement: &mut PlacementState<'_, O>,
         task: &Arc<Task>,
-    ) -> Result<PlacedTask, String> {
+    ) -> Result<PlacedTask, PipelineFailure> {
         let ranked = self
             .ranked
             .get_or_insert_with(|| placement.ranked_nodes(&[]).into());
@@ -101,7 +101,7 @@ impl TaskShape {
         &mut self,
         placement: &mut PlacementState<'_, O>,
         task: &Arc<Task>,
-    ) -> Result<PlacedTask, String> {
+    ) -> Result<PlacedTask, PipelineFailure> {
         let Some(node) = self.take_best(placement.view, placement.ids) else {
             placement.observer.left_over(
                 std::slice::from_ref(task),
@@ -156,12 +156,12 @@ impl TaskShape {
     }
 
     /// Checks every node again, as upstream does, to count the failures per filter.
-    fn explain<O>(&mut self, placement: &PlacementState<'_, O>) -> String {
+    fn explain<O>(&mut self, placement: &PlacementState<'_, O>) -> PipelineFailure {
         let revision = placement.view.revision;
         if let Some(cached) = &self.explanation
             && cached.revision == revision
         {
-            return cached.text.clone();
+            return cached.failure.clone();
         }
 
         let mut pipeline = Pipeline::new(&self.sample);
@@ -171,11 +171,11 @@ impl TaskShape {
             }
         }
 
-        let text = pipeline.explain();
+        let failure = pipeline.failure();
         self.explanation = Some(CachedExplanation {
             revision,
-            text: text.clone(),
+            failure: failure.clone(),
         });
-        text
+        failure
     }
 }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::Scheduler;
 use super::decisions::SchedulingDecision;
+use super::filters::PipelineFailure;
 use super::one_off::OneOffs;
 use super::placement::{Observer, PlacementState, spreads_of};
 use super::queue::TaskQueue;
@@ -167,9 +168,9 @@ impl<O: Observer> SchedulingRound<'_, O> {
 
         let PlacementState { observer, view, .. } = &mut self.placement;
         observer.left_over(&outcome.left_over, view, &outcome.pipeline);
-        let explanation = outcome.pipeline.explain();
+        let failure = outcome.pipeline.failure();
         for task in &outcome.left_over {
-            self.no_suitable_node(task, &explanation);
+            self.no_suitable_node(task, &failure);
         }
     }
 
@@ -184,13 +185,13 @@ impl<O: Observer> SchedulingRound<'_, O> {
 
             match one_offs.place(&mut self.placement, &task) {
                 Ok(placed) => self.decisions.push(SchedulingDecision::assigned(placed)),
-                Err(explanation) => self.no_suitable_node(&task, &explanation),
+                Err(failure) => self.no_suitable_node(&task, &failure),
             }
         }
     }
 
     /// Handles a task that fits on no node (`noSuitableNode`).
-    fn no_suitable_node(&mut self, task: &Arc<Task>, explanation: &str) {
+    fn no_suitable_node(&mut self, task: &Arc<Task>, failure: &PipelineFailure) {
         // A task without a service is dropped.
         let store = self.placement.chooser.store;
         let Some(service) = task.service_id.and_then(|id| store.service(id)) else {
@@ -210,8 +211,9 @@ impl<O: Observer> SchedulingRound<'_, O> {
         }
 
         self.queue.insert(task.id);
-        let err = no_suitable_node_text(explanation).into();
-        self.decisions.push(SchedulingDecision::failed(task, err));
+        let err = no_suitable_node_text(&failure.text).into();
+        self.decisions
+            .push(SchedulingDecision::failed(task, err, failure.reason));
     }
 }
 

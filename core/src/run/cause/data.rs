@@ -6,11 +6,12 @@ use super::triggers::Trigger;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
+use crate::state::context::SharedPaths;
 use crate::state::message::{Message, cause as message};
 use crate::state::model::Mount;
 use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
 use crate::swarm::container_data::{ContainerData, DataKind, DataPlace, container_data};
-use crate::swarm::local_data::is_local_volume;
+use crate::swarm::local_data::{host_path, is_local_volume};
 
 /// What has become of a service's data on the disks of nodes. The variants are ordered from
 /// harmless to worst.
@@ -41,6 +42,8 @@ pub(crate) struct DataLoss<'s> {
     pub(crate) fate: DataFate,
     pub(crate) at: SimTime,
     pub(crate) message: Message,
+    /// The path of the host that had the data. Nothing is lost if the nodes share it after all.
+    pub(crate) host_path: Option<&'s str>,
     pub(super) triggers: Vec<Trigger<'s>>,
 }
 
@@ -76,9 +79,12 @@ impl<'s> SwarmCauseIndex<'s> {
 
     /// Returns whether the data of a slot that has lost none is still in use.
     fn intact_data_fate(&self, tasks: &[TaskLifecycle<'s>]) -> Option<DataFate> {
-        let last = tasks
-            .iter()
-            .rfind(|life| life.ran_at().is_some() && local_data(life).next().is_some())?;
+        let last = tasks.iter().rfind(|life| {
+            life.ran_at().is_some()
+                && local_data(life, &self.swarm.kernel.shared_paths)
+                    .next()
+                    .is_some()
+        })?;
         match self.swarm.kernel.store.task(last.task.id) {
             Some(task) if self.swarm.is_alive(task) => Some(DataFate::Kept),
             _ => Some(DataFate::Unused),
@@ -93,7 +99,7 @@ impl<'s> SwarmCauseIndex<'s> {
             let tasks = without_latecomers(tasks);
             for (index, life) in tasks.iter().enumerate() {
                 let successor = tasks.get(index + 1).copied();
-                for data in local_data(life) {
+                for data in local_data(life, &self.swarm.kernel.shared_paths) {
                     match data.place {
                         DataPlace::Mount(mount) => {
                             losses.extend(self.destroyed_data(life, mount));
@@ -143,12 +149,13 @@ impl<'s> SwarmCauseIndex<'s> {
             fate,
             at,
             message,
+            host_path: None,
             triggers: self.why_terminated(life),
         })
     }
 
     /// Returns the loss of a mount that has been wiped or removed since a task ran with it.
-    fn destroyed_data(&self, life: &TaskLifecycle<'s>, mount: &Mount) -> Option<DataLoss<'s>> {
+    fn destroyed_data(&self, life: &TaskLifecycle<'s>, mount: &'s Mount) -> Option<DataLoss<'s>> {
         let node = self.hostname(life.node);
         let ran_at = life.ran_at()?;
 
@@ -175,6 +182,7 @@ impl<'s> SwarmCauseIndex<'s> {
             fate: DataFate::Destroyed,
             at,
             message: message::data_destroyed(&self.task_name(life), &mount.source, node),
+            host_path: host_path(mount).map(String::as_str),
             triggers: Vec::from_iter(disk_loss.map(Trigger::from)),
         })
     }
@@ -185,7 +193,7 @@ impl<'s> SwarmCauseIndex<'s> {
         &self,
         life: &TaskLifecycle<'s>,
         successor: &TaskLifecycle<'s>,
-        mount: &Mount,
+        mount: &'s Mount,
     ) -> Option<DataLoss<'s>> {
         let successor_ran_at = successor.ran_at()?;
         let was_already_destroyed = self
@@ -224,6 +232,11 @@ impl<'s> SwarmCauseIndex<'s> {
             fate: DataFate::LeftBehind,
             at: successor_ran_at,
             message,
+            host_path: if is_unmounted {
+                None
+            } else {
+                host_path(mount).map(String::as_str)
+            },
             triggers,
         })
     }
@@ -242,11 +255,14 @@ fn without_latecomers<'t, 's>(tasks: &[&'t TaskLifecycle<'s>]) -> Vec<&'t TaskLi
 }
 
 /// Returns the data that a task has had on its node.
-fn local_data<'s>(life: &TaskLifecycle<'s>) -> impl Iterator<Item = ContainerData<'s>> {
+fn local_data<'s>(
+    life: &TaskLifecycle<'s>,
+    shared: &SharedPaths,
+) -> impl Iterator<Item = ContainerData<'s>> {
     // A task that has never served has stored nothing, but its mounts may hold earlier data.
     let has_served = life
         .time_of(|it| matches!(it, TaskEvent::Available { .. }))
         .is_some();
     container_data(&life.task.spec.container)
-        .filter(move |data| data.is_local() && (has_served || data.mount().is_some()))
+        .filter(move |data| data.is_local(shared) && (has_served || data.mount().is_some()))
 }

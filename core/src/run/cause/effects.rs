@@ -161,7 +161,9 @@ impl<'s> CauseFinder<'s> {
     fn cause_index_for_data(&self, service: &Service) -> Option<&SwarmCauseIndex<'s>> {
         let specs = service.previous_spec.iter().chain([&service.spec]);
         let mut data = specs.flat_map(|spec| container_data(&spec.task.container));
-        if service.spec.mode.is_job() || !data.any(|it| it.is_local()) {
+        if service.spec.mode.is_job()
+            || !data.any(|it| it.is_local(&self.swarm.kernel.shared_paths))
+        {
             return None;
         }
         self.complete_cause_index()

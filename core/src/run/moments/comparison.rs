@@ -1,6 +1,7 @@
 //! Compares two times: what has become of each task and each node between the first event of a run
 //! and its end.
 
+use super::strikes::NodeStrike;
 use super::{MomentEvent, MomentId, RunMoments, RunState, TaskMoments};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -16,7 +17,7 @@ pub(crate) enum TaskFate {
     /// The task's container is gone, and the managers do not know that.
     StoppedUnnoticed,
     Replaced,
-    /// The task got a successor during a partition, and ran until that had ended.
+    /// The task got a successor during a partition, and still ran when that ended.
     ReplacedWhileCutOff,
     /// The managers marked the task's node as down, and its container ran beside its successor.
     ReplacedWhileOutOfReach,
@@ -28,6 +29,8 @@ pub(crate) enum TaskFate {
     KeepsCompleting,
     Completed,
     NotReplaced,
+    /// The task of a global service has no successor, because its node is no longer available.
+    GoneWithNode,
     Removed,
     /// The slot had no task on a node before.
     Added,
@@ -92,6 +95,9 @@ pub(crate) struct AffectedNode {
 pub(crate) struct RunFates {
     pub(crate) slots: Vec<SlotFate>,
     pub(crate) nodes: Vec<AffectedNode>,
+    pub(crate) strikes: Vec<NodeStrike>,
+    /// Whether a task could not start because its registry was away.
+    pub(crate) misses_registry: bool,
 }
 
 impl RunMoments<'_> {
@@ -121,7 +127,15 @@ impl RunMoments<'_> {
             .values()
             .flat_map(|node| comparison.node_fates(node, &slots))
             .collect();
-        Some(RunFates { slots, nodes })
+        let strikes = events
+            .first()
+            .map_or_else(Vec::new, |&at| self.strikes(at, &slots));
+        Some(RunFates {
+            slots,
+            nodes,
+            strikes,
+            misses_registry: self.misses_registry(),
+        })
     }
 
     /// Returns the first moment of the first event for the tasks of a service. If an event has
@@ -299,6 +313,7 @@ impl<'m> EndComparison<'m> {
         }
         match newest.and_then(|it| it.exit_state()) {
             Some(TaskState::Complete) => TaskFate::Completed,
+            _ if newest.is_some_and(|it| it.is_global_and_shut_down()) => TaskFate::GoneWithNode,
             _ => TaskFate::NotReplaced,
         }
     }
@@ -450,6 +465,12 @@ impl TaskMoments<'_> {
     fn was_placed_before(&self, moment: MomentId) -> bool {
         self.placed.is_some_and(|placed| placed < moment)
             && self.departed.is_none_or(|departed| departed >= moment)
+    }
+
+    /// Whether the task belongs to a global service, and has not ended by itself.
+    fn is_global_and_shut_down(&self) -> bool {
+        let is_global = matches!(self.last.created.slot_key(), SlotKey::Node(_));
+        is_global && self.exit_state().is_none()
     }
 
     /// Returns the state in which the task has ended, unless the managers had shut it down.

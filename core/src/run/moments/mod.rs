@@ -4,8 +4,8 @@
 //! `event` has the types. `reader` makes the list from the cause log, with the `processes` of the
 //! containers, and `links` gives each moment its cause. `state` adds moments up to what Docker
 //! would list. The other modules answer questions about the list: `comparison` what has become of
-//! each slot and node, `departures` which tasks have gone, and `duplicates` which replicas ran
-//! twice.
+//! each slot and node, `strikes` what the events have struck, `departures` which tasks have gone,
+//! and `duplicates` which replicas ran twice.
 
 pub(crate) mod comparison;
 pub(crate) mod departures;
@@ -15,6 +15,7 @@ mod links;
 mod processes;
 mod reader;
 mod state;
+pub(crate) mod strikes;
 
 use std::fmt;
 use std::ops::Index;

@@ -10,10 +10,12 @@
 //! has `explain`. `duplicate` says why a replica ran twice. `document` has a result as headings,
 //! tables and charts, and writes it in each format.
 //!
-//! A `timetable` has a `told_run` in a few rows, and `rules` has what decided it.
+//! A `timetable` has a `told_run` in a few rows, and `rules` has what decided it. `steps` words
+//! the steps for them, each with its `clause_subject`.
 
 pub mod accepted;
 pub(crate) mod certainty;
+pub(crate) mod clause_subject;
 pub mod document;
 pub(crate) mod duplicate;
 mod engine_bugs;

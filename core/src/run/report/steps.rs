@@ -1,15 +1,18 @@
 //! The steps of a scenario in words, for experiments and counterexamples.
 
-use std::fmt;
 use std::mem::discriminant;
 
-use crate::base::time::{SECOND, SimTime, format_duration};
+use super::clause_subject::ClauseSubject;
+use crate::base::time::{SECOND, SimTime};
+use crate::base::units::Duration;
 use crate::run::cause::command_name::shortened;
 use crate::run::scenario::{
     Action, NodeTerm, NodeTermKind, ParsedScenario, PlayedAction, RegistryAction, SHUTDOWN_NS, Step,
 };
 use crate::state::engine::RegistrySelector;
-use crate::state::message::{NAME_COUNT_MAX, listed};
+use crate::state::message::{
+    CommandLine, Message, NAME_COUNT_MAX, compare, listed, timetable as message,
+};
 use crate::state::model::Availability;
 
 /// A sentence leaves out the middle of a longer command.
@@ -25,47 +28,30 @@ pub(crate) fn sets_up(step: &Step, created: &[SimTime]) -> bool {
     step.action.command().is_some() && (creates || is_early)
 }
 
-/// Nodes as a part of a sentence: `worker1 and the leader`, `all managers`.
-pub(crate) struct NodePhrase {
-    parts: Vec<String>,
-    is_plural: bool,
-}
+/// Returns the nodes that the words of a step name: `worker1 and the leader`, `all managers`.
+pub(crate) fn named_nodes(scenario: &ParsedScenario, words: &[String]) -> ClauseSubject {
+    let terms: Vec<NodeTerm<'_>> = words
+        .iter()
+        .flat_map(|word| NodeTerm::parse_among(word, &scenario.nodes))
+        .collect();
+    let is_group = |term: &NodeTerm<'_>| {
+        matches!(term.kind, NodeTermKind::Label | NodeTermKind::Constraint(_))
+    };
 
-impl NodePhrase {
-    pub(crate) fn new(scenario: &ParsedScenario, words: &[String]) -> Self {
-        let terms: Vec<NodeTerm<'_>> = words
-            .iter()
-            .flat_map(|word| NodeTerm::parse_among(word, &scenario.nodes))
-            .collect();
-        let is_group = |term: &NodeTerm<'_>| {
-            matches!(term.kind, NodeTermKind::Label | NodeTermKind::Constraint(_))
-        };
-
-        let parts = terms.iter().map(|term| match (&term.kind, term.text) {
-            (NodeTermKind::Name, name) => name.to_owned(),
-            (NodeTermKind::Leader, _) => "the leader".to_owned(),
-            (NodeTermKind::NodeOf(task), _) if task.contains('.') => format!("the node of {task}"),
-            (NodeTermKind::NodeOf(service), _) => format!("every node of {service}"),
-            (_, "node.role==manager") => "all managers".to_owned(),
-            (_, "node.role==worker") => "all workers".to_owned(),
-            (_, condition) => format!("the nodes with {condition}"),
-        });
-        Self {
-            parts: parts.collect(),
-            is_plural: terms.len() > 1 || terms.iter().any(is_group),
-        }
+    let parts = terms.iter().map(|term| match (&term.kind, term.text) {
+        (NodeTermKind::Name, name) => compare::value(name),
+        (NodeTermKind::Leader, _) => message::the_leader(),
+        (NodeTermKind::NodeOf(task), _) if task.contains('.') => message::node_of(task),
+        (NodeTermKind::NodeOf(service), _) => message::nodes_of(service),
+        (_, "node.role==manager") => message::all_managers(),
+        (_, "node.role==worker") => message::all_workers(),
+        (_, condition) => message::nodes_with(condition),
+    });
+    let mut nodes = ClauseSubject::from_parts(parts.collect());
+    if terms.iter().any(is_group) {
+        nodes.count = nodes.count.max(2);
     }
-
-    /// Chooses the form of a verb that has these nodes as its subject.
-    pub(crate) const fn verb<'v>(&self, singular: &'v str, plural: &'v str) -> &'v str {
-        if self.is_plural { plural } else { singular }
-    }
-}
-
-impl fmt::Display for NodePhrase {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&with_and(&self.parts))
-    }
+    nodes
 }
 
 /// Lists names as in `a, b and c`. Of many names, the last ones are only counted.
@@ -81,26 +67,28 @@ pub(crate) fn with_and(names: &[String]) -> String {
 /// Describes one step, or several crashes at the same time.
 pub(crate) fn event(scenario: &ParsedScenario, steps: &[&Step]) -> String {
     let actions: Vec<&Action> = steps.iter().map(|it| &it.action).collect();
-    describe(scenario, &actions, COMMAND_LENGTH_MAX)
+    brief_event(scenario, &actions).to_string()
+}
+
+/// Like [`event`], for actions.
+pub(crate) fn brief_event(scenario: &ParsedScenario, actions: &[&Action]) -> Message {
+    describe(scenario, actions, COMMAND_LENGTH_MAX)
 }
 
 /// Describes one action, several crashes at once or the two halves of a shutdown. Unlike [`event`],
 /// it never shortens a command.
-pub(crate) fn whole_event(scenario: &ParsedScenario, actions: &[&Action]) -> String {
+pub(crate) fn whole_event(scenario: &ParsedScenario, actions: &[&Action]) -> Message {
     if let Some((nodes, availability)) = actions[0].availability_change() {
-        let nodes = NodePhrase::new(scenario, &[nodes]);
-        let state = match availability {
-            Availability::Drain => "drained",
-            _ => "active again",
-        };
-        return format!("{nodes} {} {state}", nodes.verb("is", "are"));
+        return named_nodes(scenario, &[nodes]).with(match availability {
+            Availability::Drain => message::drained,
+            _ => message::activated,
+        });
     }
 
     if let [Action::StopEngine { .. }, .., Action::Crash { .. }] = actions {
         let stops = &actions[..actions.len() / 2];
         let words: Vec<String> = stops.iter().flat_map(|it| it.node_words()).collect();
-        let nodes = NodePhrase::new(scenario, &words);
-        return format!("{nodes} {} down", nodes.verb("shuts", "shut"));
+        return named_nodes(scenario, &words).with(message::shut_down);
     }
     describe(scenario, actions, usize::MAX)
 }
@@ -156,75 +144,70 @@ fn first_event_length(actions: &mut dyn Iterator<Item = (SimTime, &Action)>) -> 
 
 /// Describes actions in one clause, with the verb of the last and the nodes of all. `actions` must
 /// not be empty. A command is shortened to `length_max`.
-fn describe(scenario: &ParsedScenario, actions: &[&Action], length_max: usize) -> String {
+fn describe(scenario: &ParsedScenario, actions: &[&Action], length_max: usize) -> Message {
+    let mask = &scenario.mask;
     let last = actions[actions.len() - 1];
     if let PlayedAction::RegistryAction(event) = PlayedAction::from(last) {
-        return describe_registry_event(scenario, &event);
+        return describe_registry_event(&event).masked(mask);
     }
 
     let mut node_selectors: Vec<String> = actions.iter().flat_map(|it| it.node_words()).collect();
     node_selectors.dedup();
-    let nodes = NodePhrase::new(scenario, &node_selectors);
-    let nodes_do = |singular, plural| format!("{nodes} {}", nodes.verb(singular, plural));
+    let nodes = named_nodes(scenario, &node_selectors);
 
     match last {
-        Action::Crash { .. } => nodes_do("loses power", "lose power"),
-        Action::Recover { .. } => nodes_do("comes back", "come back"),
-        Action::Join { .. } => nodes_do("joins the swarm", "join the swarm"),
-        Action::Wipe { .. } => nodes_do("loses its disk", "lose their disks"),
-        Action::StopEngine { .. } if nodes.is_plural => format!("the engines of {nodes} stop"),
-        Action::StopEngine { .. } => format!("the engine of {nodes} stops"),
-        Action::KillEngine { .. } => format!("the engine of {nodes} is killed"),
-        Action::Freeze { .. } => format!("the engine of {nodes} hangs"),
-        Action::Stall { .. } => format!("the agent of {nodes} hangs"),
-        Action::Thaw { .. } => format!("the engine of {nodes} continues"),
-        Action::Kill { task } => format!("{task} is killed"),
-        Action::Unhealthy { task } => format!("{task} becomes unhealthy"),
-        Action::Partition { one_way: false, .. } => format!("a partition cuts off {nodes}"),
-        Action::Partition { .. } => format!("the messages of {nodes} stop arriving"),
-        Action::BlockData { .. } => format!("the overlay traffic of {nodes} is blocked"),
-        Action::BlockGossip { .. } => format!("the gossip of {nodes} is blocked"),
-        Action::Slow { latency_ns, .. } => {
-            let latency = latency_ns.map_or_else(|| "normal".to_owned(), format_duration);
-            format!("the latency between {nodes} becomes {latency}")
-        }
-        Action::Heal => "the network is repaired".to_owned(),
-        Action::Push { image } => format!("a new build of {} is pushed", scenario.mask.text(image)),
+        Action::Crash { .. } => nodes.with(message::lose_power),
+        Action::Recover { .. } => nodes.with(message::come_back),
+        Action::Join { .. } => nodes.with(message::join),
+        Action::Wipe { .. } => nodes.with(message::lose_disks),
+        Action::StopEngine { .. } => nodes.with(message::engines_stop),
+        Action::KillEngine { .. } => message::engine_killed(nodes.who),
+        Action::Freeze { .. } => message::engine_hangs(nodes.who),
+        Action::Stall { .. } => message::agent_hangs(nodes.who),
+        Action::Thaw { .. } => message::engine_continues(nodes.who),
+        Action::Kill { task } => message::killed(task),
+        Action::Unhealthy { task } => message::falls_ill(task),
+        Action::Partition { one_way: false, .. } => message::cut_off(nodes.who),
+        Action::Partition { .. } => message::muted(nodes.who),
+        Action::BlockData { .. } => message::overlay_blocked(nodes.who),
+        Action::BlockGossip { .. } => message::gossip_blocked(nodes.who),
+        Action::Slow { latency_ns, .. } => match latency_ns {
+            Some(latency_ns) => message::slow(nodes.who, Duration(*latency_ns)),
+            None => message::fast(nodes.who),
+        },
+        Action::Heal => message::healed(),
+        Action::Push { image } => message::pushed(image).masked(mask),
         Action::Calls { service, upstreams } => {
-            format!(
-                "{service} begins to call {}",
-                scenario.mask.text(&listed(upstreams))
-            )
+            message::calls(service, &listed(upstreams)).masked(mask)
         }
-        Action::Interrupt { .. } => format!("Ctrl-C is pressed on {nodes}"),
-        Action::Run { line, .. } if line == "reboot" => nodes_do("reboots", "reboot"),
+        Action::Interrupt { .. } => message::interrupted(nodes.who),
+        Action::Run { line, .. } if line == "reboot" => nodes.with(message::reboot),
         // A command names its node only if that is not the first one of the scenario.
         Action::Run { on, line } if scenario.nodes.first().is_some_and(|it| it.name != *on) => {
-            format!(
-                "{} `{}`",
-                nodes_do("runs", "run"),
-                command(scenario, line, length_max)
-            )
+            message::run_on(nodes.who, nodes.count, command(scenario, line, length_max))
         }
-        Action::Run { line, .. } => format!("`{}` runs", command(scenario, line, length_max)),
+        Action::Run { line, .. } => message::runs(command(scenario, line, length_max)),
     }
 }
 
-fn describe_registry_event(scenario: &ParsedScenario, event: &RegistryAction) -> String {
-    let (registries, change) = match event {
-        RegistryAction::Stop { registries } => (registries, "goes away"),
-        RegistryAction::Start { registries } => (registries, "is back"),
-    };
-    match registries {
-        RegistrySelector::All => format!("the registry {change}"),
-        RegistrySelector::Host(host) => {
-            format!("the registry {} {change}", scenario.mask.text(host))
-        }
+fn describe_registry_event(event: &RegistryAction) -> Message {
+    use RegistryAction::{Start, Stop};
+    use RegistrySelector::{All, Host};
+
+    match event {
+        Stop { registries: All } => message::registries_away(),
+        Start { registries: All } => message::registries_back(),
+        Stop {
+            registries: Host(host),
+        } => message::registry_away(host),
+        Start {
+            registries: Host(host),
+        } => message::registry_back(host),
     }
 }
 
 /// Returns a command for a sentence: masked, and without `--detach`, or shortened if it is long.
-fn command(scenario: &ParsedScenario, line: &str, length_max: usize) -> String {
+fn command(scenario: &ParsedScenario, line: &str, length_max: usize) -> CommandLine {
     let line = scenario.mask.text(line);
     let words: Vec<&str> = line
         .split_whitespace()
@@ -233,8 +216,8 @@ fn command(scenario: &ParsedScenario, line: &str, length_max: usize) -> String {
 
     let whole = words.join(" ");
     if whole.len() <= length_max {
-        whole
+        CommandLine::typed(&whole)
     } else {
-        shortened(&line)
+        CommandLine::typed(&shortened(&line))
     }
 }

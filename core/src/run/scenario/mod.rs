@@ -89,6 +89,7 @@ pub use running::ExistingTask;
 #[cfg(feature = "schema")]
 pub use schema::json_schema;
 pub use setting::Setting;
+pub(crate) use setting::image_words;
 pub(crate) use shared::SharedScenario;
 pub use snapshot::ImportedState;
 pub(crate) use snapshot::{ImportedFailure, ImportedNode, ImportedService, ImportedTask, WallTime};
@@ -415,6 +416,7 @@ fn from_file(
         fixes_ties: file.ties == Some(TieRule::ByName),
         has_realistic_ties: file.ties == Some(TieRule::Realistic),
         join_order: file.cluster.join_order,
+        shared_paths: file.cluster.shared_paths.clone(),
         // No file has these two. Tools set them later.
         edits: Vec::new(),
         mask: ValueMask::default(),
@@ -588,6 +590,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         // `tie_rule` reads this.
         has_realistic_ties: _,
         join_order,
+        shared_paths,
         // No file has these two.
         edits: _,
         mask: _,
@@ -612,6 +615,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         scenario.task_history_limit,
     );
     cluster.join_order = *join_order;
+    cluster.shared_paths = shared_paths.clone();
     existing::to_file(&scenario.existing, &mut cluster);
 
     ScenarioFile {

@@ -18,6 +18,7 @@ use crate::base::mask::ValueMask;
 use crate::base::yaml::{NodeRef, YamlDocument};
 use crate::state::chance::{ChoiceList, JoinOrder};
 use crate::state::context::ServiceOverrides;
+use crate::state::context::SharedPaths;
 use crate::state::engine::ImageMemory;
 use crate::state::model::{NodeRole, SpecEdit};
 
@@ -56,6 +57,8 @@ pub struct ParsedScenario {
     pub(crate) has_realistic_ties: bool,
     /// The key `cluster.join_order`.
     pub(crate) join_order: Option<JoinOrder>,
+    /// The key `cluster.shared_paths`.
+    pub(crate) shared_paths: SharedPaths,
     /// Changes to the services with these names, with which a remedy is tested. No file has them.
     pub(crate) edits: Vec<(String, SpecEdit)>,
     /// What reports about it hide. No file has it.

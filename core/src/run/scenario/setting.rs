@@ -402,7 +402,7 @@ fn declare_image(
 }
 
 /// Splits texts into the words that could be names of images.
-fn image_words<'t>(texts: &[&'t str]) -> impl Iterator<Item = &'t str> {
+pub(crate) fn image_words<'t>(texts: &[&'t str]) -> impl Iterator<Item = &'t str> {
     let is_separator = |letter: char| !letter.is_ascii_alphanumeric() && !"/.:_-".contains(letter);
     texts.iter().flat_map(move |text| text.split(is_separator))
 }

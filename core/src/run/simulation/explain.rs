@@ -127,7 +127,7 @@ impl Simulation {
         if decision.explanation.hostname().is_none() {
             decision.reason.remedy = swarm.correction_for(task);
             // The scheduler's own remedies know nothing about data.
-            if has_local_data(&task.spec) {
+            if has_local_data(&task.spec, &swarm.kernel.shared_paths) {
                 decision.explanation.remedies = swarm.remedies_for(task);
             }
         }

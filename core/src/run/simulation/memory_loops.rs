@@ -163,7 +163,8 @@ impl<'s> MemoryOutlook<'s> {
             .collect();
 
         let can_move = endangered.iter().any(|tenant| tenant.nodes.len() > 1);
-        let may_leave_data = can_move && leaves_data_behind(&spec.container);
+        let may_leave_data =
+            can_move && leaves_data_behind(&spec.container, &self.swarm.kernel.shared_paths);
         !endangered.is_empty()
             && !may_leave_data
             && !may_complete(&self.swarm.kernel, spec)

@@ -78,6 +78,7 @@ pub(super) fn build_stage(
     swarm.kernel.meter = Meter::new(options.budget);
     configure_hosts(&mut swarm, scenario);
     swarm.set_image_memory(image_memory(scenario));
+    swarm.kernel.shared_paths = scenario.shared_paths.clone();
 
     // The nodes come before their managers, and those before the services that they schedule.
     let nodes = create_cluster(&mut swarm, scenario, prepared);

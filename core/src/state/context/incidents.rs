@@ -57,6 +57,16 @@ pub(crate) struct NetworkWait {
     pub(crate) time: Range<SimTime>,
 }
 
+/// What keeps a task from the nodes that could otherwise take it. If there are several reasons, the
+/// first counts: a constraint often only excludes the managers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PendingReason {
+    HostPort,
+    MaxReplicas,
+    Resources,
+    Constraints,
+}
+
 /// The incidents of a run, each with the last time at which it happened.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Incidents {
@@ -72,6 +82,8 @@ pub(crate) struct Incidents {
     network_waits: Arc<FlatMap<TaskId, NetworkWait>>,
     /// Each time at which a local volume was removed, by the hostname and the volume's name.
     removed_volumes: Arc<FlatMap<(String, String), Vec<SimTime>>>,
+    /// Each time at which the scheduler has given a pending task another error.
+    pending_reasons: Arc<FlatMap<TaskId, Vec<(SimTime, Option<PendingReason>)>>>,
     /// Whether [`EngineBug::JobRunsTwice`] has given a job further tasks.
     pub(crate) has_doubled_job: bool,
 }
@@ -79,6 +91,23 @@ pub(crate) struct Incidents {
 impl Incidents {
     pub(crate) fn note_left_data(&mut self, now: SimTime, what: LeftData) {
         Arc::make_mut(&mut self.left_data).insert(what, now);
+    }
+
+    pub(crate) fn note_pending(
+        &mut self,
+        now: SimTime,
+        task: TaskId,
+        reason: Option<PendingReason>,
+    ) {
+        let reasons = Arc::make_mut(&mut self.pending_reasons).entry(task);
+        reasons.or_default().push((now, reason));
+    }
+
+    /// Returns why the scheduler has last found no node for a task, up to a time.
+    pub(crate) fn pending_reason(&self, task: TaskId, by: SimTime) -> Option<PendingReason> {
+        let reasons = self.pending_reasons.get(&task)?;
+        let (_, reason) = reasons.iter().rfind(|(at, _)| *at <= by)?;
+        *reason
     }
 
     pub(crate) fn note_removed_volume(&mut self, now: SimTime, host: &str, volume: &str) {

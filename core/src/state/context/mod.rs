@@ -13,6 +13,7 @@ mod overrides;
 mod recent;
 mod record;
 mod settings;
+mod shared_paths;
 mod state_facts;
 
 pub use changed::Changed;
@@ -21,13 +22,14 @@ pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
 pub(crate) use fault_events::FaultEvent;
 pub(crate) use gaps::{GapKind, Gaps, NotedGap};
-pub(crate) use incidents::{Incidents, LeftData};
+pub(crate) use incidents::{Incidents, LeftData, PendingReason};
 pub(crate) use overrides::{
     AwaitedKind, AwaitedName, OverrideEffect, ServiceOverrides, SpecChange, SpecOverride,
 };
 pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
+pub(crate) use shared_paths::{SharedPaths, is_within};
 
 use std::sync::Arc;
 
@@ -92,6 +94,8 @@ pub struct Context {
     pub images: Images,
     /// The memory that containers use, by the keys of [`Settings::images`].
     pub(crate) image_memory: Arc<FlatMap<String, ImageMemory>>,
+    /// The paths of the hosts in which all nodes see the same files.
+    pub(crate) shared_paths: SharedPaths,
     /// The ports of machines.
     pub ports: HostPorts,
     /// Recent changes of the store, for `docker events`.
@@ -186,6 +190,7 @@ impl Context {
             hosts: Hosts::default(),
             images: Images::new(&settings.images),
             image_memory: Arc::default(),
+            shared_paths: SharedPaths::default(),
             ports: HostPorts::default(),
             recent: RecentChanges::default(),
             changed: Changed::default(),

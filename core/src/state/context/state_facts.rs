@@ -35,6 +35,7 @@ impl HasStateFacts for Context {
             // state of its own.
             ids: _,
             image_memory: _,
+            shared_paths: _,
             edits: _,
             mask: _,
             overrides: _,

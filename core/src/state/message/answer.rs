@@ -23,6 +23,75 @@ messages! {
     /// No run has a harm.
     nothing_wrong() = "Nothing goes wrong";
 
+    /// A sentence whose counts are rounded.
+    about(sentence: Message) = "About {sentence}";
+    /// What happens in all runs, although the answer had no room for it.
+    in_every_run(sentences: Message) = "In every run: {sentences}";
+    /// Another ending.
+    in_some_runs(sentences: Message, count: u64, runs: u64) = "In {count} of {runs} runs: {sentences}";
+    /// What happens in all runs that meet the condition of an answer, which had no room for it.
+    in_those_runs(sentences: Message) = "Also in those runs: {sentences}";
+    /// Another ending of the runs that meet the condition of an answer.
+    in_some_of_those_runs(sentences: Message, count: u64, runs: u64) = "In {count} of those {runs} runs: {sentences}";
+
+    /// The start for which an answer holds, with the number of runs that have it.
+    that_is_if(condition: Message, count: u64, runs: u64) = "That is if {condition}, as in {count} of {runs} runs";
+    /// A harm that does not depend on the condition of its answer.
+    with_any_placement(sentence: Message) = "{sentence} with any placement";
+    /// Two clauses of a condition.
+    and_also(first: Message, second: Message) = "{first}, and {second}";
+    /// The last two things of a list.
+    and(first: Message, second: Message) = "{first} and {second}";
+    /// The nodes that an event strikes, among which chance decides.
+    affected_nodes(count: u64) = "the affected {count?node|nodes}";
+    /// The nodes that one of several events strikes, among which chance decides.
+    nodes_affected_at(count: u64, at_ns: Duration) = "the {count?node|nodes} affected at {at_ns}";
+    /// The tasks of nodes before the first event.
+    nodes_have(nodes: Message, count: u64, tasks: Message) = "{nodes} {count?has|have} {tasks}";
+    /// The services that have no task on nodes before the first event.
+    nodes_lack(nodes: Message, count: u64, services: Message) = "{nodes} {count?does|do} not have {services}";
+    /// What nodes have, and the services that they lack.
+    but_not(clause: Message, services: Message) = "{clause}, but not {services}";
+    /// All the tasks of nodes.
+    only(tasks: Message) = "only {tasks}";
+    /// Nodes are empty.
+    no_task() = "no task";
+    /// Nodes are not empty.
+    a_task() = "a task";
+    /// Nodes have at least one task of a service.
+    a_task_of(service: &str) = "a task of {service}";
+    /// An event strikes no manager.
+    nodes_are_workers(nodes: Message, count: u64) = "{nodes} {count?is a worker|are workers}";
+    /// An event strikes a manager, but not the leader.
+    nodes_do_not_lead(nodes: Message, count: u64) = "{nodes} {count?is|include} a manager, but not the leader";
+    /// An event strikes the leader.
+    nodes_lead(nodes: Message, count: u64) = "{nodes} {count?is|include} the leader";
+
+    /// The harms of the runs that do not meet the condition of an answer.
+    with_other_placements(harms: Message, count: u64) = "In {count} {count?run|runs} with another placement, {harms}";
+    /// Two or more possible harms.
+    harms(first: Message, rest: Message) = "{first}; {rest}";
+    /// Services lose their data in some runs, or leave it behind.
+    can_lose_data(services: Message) = "the data of {services} can be lost or left behind";
+    /// Services do not come back in some runs.
+    can_stay_down(services: Message) = "{services} can stay down";
+    /// The managers lose their majority in some runs.
+    can_lose_quorum() = "the quorum can be lost";
+    /// Services have an outage in some runs.
+    can_be_down(services: Message) = "{services} can be down for a while";
+    /// Services end with too few tasks in some runs.
+    can_lack_replicas(services: Message) = "{services} can end with too few replicas";
+    /// An update is stuck, paused or rolled back in some runs.
+    update_can_fail(services: Message) = "the update of {services} can fail to complete";
+    /// A replica has two containers in some runs.
+    can_run_twice(services: Message) = "{services} can run twice";
+    /// A command fails or hangs in some runs.
+    command_can_fail() = "a command can fail";
+    /// More than a few requests fail in some runs.
+    requests_can_fail() = "many requests can fail";
+    /// Some runs have a harm of another kind.
+    can_go_wrong() = "something else can go wrong";
+
     /// Several services, of all of which a sentence is true.
     each_of(names: &[&str], last: &str) = "{names} and {last}";
     /// Several services or nodes, among which chance decides.
@@ -103,6 +172,8 @@ messages! {
     leader_is(state: Message) = "The leader is {state}";
     /// The leader at the end.
     leads(node: Message) = "{node} leads at the end";
+    /// The runs end with different leaders.
+    leader_by_chance() = "Chance decides which manager leads at the end";
     /// The managers at the end.
     managers_are(nodes: Message, count: u64) = "The {count?manager at the end is|managers at the end are} {nodes}";
     /// The workers at the end.
@@ -137,6 +208,8 @@ messages! {
     or_much_the_same(sentence: Message) = "{sentence} (or much the same)";
     /// A topic of `measure` has no fact in any run.
     nothing_measured(topic: &str) = "The runs have nothing on `{topic}`";
+    /// A topic of `measure` has a fact only in other runs than the shown one.
+    nothing_measured_here(topic: &str) = "Only other runs have something on `{topic}`";
     /// An answer has no room for all harms.
     more_harm() = "The full report has further outages or losses of data";
     /// A plain container whose name differs from run to run.
@@ -222,7 +295,7 @@ messages! {
         "{tasks} {most?keeps|keep} running, but {most?is|are} also replaced";
     /// Tasks got successors during a partition, which has ended.
     run_while_cut_off(tasks: Message, most: u64) =
-        "{tasks} {most?keeps|keep} running until the partition ends, but {most?is|are} replaced";
+        "{tasks} {most?keeps|keep} running until the managers reach {most?its node|their nodes} again, but {most?is|are} replaced";
     /// Tasks got successors while their nodes were out of reach, and have stopped since.
     run_while_out_of_reach(tasks: Message, most: u64) =
         "{tasks} {most?keeps|keep} running for a while, but {most?is|are} replaced";
@@ -245,6 +318,9 @@ messages! {
     /// Tasks fail or are shut down, and have no successors.
     are_not_replaced(tasks: Message, most: u64) =
         "{tasks} {most?is|are} given up, and not replaced";
+    /// Tasks of a global service end because their nodes are no longer available.
+    go_with_nodes(tasks: Message, most: u64) =
+        "{tasks} {most?is|are} not replaced, since a global service has just one task on each available node";
     /// A service is scaled down or removed.
     are_removed(tasks: Message, most: u64) = "{tasks} {most?is|are} removed";
     /// Slots get their first tasks on a node.

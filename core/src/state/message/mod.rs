@@ -35,9 +35,11 @@ mod read;
 pub(crate) mod reason;
 mod retired;
 pub mod risk;
+mod rounding;
 pub mod service;
 pub(crate) mod service_table;
 pub mod task;
+pub(crate) mod timetable;
 pub mod tip;
 pub mod traffic;
 mod wording;
@@ -255,6 +257,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         reason::CATALOG,
         explanation::CATALOG,
         service_table::CATALOG,
+        timetable::CATALOG,
     ];
     parts.into_iter().flatten()
 }

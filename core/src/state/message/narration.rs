@@ -99,8 +99,6 @@ messages! {
     requests_fail_for(failure: Message) = "requests fail: {failure}";
     /// Requests no longer fail.
     requests_recovered() = "all requests are answered again";
-    /// A step has run a command that no other sentence is about.
-    typed(#[quoted] command: CommandLine) = "{command} was run";
 
     /// The swarm has no services apart from jobs.
     no_service(count: u64) = "the swarm has {count} {count?node|nodes} and no long-running service";

@@ -93,7 +93,12 @@ pub fn load(
 ) -> Result<(ParsedScenario, Diagnostics), Diagnostics> {
     let overridden = ScenarioText::new(text, settings);
     let (mut parsed, warnings) = ParsedScenario::parse(overridden).or_else(|errors| {
-        let (mut plain, _) = ParsedScenario::parse(text).map_err(|_| errors)?;
+        // A setting may also name an image that only the file of another setting has.
+        let mut others = settings.to_vec();
+        others.retain(|it| !it.name.starts_with("images."));
+        let (mut plain, _) = ParsedScenario::parse(ScenarioText::new(text, &others))
+            .or_else(|_| ParsedScenario::parse(text))
+            .map_err(|_| errors)?;
         add_files(&mut plain);
         ParsedScenario::parse(overridden.beside(&plain.files))
     })?;

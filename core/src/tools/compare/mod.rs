@@ -26,8 +26,10 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
 use crate::run::availability::running;
+use crate::run::moments::RunMoments;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
+use crate::run::report::problems::looping_slots;
 use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
 use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
@@ -315,8 +317,9 @@ impl FinishedRun {
             Some(simulation)
         };
 
-        let mut variant =
-            variant.with_end_state(&self.scenario, &self.simulation, &self.outcome, &[]);
+        let moments = RunMoments::new(&self.simulation);
+        let fates = moments.fates(&[], &looping_slots(&self.simulation));
+        let mut variant = variant.with_end_state(&self.scenario, &self.outcome, &moments, fates);
         variant.explain_placements(&self.simulation, &run_again);
         variant
     }

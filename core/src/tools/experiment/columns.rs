@@ -2,6 +2,7 @@
 
 use super::coverage::EntranceCoverage;
 use super::labels::NamePart;
+use super::tags;
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::mask::ValueMask;
@@ -106,7 +107,8 @@ impl ExperimentColumn {
         let nodes: FlatSet<&String> = self.scenario.nodes.iter().map(|it| &it.name).collect();
         let has_data = |name: &str| {
             swarm.kernel.store.service_by_name(name).is_some_and(|it| {
-                !it.spec.mode.is_of_nodes() && leaves_data_behind(&it.spec.task.container)
+                !it.spec.mode.is_of_nodes()
+                    && leaves_data_behind(&it.spec.task.container, &swarm.kernel.shared_paths)
             })
         };
 
@@ -409,6 +411,7 @@ impl VariationGrid<'_> {
 
         let mut scenario = self.input.parse_among(&immediate, self.alternatives)?;
         scenario.set_mask(self.mask.clone());
+        tags::declare_missing(&mut scenario, settings, self.input);
         // The question is now the user's, also in the variant without a varied value.
         if !self.variations.is_empty() {
             scenario.drop_commentary();

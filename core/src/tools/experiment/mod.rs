@@ -23,8 +23,9 @@
 //! `coverage` has the times at which they are sent, `dependencies` says where they would not
 //! show an outage, and `editor` changes the file for the playground. `numbers` has the numbers of a
 //! variant that can be dragged there. `loops` says when runs with a restart loop end. `premises`
-//! finds the first event of each variant and what it leaves `untried`, and `favourite` says where
-//! odds are uneven.
+//! finds the first event of each variant and what it leaves `untried`. `reliance` has the
+//! assumptions behind an answer, `tags` the images that cannot be pulled, and `favourite` says
+//! where odds are uneven.
 
 mod aliases;
 mod clients;
@@ -40,8 +41,10 @@ mod numbers;
 mod playback;
 mod premises;
 mod question;
+mod reliance;
 mod shown_runs;
 mod story;
+mod tags;
 mod untried;
 
 pub use editor::{ExperimentEdit, ExperimentView, VariantView};
@@ -72,8 +75,9 @@ use self::story::PlayedVariant;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
+use crate::run::moments::RunMoments;
 use crate::run::report::outcome::Outcome;
-use crate::run::report::problems::Problem;
+use crate::run::report::problems::{Problem, looping_slots};
 use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::report::what_if::{AMENDMENTS, Cases, WhatIfCase};
 use crate::run::scenario::{ExistingTask, ParsedScenario, VARIANT_COUNT_MAX};
@@ -320,8 +324,48 @@ impl Experiment {
             if measured.topic == FactTopic::Requests {
                 measured.subject.take_if(is_only_client);
             }
+            if measured.topic.is_of_service()
+                && let Some(name) = &mut measured.subject
+                && let Some(full) = self
+                    .variants
+                    .iter()
+                    .find_map(|it| it.column.scenario.full_service_name(name))
+            {
+                *name = full;
+            }
         }
         self
+    }
+
+    /// Returns the measured topics that name a service or a client which no variant has.
+    pub fn unknown_subjects(&self) -> impl Iterator<Item = &MeasuredTopic> {
+        self.measure.iter().filter(|measured| {
+            let Some(name) = &measured.subject else {
+                return false;
+            };
+            let has_subject = |run: &ExperimentRun| match measured.topic {
+                FactTopic::Requests | FactTopic::Latency => {
+                    run.outcome.traffic.iter().any(|it| it.client == *name)
+                }
+                topic if topic.is_of_service() => {
+                    let store = &run.simulation.swarm().kernel.store;
+                    let mut uptimes = run.outcome.verdict.uptime.iter();
+                    store.has_service_named(name) || uptimes.any(|it| it.service == *name)
+                }
+                _ => true,
+            };
+            !self.first_runs.iter().any(has_subject)
+        })
+    }
+
+    /// Returns the name of the only variant that is not there for comparison, if there is just one.
+    pub fn sole_variant(&self) -> Option<&str> {
+        let columns = self.columns().zip(&self.premises);
+        let mut asked = columns.filter(|(_, it)| !it.is_baseline || self.variants.len() == 1);
+        match (asked.next(), asked.next()) {
+            (Some((column, _)), None) => Some(&column.name),
+            _ => None,
+        }
     }
 
     /// Lets each variant fail on warnings and on any expectation, as `swarmlab run --strict` does.
@@ -456,6 +500,15 @@ impl Experiment {
         let mut verdict = self.verdict(column, outcome);
         self.add_assumptions(&mut verdict, index, outcome, simulation.swarm());
 
+        let moments = RunMoments::new(simulation);
+        let fates = moments.fates(&premises.event_times, &looping_slots(simulation));
+        reliance::note_harms(&mut verdict, &moments);
+        if let Some(fates) = &fates
+            && column.tested_entrances().next().is_some()
+        {
+            reliance::note_moved_ports(&mut verdict, simulation.swarm(), fates);
+        }
+
         let idle_change = premises.idle_change.iter().cloned();
         let mut variant = VariantOutcome {
             untried: idle_change.chain(untried::idle_steps(simulation)).collect(),
@@ -470,7 +523,8 @@ impl Experiment {
         let doubts = untried::emptied_registries(simulation.swarm(), &variant.facts);
         variant.untried.extend(doubts);
         coverage::note_missed_outages(&column.coverage, &outcome.verdict.uptime, &mut variant);
-        variant.with_end_state(scenario, simulation, outcome, &premises.event_times)
+        variant.first_event_at = premises.event_times.first().copied();
+        variant.with_end_state(scenario, outcome, &moments, fates)
     }
 
     /// Decides whether a run of a variant passes.

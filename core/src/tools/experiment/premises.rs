@@ -2,7 +2,7 @@
 
 use super::columns::{ExperimentColumn, UNCHANGED};
 use super::untried::UnusedSetting;
-use super::{ExperimentRun, PreparedColumn, untried};
+use super::{ExperimentRun, PreparedColumn, tags, untried};
 use crate::base::collections::FlatSet;
 use crate::base::time::SimTime;
 use crate::run::report::steps::sets_up;
@@ -87,7 +87,7 @@ pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<Va
                 || variants().any(|(other, _)| other.settings.len() > column.settings.len()),
             idle_change,
             unused_settings,
-            unknown_tags: untried::unknown_tags(run.simulation.swarm()),
+            unknown_tags: tags::unknown_tags(run.simulation.swarm()),
         });
     }
     premises
@@ -99,11 +99,14 @@ fn reasons_for_varied(
     unused: &[UnusedSetting],
     unused_by_variant: &[Vec<UnusedSetting>],
 ) -> Vec<Message> {
-    unused
-        .iter()
-        .filter(|setting| unused_by_variant.iter().any(|it| setting.differs_from(it)))
-        .map(|setting| setting.reason.clone())
-        .collect()
+    let mut reasons = Vec::new();
+    for setting in unused {
+        let is_varied = unused_by_variant.iter().any(|it| setting.differs_from(it));
+        if is_varied && !reasons.contains(&setting.reason) {
+            reasons.push(setting.reason.clone());
+        }
+    }
+    reasons
 }
 
 /// Returns when each service of a run was created, including those that were removed since.

@@ -14,6 +14,7 @@ impl Experiment {
         AnswerRequest {
             measure: &self.measure,
             shows_own_run: scenarios.any(|it| it.question().is_some() || it.has_given_seed()),
+            has_unknown_subject: self.unknown_subjects().next().is_some(),
         }
     }
 

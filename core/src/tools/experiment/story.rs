@@ -5,7 +5,7 @@ use super::ExperimentRun;
 use crate::base::collections::FlatSet;
 use crate::base::plural::counted;
 use crate::base::time::format_duration;
-use crate::run::report::steps::{NodePhrase, group_into_events, whole_event};
+use crate::run::report::steps::{group_into_events, named_nodes, whole_event};
 use crate::run::scenario::{Action, NodeSetup, ParsedScenario, Setting, Step};
 use crate::state::model::{Availability, NodeRole, Service};
 
@@ -161,9 +161,12 @@ fn clause(scenario: &ParsedScenario, moment: &[&Step], previous: &[&Step]) -> St
             .all(|step| step.action.node_words() == words);
 
     match actions[..] {
-        [Action::Recover { .. }] if follows_its_crash => NodePhrase::new(scenario, &words)
-            .verb("is back", "are back")
-            .to_owned(),
-        _ => whole_event(scenario, &actions),
+        [Action::Recover { .. }] if follows_its_crash => {
+            match named_nodes(scenario, &words).count {
+                1 => "is back".to_owned(),
+                _ => "are back".to_owned(),
+            }
+        }
+        _ => whole_event(scenario, &actions).to_string(),
     }
 }

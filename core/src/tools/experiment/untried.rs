@@ -7,18 +7,17 @@ use crate::base::collections::FlatSet;
 use crate::base::ids::ServiceId;
 use crate::base::units::Duration;
 use crate::run::availability::uptime;
-use crate::run::console::beginning;
 use crate::run::moments::{MomentEvent, MomentId, RunMoments, ServiceTransition};
-use crate::run::scenario::{Action, ParsedScenario, PlayedAction, RegistryAction};
+use crate::run::scenario::{Action, PlayedAction, RegistryAction};
+use crate::run::simulation::Simulation;
 use crate::run::simulation::step_log::StepEvent;
-use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::context::{Context, OverrideEffect};
 use crate::state::engine::{RegistrySelector, registry_host};
 use crate::state::message::{Message, answer};
 use crate::state::model::{Service, TaskSpec, UpdateConfig};
-use crate::state::registry::{declared_image, is_missing, memory_of};
+use crate::state::registry::memory_of;
 use crate::swarm::Swarm;
-use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent};
+use crate::swarm::cause_log::{NodeSetback, ShutdownReason, SpecEvent};
 use crate::tools::variants::{FactTopic, OutcomeFact};
 
 /// A setting that a run has stored, but never acted on.
@@ -33,8 +32,14 @@ pub(super) struct UnusedSetting {
 impl UnusedSetting {
     /// Whether another variant, whose unused settings are `others`, has another value for it.
     pub(super) fn differs_from(&self, others: &[Self]) -> bool {
-        let other = others.iter().find(|it| it.reason == self.reason);
-        other.map_or(self.is_optional, |it| it.value != self.value)
+        let mut alike = others
+            .iter()
+            .filter(|it| it.reason == self.reason)
+            .peekable();
+        match alike.peek() {
+            Some(_) => alike.all(|it| it.value != self.value),
+            None => self.is_optional,
+        }
     }
 }
 
@@ -120,11 +125,17 @@ pub(super) fn unused_settings(column: &ExperimentColumn, run: &Simulation) -> Ve
         ));
     }
     for service in swarm.kernel.store.services() {
-        settings.extend(unread_settings(
-            &swarm.kernel,
-            service.name(),
-            &service.spec.task,
-        ));
+        // A later update may have taken a setting back.
+        let tasks = moments.slots_of(service.id).flatten();
+        let mut specs = vec![&service.spec.task];
+        for spec in tasks.map(|task| &task.last.created.spec) {
+            if !specs.contains(&spec) {
+                specs.push(spec);
+            }
+        }
+        for spec in specs {
+            settings.extend(unread_settings(&swarm.kernel, service.name(), spec));
+        }
         if !moments.is_complete() {
             continue;
         }
@@ -290,28 +301,4 @@ pub(super) fn refusals(run: &Simulation) -> impl Iterator<Item = Message> {
         StepEvent::Refused(why) => Some(why.clone()),
         _ => None,
     })
-}
-
-/// Returns the images that a run has pulled, although `swarmlab shell` does not know their tags.
-pub(super) fn unknown_tags(swarm: &Swarm) -> Vec<String> {
-    let context = &swarm.kernel;
-    let mut images = FlatSet::new();
-    for (_, entry) in swarm.causes.entries() {
-        if let CauseEntry::TaskCreated(task) = entry {
-            images.insert(task.spec.container.image.as_str());
-        }
-    }
-
-    let (scenario, _) =
-        ParsedScenario::parse(beginning(1, 0).as_str()).expect("the shell's scenario is valid");
-    let shell = Simulation::start(&scenario, &RunOptions::default()).expect("the shell starts");
-
-    images
-        .into_iter()
-        .filter(|image| is_missing(&shell.swarm().kernel.settings, image))
-        .filter(|image| {
-            declared_image(&context.settings, image).is_none() && !context.images.has_name(image)
-        })
-        .map(|image| context.mask.text(image).into_owned())
-        .collect()
 }

@@ -12,6 +12,7 @@ use crate::docker::compose;
 use crate::run::report::finding::FindingKind;
 use crate::run::scenario::{MachinesFile, NODE_COUNT_MAX};
 use crate::shell::absolute;
+use crate::state::context::SharedPaths;
 use crate::tools::project::lint::reported_kinds;
 
 const EXAMPLE: &str = "{nodes: {managers: 1, workers: [{name: w1, labels: {disk: ssd}}]}, \
@@ -26,6 +27,9 @@ pub struct ProjectFacts {
     /// The nodes of the swarm, as in the `cluster` of a scenario. With a list, they have only the
     /// names and labels that it states.
     pub(super) nodes: Option<MachinesFile>,
+    /// The folders that all nodes mount from one server. A task that moves finds its data in them.
+    #[cfg_attr(feature = "schema", schemars(with = "OneOrList<String>"))]
+    pub(super) shared_paths: SharedPaths,
     /// The files of each stack by its name, in the order of docker's `-c`. No others are deployed.
     #[serde(deserialize_with = "read_stacks")]
     #[cfg_attr(

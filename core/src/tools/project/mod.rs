@@ -261,6 +261,9 @@ impl StackProject {
         self.stacks = Deployment::in_order(&self.stacks, &self.client);
         plan::share_variables(cluster, &self.client);
         cluster.files.extend(self.files.clone());
+        if let Some(facts) = &self.facts {
+            cluster.shared_paths.add(&facts.shared_paths);
+        }
     }
 
     /// The cluster with the deployment of all stacks as its last step. `varied` are variables that

@@ -1,9 +1,10 @@
 //! What the rules about specs ask of the data of a service, and whether the nodes share its mount.
 
 use super::is_stateful;
+use crate::state::context::{SharedPaths, is_within};
 use crate::state::engine::{WellKnownImage, tag_version};
 use crate::state::model::{Mount, Service};
-use crate::swarm::container_data::{DataKind, DataPlace, container_data, is_within};
+use crate::swarm::container_data::{DataKind, DataPlace, container_data};
 use crate::swarm::local_data::{host_path, is_local_volume, is_written_storage};
 
 /// The well-known images of which several containers may share their data.
@@ -23,8 +24,9 @@ pub(crate) enum StorageReach {
 }
 
 impl StorageReach {
-    pub(crate) fn of_mount(mount: &Mount) -> Self {
+    pub(crate) fn of_mount(mount: &Mount, shared: &SharedPaths) -> Self {
         match host_path(mount) {
+            Some(path) if shared.contains(path) => Self::AllNodes,
             Some(path) if seems_shared(path) => Self::ProbablyAllNodes,
             Some(_) => Self::OneNode,
             None if is_local_volume(mount) => Self::OneNode,

@@ -25,7 +25,7 @@ pub(crate) fn spec_risks(context: &Context, service: &Service) -> Vec<Risk> {
     let node_count = hostnames.len() as u64;
 
     let mut risks = Vec::new();
-    add_storage_risks(&mut risks, service, node_count);
+    add_storage_risks(&mut risks, context, service, node_count);
     add_update_risk(&mut risks, service);
     add_start_first_risks(&mut risks, context, service, &hostnames);
     add_restart_risks(&mut risks, service);
@@ -85,7 +85,12 @@ pub(crate) fn replicas(service: &Service) -> Option<u64> {
 
 /// Adds the risks of local volumes and bind mounts. Volumes of global services are safe because
 /// their tasks do not move, and a volume with options may be on a file server.
-fn add_storage_risks(risks: &mut Vec<Risk>, service: &Service, possible_node_count: u64) {
+fn add_storage_risks(
+    risks: &mut Vec<Risk>,
+    context: &Context,
+    service: &Service,
+    possible_node_count: u64,
+) {
     // A service that only one node can run always finds the same files.
     if possible_node_count < 2 {
         return;
@@ -114,7 +119,9 @@ fn add_storage_risks(risks: &mut Vec<Risk>, service: &Service, possible_node_cou
                 target: target.clone(),
             };
             risks.push(Risk::new(RiskKind::LocalVolume, name, detail, message).about(volume));
-        } else if let Some(path) = host_path(mount) {
+        } else if let Some(path) = host_path(mount)
+            && !context.shared_paths.contains(path)
+        {
             let message = message::bind_mount(path, target, possible_node_count);
             let bind = FindingDetail::HostPath {
                 path: path.to_owned(),

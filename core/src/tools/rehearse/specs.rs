@@ -136,7 +136,7 @@ fn host_data(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
     let mount = data_mount(service)?;
     let path = host_path(mount)?;
     let may_move = replicas(service) == Some(1) && swarm.eligible_nodes(service).nth(1).is_some();
-    if !may_move {
+    if !may_move || swarm.kernel.shared_paths.contains(path) {
         return None;
     }
 
@@ -373,7 +373,7 @@ fn find_rival<'s>(
     mount: &Mount,
     writers: &[&'s Service],
 ) -> Option<RivalWriter<'s>> {
-    let reach = StorageReach::of_mount(mount);
+    let reach = StorageReach::of_mount(mount, &swarm.kernel.shared_paths);
     let mut others = writers.iter().copied();
 
     // Tasks on one node share their files wherever these are stored.

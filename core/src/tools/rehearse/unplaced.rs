@@ -95,7 +95,7 @@ pub(crate) fn remedies(
     }
 
     // If no other node can help, suggest storage that the nodes share.
-    if messages.is_empty() && is_node_loss && has_local_data(&task.spec) {
+    if messages.is_empty() && is_node_loss && has_local_data(&task.spec, &context.shared_paths) {
         messages.push(check::share_data());
     }
     PlacementRemedies {

@@ -10,12 +10,13 @@ use crate::manager::scheduler::tree::SpreadPreference;
 use crate::node::traffic::TrafficTarget;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::scenario::{Claim, NodeSetup};
+use crate::state::context::SharedPaths;
 use crate::state::engine::Behaviour;
 use crate::state::model::{
     FailureAction, Node, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
 };
 use crate::swarm::ServiceStatus;
-use crate::swarm::local_data::has_local_data;
+use crate::swarm::local_data::{has_local_data, may_be_local_data};
 use crate::tools::rehearse::{
     database_mount, late_check_ns, matches_name_or_label, may_be_one_off, may_run_twice, replicas,
     zone_keys,
@@ -105,11 +106,11 @@ impl<'n> RemedyNeed<'n> {
     }
 
     /// Whether the finding is about local data that a task of the service can leave behind.
-    fn needs_node_pin(&self, service: &Service) -> bool {
+    fn needs_node_pin(&self, service: &Service, shared: &SharedPaths) -> bool {
         use FindingKind as Kind;
         let must_stay =
             matches!(self.claim.map(Claim::strict), Some(Claim::Placement(it)) if it.stays);
-        must_stay && has_local_data(&service.spec.task)
+        must_stay && has_local_data(&service.spec.task, shared)
             || matches!(
                 self.finding.kind,
                 Kind::DataLeftBehind | Kind::LocalVolume | Kind::HostData
@@ -252,7 +253,7 @@ impl TrialCluster<'_> {
         {
             return vec![spec_change(vec![SpecEdit::Repair(remount)])];
         }
-        if need.needs_node_pin(service) {
+        if need.needs_node_pin(service, &self.swarm().kernel.shared_paths) {
             return Vec::from_iter(pin(service, self.before, self.swarm()));
         }
 
@@ -570,7 +571,14 @@ impl TrialCluster<'_> {
 
 /// Whether a service can take one more replica for good. One with data cannot.
 pub(crate) fn may_get_replica(service: &Service) -> bool {
-    may_run_twice(service) && !has_local_data(&service.spec.task) && !has_database_image(service)
+    let has_data = service
+        .spec
+        .task
+        .container
+        .mounts
+        .iter()
+        .any(may_be_local_data);
+    may_run_twice(service) && !has_data && !has_database_image(service)
 }
 
 fn stop_first(service: &Service) -> Option<SpecEdit> {

@@ -152,7 +152,7 @@ impl RemedyChange {
         // cluster, so that they are scheduled again. Tasks with local data stay where they are.
         if let Some(service) = imported
             && self.moves_tasks()
-            && !has_local_data(&service.what.to_model().task)
+            && !has_local_data(&service.what.to_model().task, &scenario.shared_paths)
             && let Some(tasks) = &mut new.existing.tasks
         {
             tasks.retain(|it| it.service != service.what.name);
@@ -372,7 +372,7 @@ fn host_path_assumption(swarm: &Swarm, name: &str) -> Option<String> {
     let service = swarm.kernel.store.service_by_name(name)?;
     let mut mounts = service.spec.task.container.mounts.iter();
     mounts
-        .any(|mount| host_path(mount).is_some())
+        .any(|mount| host_path(mount).is_some_and(|path| !swarm.kernel.shared_paths.contains(path)))
         .then(|| format!("every node has the files that {name} mounts from its host"))
 }
 

@@ -26,7 +26,9 @@ pub(super) fn pin(service: &Service, before: &Swarm, swarm: &Swarm) -> Option<Re
     // A service that only uses the volumes of others belongs on their node. Moving it there may
     // lose what it has written, and pinning it elsewhere would keep them apart for good.
     let data_mount = mounts(service)
-        .filter(|mount| is_local_data(mount) && is_main_user(swarm, service, mount))
+        .filter(|mount| {
+            is_local_data(mount, &swarm.kernel.shared_paths) && is_main_user(swarm, service, mount)
+        })
         .min_by_key(|mount| !is_local_volume(mount))?;
 
     let node = node_of(before, service).or_else(|| node_of(swarm, service))?;

@@ -5,11 +5,12 @@
 
 use super::TrialCluster;
 use crate::state::constraint::{Constraint, Operator};
+use crate::state::context::{SharedPaths, is_within};
 use crate::state::engine::WellKnownImage;
 use crate::state::model::{Availability, ContainerSpec, Mount, MountType, NodeRole, Service};
 use crate::swarm::Swarm;
-use crate::swarm::container_data::{DataPlace, container_data, is_within, mount_with_all_data};
-use crate::swarm::local_data::is_local_data;
+use crate::swarm::container_data::{DataPlace, container_data, mount_with_all_data};
+use crate::swarm::local_data::{is_shared_path, may_be_local_data};
 use crate::tools::rehearse::mount_fits_only_new_versions;
 
 /// The beginnings of the volume types whose files are on a server.
@@ -76,7 +77,9 @@ pub(crate) enum NodeKnowledge {
 impl TrialCluster<'_> {
     /// Returns why a new task may start on another node than the one with its data.
     pub(super) fn risk_of_leaving(&self, service: &Service) -> Option<RestartRisk> {
-        if !may_have_data_on_node(service) || service.spec.mode.is_of_nodes() {
+        if !may_have_data_on_node(service, &self.swarm().kernel.shared_paths)
+            || service.spec.mode.is_of_nodes()
+        {
             return None;
         }
         // A paused node keeps its tasks, so it counts too.
@@ -108,8 +111,8 @@ pub(crate) fn risk_of_waiting(swarm: &Swarm, service: &Service) -> Option<Restar
         return None;
     }
 
-    let needs_its_node =
-        may_have_data_on_node(service) || swarm.eligible_nodes(service).next().is_none();
+    let needs_its_node = may_have_data_on_node(service, &swarm.kernel.shared_paths)
+        || swarm.eligible_nodes(service).next().is_none();
     needs_its_node.then_some(RestartRisk::PausedNode)
 }
 
@@ -183,7 +186,7 @@ fn is_volume_of_task(mount: &Mount) -> bool {
 }
 
 /// Whether a service has a mount with files that other nodes are not known to have.
-pub(crate) fn may_have_data_on_node(service: &Service) -> bool {
+pub(crate) fn may_have_data_on_node(service: &Service, shared: &SharedPaths) -> bool {
     service
         .spec
         .task
@@ -191,8 +194,9 @@ pub(crate) fn may_have_data_on_node(service: &Service) -> bool {
         .mounts
         .iter()
         .any(|mount| match mount.kind {
+            _ if is_shared_path(mount, shared) => false,
             // A path such as /mnt/data counts too: its name does not prove that nodes share it.
-            _ if is_local_data(mount) => true,
+            _ if may_be_local_data(mount) => true,
             _ if mount.read_only || is_volume_of_task(mount) => false,
             MountType::Bind => !SYSTEM_FOLDERS
                 .split(' ')

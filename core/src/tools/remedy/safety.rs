@@ -30,7 +30,7 @@ impl TrialCluster<'_> {
                 // The label must not open another node to a service that it pins.
                 self.swarm().kernel.store.services().any(|service| {
                     let task = &service.spec.task;
-                    has_local_data(task)
+                    has_local_data(task, &self.swarm().kernel.shared_paths)
                         && task.placement.constraints.iter().any(|it| it.contains(key))
                 })
             }
@@ -54,7 +54,8 @@ impl TrialCluster<'_> {
             }
             SpecEdit::Constraint(_)
             | SpecEdit::Repair(SpecRepair::Constraint { .. } | SpecRepair::OnManagers) => {
-                let leaves_data = has_local_data(task) && self.excludes_nodes(change);
+                let leaves_data = has_local_data(task, &self.swarm().kernel.shared_paths)
+                    && self.excludes_nodes(change);
                 let may_start_tasks = self.lacks_tasks(running);
                 leaves_data || may_start_tasks && self.has_other_writer(running)
             }
@@ -63,7 +64,7 @@ impl TrialCluster<'_> {
                 *count < self.most_running_tasks(running) && self.can_leave_data(running)
             }
             // A spread or a lower limit moves tasks, and a higher limit brings writers together.
-            _ => edit.is_of_placement() && has_local_data(task),
+            _ => edit.is_of_placement() && has_local_data(task, &self.swarm().kernel.shared_paths),
         }
     }
 
@@ -104,7 +105,8 @@ impl TrialCluster<'_> {
         }
 
         let leaving = if self.excludes_nodes(change) {
-            may_have_data_on_node(running).then_some(RestartRisk::Unpinned)
+            may_have_data_on_node(running, &self.swarm().kernel.shared_paths)
+                .then_some(RestartRisk::Unpinned)
         } else {
             self.risk_of_leaving(running)
         };
@@ -146,7 +148,7 @@ impl TrialCluster<'_> {
     }
 
     fn can_leave_data(&self, service: &Service) -> bool {
-        has_local_data(&service.spec.task)
+        has_local_data(&service.spec.task, &self.swarm().kernel.shared_paths)
             && !service.spec.mode.is_of_nodes()
             && self.swarm().suitable_nodes(service).nth(1).is_some()
     }

@@ -7,7 +7,7 @@ use super::verdict::shown;
 use super::{Summary, Sweep};
 use crate::run::report::document::{DocumentPart, ListItem, write_parts};
 use crate::run::report::finding::FindingKind;
-use crate::tools::variants::{FactsOfSeed, OutcomeGap, OutcomeRow, VariantRuns, table, titled};
+use crate::tools::variants::{FactsOfSeed, OutcomeGap, OutcomeRow, VariantRuns, layout, titled};
 
 /// The maximum number of variants whose worst outcome is given as an example.
 const ANSWER_COUNT_MAX: usize = 3;
@@ -61,7 +61,7 @@ impl Sweep {
             let settings = self.settings(index * self.runs_per_variant());
             settings.iter().map(|it| shown(&it.value)).collect()
         });
-        let mut parts = table::by_line(&varying, once(names).chain(values).collect(), width);
+        let mut parts = layout::by_line(&varying, once(names).chain(values).collect(), width);
         if compares {
             parts.push(DocumentPart::Paragraph(format!("{summary}.")));
         }

@@ -72,6 +72,33 @@ fn worst(run: &Outcome) -> Option<FindingSeverity> {
     harms(run).iter().map(|(severity, _)| *severity).max()
 }
 
+/// Returns the words of the harms with which an answer may begin: the worst, or one that can last.
+/// Failed requests only follow from other harms, so they decide nothing here.
+fn leading_words(run: &Outcome) -> Vec<&'static str> {
+    use FindingKind::{Outage, Pitfall, Requests, RolledBack};
+
+    let mut harms = harms(run);
+    harms.retain(|(_, words)| *words != ["requests fail"]);
+    let top = harms.iter().map(|(severity, _)| *severity).max();
+
+    let findings = run.verdict.findings.iter();
+    let lasting: Vec<_> = findings
+        .filter(|it| !matches!(it.kind, Outage | Pitfall | Requests | RolledBack))
+        .map(|it| it.severity)
+        .collect();
+    harms.retain(|(severity, _)| Some(*severity) == top || lasting.contains(severity));
+
+    let mut words: Vec<_> = harms
+        .iter()
+        .flat_map(|(_, words)| *words)
+        .copied()
+        .collect();
+    if !words.is_empty() {
+        words.push("up to the end");
+    }
+    words
+}
+
 fn experiment(scenario: &ParsedScenario, seed_count: u16) -> ExperimentResult {
     Experiment::of(scenario, &RunOptions::default())
         .unwrap()
@@ -180,12 +207,18 @@ proptest! {
         });
         prop_assert!(only_loses_few_requests || !text.contains('✓'), "{text}");
         if let Some(top) = top {
-            // With eight runs, each outcome is frequent. An outage comes before its failed requests.
+            // With eight runs, each outcome is frequent, so a sentence has the worst of all.
             let answer = variant.answer.to_string();
             let words: Vec<_> = runs.iter().flat_map(harms).filter(|(it, _)| *it == top).flat_map(|(_, words)| words).collect();
-            let sentence = answer.split(". ").find(|sentence| words.iter().any(|it| sentence.contains(*it)));
-            prop_assert!(sentence.is_some(), "{top}\n{text}");
+            let is_told = words.iter().any(|it| answer.contains(*it)) || answer.contains("with another placement");
+            prop_assert!(is_told, "{top}\n{text}");
         }
+
+        let shown = &runs[usize::try_from(variant.shown_run.as_ref().unwrap().seed.unwrap()).unwrap() - 1];
+        let answer = variant.answer.to_string();
+        let first = answer.split(". ").find(|it| !it.starts_with("The scenario does not run")).unwrap_or_default();
+        let leading = leading_words(shown);
+        prop_assert!(leading.is_empty() || leading.iter().any(|it| first.contains(it)), "{leading:?}\n{text}");
     }
 
     #[test]

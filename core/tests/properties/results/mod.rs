@@ -11,5 +11,6 @@ mod history_limit;
 mod moments;
 mod playbacks;
 mod selectors;
+mod starts;
 mod task_changes;
 mod timetables;

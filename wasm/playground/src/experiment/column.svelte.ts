@@ -1,6 +1,6 @@
 /** The swarm of one variant. It follows the clock of the page, and leaves it to the experiment where lines go. */
 import type { Named } from "../works/files";
-import { clausesOf, lastStop } from "../narrator/sentences";
+import { lastStop } from "../narrator/sentences";
 import { Player } from "../simulation/player.svelte";
 
 export class Column extends Player {
@@ -43,12 +43,12 @@ export class Column extends Player {
     return false;
   }
 
-  /** Those of its own stops that a stop of the experiment tells of. */
+  /** Those of its own stops whose scene a stop of the experiment tells of. */
   protected override findHalts() {
     return (this.lead.experiment?.playback?.stops ?? []).flatMap(({ at_ns, events }) => {
       const own = lastStop(this.stops, at_ns);
-      const told = events.filter(({ variants }) => variants.includes(this.index)).map(({ message }) => message.text);
-      return own && clausesOf(own.headline).some(({ text }) => told.includes(text)) ? own : [];
+      const told = events.filter(({ variants }) => variants.includes(this.index));
+      return own && told.some(({ scene }) => (scene ?? null) === own.scene) ? own : [];
     });
   }
 

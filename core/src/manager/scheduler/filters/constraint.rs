@@ -43,11 +43,6 @@ pub enum ConstraintChange {
     DropConstraint { expression: String },
 }
 
-impl ConstraintFilter {
-    /// SwarmKit's words for this filter in the error of a pending task.
-    pub(crate) const ERROR: &str = "scheduling constraints not satisfied";
-}
-
 impl Filter for ConstraintFilter {
     type Finding = ConstraintFails;
     type Change = ConstraintChange;
@@ -59,7 +54,7 @@ impl Filter for ConstraintFilter {
     }
 
     fn explain(nodes: u32) -> String {
-        on_nodes(Self::ERROR, nodes)
+        on_nodes("scheduling constraints not satisfied", nodes)
     }
 
     fn compile(task: &Task) -> Option<Self> {

@@ -31,11 +31,6 @@ pub struct FreePort {
     pub port: u32,
 }
 
-impl HostPortFilter {
-    /// SwarmKit's words for this filter in the error of a pending task.
-    pub(crate) const ERROR: &str = "host-mode port already in use";
-}
-
 impl Filter for HostPortFilter {
     type Finding = PortTaken;
     type Change = FreePort;
@@ -45,7 +40,7 @@ impl Filter for HostPortFilter {
     }
 
     fn explain(nodes: u32) -> String {
-        on_nodes(Self::ERROR, nodes)
+        on_nodes("host-mode port already in use", nodes)
     }
 
     fn compile(task: &Task) -> Option<Self> {

@@ -33,11 +33,6 @@ pub struct RaiseMaxReplicas {
     pub limit: u64,
 }
 
-impl MaxReplicasFilter {
-    /// SwarmKit's words for this filter in the error of a pending task.
-    pub(crate) const ERROR: &str = "max replicas per node limit exceed";
-}
-
 impl Filter for MaxReplicasFilter {
     type Finding = LimitReached;
     type Change = RaiseMaxReplicas;
@@ -47,7 +42,7 @@ impl Filter for MaxReplicasFilter {
     }
 
     fn explain(_nodes: u32) -> String {
-        Self::ERROR.to_owned()
+        "max replicas per node limit exceed".to_owned()
     }
 
     fn compile(task: &Task) -> Option<Self> {

@@ -29,6 +29,7 @@ use serde::Serialize;
 use super::view::{NodeInfo, SchedulerView};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::IdTexts;
+use crate::state::context::PendingReason;
 use crate::state::message::Message;
 use crate::state::model::Task;
 pub use trial::Trial;
@@ -195,6 +196,14 @@ pub struct FilterContext<'v> {
     ids: &'v IdTexts,
 }
 
+/// Why no node has passed a pipeline.
+#[derive(Clone, Debug)]
+pub(super) struct PipelineFailure {
+    /// Upstream's error text.
+    pub(super) text: String,
+    pub(super) reason: Option<PendingReason>,
+}
+
 /// The filters that apply to a group of equal tasks, with upstream's failure counters.
 #[derive(Clone, Debug)]
 pub struct Pipeline {
@@ -285,6 +294,23 @@ impl Pipeline {
     /// Whether other tasks can take away what this one needs on a node.
     pub(crate) fn depends_on_tasks(&self) -> bool {
         self.filters.iter().any(Compiled::depends_on_tasks)
+    }
+
+    /// Sums up the counters.
+    pub(super) fn failure(&self) -> PipelineFailure {
+        let reasons = [
+            (FilterKind::HostPort, PendingReason::HostPort),
+            (FilterKind::MaxReplicas, PendingReason::MaxReplicas),
+            (FilterKind::Resource, PendingReason::Resources),
+            (FilterKind::Constraint, PendingReason::Constraints),
+        ];
+        let failed = reasons
+            .into_iter()
+            .find(|(kind, _)| self.failures[*kind as usize] > 0);
+        PipelineFailure {
+            text: self.explain(),
+            reason: failed.map(|(_, reason)| reason),
+        }
     }
 
     /// Upstream's error text from the counters: highest count first, ties in pipeline order.

@@ -54,11 +54,6 @@ pub enum ResourceChange {
     LowerMemory { amount_bytes: i64 },
 }
 
-impl ResourceFilter {
-    /// SwarmKit's words for this filter in the error of a pending task.
-    pub(crate) const ERROR: &str = "insufficient resources";
-}
-
 impl Filter for ResourceFilter {
     type Finding = Shortage;
     type Change = ResourceChange;
@@ -68,7 +63,7 @@ impl Filter for ResourceFilter {
     }
 
     fn explain(nodes: u32) -> String {
-        on_nodes(Self::ERROR, nodes)
+        on_nodes("insufficient resources", nodes)
     }
 
     fn compile(task: &Task) -> Option<Self> {

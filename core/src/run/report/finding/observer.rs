@@ -426,7 +426,7 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
     let is_spread = nodes.windows(2).any(|pair| pair[0] != pair[1]);
     if is_spread {
         None
-    } else if leaves_data_behind(&service.spec.task.container) {
+    } else if leaves_data_behind(&service.spec.task.container, &swarm.kernel.shared_paths) {
         Some(check::share_data())
     } else if container_data(&service.spec.task.container)
         .next()

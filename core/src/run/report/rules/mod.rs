@@ -1,9 +1,11 @@
 //! The rules of Swarm, with which a report says why a run went as it did.
 //!
-//! `table` has their sentences, `triggers` finds those that a run has followed, and `bugs` the
-//! bugs of its engines. This file chooses the few to say.
+//! `table` has their sentences, `triggers` finds those that a run has followed, `contradictions`
+//! those that it seems to break, and `bugs` the bugs of its engines. This file chooses the few to
+//! say.
 
 mod bugs;
+mod contradictions;
 mod table;
 mod triggers;
 

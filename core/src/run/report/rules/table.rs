@@ -54,7 +54,7 @@ rules! {
     Autolock "autolock" in "Managers",
         en: "With autolock, a manager that restarts takes no part until somebody unlocks it.",
         ko: "자동 잠금을 켜면, 재시작한 매니저는 잠금을 풀 때까지 스웜에 참여하지 않습니다.",
-        source: "Docker's manual, Lock your swarm to protect its encryption key > Unlock a swarm",
+        source: "Docker's manual, Lock your swarm to protect its encryption key",
         question: "--if 'docker swarm update --autolock; reboot manager1'";
     NewCluster "new-cluster" in "Managers",
         en: "`--force-new-cluster` makes one manager the only one, and keeps the services.",
@@ -74,7 +74,7 @@ rules! {
     ContainerData "container-data" in "Data",
         en: "Data is lost with its task, unless it is in a named volume or a bind mount.",
         ko: "이름 있는 볼륨이나 바인드 마운트에 두지 않은 데이터는 태스크와 함께 사라집니다.",
-        source: "Docker's manual, Deploy services to a swarm > Give a service access to volumes or bind mounts",
+        source: "Moby, `remove` in `daemon/cluster/executor/container/adapter.go`",
         question: "--set web.mount=dst=/data --if 'kill web.1'";
     VolumesStay "volumes-stay" in "Data",
         en: "Removing a service or a stack removes its containers, but not its named volumes.",
@@ -87,9 +87,9 @@ rules! {
         source: "Docker's manual, Drain a node on the swarm",
         question: "--if '@worker1 docker run -d nginx; drain worker1'";
     MemoryLimit "memory-limit" in "Tasks",
-        en: "The kernel kills a container above its memory limit, and Swarm sees only exit code 137.",
-        ko: "메모리 제한을 넘은 컨테이너는 커널이 강제 종료하며, 스웜에는 종료 코드 137만 보입니다.",
-        source: "Docker's manual, Resource constraints > Memory",
+        en: "Without swap, a main process above its memory limit is killed, and Swarm sees only code 137.",
+        ko: "스왑이 없으면 메모리 제한을 넘은 주 프로세스는 커널이 강제 종료하며, 스웜에는 종료 코드 137만 보입니다.",
+        source: "Linux, `memory.max` in `cgroup-v2.rst`, and Moby, `Wait` in `daemon/cluster/executor/container/controller.go`",
         question: "--set images.nginx.memory=300MiB --if 'docker service update --limit-memory 256M web'";
     NodeMemory "node-memory" in "Placement",
         en: "Swarm places tasks by what they reserve, not by what they use, so a node can run out of memory.",
@@ -97,9 +97,9 @@ rules! {
         source: "Docker's manual, Deploy services to a swarm > Reserve memory or CPUs for a service",
         question: "--set images.nginx.memory=3GiB --if 'docker service scale web=9' --until 1m";
     DigestLost "digest-lost" in "Images",
-        en: "Without the registry, a deployment drops the image's digest, and that counts as a change.",
-        ko: "레지스트리가 없으면 배포 시 이미지의 다이제스트가 빠지며, 이것도 변경으로 취급됩니다.",
-        source: "Moby, `imageDigestAndPlatforms` in `client/service_create.go`",
+        en: "Without the registry, looking up a tag drops the image's digest, and that counts as a change.",
+        ko: "레지스트리가 없으면 태그를 조회하는 배포에서 다이제스트가 빠지며, 이것도 변경으로 취급됩니다.",
+        source: "Moby, `imageDigestAndPlatforms` in `client/service_create.go`, and SwarmKit, `IsTaskDirty`",
         question: "--if 'stop-registry; docker service update --image nginx web'";
     LocalImages "local-images" in "Images",
         en: "Without the registry, a task can start only on a node that has its image already.",
@@ -107,13 +107,13 @@ rules! {
         source: "Moby, `Prepare` in `daemon/cluster/executor/container/controller.go`",
         question: "--if 'stop-registry; docker service create --detach --name db redis'";
     RestartAttempts "restart-attempts" in "Tasks",
-        en: "Once a replica has used up its restart attempts, Swarm no longer replaces its task.",
-        ko: "레플리카가 재시작 횟수를 다 쓰면, 스웜은 그 태스크를 더 이상 교체하지 않습니다.",
+        en: "Once a replica has used up its restart attempts, only an update replaces its task.",
+        ko: "레플리카가 재시작 횟수를 다 쓰면, 그 태스크는 업데이트로만 교체됩니다.",
         source: "SwarmKit, `shouldRestart` in `manager/orchestrator/restart/restart.go`",
         question: "--set web.restart-max-attempts=1 --if 'kill web.1; tick 20s; kill web.1'";
     RestartCondition "restart-condition" in "Tasks",
-        en: "The restart condition `none` replaces no task, and `on-failure` none that exits with 0.",
-        ko: "재시작 조건 `none`은 어떤 태스크도, `on-failure`는 코드 0으로 끝난 태스크를 교체하지 않습니다.",
+        en: "Until an update, `none` restarts no task, and `on-failure` none that exits with 0 by itself.",
+        ko: "업데이트 전까지 재시작 조건 `none`은 어떤 태스크도, `on-failure`는 스스로 성공한 태스크를 교체하지 않습니다.",
         source: "SwarmKit, `shouldRestart` in `manager/orchestrator/restart/restart.go`",
         question: "--set web.restart-condition=none --if 'kill web.1'";
     UpdatePauses "update-pauses" in "Updates",
@@ -147,8 +147,8 @@ rules! {
         source: "SwarmKit, `MaxReplicasFilter.Check` in `manager/scheduler/filter.go`",
         question: "--set web.replicas-max-per-node=1 --if 'docker service scale web=4'";
     Constraints "constraints" in "Placement",
-        en: "A task runs only where its constraints are met, and only for as long as they are.",
-        ko: "태스크는 제약 조건이 맞는 노드에서만, 그 조건이 맞는 동안에만 실행됩니다.",
+        en: "A task starts only where its constraints are met, and an active node loses it once they are not.",
+        ko: "태스크는 제약 조건이 맞는 노드에서만 시작되며, 활성 노드에서는 그 조건이 맞는 동안에만 유지됩니다.",
         source: "SwarmKit, `ConstraintFilter.Check` in `manager/scheduler/filter.go`, and `manager/orchestrator/constraintenforcer`",
         question: "--if 'docker service create --constraint node.labels.disk==ssd nginx'";
     Pending "pending" in "Placement",
@@ -162,8 +162,8 @@ rules! {
         source: "SwarmKit, `updateTask` in `manager/orchestrator/update/updater.go`",
         question: "--if 'docker service update --reserve-memory 1T web'";
     StaleCount "stale-count" in "Nodes",
-        en: "Docker lists a lost node's tasks as running for a day, unless the node returns or is removed.",
-        ko: "연결이 끊긴 노드가 돌아오거나 제거되지 않으면, 그 태스크는 하루 동안 실행 중으로 표시됩니다.",
+        en: "A lost node's tasks are listed as running until it returns, is removed, or a leader waits a day.",
+        ko: "연결이 끊긴 노드의 태스크는 노드가 돌아오거나 제거되거나 한 리더가 하루를 기다릴 때까지 실행 중으로 표시됩니다.",
         source: "SwarmKit, `moveTasksToOrphaned` in `manager/dispatcher/dispatcher.go`",
         question: "--if 'crash worker1; tick 1m; docker service ls'";
     NoHealthCheck "no-health-check" in "Requests",
@@ -184,7 +184,7 @@ rules! {
     Overlay "overlay" in "Requests",
         en: "A node stays Ready while its heartbeats arrive, even if its overlay network is broken.",
         ko: "오버레이 네트워크가 끊겨도 하트비트가 도착하는 한 노드는 Ready 상태입니다.",
-        source: "Docker's manual, Manage swarm service networks > Swarm and types of traffic",
+        source: "SwarmKit, `register` in `manager/dispatcher/dispatcher.go`",
         question: "--if 'block-data worker1'";
     HostMode "host-mode" in "Requests",
         en: "A port in host mode is open only on the nodes that run a task of the service.",
@@ -197,9 +197,9 @@ rules! {
         source: "SwarmKit, `Restart` in `manager/orchestrator/restart/restart.go`",
         question: "--if 'partition worker1'";
     Drain "drain" in "Nodes",
-        en: "A drain stops the node's tasks before their replacements run, whatever the update order is.",
-        ko: "드레인은 업데이트 순서와 상관없이, 대체 태스크가 실행되기 전에 노드의 태스크를 중지합니다.",
-        source: "Docker's manual, Drain a node on the swarm",
+        en: "After a drain, a new task waits up to a minute for the old one to stop, in any update order.",
+        ko: "드레인 후에는 업데이트 순서와 상관없이, 새 태스크가 이전 태스크의 중지를 최대 1분 기다립니다.",
+        source: "SwarmKit, `Restart` and `DelayStart` in `manager/orchestrator/restart/restart.go`",
         question: "--if 'drain worker1'";
     Pause "pause" in "Nodes",
         en: "A paused node keeps its tasks, but gets no new ones.",
@@ -207,9 +207,9 @@ rules! {
         source: "Docker's manual, Manage nodes in a swarm > List nodes",
         question: "--if 'docker node update --availability pause worker1; docker service scale web=6'";
     Leave "leave" in "Nodes",
-        en: "A node that leaves the swarm stays listed as Down until somebody removes it.",
-        ko: "스웜을 떠난 노드는 제거할 때까지 목록에 Down으로 남습니다.",
-        source: "Docker's manual, Manage nodes in a swarm > Leave the swarm",
+        en: "A node that leaves the swarm is soon listed as Down, and stays so until somebody removes it.",
+        ko: "스웜을 떠난 노드는 곧 Down으로 표시되고, 제거할 때까지 목록에 남습니다.",
+        source: "SwarmKit, `register` in `manager/dispatcher/dispatcher.go`",
         question: "--if '@worker1 docker swarm leave'";
     Election "election" in "Managers",
         en: "Without a leader, nothing can be changed until the managers elect one.",
@@ -219,7 +219,7 @@ rules! {
     Majority "majority" in "Managers",
         en: "A leader needs more than half of all managers behind it.",
         ko: "리더에게는 전체 매니저 과반수의 지지가 필요합니다.",
-        source: "Docker's manual, Raft consensus in swarm mode",
+        source: "etcd's Raft, `poll` and `stepLeader` in `raft.go`",
         question: "--nodes 3+2 --if 'crash manager2'";
     Heartbeats "heartbeats" in "Nodes",
         en: "The managers notice a dead node only by its missing heartbeats.",
@@ -237,8 +237,8 @@ rules! {
         source: "Docker's manual, Deploy services to a swarm > Replicated or global services",
         question: "--if 'docker service create --mode global nginx'";
     Rollback "rollback" in "Updates",
-        en: "A rollback is one more update, back to the settings before the last change.",
-        ko: "롤백은 마지막 변경 전의 설정으로 돌아가는 또 한 번의 업데이트입니다.",
+        en: "A rollback is one more update, which undoes only the last one, even if that changed nothing.",
+        ko: "롤백은 또 한 번의 업데이트이며, 아무것도 바꾸지 않았더라도 마지막 업데이트만 되돌립니다.",
         source: "Docker's manual, Deploy services to a swarm > Roll back to the previous version of a service",
         question: "--if 'docker service update --env-add A=1 web; docker service rollback web'";
     Jobs "jobs" in "Tasks",
@@ -252,13 +252,13 @@ rules! {
         source: "SwarmKit, `Restart` in `manager/orchestrator/restart/restart.go`",
         question: "--if 'kill web.1'";
     StopFirst "stop-first" in "Updates",
-        en: "By default, an update stops each old task before it starts the new one.",
-        ko: "업데이트는 기본적으로 이전 태스크를 중지한 뒤에 새 태스크를 시작합니다.",
-        source: "SwarmKit, `updateTask` in `manager/orchestrator/update/updater.go`",
+        en: "By default, an update starts a new task once the old one has stopped, or after a minute.",
+        ko: "업데이트는 기본적으로 이전 태스크가 중지되거나 1분이 지난 뒤에 새 태스크를 시작합니다.",
+        source: "SwarmKit, `updateTask` in `manager/orchestrator/update/updater.go`, and `DelayStart`",
         question: "--if 'docker service update --force web'";
     StartFirst "start-first" in "Updates",
-        en: "With `start-first`, an old task is stopped only once its replacement runs.",
-        ko: "`start-first`에서는 새 태스크가 실행된 뒤에야 이전 태스크를 중지합니다.",
+        en: "With `start-first`, an old task stops once the new one runs, unless the update is disturbed.",
+        ko: "`start-first`에서는 업데이트가 방해받지 않는 한, 새 태스크가 실행된 뒤에 이전 태스크를 중지합니다.",
         source: "SwarmKit, `updateTask` in `manager/orchestrator/update/updater.go`",
         question: "--if 'docker service update --force --update-order start-first web'";
     Batches "batches" in "Updates",
@@ -267,18 +267,18 @@ rules! {
         source: "Docker's manual, Deploy services to a swarm > Configure a service's update behavior",
         question: "--set update=web --vary web.update-parallelism=1,3";
     HealthGate "health-gate" in "Requests",
-        en: "Swarm sends requests to a task with a health check only once that check has passed.",
-        ko: "헬스 체크가 있으면, 스웜은 이를 통과한 뒤에야 태스크에 요청을 보냅니다.",
+        en: "The routing mesh and DNS lead to a task with a health check only once that check has passed.",
+        ko: "헬스 체크가 있으면, 라우팅 메시와 DNS는 이를 통과한 뒤에야 그 태스크로 연결합니다.",
         source: "Moby, `Start` in `daemon/cluster/executor/container/controller.go`",
         question: "--set kill=web.1 --vary web.health-check=on";
     MeshDelay "mesh-delay" in "Requests",
         en: "Requests still go to a lost node until the other nodes or the load balancer notice.",
         ko: "다른 노드나 로드 밸런서가 알아챌 때까지 요청은 연결이 끊긴 노드로도 갑니다.",
-        source: "Moby, `NotifyLeave` in `libnetwork/networkdb/event_delegate.go`",
+        source: "Moby, `NotifyLeave` in `libnetwork/networkdb/event_delegate.go`, which is below `daemon/` from 29.0",
         question: "--measure requests --if 'crash worker1'";
     ScaleDown "scale-down" in "Placement",
-        en: "Scaling down removes tasks that do not run, and then those on the service's fullest nodes.",
-        ko: "레플리카를 줄이면 실행 중이 아닌 태스크를, 그다음 그 서비스의 태스크가 가장 많은 노드의 태스크를 제거합니다.",
+        en: "Scaling down removes tasks without a node first, and then those on the service's fullest nodes.",
+        ko: "레플리카를 줄이면 노드가 없는 태스크를 먼저, 그다음 그 서비스의 태스크가 가장 많은 노드의 태스크를 제거합니다.",
         source: "SwarmKit, `reconcile` in `manager/orchestrator/replicated/services.go`",
         question: "--set web.replicas=4 --if 'docker service scale web=3'";
     Preferences "preferences" in "Placement",

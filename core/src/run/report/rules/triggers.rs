@@ -1,12 +1,9 @@
 //! Finds the rules that a run has followed, from the causes of its moments.
 
-use super::{SwarmRule as Rule, bugs};
+use super::{SwarmRule as Rule, bugs, contradictions};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
-use crate::manager::scheduler::filters::{
-    ConstraintFilter, HostPortFilter, MaxReplicasFilter, ResourceFilter,
-};
 use crate::node::agent::HiddenCause;
 use crate::run::cause::DataFate;
 use crate::run::cause::index::TaskLifecycle;
@@ -18,6 +15,7 @@ use crate::run::moments::{
 use crate::run::report::finding::FindingKind;
 use crate::run::report::told_run::ToldRun;
 use crate::shell::{Call, Line, Outside};
+use crate::state::context::PendingReason;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{
     FailureAction, Node, NodeState, PublishMode, RestartCondition, Service, TaskState, UpdateOrder,
@@ -76,6 +74,8 @@ struct RuleFinder<'r> {
     state: RunState<'r>,
     /// What is being read.
     occasion: RuleOccasion,
+    /// The last failure of a node or a container, or the last drain.
+    last_setback: Option<MomentId>,
     followed: FollowedRules,
 }
 
@@ -85,6 +85,7 @@ impl FollowedRules {
             run,
             state: RunState::default(),
             occasion: RuleOccasion::Moment(SimTime::ZERO),
+            last_setback: last_setback(run),
             followed: Self::default(),
         };
         for (id, moment) in run.moments.numbered() {
@@ -105,11 +106,27 @@ impl FollowedRules {
                 finder.followed.superseded.insert(superseded);
             }
         }
+        finder
+            .followed
+            .superseded
+            .extend(contradictions::in_run(run));
         Self {
             bugs: bugs::in_run(run),
             ..finder.followed
         }
     }
+}
+
+fn last_setback(run: &ToldRun<'_>) -> Option<MomentId> {
+    let setbacks = run.told_moments().filter(|(_, moment)| match moment.event {
+        // These decide where later tasks go.
+        MomentEvent::Setback(_, NodeSetback::Changed | NodeSetback::Paused) => false,
+        MomentEvent::Setback(..) | MomentEvent::Container(_, ContainerTransition::Struck(_)) => {
+            true
+        }
+        _ => false,
+    });
+    setbacks.last().map(|(id, _)| id)
 }
 
 /// Returns why requests have failed, also behind a proxy.
@@ -278,10 +295,13 @@ impl<'r> RuleFinder<'r> {
 
         match transition {
             TaskTransition::Created => self.read_new_task(id, task, service),
-            TaskTransition::Unplaced(error) => {
+            TaskTransition::Unplaced(_) => {
                 let end = task.placed.or(task.departed);
                 if end.is_none_or(|it| moments[it].at > moments[id].at + PENDING_MIN_NS) {
-                    self.follow(rule_for_pending(error));
+                    let incidents = &self.run.swarm().kernel.incidents;
+                    self.follow(rule_for_pending(
+                        incidents.pending_reason(task.last.id(), moments[id].at),
+                    ));
                 }
             }
             TaskTransition::GivenUp(reason) => self.read_shutdown(id, task, service, reason),
@@ -377,7 +397,8 @@ impl<'r> RuleFinder<'r> {
             return;
         };
 
-        if self.run.is_new(task) {
+        // If something strikes the swarm later, this placement has only set the scene.
+        if self.run.is_new(task) && Some(task.created) > self.last_setback {
             self.follow(rule);
         } else if rule != Rule::Spread {
             self.follow_routinely(rule, &[]);
@@ -666,15 +687,12 @@ const fn rule_for_hidden_cause(cause: HiddenCause) -> Option<Rule> {
     }
 }
 
-/// Returns the rule behind Docker's error for a pending task, which is all that the store keeps of
-/// the scheduler's reasons. A constraint comes last, since it often only excludes the managers.
-fn rule_for_pending(error: &str) -> Rule {
-    let rules = [
-        (HostPortFilter::ERROR, Rule::HostPorts),
-        (MaxReplicasFilter::ERROR, Rule::MaxPerNode),
-        (ResourceFilter::ERROR, Rule::Reservations),
-        (ConstraintFilter::ERROR, Rule::Constraints),
-    ];
-    let named = rules.into_iter().find(|(words, _)| error.contains(words));
-    named.map_or(Rule::Pending, |(_, rule)| rule)
+const fn rule_for_pending(reason: Option<PendingReason>) -> Rule {
+    match reason {
+        Some(PendingReason::HostPort) => Rule::HostPorts,
+        Some(PendingReason::MaxReplicas) => Rule::MaxPerNode,
+        Some(PendingReason::Resources) => Rule::Reservations,
+        Some(PendingReason::Constraints) => Rule::Constraints,
+        None => Rule::Pending,
+    }
 }

@@ -1,16 +1,16 @@
 //! The last row of a timetable: what was left untouched, and the state of what the events struck.
 
-use super::words::ClauseSubject;
-use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::TaskId;
-use crate::docker::cli::print::familiar_image;
+use crate::docker::cli::print::{familiar_image, natural};
 use crate::run::moments::ContainerTransition::{CeasesToServe, Serves};
 use crate::run::moments::MomentEvent;
 use crate::run::moments::comparison::{NodeFate, SlotFate, TaskFate};
+use crate::run::report::clause_subject::{ClauseSubject, Predicate};
 use crate::run::report::finding::FindingKind;
-use crate::run::report::steps::with_and;
 use crate::run::report::told_run::ToldRun;
 use crate::run::report::traffic::main_reasons;
+use crate::state::message::{Message, compare, joined, timetable as message};
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::ShutdownReason;
 
@@ -19,10 +19,53 @@ const NAMED_COUNT_MAX: usize = 3;
 /// The row gives this many reasons for failed requests.
 const REASON_COUNT_MAX: usize = 2;
 
-/// Without columns, the text says where the untouched tasks run.
-pub(super) fn text(run: &ToldRun<'_>, has_columns: bool) -> String {
+/// A state in which tasks or nodes end. The row names them in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum FinalState {
+    StillRunning,
+    NotReplaced,
+    Removed,
+    Looping,
+    RunningTwice,
+    StillNew,
+    StillPaused,
+    StillPending,
+
+    BackUnnoticed,
+    BackEmpty,
+    Drained,
+    ListedDown,
+    Unlisted,
+    Paused,
+    Unreachable,
+}
+
+impl FinalState {
+    const fn predicate(self) -> Predicate {
+        match self {
+            Self::StillRunning => message::still_running,
+            Self::NotReplaced => message::not_replaced,
+            Self::Removed => message::removed,
+            Self::Looping => message::looping,
+            Self::RunningTwice => message::running_twice,
+            Self::StillNew => message::still_new,
+            Self::StillPaused => message::still_paused,
+            Self::StillPending => message::still_pending,
+            Self::BackUnnoticed => message::back_unnoticed,
+            Self::BackEmpty => message::back_empty,
+            Self::Drained => message::drained,
+            Self::ListedDown => message::listed_down,
+            Self::Unlisted => message::unlisted,
+            Self::Paused => message::paused,
+            Self::Unreachable => message::unreachable,
+        }
+    }
+}
+
+/// Without columns, the message says where the untouched tasks run.
+pub(super) fn message(run: &ToldRun<'_>, has_columns: bool) -> Option<Message> {
     if run.fates.is_none() {
-        return "not known, because the run has too many events".to_owned();
+        return Some(message::end_unknown());
     }
 
     let paused = paused_tasks(run);
@@ -33,18 +76,18 @@ pub(super) fn text(run: &ToldRun<'_>, has_columns: bool) -> String {
     clauses.extend(on_nodes(run));
     clauses.extend(on_volumes(run));
     clauses.extend(on_requests(run));
-    clauses.join("; ")
+    joined(clauses, message::clauses)
 }
 
 /// Returns a clause for each state, with the names that are in it.
-fn by_state(states: impl Iterator<Item = (&'static str, String)>) -> Vec<String> {
-    let mut groups: FlatMap<&str, Vec<String>> = FlatMap::new();
+fn by_state(states: impl Iterator<Item = (FinalState, String)>) -> Vec<Message> {
+    let mut groups: FlatMap<FinalState, Vec<String>> = FlatMap::new();
     for (state, name) in states {
         groups.entry(state).or_default().push(name);
     }
     groups
         .into_iter()
-        .map(|(state, names)| ClauseSubject::new(names).is(state))
+        .map(|(state, names)| ClauseSubject::from_names(names).with(state.predicate()))
         .collect()
 }
 
@@ -78,65 +121,66 @@ fn is_removed_untold(slot: &SlotFate, run: &ToldRun<'_>) -> bool {
         && !has_told_stop
 }
 
-fn on_unfinished_tasks(run: &ToldRun<'_>, paused: &FlatSet<TaskId>) -> Vec<String> {
+fn on_unfinished_tasks(run: &ToldRun<'_>, paused: &FlatSet<TaskId>) -> Vec<Message> {
     by_state(run.slots().iter().filter_map(|slot| {
         let state = match slot.fate {
-            TaskFate::Kept if paused.contains(&slot.last_task) => "still paused",
+            TaskFate::Kept if paused.contains(&slot.last_task) => FinalState::StillPaused,
             TaskFate::Removed | TaskFate::AddedAndRemoved if is_removed_untold(slot, run) => {
-                "removed"
+                FinalState::Removed
             }
-            TaskFate::StoppedUnnoticed | TaskFate::NotReplaced | TaskFate::Completed => {
-                "not replaced"
-            }
+            TaskFate::StoppedUnnoticed
+            | TaskFate::NotReplaced
+            | TaskFate::GoneWithNode
+            | TaskFate::Completed => FinalState::NotReplaced,
             TaskFate::Duplicated if run.moments.task(slot.last_task).still_runs() => {
-                "running twice"
+                FinalState::RunningTwice
             }
-            TaskFate::Duplicated => "given up, but still running",
-            TaskFate::AwaitsReplacement | TaskFate::Pending => "still pending",
-            TaskFate::KeepsFailing | TaskFate::KeepsCompleting => "restarted again and again",
-            TaskFate::Unallocated => "still in the state New",
+            TaskFate::Duplicated => FinalState::StillRunning,
+            TaskFate::AwaitsReplacement | TaskFate::Pending => FinalState::StillPending,
+            TaskFate::KeepsFailing | TaskFate::KeepsCompleting => FinalState::Looping,
+            TaskFate::Unallocated => FinalState::StillNew,
             _ => return None,
         };
         Some((state, run.moments.task_name(slot.last_task)))
     }))
 }
 
-fn on_stuck_updates(run: &ToldRun<'_>) -> Vec<String> {
+fn on_stuck_updates(run: &ToldRun<'_>) -> Option<Message> {
     let findings = run.outcome.verdict.findings.iter();
     let stuck = findings.filter(|it| it.kind == FindingKind::UpdateStuck && !it.is_over);
-    by_state(stuck.map(|it| ("stuck", format!("the update of {}", it.subject.name))))
+    let services: Vec<String> = stuck.map(|it| it.subject.name.clone()).collect();
+    (!services.is_empty()).then(|| ClauseSubject::from_names(services).with(message::stuck))
 }
 
 fn on_untouched_tasks(
     run: &ToldRun<'_>,
     paused: &FlatSet<TaskId>,
     has_columns: bool,
-) -> Option<String> {
+) -> Option<Message> {
     run.first_event_at?;
     let kept: Vec<&SlotFate> = run
         .slots()
         .iter()
         .filter(|it| it.fate == TaskFate::Kept && !paused.contains(&it.last_task))
         .collect();
-    let name = |slot: &&SlotFate| {
-        let task = run.moments.task_name(slot.last_task);
-        match &slot.old_node {
-            Some(node) if !has_columns => format!("{task} on {node}"),
-            _ => task,
-        }
-    };
-
-    match kept.len() {
-        0 => None,
-        1..=NAMED_COUNT_MAX => {
-            Some(ClauseSubject::new(kept.iter().map(name).collect()).is("untouched"))
-        }
-        count => Some(format!("{count} tasks are untouched")),
+    if kept.len() > NAMED_COUNT_MAX {
+        return Some(message::many_untouched(kept.len() as u64));
     }
+
+    let mut named: Vec<(String, &SlotFate)> = kept
+        .into_iter()
+        .map(|slot| (run.moments.task_name(slot.last_task), slot))
+        .collect();
+    named.order_by(|(a, _), (b, _)| natural(a, b));
+    let tasks = named.iter().map(|(name, slot)| match &slot.old_node {
+        Some(node) if !has_columns => message::on_host(compare::value(name), node),
+        _ => compare::value(name),
+    });
+    (!named.is_empty()).then(|| ClauseSubject::from_parts(tasks.collect()).with(message::untouched))
 }
 
 /// Names the images that really run, for the first services that have had several.
-fn on_images(run: &ToldRun<'_>) -> Vec<String> {
+fn on_images(run: &ToldRun<'_>) -> Vec<Message> {
     let mut clauses = Vec::new();
     for service in run
         .services_with_several_images()
@@ -157,25 +201,25 @@ fn on_images(run: &ToldRun<'_>) -> Vec<String> {
             .collect();
         if !images.is_empty() {
             let name = run.moments.past.service_name(Some(service));
-            clauses.push(format!(
-                "the running tasks of {name} have {}",
-                with_and(&images)
+            clauses.push(message::running_images(
+                name,
+                ClauseSubject::from_names(images).who,
             ));
         }
     }
     clauses
 }
 
-fn on_nodes(run: &ToldRun<'_>) -> Vec<String> {
+fn on_nodes(run: &ToldRun<'_>) -> Vec<Message> {
     by_state(run.affected_nodes().iter().filter_map(|node| {
         let state = match node.fate {
-            NodeFate::Removed => "no longer listed",
-            NodeFate::Left | NodeFate::Down => "listed as Down",
-            NodeFate::DownUnnoticed | NodeFate::DownWithoutLeader => "unreachable",
-            NodeFate::Drained => "drained",
-            NodeFate::Paused => "paused",
-            NodeFate::BackUnnoticed => "back without having been marked as down",
-            NodeFate::ReturnsEmpty => "back, without tasks",
+            NodeFate::Removed => FinalState::Unlisted,
+            NodeFate::Left | NodeFate::Down => FinalState::ListedDown,
+            NodeFate::DownUnnoticed | NodeFate::DownWithoutLeader => FinalState::Unreachable,
+            NodeFate::Drained => FinalState::Drained,
+            NodeFate::Paused => FinalState::Paused,
+            NodeFate::BackUnnoticed => FinalState::BackUnnoticed,
+            NodeFate::ReturnsEmpty => FinalState::BackEmpty,
             // A row has told these.
             NodeFate::Back | NodeFate::MissedHeartbeats | NodeFate::Reactivated => return None,
         };
@@ -183,24 +227,25 @@ fn on_nodes(run: &ToldRun<'_>) -> Vec<String> {
     }))
 }
 
-fn on_volumes(run: &ToldRun<'_>) -> Option<String> {
-    let volumes: Vec<String> = run
+fn on_volumes(run: &ToldRun<'_>) -> Option<Message> {
+    let volumes: Vec<Message> = run
         .orphaned_volumes()
         .into_iter()
-        .map(|(volume, node)| format!("the volume {} on {node}", run.scenario.mask.text(volume)))
+        .map(|(volume, node)| message::volume(volume, node).masked(&run.scenario.mask))
         .collect();
-    (!volumes.is_empty()).then(|| ClauseSubject::new(volumes).is("still there"))
+    (!volumes.is_empty()).then(|| ClauseSubject::from_parts(volumes).with(message::still_there))
 }
 
-fn on_requests(run: &ToldRun<'_>) -> Option<String> {
+fn on_requests(run: &ToldRun<'_>) -> Option<Message> {
     let clients = &run.outcome.traffic;
     let sent: u64 = clients.iter().map(|it| it.counts.sent).sum();
     let failed: u64 = clients.iter().map(|it| it.counts.failed()).sum();
 
     let reasons = main_reasons(clients, REASON_COUNT_MAX)?;
+    let total = message::requests_failed(failed, sent);
     Some(if run.loses_requests {
-        format!("{failed} of {sent} requests failed ({reasons})")
+        message::with_reason(total, reasons)
     } else {
-        format!("{failed} of {sent} requests failed")
+        total
     })
 }

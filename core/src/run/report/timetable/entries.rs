@@ -14,6 +14,7 @@ use crate::run::moments::{
 use crate::run::report::told_run::ToldRun;
 use crate::run::scenario::Action;
 use crate::run::simulation::step_log::StepEvent;
+use crate::state::message::Message;
 use crate::state::model::{Service, TaskState, UpdateState};
 use crate::swarm::cause_log::{NodeRepair, NodeSetback, SpecEvent, TaskEvent};
 use crate::swarm::log_details::ContainerKey;
@@ -26,7 +27,9 @@ pub(super) const BRIEF_NS: u64 = 3 * SECOND;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum TimetableEvent<'r> {
     Step {
-        text: String,
+        message: Message,
+        /// A command as a terminal shows it, with a remark on how it ends.
+        prompt: Option<String>,
         output: Vec<String>,
     },
 
@@ -49,13 +52,11 @@ pub(super) enum TimetableEvent<'r> {
     StaysOut(NodeSetback),
     Update(UpdateState),
     RequestsFail,
-    DataLost(String),
+    DataLost(Message),
 
     Container(ContainerTurn<'r>),
     /// The rows before repeat for other tasks. It names their model if several were told.
     Same(Option<String>),
-    /// Folded rounds begin, and will change the cells of the rows that follow.
-    SameBegins,
     /// Further rows on containers are left out. It has the image of their last start, if the
     /// service has had several.
     MoreChanges(Option<&'r str>),
@@ -92,6 +93,8 @@ pub(super) struct RowSubject {
     pub(super) name: String,
     /// Tells a task from the earlier ones of the same name.
     pub(super) star_count: usize,
+    /// Whether it is a container that no task manages.
+    pub(super) is_plain: bool,
 }
 
 impl RowSubject {
@@ -99,6 +102,7 @@ impl RowSubject {
         Self {
             name: name.to_owned(),
             star_count: 0,
+            is_plain: false,
         }
     }
 }
@@ -327,8 +331,7 @@ impl<'r> EntryPicker<'r> {
         let since = self.run.first_event_at.unwrap_or_default();
         for &service in past.names.keys() {
             if let Some(loss) = past.data_losses(service, since).into_iter().next() {
-                let text = loss.message.masked(&self.run.scenario.mask).to_string();
-                let event = TimetableEvent::DataLost(text);
+                let event = TimetableEvent::DataLost(loss.message);
                 self.entries.push(TimetableEntry::new(loss.at, event, None));
             }
         }
@@ -349,8 +352,11 @@ impl<'r> EntryPicker<'r> {
             _ => ContainerTurn::Exits(None),
         };
         let name = self.plain_names.get(&container).copied().unwrap_or("?");
-        let subject = format!("the plain container {}", super::words::cut_name(name));
-        self.add_container_news(id, news, RowSubject::named(&subject));
+        let subject = RowSubject {
+            is_plain: true,
+            ..RowSubject::named(&super::words::cut_name(name))
+        };
+        self.add_container_news(id, news, subject);
     }
 
     fn add_container_news(
@@ -391,6 +397,7 @@ impl<'r> EntryPicker<'r> {
         let subject = RowSubject {
             name: moments.task_name(task_id),
             star_count: self.stars.of(task_id),
+            is_plain: false,
         };
         let entry = self.add_container_news(id, news, subject);
         entry.begins_outage = begins_outage;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::entries::{BRIEF_NS, ContainerTurn, TimetableEntry, TimetableEvent};
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::swarm::TaskObstacle;
 
@@ -42,7 +42,7 @@ impl TimetableEntry<'_> {
     const fn is_on_containers(&self) -> bool {
         matches!(
             self.event,
-            TimetableEvent::Container(_) | TimetableEvent::Same(_) | TimetableEvent::SameBegins
+            TimetableEvent::Container(_) | TimetableEvent::Same(_) | TimetableEvent::MoreChanges(_)
         )
     }
 
@@ -116,59 +116,60 @@ struct RoundGroup<'e, 'r> {
     /// The first of the slots, and when its round begins.
     model: &'e str,
     from: SimTime,
-    /// The entries of the slots whose rounds begin later.
-    later: Vec<TimetableEntry<'r>>,
 }
 
-/// Folds the slots that repeat what has happened to an earlier one, as in the rounds of an update.
+/// What happens to a slot, if that repeats what has happened to an earlier one.
+#[derive(Clone, Copy)]
+struct RepeatedRound {
+    /// The index of its [`RoundGroup`].
+    group: usize,
+    until: SimTime,
+}
+
+/// The rounds of a story, such as those of an update.
+struct StoryRounds<'e, 'r> {
+    groups: Vec<RoundGroup<'e, 'r>>,
+    repeated: FlatMap<&'e str, RepeatedRound>,
+}
+
+/// Folds the slots that repeat what has happened to an earlier one. A folded row stands for entries
+/// that directly follow each other, so that the cells of the other rows show none of them.
 fn fold_rounds<'r>(story: &[TimetableEntry<'r>]) -> Vec<TimetableEntry<'r>> {
-    let mut by_slot: FlatMap<&str, Vec<&TimetableEntry<'r>>> = FlatMap::new();
-    for entry in story.iter().filter(|it| !it.announces_stop()) {
-        if let Some(slot) = slot_of(entry) {
-            by_slot.entry(slot).or_default().push(entry);
-        }
-    }
-    let mut rounds: Vec<_> = by_slot.into_iter().collect();
-    rounds.order_by_key(|(_, entries)| entries[0].at);
-
-    let mut groups: Vec<RoundGroup<'_, 'r>> = Vec::new();
-    let mut folded_slots = FlatSet::new();
-    for (slot, entries) in rounds {
-        let events: Vec<_> = entries.iter().map(|it| &it.event).collect();
-        let from = entries[0].at;
-        match groups.iter_mut().find(|group| group.events == events) {
-            Some(group) if from.since(group.from) > TOGETHER_NS => {
-                group.later.extend(entries.into_iter().cloned());
-                folded_slots.insert(slot);
-            }
-            Some(_) => {}
-            None => groups.push(RoundGroup {
-                events,
-                model: slot,
-                from,
-                later: Vec::new(),
-            }),
-        }
-    }
-
+    let rounds = StoryRounds::new(story);
     let first_outage = story
         .iter()
         .position(|it| it.announces_stop() && it.begins_outage);
-    let mut rows = Vec::new();
+
+    let mut entries: Vec<(&TimetableEntry<'r>, Option<RepeatedRound>)> = Vec::new();
     for (index, entry) in story.iter().enumerate() {
-        if slot_of(entry).is_none_or(|it| !folded_slots.contains(it)) || first_outage == Some(index)
-        {
-            rows.push(entry.clone());
+        match rounds.round_of(entry) {
+            _ if first_outage == Some(index) => entries.push((entry, None)),
+            Some(_) if entry.announces_stop() => {}
+            round => entries.push((entry, round)),
         }
     }
+    unfold_interrupted(&mut entries);
 
-    let folded_rows: Vec<_> = groups
-        .iter()
-        .flat_map(|group| group.rows(&rows, groups.len() > 1))
-        .collect();
-    rows.extend(folded_rows);
-    rows.order_by_key(|row| row.at);
-    rows
+    let stretches = entries.chunk_by(|(_, a), (_, b)| a.is_some() && b.is_some());
+    stretches.map(|stretch| rounds.row(stretch)).collect()
+}
+
+/// Takes an entry out of its round if another row comes before that round ends. The entry is then
+/// a row too, which may interrupt earlier rounds.
+fn unfold_interrupted(entries: &mut [(&TimetableEntry<'_>, Option<RepeatedRound>)]) {
+    let mut next_row_at = SimTime::MAX;
+    for instant in entries.chunk_by_mut(|(a, _), (b, _)| a.at == b.at).rev() {
+        let at = instant[0].0.at;
+        let has_row = instant
+            .iter()
+            .any(|(_, round)| round.is_none_or(|it| next_row_at <= it.until));
+        if has_row {
+            next_row_at = at;
+            for (_, round) in instant {
+                *round = None;
+            }
+        }
+    }
 }
 
 fn slot_of<'e>(entry: &'e TimetableEntry<'_>) -> Option<&'e str> {
@@ -176,31 +177,59 @@ fn slot_of<'e>(entry: &'e TimetableEntry<'_>) -> Option<&'e str> {
     entry.is_on_containers().then_some(&subject.name)
 }
 
-impl<'r> RoundGroup<'_, 'r> {
-    /// Returns the rows for the later rounds. If a `told` row falls within them, their beginning gets
-    /// a row too.
-    fn rows(&self, told: &[TimetableEntry<'r>], has_other_groups: bool) -> Vec<TimetableEntry<'r>> {
-        let [first, _, ..] = &self.later[..] else {
-            return self.later.clone();
+impl<'e, 'r> StoryRounds<'e, 'r> {
+    fn new(story: &'e [TimetableEntry<'r>]) -> Self {
+        let mut by_slot: FlatMap<&str, Vec<&TimetableEntry<'r>>> = FlatMap::new();
+        for entry in story.iter().filter(|it| !it.announces_stop()) {
+            if let Some(slot) = slot_of(entry) {
+                by_slot.entry(slot).or_default().push(entry);
+            }
+        }
+        let mut slots: Vec<_> = by_slot.into_iter().collect();
+        slots.order_by_key(|(_, entries)| entries[0].at);
+
+        let mut groups: Vec<RoundGroup<'e, 'r>> = Vec::new();
+        let mut repeated = FlatMap::new();
+        for (slot, entries) in slots {
+            let events: Vec<_> = entries.iter().map(|it| &it.event).collect();
+            let from = entries[0].at;
+            let until = entries[entries.len() - 1].at;
+            match groups.iter().position(|group| group.events == events) {
+                Some(group) if from.since(groups[group].from) > TOGETHER_NS => {
+                    repeated.insert(slot, RepeatedRound { group, until });
+                }
+                Some(_) => {}
+                None => groups.push(RoundGroup {
+                    events,
+                    model: slot,
+                    from,
+                }),
+            }
+        }
+        Self { groups, repeated }
+    }
+
+    fn round_of(&self, entry: &TimetableEntry<'_>) -> Option<RepeatedRound> {
+        self.repeated.get(slot_of(entry)?).copied()
+    }
+
+    /// Returns the row for a single entry, or for several of repeated rounds.
+    fn row(&self, stretch: &[(&TimetableEntry<'r>, Option<RepeatedRound>)]) -> TimetableEntry<'r> {
+        let [(_, Some(first)), _, ..] = stretch else {
+            return stretch[0].0.clone();
         };
-        if let [event] = self.events[..] {
-            return vec![folded(&self.later, event.clone())];
+        let entries: Vec<_> = stretch.iter().map(|(entry, _)| (*entry).clone()).collect();
+        let mut rounds = stretch.iter().flat_map(|(_, round)| round);
+        if rounds.any(|round| round.group != first.group) {
+            return summed_up(&entries);
         }
 
-        let mut last = folded(&self.later, TimetableEvent::Same(None));
-        let is_interrupted = told.iter().any(|row| (first.at..last.at).contains(&row.at));
-        if is_interrupted || has_other_groups {
-            last.event = TimetableEvent::Same(Some(self.model.to_owned()));
-        }
-        if !is_interrupted {
-            return vec![last];
-        }
-
-        let beginning = TimetableEntry {
-            subjects: last.subjects.clone(),
-            ..TimetableEntry::new(first.at, TimetableEvent::SameBegins, None)
+        let group = &self.groups[first.group];
+        let event = match group.events[..] {
+            [only] => only.clone(),
+            _ => TimetableEvent::Same((self.groups.len() > 1).then(|| group.model.to_owned())),
         };
-        vec![beginning, last]
+        folded(&entries, event)
     }
 }
 
@@ -220,19 +249,20 @@ fn sum_up_longest(stretches: &mut [Vec<TimetableEntry<'_>>]) {
         }
 
         let kept_count = stretch.len().saturating_sub(excess + 1).max(KEPT_ROW_COUNT);
-        let mut rest = stretch.split_off(kept_count);
+        let rest = stretch.split_off(kept_count);
         row_count -= rest.len() - 1;
-
-        // Rounds that only begin here have their own row later.
-        rest.retain(|row| row.event != TimetableEvent::SameBegins);
-        if !rest.is_empty() {
-            let last_image = rest.iter().rev().find_map(|row| match row.event {
-                TimetableEvent::Container(ContainerTurn::Starts { image, .. }) => image,
-                _ => None,
-            });
-            stretch.push(folded(&rest, TimetableEvent::MoreChanges(last_image)));
-        }
+        stretch.push(summed_up(&rest));
     }
+}
+
+/// Returns a row that only says that more happens to the containers of `rows`.
+fn summed_up<'r>(rows: &[TimetableEntry<'r>]) -> TimetableEntry<'r> {
+    let last_image = rows.iter().rev().find_map(|row| match row.event {
+        TimetableEvent::Container(ContainerTurn::Starts { image, .. })
+        | TimetableEvent::MoreChanges(image) => image,
+        _ => None,
+    });
+    folded(rows, TimetableEvent::MoreChanges(last_image))
 }
 
 fn folded<'r>(rows: &[TimetableEntry<'r>], event: TimetableEvent<'r>) -> TimetableEntry<'r> {

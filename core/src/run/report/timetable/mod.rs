@@ -1,27 +1,32 @@
 //! Tells one run in about eight rows, with a column for each node.
 //!
 //! `steps` has the entries for what the user does, and `entries` those for what follows. `folding`
-//! merges them into rows, and `words` has their texts. `cells` adds the containers that really
-//! run, `stars` marks the new ones, `ending` writes the last row, and `layout` fits it all into a
-//! terminal.
+//! merges them into rows, which get their messages from `words` and their parts in a playback from
+//! `roles`. `cells` adds the containers that really run, `stars` marks the new ones, `ending`
+//! writes the last row, and `layout` fits it all into a terminal.
 
 mod cells;
 mod ending;
 mod entries;
 mod folding;
 mod layout;
+mod roles;
 mod stars;
 mod steps;
 mod words;
 
 use serde::Serialize;
 
+pub(crate) use roles::RowRole;
+
 use self::cells::CellReader;
 use self::entries::{TimetableEntry, TimetableEvent};
 use self::stars::TaskStars;
+use self::words::TaskNaming;
 use super::told_run::ToldRun;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::SimTime;
+use crate::state::message::Message;
 
 /// The main events of one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -49,6 +54,10 @@ pub struct TimetableRow {
     pub at_ns: SimTime,
     /// What has happened, in English.
     pub text: String,
+    /// The same for other languages, without stars and prompts. Absent for a note, and for a row
+    /// without a text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<Message>,
     /// The machines that have changed since the row before, by hostname. The rows `before` and
     /// `end` have all that could run a task.
     pub nodes: BTreeMap<String, TimetableCell>,
@@ -58,6 +67,9 @@ pub struct TimetableRow {
     /// What a command has printed. It may have a secret, so only reports have it.
     #[serde(skip)]
     output: Vec<String>,
+    /// Absent for a row that a playback does not tell.
+    #[serde(skip)]
+    pub(crate) role: Option<RowRole>,
 }
 
 /// The sorts of rows of a [`Timetable`].
@@ -123,6 +135,8 @@ impl TimetableRow {
             kind,
             at_ns: at,
             text,
+            message: None,
+            role: None,
             nodes: BTreeMap::new(),
             services: BTreeMap::new(),
             output: Vec::new(),
@@ -130,16 +144,25 @@ impl TimetableRow {
     }
 
     fn from_entry(entry: TimetableEntry<'_>, run: &ToldRun<'_>) -> Self {
-        let text = words::text(&entry, run);
-        let (kind, output) = match entry.event {
-            TimetableEvent::Step { output, .. } => (TimetableRowKind::Step, output),
-            _ if entry.is_folded => (TimetableRowKind::Folded, Vec::new()),
-            _ => (TimetableRowKind::Effect, Vec::new()),
+        let message = |naming| words::for_entry(&entry, naming).masked(&run.scenario.mask);
+        let mut row = Self {
+            message: Some(message(TaskNaming::Plain)),
+            role: entry.event.role(),
+            ..Self::new(
+                TimetableRowKind::Effect,
+                entry.at,
+                message(TaskNaming::Starred).to_string(),
+            )
         };
-        Self {
-            output,
-            ..Self::new(kind, entry.at, text)
+
+        if let TimetableEvent::Step { prompt, output, .. } = entry.event {
+            row.kind = TimetableRowKind::Step;
+            row.text = prompt.unwrap_or(row.text);
+            row.output = output;
+        } else if entry.is_folded {
+            row.kind = TimetableRowKind::Folded;
         }
+        row
     }
 
     /// Whether the row has the whole state, and not only what has changed.
@@ -187,9 +210,13 @@ impl Timetable {
             zones: cells::zones(run),
             star_count,
         };
-        let end_text = ending::text(run, timetable.has_changes());
+        let end_message = ending::message(run, timetable.has_changes());
         if let Some(end) = timetable.rows.last_mut() {
-            end.text = end_text;
+            end.text = end_message
+                .as_ref()
+                .map(Message::to_string)
+                .unwrap_or_default();
+            end.message = end_message;
         }
         timetable
     }

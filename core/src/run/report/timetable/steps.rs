@@ -3,15 +3,16 @@
 use std::fmt::Write as _;
 
 use super::entries::{TimetableEntry, TimetableEvent};
-use super::words::ClauseSubject;
 use crate::base::collections::FlatMap;
 use crate::base::plural::counted;
 use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::moments::MomentEvent;
-use crate::run::report::steps::{group_into_events, whole_event};
+use crate::run::report::clause_subject::ClauseSubject;
+use crate::run::report::steps::{brief_event, group_into_events, whole_event};
 use crate::run::report::told_run::ToldRun;
 use crate::run::scenario::Action;
 use crate::run::simulation::step_log::{KeptOutput, StepEvent};
+use crate::state::message::{Message, timetable as message};
 
 /// A row has at most this many lines of each stream of a command.
 const LINE_COUNT_MAX: usize = 25;
@@ -124,25 +125,15 @@ impl<'r> StepReader<'r> {
         next_at: Option<SimTime>,
     ) -> Option<TimetableEvent<'r>> {
         let (at, first) = group[0];
-        let mut output = Vec::new();
-        let text = match first {
+        let message = match first {
             StepEvent::Typed {
                 process,
                 host,
                 line,
             } => {
                 let end = self.ends.get(process);
-                if !self.is_shown(at, end) {
-                    return None;
-                }
-                output.extend(
-                    end.and_then(|it| it.stdout)
-                        .into_iter()
-                        .flat_map(|it| self.lines(it)),
-                );
-                output.extend(end.into_iter().flat_map(|it| self.lines(it.stderr)));
-                let works_at_once = end.is_some_and(|it| it.code == 0 && it.at.since(at) < SECOND);
-                self.command(host, line, works_at_once) + &remark(at, end, next_at)
+                let is_shown = self.is_shown(at, end);
+                return is_shown.then(|| self.command(host, line, at, end, next_at));
             }
             StepEvent::Acted(_) => {
                 let actions = group.iter().filter_map(|(_, event)| match event {
@@ -151,11 +142,11 @@ impl<'r> StepReader<'r> {
                 });
                 whole_event(self.run.scenario, &actions.collect::<Vec<_>>())
             }
-            StepEvent::Idle(_, why) => format!("a step changes nothing: {why}"),
-            StepEvent::Refused(why) => why.to_string(),
+            StepEvent::Idle(_, why) => message::idle_step(why.clone()),
+            StepEvent::Refused(why) => why.clone(),
             StepEvent::Exited { .. } => return None,
         };
-        Some(TimetableEvent::Step { text, output })
+        Some(plain_step(message))
     }
 
     /// Whether a command gets a row. One of the set-up does if it fails, or has been asked to read.
@@ -167,19 +158,51 @@ impl<'r> StepReader<'r> {
             })
     }
 
-    /// Returns a command behind a prompt, which names its machine unless that is the first one and
-    /// no event strikes it. A drain or a reboot that works at once is told as an event instead.
-    fn command(&self, host: &str, line: &str, works_at_once: bool) -> String {
+    /// Describes a command with its output. A drain or a reboot that works at once is told as an
+    /// event, and any other command behind a prompt.
+    fn command(
+        &self,
+        host: &str,
+        line: &str,
+        typed_at: SimTime,
+        end: Option<&CommandEnd<'_>>,
+        next_at: Option<SimTime>,
+    ) -> TimetableEvent<'r> {
         let scenario = self.run.scenario;
         let action = Action::Run {
             on: host.to_owned(),
             line: line.to_owned(),
         };
+        let streams = end
+            .into_iter()
+            .flat_map(|it| it.stdout.into_iter().chain([it.stderr]));
+        let output = streams.flat_map(|it| self.lines(it)).collect();
+
         let is_named_event = action.availability_change().is_some() || line == "reboot";
+        let works_at_once = end.is_some_and(|it| it.code == 0 && it.at.since(typed_at) < SECOND);
         if is_named_event && works_at_once {
-            return whole_event(scenario, &[&action]);
+            return TimetableEvent::Step {
+                message: whole_event(scenario, &[&action]),
+                prompt: None,
+                output,
+            };
         }
 
+        let mut message = brief_event(scenario, &[&action]);
+        if end.is_some_and(|it| it.code != 0) {
+            message = message::and_fails(message);
+        }
+        TimetableEvent::Step {
+            message,
+            prompt: Some(self.prompt(host, line) + &remark(typed_at, end, next_at)),
+            output,
+        }
+    }
+
+    /// Returns a command behind a prompt, which names its machine unless that is the first one and
+    /// no event strikes it.
+    fn prompt(&self, host: &str, line: &str) -> String {
+        let scenario = self.run.scenario;
         let line = scenario.mask.text(line.trim());
         let is_first = scenario.nodes.first().is_none_or(|it| it.name == host);
         let is_struck = self.events.iter().any(|(_, event)| match event {
@@ -205,6 +228,15 @@ impl<'r> StepReader<'r> {
     }
 }
 
+/// Returns a step that is no command.
+const fn plain_step<'r>(message: Message) -> TimetableEvent<'r> {
+    TimetableEvent::Step {
+        message,
+        prompt: None,
+        output: Vec::new(),
+    }
+}
+
 /// A machine that shuts down is off only a moment later, when its containers have stopped.
 fn end_of_shutdown<'r>(group: &[(SimTime, &StepEvent)]) -> Option<TimetableEntry<'r>> {
     let (began_at, _) = group[0];
@@ -214,10 +246,7 @@ fn end_of_shutdown<'r>(group: &[(SimTime, &StepEvent)]) -> Option<TimetableEntry
         _ => None,
     });
 
-    let event = TimetableEvent::Step {
-        text: ClauseSubject::new(hosts.collect()).is("off"),
-        output: Vec::new(),
-    };
+    let event = plain_step(ClauseSubject::from_names(hosts.collect()).with(message::off));
     Some(TimetableEntry::new(off_at, event, None))
 }
 

@@ -1,14 +1,11 @@
-//! The texts of the rows of a timetable. They are in the present tense, as a teacher tells a run.
-
-use std::fmt::Write as _;
+//! The messages of the rows of a timetable.
 
 use super::entries::{ContainerTurn, TimetableEntry, TimetableEvent};
 use super::stars::starred;
-use crate::base::collections::StableSort as _;
-use crate::base::time::{briefly, format_duration};
-use crate::docker::cli::print::natural;
-use crate::run::report::steps::with_and;
-use crate::run::report::told_run::ToldRun;
+use crate::base::time::briefly;
+use crate::base::units::Duration;
+use crate::run::report::clause_subject::ClauseSubject;
+use crate::state::message::{Message, timetable as message};
 use crate::state::model::UpdateState;
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::NodeSetback;
@@ -17,35 +14,13 @@ use crate::swarm::cause_log::NodeSetback;
 const NAME_LENGTH_MAX: usize = 24;
 const CUT_NAME_LENGTH: usize = 10;
 
-/// Names as the subject of a clause.
-pub(super) struct ClauseSubject {
-    names: Vec<String>,
-}
-
-impl ClauseSubject {
-    pub(super) fn new(mut names: Vec<String>) -> Self {
-        names.order_by(|a, b| natural(a, b));
-        names.dedup();
-        Self { names }
-    }
-
-    fn listed(&self) -> String {
-        with_and(&self.names)
-    }
-
-    /// Returns the clause with the form of its verb that fits.
-    pub(super) fn does(&self, singular: &str, plural: &str) -> String {
-        let verb = if self.names.len() == 1 {
-            singular
-        } else {
-            plural
-        };
-        format!("{} {verb}", self.listed())
-    }
-
-    pub(super) fn is(&self, state: &str) -> String {
-        format!("{} {state}", self.does("is", "are"))
-    }
+/// How a row names tasks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum TaskNaming {
+    /// As Docker does.
+    Plain,
+    /// With the stars that they have in the cells.
+    Starred,
 }
 
 pub(super) fn cut_name(name: &str) -> String {
@@ -55,144 +30,130 @@ pub(super) fn cut_name(name: &str) -> String {
     name.chars().take(CUT_NAME_LENGTH).chain(['…']).collect()
 }
 
-pub(super) fn text(entry: &TimetableEntry<'_>, run: &ToldRun<'_>) -> String {
+/// Returns the message of an entry. What it quotes is not masked yet.
+pub(super) fn for_entry(entry: &TimetableEntry<'_>, naming: TaskNaming) -> Message {
     use TimetableEvent as Event;
 
-    // A folded row is about both the old and the new task of each slot.
-    let names_tasks = matches!(entry.event, Event::Container(_));
-    let names = entry
-        .subjects
-        .iter()
-        .map(|it| starred(&it.name, if names_tasks { it.star_count } else { 0 }));
-    let who = ClauseSubject::new(names.collect());
-
+    let subject = subject(entry, naming);
     match entry.event {
-        Event::Step { ref text, .. } | Event::DataLost(ref text) => text.clone(),
-        Event::QuorumLost { left: 0, .. } => "the quorum is lost: no manager is left".to_owned(),
+        Event::Step { ref message, .. } | Event::DataLost(ref message) => message.clone(),
+        Event::QuorumLost { left: 0, .. } => message::no_manager_left(),
         Event::QuorumLost {
             left,
             total,
             needed,
-        } => {
-            format!("the quorum is lost: it needs {needed} of {total} managers, and has {left}")
-        }
-        Event::QuorumBack => "the quorum is back, but there is no leader yet".to_owned(),
-        Event::LeaderLost => "the swarm has no leader".to_owned(),
-        Event::Leads => who.does("becomes the leader", "lead in turn"),
-        Event::MarkedDown => who.is("marked as down"),
-        Event::MissesHeartbeats => who.does(
-            "reaches no manager in time, and is marked as down",
-            "reach no manager in time, and are marked as down",
-        ),
-        Event::ReadyAgain => who.is("Ready again"),
-        Event::Booted => who.is("up again"),
-        Event::StaysOut(NodeSetback::Locked) => who.is("locked"),
-        Event::StaysOut(NodeSetback::Expired) => {
-            who.does("has an expired certificate", "have expired certificates")
-        }
-        Event::StaysOut(_) => who.does("finds no manager", "find no manager"),
-        Event::Update(state) => on_update(state, &who.listed()),
-        Event::RequestsFail => "requests begin to fail".to_owned(),
+        } => message::quorum_lost(needed as u64, total as u64, left as u64),
+        Event::QuorumBack => message::quorum_back(),
+        Event::LeaderLost => message::leader_lost(),
+        Event::Leads => subject.with(message::lead),
+        Event::MarkedDown => subject.with(message::marked_down),
+        Event::MissesHeartbeats => subject.with(message::miss_heartbeats),
+        Event::ReadyAgain => subject.with(message::ready_again),
+        Event::Booted => subject.with(message::booted),
+        Event::StaysOut(NodeSetback::Locked) => subject.with(message::locked),
+        Event::StaysOut(NodeSetback::Expired) => subject.with(message::expired),
+        Event::StaysOut(_) => subject.with(message::stranded),
+        Event::Update(state) => on_update(state, subject.who),
+        Event::RequestsFail => message::requests_fail(),
 
-        Event::Container(news) => on_containers(news, &who, run) + &details(news, entry),
-        Event::SameBegins => format!("from here on, {} in turn", who.does("follows", "follow")),
-        Event::Same(None) => format!("the same for {}", who.listed()),
-        Event::Same(Some(ref model)) => format!("the same for {} as for {model}", who.listed()),
-        Event::MoreChanges(None) => format!("more happens to {}", who.listed()),
-        Event::MoreChanges(Some(image)) => {
-            let image = run.scenario.mask.text(image);
-            format!(
-                "more happens to {}; a task starts with {image}",
-                who.listed()
-            )
-        }
-        Event::Cut(count) => format!("… (cut: {count} more rows)"),
+        Event::Container(turn) => with_details(on_containers(turn, subject), turn, entry),
+        Event::Same(None) => message::same(subject.who),
+        Event::Same(Some(ref model)) => message::same_as(subject.who, model),
+        Event::MoreChanges(None) => message::more(subject.who),
+        Event::MoreChanges(Some(image)) => message::more_with_image(subject.who, image),
+        Event::Cut(count) => message::cut(count as u64),
     }
 }
 
-fn on_update(state: UpdateState, services: &str) -> String {
+fn subject(entry: &TimetableEntry<'_>, naming: TaskNaming) -> ClauseSubject {
+    // A folded row is about both the old and the new task of each slot.
+    let has_stars =
+        naming == TaskNaming::Starred && matches!(entry.event, TimetableEvent::Container(_));
+    let names = |is_plain: bool| {
+        let subjects = entry.subjects.iter().filter(|it| it.is_plain == is_plain);
+        let names = subjects.map(|it| starred(&it.name, if has_stars { it.star_count } else { 0 }));
+        ClauseSubject::from_names(names.collect())
+    };
+
+    let named = names(false);
+    let plain = names(true);
+    let count = named.count + plain.count;
+    let who = match (named.count, plain.count) {
+        (_, 0) => named.who,
+        (0, _) => plain.with(message::plain),
+        _ => ClauseSubject::from_parts(vec![plain.with(message::plain), named.who]).who,
+    };
+    ClauseSubject { who, count }
+}
+
+fn on_update(state: UpdateState, services: Message) -> Message {
     match state {
-        UpdateState::Updating => format!("the update of {services} begins"),
-        UpdateState::Paused => format!("Swarm pauses the update of {services}"),
-        UpdateState::Completed => format!("the update of {services} is complete"),
-        UpdateState::RollbackStarted => format!("Swarm rolls {services} back"),
-        UpdateState::RollbackPaused => format!("Swarm pauses the rollback of {services}"),
-        UpdateState::RollbackCompleted => format!("the rollback of {services} is complete"),
+        UpdateState::Updating => message::update_begins(services),
+        UpdateState::Paused => message::update_paused(services),
+        UpdateState::Completed => message::update_complete(services),
+        UpdateState::RollbackStarted => message::rollback_begins(services),
+        UpdateState::RollbackPaused => message::rollback_paused(services),
+        UpdateState::RollbackCompleted => message::rollback_complete(services),
     }
 }
 
-fn on_containers(news: ContainerTurn<'_>, who: &ClauseSubject, run: &ToldRun<'_>) -> String {
-    use ContainerTurn as News;
+fn on_containers(turn: ContainerTurn<'_>, tasks: ClauseSubject) -> Message {
+    use ContainerTurn as Turn;
     use TaskObstacle as Obstacle;
 
-    let mask = &run.scenario.mask;
-    match news {
-        News::Pending(error) => format!("{}: {}", who.is("pending"), mask.text(error)),
-        News::Starts {
+    match turn {
+        Turn::Pending(error) => message::pending(tasks.who, tasks.count, error),
+        Turn::Starts {
             image: Some(image), ..
-        } => {
-            format!("{} with {}", who.does("starts", "start"), mask.text(image))
-        }
-        News::Starts { .. } => who.does("starts", "start"),
+        } => message::with_image(tasks.with(message::start), image),
+        Turn::Starts { .. } => tasks.with(message::start),
 
-        News::Serves(Some(Obstacle::AwaitsHealth)) => {
-            who.does("passes its health check", "pass their health checks")
-        }
-        News::Serves(Some(Obstacle::WarmingUp)) => who.does("begins to listen", "begin to listen"),
-        News::Serves(_) => who.does("serves", "serve"),
-        News::CeasesToServe(Obstacle::Stopping) => who.is("told to stop"),
-        News::CeasesToServe(Obstacle::Unhealthy) => who.is("unhealthy"),
-        News::CeasesToServe(Obstacle::Paused) => who.is("paused"),
-        News::CeasesToServe(_) => who.does("runs on, out of reach", "run on, out of reach"),
+        Turn::Serves(Some(Obstacle::AwaitsHealth)) => tasks.with(message::pass_checks),
+        Turn::Serves(Some(Obstacle::WarmingUp)) => tasks.with(message::listen),
+        Turn::Serves(_) => tasks.with(message::serve),
+        Turn::CeasesToServe(Obstacle::Stopping) => tasks.with(message::told_to_stop),
+        Turn::CeasesToServe(Obstacle::Unhealthy) => tasks.with(message::unhealthy),
+        Turn::CeasesToServe(Obstacle::Paused) => tasks.with(message::paused),
+        Turn::CeasesToServe(_) => tasks.with(message::out_of_reach),
 
-        News::Stops => who.does("stops", "stop"),
-        News::StopsAsUnhealthy => who.does(
-            "fails its health check, and is stopped",
-            "fail their health checks, and are stopped",
-        ),
-        News::Evicted => who.does(
-            "stops, since its node no longer suits it",
-            "stop, since their nodes no longer suit them",
-        ),
-        News::Exits(None) => who.does("exits", "exit"),
-        News::Exits(Some("")) => who.does("exits with 0", "exit with 0"),
-        News::Exits(Some(error)) => {
-            format!("{}: \"{}\"", who.does("fails", "fail"), mask.text(error))
-        }
-        News::Rejected(error) => {
-            format!("{} cannot start: \"{}\"", who.listed(), mask.text(error))
-        }
-        News::FailsFor(error, cause) => {
+        Turn::Stops => tasks.with(message::stop),
+        Turn::StopsAsUnhealthy => tasks.with(message::stop_as_unhealthy),
+        Turn::Evicted => tasks.with(message::evicted),
+        Turn::Exits(None) => tasks.with(message::exit),
+        Turn::Exits(Some("")) => tasks.with(message::exit_with_zero),
+        Turn::Exits(Some(error)) => message::fail(tasks.who, tasks.count, error),
+        Turn::Rejected(error) => message::rejected(tasks.who, error),
+        Turn::FailsFor(error, cause) => {
             let failure = if cause.is_of_memory() {
-                News::Exits(Some(error))
+                Turn::Exits(Some(error))
             } else {
-                News::Rejected(error)
+                Turn::Rejected(error)
             };
-            format!("{} ({})", on_containers(failure, who, run), cause.message())
+            message::with_reason(on_containers(failure, tasks), cause.message())
         }
     }
 }
 
-/// Says where containers start and what they have waited for, or how often their end repeats.
-fn details(news: ContainerTurn<'_>, entry: &TimetableEntry<'_>) -> String {
-    let mut text = String::new();
+/// Adds where containers start and what they have waited for, or how often their end repeats.
+fn with_details(
+    mut clause: Message,
+    turn: ContainerTurn<'_>,
+    entry: &TimetableEntry<'_>,
+) -> Message {
     if let [host] = entry.hosts.iter().collect::<Vec<_>>()[..] {
-        let _ = write!(text, " on {host}");
+        clause = message::on_host(clause, host);
     }
     if let ContainerTurn::Starts {
         follows_delay: true,
         ..
-    } = news
+    } = turn
     {
-        text.push_str(", after the restart delay");
+        clause = message::after_delay(clause);
     }
 
     match entry.repeat_count {
-        0 => text,
-        1 => format!("{text}; the same for 1 replacement"),
-        count => {
-            let period = format_duration(briefly(entry.period_ns));
-            format!("{text}; the same for {count} replacements, about every {period}")
-        }
+        0 => clause,
+        1 => message::repeated_once(clause),
+        count => message::repeated(clause, count as u64, Duration(briefly(entry.period_ns))),
     }
 }

@@ -214,6 +214,15 @@ assumptions! {
     StepNode "step-node",
         "these commands are meant for the node of their step, since the node after `@` is no manager",
         "`ssh NODE` in place of `@NODE`";
+    HostPath "host-path",
+        "the nodes do not share these paths of the host",
+        "`shared_paths` in .swarmlab.yaml, or in the `cluster` of a scenario";
+    NoSwap "no-swap",
+        "the nodes have no swap, which could save the tasks of these services",
+        "see `swapon --show` on the nodes";
+    HostPort "host-port",
+        "clients find the nodes that still have the ports in host mode of these services; one that keeps to an old address gets no answer",
+        "clients under `traffic`, with `nodes`";
 }
 
 impl AssumptionKind {

@@ -21,6 +21,7 @@ use crate::base::units::{Bytes, Cpus};
 use crate::base::yaml::NodeRef;
 use crate::state::api;
 use crate::state::chance::JoinOrder;
+use crate::state::context::SharedPaths;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
 pub use builder::{ClusterBuilder, NodeBuilder, node};
@@ -46,6 +47,13 @@ pub(super) struct ClusterFile {
     /// it is `unknown` for an imported cluster, and `as-listed` for any other.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) join_order: Option<JoinOrder>,
+    /// The folders that all nodes mount from one server. A task that moves finds its data in them.
+    #[serde(skip_serializing_if = "SharedPaths::is_empty")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(with = "crate::base::yaml::OneOrList<String>")
+    )]
+    pub(super) shared_paths: SharedPaths,
     /// How many old tasks are kept per slot (docker's default is 5).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) task_history_limit: Option<i64>,

@@ -159,6 +159,12 @@ impl ParsedScenario {
         Ok(edit)
     }
 
+    /// Returns `shop_web` for `web`, if no service has that name and one stack has such a service.
+    pub(crate) fn full_service_name(&self, name: &str) -> Option<String> {
+        let services = DeclaredServices::from_scenario(self);
+        Some(services.full_name(name).ok()??.to_owned())
+    }
+
     /// Turns `node-of:db.1` into `node-of:shop_db.1`.
     fn with_full_tasks(
         &self,

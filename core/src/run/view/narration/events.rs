@@ -12,7 +12,7 @@ use crate::run::moments::{
     ContainerTransition, MomentEvent, MomentId, NodeTransition, RunMoments, ServiceTransition,
     TaskMoments, TaskSnapshot, TaskTransition,
 };
-use crate::state::model::{TaskState, UpdateState};
+use crate::state::model::{SlotKey, TaskState, UpdateState};
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{NodeRepair, NodeSetback, ShutdownReason, SpecEvent};
 
@@ -316,7 +316,11 @@ impl<'m, 's> MomentPicker<'m, 's> {
             TaskTransition::Unplaced(error) if unplaced == Some(id) => {
                 Kind::Trigger(TriggerKind::Unplaced(error))
             }
-            TaskTransition::GivenUp(ShutdownReason::NodeDown) => Kind::GivenUp,
+            TaskTransition::GivenUp(ShutdownReason::NodeDown) => match task.created.slot_key() {
+                // A global service simply wants no task on a node that is down.
+                SlotKey::Node(_) => return None,
+                SlotKey::Slot(_) => Kind::GivenUp,
+            },
             TaskTransition::GivenUp(_) => Kind::ToldToStop,
             TaskTransition::Ended(error) => match task.listing.state {
                 TaskState::Failed if was_already_shut_down => Kind::ReportedLate,

@@ -17,7 +17,6 @@ pub use wires::{WireMessage, WireMessageKind};
 
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::cause::triggers::TriggerKind;
-use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::moments::RunMoments;
 use crate::run::report::finding::causes;
 use crate::run::report::rules::{StatedRule, SwarmRule};
@@ -76,22 +75,6 @@ pub struct NarratorStop {
     pub explained_task: Option<u32>,
     /// The votes of the candidates that the stop is about.
     pub tallies: Vec<VoteTally>,
-    /// A short clause for each kind of event, the most important first.
-    #[serde(skip)]
-    pub(super) clauses: Vec<(EventRole, Message)>,
-}
-
-/// The part that an event has in the story of a run, the most important first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum EventRole {
-    /// Somebody has done something to the swarm.
-    Action,
-    Harm,
-    /// A harm or an update has ended.
-    Relief,
-    /// The managers have noticed something.
-    Insight,
-    Routine,
 }
 
 /// A step of the managers that gets a stop of its own.
@@ -219,45 +202,6 @@ impl NarratedKind<'_> {
             Self::Elected => StopScene::Victory,
             _ => return None,
         })
-    }
-
-    fn role(self, chains: &[CauseChain]) -> EventRole {
-        use TriggerKind::{Container, MarkedDown, Node, Spec};
-
-        match self {
-            Self::Trigger(Node(_) | Spec(_) | Container(_))
-            | Self::Healed
-            | Self::EngineStarted
-            | Self::Thawed
-            | Self::Activated
-            | Self::Joined
-            | Self::Promoted
-            | Self::Demoted
-            | Self::Relabelled
-            | Self::Created
-            | Self::Removed
-            | Self::UpdateBegan => EventRole::Action,
-            Self::Trigger(MarkedDown) | Self::MarkedReady => EventRole::Insight,
-            Self::Chain(index) if chains[index].effect == EffectKind::Data => EventRole::Harm,
-            Self::Trigger(_)
-            | Self::QuorumLost
-            | Self::LeaderLost
-            | Self::Refused(..)
-            | Self::UpdatePaused
-            | Self::RollbackBegan => EventRole::Harm,
-            Self::Chain(_) | Self::Elected | Self::UpdateCompleted | Self::RollbackCompleted => {
-                EventRole::Relief
-            }
-            Self::Campaigned
-            | Self::Voted { .. }
-            | Self::Assigned
-            | Self::Started
-            | Self::Replaced
-            | Self::Listening
-            | Self::GivenUp
-            | Self::ToldToStop
-            | Self::ReportedLate => EventRole::Routine,
-        }
     }
 
     const fn rule(self) -> Option<SwarmRule> {

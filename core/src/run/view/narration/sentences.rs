@@ -65,12 +65,7 @@ impl<'s> StopWriter<'_, 's> {
         let rule = groups[told].iter().filter_map(|it| rule_of(it)).min();
 
         let mask = &self.past.swarm.kernel.mask;
-        let clauses = groups.iter().map(|group| {
-            let role = group[0].kind.role(self.chains);
-            (role, self.clause(group, &tallies).masked(mask))
-        });
         NarratorStop {
-            clauses: clauses.collect(),
             from_ns,
             at_ns,
             headline: headline.masked(mask),

@@ -4,17 +4,17 @@ use super::CommentText;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, SimTime};
 use crate::run::availability::uptime::{ServiceUptime, UptimePoint};
-use crate::run::cause::command_name::within_sentence;
-use crate::run::cause::{CauseChain, EffectKind};
+use crate::run::cause::{CauseChain, EffectKind, rounded};
+use crate::run::moments::{MomentEvent, TaskTransition};
 use crate::run::report::finding::FindingKind;
 use crate::run::report::rules::{FollowedRules, RuleOccasion, StatedRule};
-use crate::run::report::timetable::{Timetable, TimetableRow, TimetableRowKind};
+use crate::run::report::timetable::{RowRole, Timetable, TimetableRow, TimetableRowKind};
 use crate::run::report::told_run::ToldRun;
 use crate::run::report::traffic::describe;
 use crate::run::simulation::Simulation;
-use crate::run::view::narration::{EventRole, narration};
+use crate::run::view::narration::StopScene;
 use crate::state::context::RecordKind;
-use crate::state::message::{CommandLine, Message, cause, narration as message};
+use crate::state::message::{Message, cause, narration as message};
 use crate::state::request_stats::Cause;
 
 /// Events within this time of each other are one moment to a viewer.
@@ -47,18 +47,6 @@ impl BeatKind {
     }
 }
 
-impl From<EventRole> for BeatKind {
-    fn from(role: EventRole) -> Self {
-        match role {
-            EventRole::Action => Self::Action,
-            EventRole::Harm => Self::Harm,
-            EventRole::Relief => Self::Relief,
-            EventRole::Insight => Self::Detail,
-            EventRole::Routine => Self::Routine,
-        }
-    }
-}
-
 /// A moment of a run, with what can be said about it.
 #[derive(Clone, Debug)]
 pub(super) struct Beat {
@@ -66,6 +54,7 @@ pub(super) struct Beat {
     /// The picture shows the beat for [`TOGETHER_NS`] from this time on.
     pub(super) at: SimTime,
     pub(super) event: Option<Message>,
+    pub(super) scene: Option<StopScene>,
     pub(super) comment: Option<CommentText>,
 }
 
@@ -75,6 +64,7 @@ impl Beat {
             kind,
             at,
             event: Some(event),
+            scene: None,
             comment: None,
         }
     }
@@ -84,8 +74,25 @@ impl Beat {
             kind,
             at,
             event: None,
+            scene: None,
             comment: Some(comment),
         }
+    }
+
+    fn from_row(row: TimetableRow) -> Option<Self> {
+        let (kind, scene) = match row.role? {
+            RowRole::Action => (BeatKind::Action, None),
+            RowRole::Harm => (BeatKind::Harm, None),
+            RowRole::NoNode => (BeatKind::Harm, Some(StopScene::Placement)),
+            RowRole::Relief => (BeatKind::Relief, None),
+            RowRole::Victory => (BeatKind::Relief, Some(StopScene::Victory)),
+            RowRole::Insight => (BeatKind::Detail, None),
+            RowRole::Routine => (BeatKind::Routine, None),
+        };
+        Some(Self {
+            scene,
+            ..Self::with_event(kind, row.at_ns, row.message?)
+        })
     }
 
     fn caused_by(self, cause: Option<Message>) -> Self {
@@ -114,7 +121,8 @@ pub(crate) struct PlayedRun {
 }
 
 impl PlayedRun {
-    /// Reads a `run`. `recorded` is the same run with its records.
+    /// Reads a `run`. `recorded` is the same run with its records, which have the requests of each
+    /// second.
     pub(crate) fn new(run: &ToldRun<'_>, recorded: &Simulation, tells_notes: bool) -> Self {
         let mut rows = Timetable::new(run).rows;
         rows.retain(|row| {
@@ -122,19 +130,18 @@ impl PlayedRun {
             matches!(row.kind, Step | Effect | Folded)
         });
 
+        let last_row_at = rows.last().map_or(SimTime::ZERO, |row| row.at_ns);
+        rows.retain(|row| Some(row.at_ns) >= run.first_event_at);
+
         let mut played = Self {
-            beats: Vec::new(),
+            beats: rows.into_iter().filter_map(Beat::from_row).collect(),
             has_events: run.first_event_at.is_some(),
-            set_up_at: None,
-            last_row_at: rows.last().map_or(SimTime::ZERO, |row| row.at_ns),
+            set_up_at: end_of_set_up(run),
+            last_row_at,
             rules: FollowedRules::new(run),
             requests_fail_at: None,
             update_stuck_at: None,
         };
-        played.add_narrated(run, recorded, &rows);
-        for step in rows.iter().filter(|row| row.kind == TimetableRowKind::Step) {
-            played.add_step_if_untold(step.at_ns, recorded);
-        }
 
         for uptime in &run.outcome.verdict.uptime {
             played.add_outages(uptime, run);
@@ -155,70 +162,14 @@ impl PlayedRun {
         played
     }
 
-    /// Adds what the narrator says about the `rows` of the timetable.
-    fn add_narrated(&mut self, run: &ToldRun<'_>, recorded: &Simulation, rows: &[TimetableRow]) {
-        for stop in narration(recorded).stops {
-            if Some(stop.at_ns) < run.first_event_at {
-                self.set_up_at = Some(stop.at_ns);
-                continue;
-            }
-
-            for (role, clause) in stop.clauses {
-                let mut beat = Beat::with_event(role.into(), stop.at_ns, clause);
-                let mut near_rows = rows.iter().filter(|row| beat.is_near(row.at_ns));
-                let is_told = match role {
-                    // A command has its row where it is typed, and may fail much later.
-                    EventRole::Harm => self.beats.iter().all(|it| it.event != beat.event),
-                    _ => near_rows.clone().next().is_some(),
-                };
-
-                // What a step brings about later, such as the start of an engine, is no action.
-                if role == EventRole::Action
-                    && !near_rows.any(|row| row.kind == TimetableRowKind::Step)
-                {
-                    beat.kind = BeatKind::Routine;
-                }
-                if is_told {
-                    self.beats.push(beat);
-                }
-            }
-        }
-    }
-
-    /// Adds a step about which the narrator has nothing to say, such as a command that only reads.
-    fn add_step_if_untold(&mut self, at: SimTime, recorded: &Simulation) {
-        let mut near_beats = self.beats.iter_mut().filter(|beat| beat.is_near(at));
-        if near_beats.any(|beat| beat.kind <= BeatKind::Harm) {
-            return;
-        }
-
-        let records = recorded.records();
-        let later_records = &records[records.partition_point(|record| record.at < at)..];
-        let beat = later_records.iter().find_map(|record| {
-            let event = match &record.masked(recorded.mask()).what {
-                RecordKind::Fault { what, .. } => what.clone(),
-                RecordKind::Command { line, .. } => {
-                    message::typed(CommandLine::typed(&within_sentence(line.trim())))
-                }
-                _ => return None,
-            };
-            Some(Beat::with_event(BeatKind::Action, record.at, event))
-        });
-        self.beats.extend(beat.filter(|beat| beat.is_near(at)));
-    }
-
-    /// Adds the starts of outages. The narrator tells their ends.
+    /// Adds the starts and the ends of outages.
     fn add_outages(&mut self, uptime: &ServiceUptime, run: &ToldRun<'_>) {
         let service = &uptime.service;
         let mut last_end: Option<SimTime> = None;
         let mut repeat_count = 0;
-        for outage in &uptime.outages {
+        for (index, outage) in uptime.outages.iter().enumerate() {
             let from = outage.from_ns;
-            if last_end.is_some_and(|end| from.since(end) < RESPITE_NS) {
-                // The service has not really been back.
-                self.beats
-                    .retain(|beat| beat.kind != BeatKind::Relief || Some(beat.at) != last_end);
-            } else {
+            if last_end.is_none_or(|end| from.since(end) >= RESPITE_NS) {
                 // An outage that comes back by itself is told twice, which shows that it repeats.
                 let is_repeated = last_end.is_some_and(|end| !self.has_action_between(end, from));
                 repeat_count = if is_repeated { repeat_count + 1 } else { 0 };
@@ -236,6 +187,17 @@ impl PlayedRun {
                 self.beats.push(beat.caused_by(cause));
             }
             last_end = outage.until_ns;
+
+            // A service that is down again at once has not really been back.
+            let next = uptime.outages.get(index + 1);
+            if let Some(end) = last_end
+                && repeat_count <= 1
+                && next.is_none_or(|it| it.from_ns.since(end) >= RESPITE_NS)
+            {
+                let event = message::recovered(service, rounded(outage.lasting_ns));
+                self.beats
+                    .push(Beat::with_event(BeatKind::Relief, end, event));
+            }
         }
     }
 
@@ -338,6 +300,16 @@ impl PlayedRun {
         }
         beats
     }
+}
+
+/// Returns when the last task began to run before the first event.
+fn end_of_set_up(run: &ToldRun<'_>) -> Option<SimTime> {
+    let moments = run.moments.list().iter();
+    moments
+        .take_while(|moment| Some(moment.at) < run.first_event_at)
+        .filter(|moment| matches!(moment.event, MomentEvent::Task(_, TaskTransition::Running)))
+        .map(|moment| moment.at)
+        .last()
 }
 
 /// The requests of all clients that have ended in one second.

@@ -1,8 +1,7 @@
 //! Divides the runs of an experiment, which the playground plays side by side, into a few stops.
 //!
-//! `beats` finds the moments of each run that may be worth a stop. The rows of its timetable select
-//! them, and the narrator has their words. `stops` chooses among the beats of all runs, and decides
-//! what each stop says.
+//! `beats` has what may be worth a stop in each run: the rows of its timetable, and what clients
+//! notice. `stops` chooses among the beats of all runs, and decides what each stop says.
 
 mod beats;
 mod stops;
@@ -14,6 +13,7 @@ pub(crate) use beats::PlayedRun;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::rules::StatedRule;
 use crate::run::scenario::Translated;
+use crate::run::view::narration::StopScene;
 use crate::state::message::Message;
 
 /// The opening comes this long before the first stop, and the conclusion this long after the last
@@ -42,6 +42,9 @@ pub struct StopEvent {
     pub variants: Vec<usize>,
     /// The event, as a short clause.
     pub message: Message,
+    /// What the managers have done in it, if the pictures can show more than a change of state.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scene: Option<StopScene>,
 }
 
 /// What there is to learn from a stop in some variants.

@@ -189,6 +189,7 @@ impl<'b> BeatGroup<'b> {
                 events.push(StopEvent {
                     variants: self.variants_with(&|beat| beat.event.as_ref() == Some(message)),
                     message: message.clone(),
+                    scene: variant_beat.beat.scene,
                 });
             }
         }

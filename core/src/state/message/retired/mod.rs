@@ -9,9 +9,12 @@
 
 mod answer;
 mod experiment;
+mod narration;
 
 use super::CatalogueEntry;
 
 pub(super) fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
-    answer::CATALOG.iter().chain(experiment::CATALOG)
+    [answer::CATALOG, experiment::CATALOG, narration::CATALOG]
+        .into_iter()
+        .flatten()
 }

@@ -4,6 +4,7 @@
 use super::deploy::{LintSwarm, LoneStack, run_line, settle};
 use crate::base::collections::FlatSet;
 use crate::base::ids::NodeId;
+use crate::state::context::SharedPaths;
 use crate::state::model::Service;
 use crate::state::store::Store;
 use crate::swarm::local_data::has_local_data;
@@ -25,11 +26,15 @@ pub(super) fn is_harmless(running: &LintSwarm, commands: &[&str], patched: &Lone
 
     let before = &running.simulation.swarm().kernel.store;
     let after = &simulation.swarm().kernel.store;
-    !simulation.is_over_budget() && !before.services().any(|it| is_harmed(it, before, after))
+    let shared = &simulation.swarm().kernel.shared_paths;
+    !simulation.is_over_budget()
+        && !before
+            .services()
+            .any(|it| is_harmed(it, before, after, shared))
 }
 
 /// Whether a service that had nodes now waits for one, or a new placement has left its data behind.
-fn is_harmed(old: &Service, before: &Store, after: &Store) -> bool {
+fn is_harmed(old: &Service, before: &Store, after: &Store, shared: &SharedPaths) -> bool {
     let old_nodes = nodes_of(old, before);
     if old_nodes.is_empty() {
         return false;
@@ -44,7 +49,7 @@ fn is_harmed(old: &Service, before: &Store, after: &Store) -> bool {
     let has_moved = nodes_of(old, after)
         .iter()
         .any(|it| !old_nodes.contains(it));
-    has_new_placement && has_moved && has_local_data(&old.spec.task)
+    has_new_placement && has_moved && has_local_data(&old.spec.task, shared)
 }
 
 fn nodes_of(service: &Service, store: &Store) -> FlatSet<NodeId> {

@@ -5,6 +5,7 @@ use super::deploy::LoneStack;
 use crate::base::collections::FlatSet;
 use crate::docker::compose::{self, StackText};
 use crate::run::report::finding::FindingKind;
+use crate::state::context::SharedPaths;
 use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::Service;
 use crate::tools::remedy::may_have_data_on_node;
@@ -95,7 +96,9 @@ impl FixSubject<'_> {
             }
             ["healthcheck", ..] => self.is_about_program() && self.kind != Kind::Exits,
             ["deploy", "replicas" | "mode" | "placement", ..] => {
-                let must_stay = self.stops_tasks && may_have_data_on_node(self.service);
+                // A path with a variable may lie outside of the shared ones.
+                let must_stay = self.stops_tasks
+                    && may_have_data_on_node(self.service, &SharedPaths::default());
                 must_stay || self.is_about_data() || self.is_about_room()
             }
             ["deploy", "resources", "reservations", ..] | ["ports", "mode"] => self.is_about_room(),

@@ -14,10 +14,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 use swarmlab_core::availability::uptime;
-use swarmlab_core::experiment::{Experiment, ExperimentResult, ShownRun, TimetableCell};
+use swarmlab_core::experiment::{
+    Experiment, ExperimentResult, ShownRun, TimetableCell, TimetableRow, TimetableRowKind,
+};
 use swarmlab_core::report::document::DocumentPart;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
+use swarmlab_core::time::SECOND;
 
 use self::film::Film;
 use self::phrases::{blanks, tail};
@@ -121,12 +124,27 @@ struct CountedClaim {
     example: Option<u64>,
 }
 
-/// Returns the sentences of the answer, and those of the lines on other endings.
+/// Returns how many runs the answer is about: those that meet its condition, or else all.
+fn answered_run_count(result: &ExperimentResult) -> usize {
+    let answer = result.variants[0].answer.to_string();
+    let mut sentences = answer.split(". ");
+    let condition = sentences.find_map(|it| blanks(it, "That is if {}, as in {} of {} runs"));
+    condition.map_or(SEED_COUNT.into(), |[_, count, _]| count.parse().unwrap())
+}
+
+/// Returns the sentences of the answer, and those of the lines on other endings. `starts` has the
+/// law on the condition and on other placements.
 fn claims(result: &ExperimentResult) -> Vec<CountedClaim> {
+    let total = answered_run_count(result);
     let mut claims = Vec::new();
     let mut add = |text: &str, run_count: usize, example| {
         for sentence in text.trim_end_matches(['.', ' ']).split(". ") {
-            let counted = sentence.strip_suffix(&format!(" of {SEED_COUNT} runs"));
+            if sentence.starts_with("That is if ") || sentence.contains(" with another placement, ")
+            {
+                continue;
+            }
+            let sentence = sentence.trim_end_matches(" with any placement");
+            let counted = sentence.strip_suffix(&format!(" of {total} runs"));
             let (sentence, count) = counted.map_or((sentence, None), |it| tail(it, " in "));
             claims.push(CountedClaim {
                 sentence: sentence.to_owned(),
@@ -135,21 +153,20 @@ fn claims(result: &ExperimentResult) -> Vec<CountedClaim> {
             });
         }
     };
-    add(
-        &result.variants[0].answer.to_string(),
-        SEED_COUNT.into(),
-        None,
-    );
+    add(&result.variants[0].answer.to_string(), total, None);
 
-    for part in result.short_document().parts {
+    for part in result.document().parts {
         let DocumentPart::List(items) = part else {
             continue;
         };
-        for line in items.iter().map(|it| it.text.replace('\n', " ")) {
+        let lines = items
+            .iter()
+            .flat_map(|it| it.details.iter().chain([&it.text]));
+        for line in lines.map(|it| it.replace('\n', " ")) {
             let (line, replay) = tail(&line, &format!("(a replay of `{VARIANT}#"));
             let example = replay.map(|it| tail(it, "`").0.parse().unwrap());
-            if let Some([text]) = blanks(line, "In every run: {}") {
-                add(text, SEED_COUNT.into(), example);
+            if let Some([text]) = blanks(line, "In every run: {}|Also in those runs: {}") {
+                add(text, total, example);
             } else if let Some([count, _, text]) = blanks(line, "In {} of {} runs: {}") {
                 add(text, count.parse().unwrap(), example);
             }
@@ -158,6 +175,59 @@ fn claims(result: &ExperimentResult) -> Vec<CountedClaim> {
 
     claims.retain(|claim| !REMARKS.contains(&claim.sentence.as_str()));
     claims
+}
+
+/// Returns the claims that stand beside the mark.
+fn printed_answer(result: &ExperimentResult) -> Vec<String> {
+    let DocumentPart::List(items) = &result.document().parts[0] else {
+        panic!("a report begins with its answers");
+    };
+    let answer = items[0].text.replace('\n', " ");
+    let sentences = claims(result).into_iter().map(|claim| claim.sentence);
+    sentences
+        .filter(|it| answer.contains(it) && !it.starts_with("Cannot tell"))
+        .collect()
+}
+
+/// Asserts that a container comes or goes only beside a row that names it, or beside a step.
+/// Events within a second may share rows, and the rounds of a restart loop have none.
+fn assert_cells_have_texts(rows: &[TimetableRow]) {
+    let mut cells: BTreeMap<&String, &TimetableCell> = BTreeMap::new();
+    for row in rows {
+        for (host, cell) in &row.nodes {
+            let Some(before) = cells.insert(host, cell) else {
+                continue;
+            };
+            let started = cell
+                .containers
+                .iter()
+                .filter(|it| !before.containers.contains(it));
+            let ended = before
+                .containers
+                .iter()
+                .filter(|it| !cell.containers.contains(it));
+
+            for container in started.chain(ended).filter(|it| it.service.is_some()) {
+                let explains = |other: &TimetableRow| {
+                    let is_near = other.at_ns.0.abs_diff(row.at_ns.0) <= SECOND;
+                    let is_named =
+                        other.text.contains(&container.name) || other.text.contains(" more");
+                    let is_of_containers = matches!(
+                        other.kind,
+                        TimetableRowKind::Effect | TimetableRowKind::Folded
+                    );
+                    (is_near && (is_named || !is_of_containers))
+                        || (is_named && other.text.contains(" replacement"))
+                };
+                assert!(
+                    rows.iter().any(explains),
+                    "{} changes beside \"{}\"",
+                    container.name,
+                    row.text
+                );
+            }
+        }
+    }
 }
 
 /// Returns all that an answer could tell of a run, without nodes and times.
@@ -252,17 +322,25 @@ fn assert_report(scenario: &ParsedScenario) -> bool {
         films.insert(seed, Film::new(&scenario, &options, &row_times));
     }
     assert_timetable(&experiment, shown, &films[&shown.seed.unwrap()]);
+    assert_cells_have_texts(&shown.timetable.rows);
 
     let claims = claims(&result);
+    // A sentence may also be true of the runs that do not meet the condition.
+    let other_start_count = films.len() - answered_run_count(&result);
     for claim in &claims {
         let is_true = |seed: &u64| sentences::is_true(&claim.sentence, &films[seed]);
         let seeds: Vec<u64> = films.keys().copied().filter(is_true).collect();
         assert!(
-            seeds.len() == claim.run_count && claim.example.as_ref().is_none_or(is_true),
+            (claim.run_count..=claim.run_count + other_start_count).contains(&seeds.len())
+                && claim.example.as_ref().is_none_or(is_true),
             "\"{}\" is claimed of {} runs, and true of {seeds:?}",
             claim.sentence,
             claim.run_count
         );
+    }
+    for sentence in printed_answer(&result) {
+        let is_true = sentences::is_true(&sentence, &films[&shown.seed.unwrap()]);
+        assert!(is_true, "\"{sentence}\" is not true of the shown run");
     }
     assert_similar_runs(shown, &films, &claims);
     claims.iter().any(|it| it.run_count < films.len())

@@ -259,17 +259,6 @@ impl RowSpan<'_> {
                 })
         };
 
-        if let Some([who]) = blanks(
-            text,
-            "from here on, {} follows in turn|from here on, {} follow in turn",
-        ) {
-            let rest = Self {
-                film: self.film,
-                from: self.at,
-                at: SimTime::MAX,
-            };
-            return Some(holds_for(who, |name| changes(&rest, name)));
-        }
         let (text, image) = tail(text, "; a task starts with ");
         let [who] = blanks(text, "the same for {}|more happens to {}")?;
         let has_start_with = |image: &str| {

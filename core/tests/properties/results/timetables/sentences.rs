@@ -10,7 +10,7 @@ use super::slots::{FilmedFate, FilmedSlot};
 use crate::results::moments::ask;
 
 /// What a sentence says of tasks. Longer phrases come before those that they end in.
-const FATES: [(&str, FilmedFate); 13] = [
+const FATES: [(&str, FilmedFate); 14] = [
     (
         "{} keeps running, but is also replaced|{} keep running, but are also replaced",
         FilmedFate::Duplicated,
@@ -20,11 +20,11 @@ const FATES: [(&str, FilmedFate); 13] = [
         FilmedFate::OutOfReach,
     ),
     (
-        "{} keeps running until the partition ends, but is replaced",
+        "{} keeps running until the managers reach its node again, but is replaced",
         FilmedFate::CutOff,
     ),
     (
-        "{} keep running until the partition ends, but are replaced",
+        "{} keep running until the managers reach their nodes again, but are replaced",
         FilmedFate::CutOff,
     ),
     (
@@ -37,6 +37,11 @@ const FATES: [(&str, FilmedFate); 13] = [
     ),
     (
         "{} is given up, and not replaced|{} are given up, and not replaced",
+        FilmedFate::NotReplaced,
+    ),
+    (
+        "{} is not replaced, since a global service has just one task on each available node|\
+         {} are not replaced, since a global service has just one task on each available node",
         FilmedFate::NotReplaced,
     ),
     (

@@ -45,10 +45,11 @@ fn keeps_database(service: &Service) -> bool {
 
 /// Returns what the spec alone says about the data of a task that is replaced.
 fn data_fate(swarm: &Swarm, service: &Service) -> DataOutcome {
+    let shared = &swarm.kernel.shared_paths;
     let fates = container_data(&service.spec.task.container).map(|data| match data.mount() {
-        None if data.is_local() => DataOutcome::Lost,
+        None if data.is_local(shared) => DataOutcome::Lost,
         None => DataOutcome::MayBeLost,
-        Some(_) if !data.is_local() => DataOutcome::Shared,
+        Some(_) if !data.is_local(shared) => DataOutcome::Shared,
         Some(_) if swarm.eligible_nodes(service).nth(1).is_none() => DataOutcome::Kept,
         Some(_) if service.spec.mode.is_of_nodes() => DataOutcome::PerNode,
         Some(_) => DataOutcome::AtRisk,

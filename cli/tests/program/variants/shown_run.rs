@@ -1,0 +1,242 @@
+//! An answer is true of the run below it, and says what it rests on.
+
+use crate::run_in;
+use crate::variants::questions::{ask, report, shows};
+use crate::variants::what_if::words;
+
+const WIKI: &str = "services:
+  db:
+    image: postgres:16
+    environment: {POSTGRES_PASSWORD: k7Qw2zLp}
+    volumes: ['/srv/wiki/db:/var/lib/postgresql/data']";
+
+/// Runs a command beside some files, and returns both of its outputs, each in one line.
+fn outputs(files: &[(&str, &str)], command: &str) -> (String, String) {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (name, text) in files {
+        std::fs::write(folder.path().join(name), text).expect("a file");
+    }
+    let (out, error, _) = run_in(folder.path(), &words(command), &[]);
+    let in_one_line = |text: String| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    (in_one_line(out), in_one_line(error))
+}
+
+#[test]
+fn the_node_that_fails_has_a_task() {
+    ask(
+        "--nodes 3+2 --if 'crash worker1'",
+        &[
+            "✓*1 of web's 3 tasks is replaced*That is if worker1 has a task of web, as in * of 10 runs.",
+        ],
+        "",
+    );
+}
+
+#[test]
+fn a_harm_of_every_placement_is_not_limited_by_the_condition() {
+    ask(
+        "--nodes 3+2 --if 'crash manager1+manager2'",
+        &["✗ The quorum is lost with any placement.*That is if manager1 and manager2 have"],
+        "",
+    );
+}
+
+#[test]
+fn a_quiet_report_has_the_harms_of_other_placements() {
+    let stack = "services: {web: {image: web}, jobs: {image: jobs}, files: {image: files, volumes: ['files:/data']}}
+volumes: {files: {}}";
+    let (out, _) = outputs(
+        &[("site.yml", stack)],
+        "run -q site.yml --seeds 30 --if 'crash worker1'",
+    );
+
+    assert!(out.contains("! The data of files is left behind."), "{out}");
+    assert!(out.contains("That is if worker1 has only files"), "{out}");
+    assert!(
+        out.contains("with another placement, jobs and web can be down for a while."),
+        "{out}"
+    );
+}
+
+#[test]
+fn a_command_that_fails_is_in_a_measured_answer() {
+    ask(
+        "--measure quorum --if '@worker1 docker node ls'",
+        &["! The quorum is kept. `node ls` fails."],
+        "",
+    );
+}
+
+#[test]
+fn only_the_short_report_rounds() {
+    let question = "--seeds 10 --if 'crash worker1'";
+    let gap = |options: &str| {
+        let text = report(&format!("{question} {options}"));
+        let (_, after) = text.split_once("after a gap of ").expect(&text);
+        after.split_whitespace().next().expect("a time").to_owned()
+    };
+
+    assert_eq!(gap("-q"), "15s");
+    assert!(gap("--all").contains('.'), "{}", gap("--all"));
+    assert_eq!(gap("--format json"), gap("--all"));
+}
+
+#[test]
+fn a_seed_alone_replays_the_only_variant() {
+    let question = "--seeds 3 --if 'crash worker1'";
+    assert!(report(question).contains("`--replay 1` has every event."));
+    assert_eq!(
+        report(&format!("{question} --replay 2")),
+        report(&format!("{question} --replay 'with that#2'"))
+    );
+}
+
+#[test]
+fn a_variant_with_the_name_of_a_seed_wins() {
+    let scenario = "cluster: {managers: 1, workers: 1}
+variants: [{name: '1', steps: [{at: 5s, crash: worker1}]}]";
+    let (out, _) = outputs(&[("s.yaml", scenario)], "run s.yaml --seeds 2");
+    assert!(out.contains("`--replay '1#1'`"), "{out}");
+}
+
+#[test]
+fn a_measure_knows_the_names_of_the_stack_file() {
+    ask(
+        "shop.yml --if 'drain worker1' --measure tasks:web",
+        &["✓ web ends with 3/3 replicas."],
+        "",
+    );
+
+    let (out, error) = outputs(
+        &[],
+        "run --seeds 2 --if 'drain worker1' --measure tasks:wbe",
+    );
+    assert!(
+        out.contains("! The runs have nothing on `tasks:wbe`"),
+        "{out}"
+    );
+    assert!(
+        error.contains("warning: `tasks:wbe` measures nothing"),
+        "{error}"
+    );
+}
+
+#[test]
+fn a_path_of_the_host_is_assumed_to_be_local_until_it_is_stated() {
+    let question = "run -q --seeds 3 wiki.yml --if 'crash node-of:db.1'";
+    let (out, _) = outputs(&[("wiki.yml", WIKI)], question);
+    assert!(out.contains("The data of db is left behind"), "{out}");
+    assert!(
+        out.contains("Assumed: the nodes do not share these paths of the host: /srv/wiki/db"),
+        "{out}"
+    );
+
+    let commands = [
+        question,
+        "lint wiki.yml",
+        "check --runs 60 wiki.yml",
+        "plan wiki.yml",
+        "maintain wiki.yml",
+    ];
+    for command in commands {
+        let speaks_of_data = |facts: &str| {
+            let (out, error) = outputs(&[("wiki.yml", WIKI), (".swarmlab.yaml", facts)], command);
+            assert!(out.contains("db"), "{command}: {out}{error}");
+            let words = ["/srv/wiki/db", "left behind", "without its data"];
+            words
+                .iter()
+                .any(|it| out.contains(it) || error.contains(it))
+        };
+        assert!(!speaks_of_data("shared_paths: /srv"), "{command}");
+    }
+}
+
+#[test]
+fn two_databases_on_a_shared_path_write_to_the_same_files() {
+    let files = [
+        ("wiki.yml", WIKI),
+        (".swarmlab.yaml", "shared_paths: [/srv/wiki]"),
+    ];
+    let (out, _) = outputs(&files, "run wiki.yml --set partition=node-of:db.1");
+    assert!(out.contains("/srv/wiki/db"), "{out}");
+}
+
+#[test]
+fn a_shared_path_is_absolute() {
+    let (_, error) = outputs(
+        &[
+            ("wiki.yml", WIKI),
+            (".swarmlab.yaml", "shared_paths: [srv]"),
+        ],
+        "lint wiki.yml",
+    );
+    assert!(error.contains("`srv` is no absolute path"), "{error}");
+}
+
+#[test]
+fn a_kill_for_memory_assumes_no_swap() {
+    ask(
+        "--set images.nginx.memory=300MiB --if 'docker service update --limit-memory 256M web'",
+        &["Assumed: the nodes have no swap"],
+        "",
+    );
+}
+
+#[test]
+fn clients_are_assumed_to_follow_a_port_in_host_mode() {
+    let create = "docker service create --name site -p mode=host,published=81,target=80 nginx";
+    ask(
+        &format!("--if '{create}; drain node-of:site.1'"),
+        &["Assumed: clients find the nodes that still have the ports in host mode*site"],
+        "",
+    );
+}
+
+#[test]
+fn a_line_cannot_pull_what_the_shell_cannot() {
+    let update = "--if 'docker service update -d --image nginx:nosuchtag web'";
+    shows(update, &["No such image: nginx:nosuchtag"]);
+    // The user has described the image, so it exists.
+    assert!(
+        !report(&format!(
+            "--seeds 2 {update} --set images.nginx:nosuchtag.start=2s"
+        ))
+        .contains("No such image")
+    );
+}
+
+#[test]
+fn an_image_of_a_stack_file_that_a_line_deploys_can_be_missing() {
+    let files = [
+        ("old.yml", "services: {web: {image: 'httpd:2.4'}}"),
+        ("new.yml", "services: {web: {image: 'httpd:broken'}}"),
+    ];
+    let (out, error) = outputs(
+        &files,
+        "run --seeds 2 old.yml --set images.httpd:broken.missing=true --if 'docker stack deploy -c new.yml old'",
+    );
+    assert!(out.contains("No such image: httpd:broken"), "{out}{error}");
+}
+
+#[test]
+fn a_limit_that_is_taken_back_was_not_tried() {
+    ask(
+        "--if 'docker service update --limit-memory 16m web; docker service update --limit-memory 0 web'",
+        &["!*Cannot tell more, because web never reaches its limit"],
+        "",
+    );
+}
+
+#[test]
+fn a_global_service_gives_up_no_task() {
+    let stack = "services: {agent: {image: agent, deploy: {mode: global}}}";
+    let (out, _) = outputs(
+        &[("s.yml", stack)],
+        "run --seeds 2 s.yml --if 'crash worker1'",
+    );
+    assert!(
+        out.contains("is not replaced, since a global service"),
+        "{out}"
+    );
+    assert!(!out.contains("given up"), "{out}");
+}
