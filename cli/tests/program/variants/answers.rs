@@ -304,9 +304,7 @@ fn a_command_in_the_question_has_its_output_in_the_timetable() {
 fn a_task_that_is_cut_off_runs_beside_its_replacement() {
     ask(
         "--if 'partition worker1; tick 2m; heal'",
-        &[
-            "1 of web's 3 tasks keeps running until the managers reach its node again, but is replaced on another node",
-        ],
+        &["1 of web's 3 tasks keeps running for a while, but is replaced on another node"],
         "worker1 is Ready again 2m13.8s web.1 stops",
     );
 }
@@ -317,9 +315,7 @@ fn tasks_run_on_whichever_side_of_a_partition_is_named() {
         let question = format!("--if 'partition {side}; tick 1m; heal'");
         ask(
             &question,
-            &[
-                "2 of web's 3 tasks keep running until the managers reach their nodes again*replaced on manager1",
-            ],
+            &["2 of web's 3 tasks keep running for a while*replaced on manager1"],
             "",
         );
         assert!(!report(&format!("{question} --seeds 2 --all")).contains("manager1 is back"));
@@ -330,7 +326,7 @@ fn tasks_run_on_whichever_side_of_a_partition_is_named() {
 fn a_drain_does_not_stop_a_task_that_is_cut_off() {
     ask(
         "--if 'partition worker1; drain worker1; tick 1m; heal'",
-        &["1 of web's 3 tasks keeps running until the managers reach its node again"],
+        &["1 of web's 3 tasks keeps running for a while"],
         "worker1 is Ready again 1m13.3s web.1 stops",
     );
 }

@@ -17,8 +17,6 @@ pub(crate) enum TaskFate {
     /// The task's container is gone, and the managers do not know that.
     StoppedUnnoticed,
     Replaced,
-    /// The task got a successor during a partition, and still ran when that ended.
-    ReplacedWhileCutOff,
     /// The managers marked the task's node as down, and its container ran beside its successor.
     ReplacedWhileOutOfReach,
     /// The task has a successor, but its own container still runs.
@@ -328,36 +326,20 @@ impl<'m> EndComparison<'m> {
             None => TaskFate::Pending,
             Some(_) if !is_placed => TaskFate::AwaitsReplacement,
             Some(old) if old.still_runs() => TaskFate::Duplicated,
-            Some(old) => self
-                .fate_out_of_reach(old, slot)
-                .unwrap_or(TaskFate::Replaced),
+            Some(old) if self.has_run_twice(old, slot) => TaskFate::ReplacedWhileOutOfReach,
+            Some(_) => TaskFate::Replaced,
         }
     }
 
-    /// Classifies a replaced task whose container ran on although its node was marked as down.
-    /// Returns `None` for any other task.
-    fn fate_out_of_reach(
-        &self,
-        old: &TaskMoments<'_>,
-        slot: &ComparedSlot<'_>,
-    ) -> Option<TaskFate> {
-        let marked_down = self.moments.lost_sight_of(old)?;
-        let stopped = old.process_ended?;
-
-        let has_outlasted_partition =
-            self.moments
-                .blamed_setback(marked_down)
-                .is_some_and(|setback| {
-                    setback.kind == NodeSetback::CutOff
-                        && setback.time.end <= self.moments[stopped].at
-                });
-        if has_outlasted_partition {
-            return Some(TaskFate::ReplacedWhileCutOff);
-        }
-
+    /// Whether a successor started while the container of a task ran on a node that was marked as
+    /// down.
+    fn has_run_twice(&self, old: &TaskMoments<'_>, slot: &ComparedSlot<'_>) -> bool {
+        let Some((marked_down, stopped)) = self.moments.lost_sight_of(old).zip(old.process_ended)
+        else {
+            return false;
+        };
         let mut starts = slot.tasks.iter().filter_map(|task| task.process_started);
-        let has_run_twice = starts.any(|start| marked_down < start && start < stopped);
-        has_run_twice.then_some(TaskFate::ReplacedWhileOutOfReach)
+        starts.any(|start| marked_down < start && start < stopped)
     }
 
     /// Returns up to two fates of a node: one for its status, such as down, and one for its
@@ -454,7 +436,7 @@ fn is_emptied(node: &Node, slots: &[SlotFate]) -> bool {
     let has_moved = |slot: &SlotFate| {
         matches!(
             slot.fate,
-            TaskFate::Replaced | TaskFate::ReplacedWhileCutOff | TaskFate::ReplacedWhileOutOfReach
+            TaskFate::Replaced | TaskFate::ReplacedWhileOutOfReach
         ) && slot.old_node.as_deref() == name
     };
     slots.iter().any(has_moved) && slots.iter().all(|it| it.new_node.as_deref() != name)

@@ -293,9 +293,6 @@ messages! {
     /// Tasks have successors, and their containers still run.
     are_duplicated(tasks: Message, most: u64) =
         "{tasks} {most?keeps|keep} running, but {most?is|are} also replaced";
-    /// Tasks got successors during a partition, which has ended.
-    run_while_cut_off(tasks: Message, most: u64) =
-        "{tasks} {most?keeps|keep} running until the managers reach {most?its node|their nodes} again, but {most?is|are} replaced";
     /// Tasks got successors while their nodes were out of reach, and have stopped since.
     run_while_out_of_reach(tasks: Message, most: u64) =
         "{tasks} {most?keeps|keep} running for a while, but {most?is|are} replaced";

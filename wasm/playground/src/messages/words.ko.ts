@@ -1333,7 +1333,6 @@ export const ko: Wording<OwnCode> = {
   "answer.run_while_out_of_reach": ({ tasks }) => `${say(tasks)} 한동안 계속 실행되지만 교체됨`,
   "answer.back_on_same_nodes": ({ sentence }) => `${say(sentence)}, 마지막에는 처음 노드로 돌아옴`,
   "answer.but_still_run": ({ sentence }) => `${say(sentence)}, 이전 컨테이너는 아직 실행 중`,
-  "answer.run_while_cut_off": ({ tasks }) => `${say(tasks)} 매니저가 노드에 다시 연결할 때까지 실행되지만 교체됨`,
   "answer.fail_from_start": ({ tasks }) => `${say(tasks)} 거듭 실패`,
   "answer.stay_new": ({ tasks }) => `${say(tasks)} 계속 New 상태`,
   "answer.stay_pending": ({ tasks }) => `${say(tasks)} 계속 대기`,

@@ -27,6 +27,9 @@ messages! {
     on_managers(tasks: Message) = "{tasks} on managers";
     /// Tasks are neither restarted nor moved.
     are_kept(tasks: Message, most: u64) = "{tasks} {most?is|are} kept";
+    /// Tasks got successors during a partition, which has ended.
+    run_while_cut_off(tasks: Message, most: u64) =
+        "{tasks} {most?keeps|keep} running until the partition ends, but {most?is|are} replaced";
     /// Slots are in a restart loop.
     fail_in_loop(tasks: Message, most: u64) =
         "{tasks} {most?is|are} replaced by tasks that fail again and again";

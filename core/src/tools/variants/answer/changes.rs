@@ -103,7 +103,6 @@ impl SlotGroup<'_> {
             TaskFate::Kept => answer::none_replaced(),
             TaskFate::StoppedUnnoticed => answer::stop_unnoticed(tasks, most),
             TaskFate::Replaced => self.with_gap(moved(answer::are_replaced(tasks, most))),
-            TaskFate::ReplacedWhileCutOff => moved(answer::run_while_cut_off(tasks, most)),
             TaskFate::ReplacedWhileOutOfReach => moved(answer::run_while_out_of_reach(tasks, most)),
             TaskFate::Duplicated => return moved(answer::are_duplicated(tasks, most)),
             TaskFate::AwaitsReplacement => answer::await_replacement(tasks, most),

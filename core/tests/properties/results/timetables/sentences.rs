@@ -10,7 +10,7 @@ use super::slots::{FilmedFate, FilmedSlot};
 use crate::results::moments::ask;
 
 /// What a sentence says of tasks. Longer phrases come before those that they end in.
-const FATES: [(&str, FilmedFate); 14] = [
+const FATES: [(&str, FilmedFate); 12] = [
     (
         "{} keeps running, but is also replaced|{} keep running, but are also replaced",
         FilmedFate::Duplicated,
@@ -18,14 +18,6 @@ const FATES: [(&str, FilmedFate); 14] = [
     (
         "{} keeps running for a while, but is replaced|{} keep running for a while, but are replaced",
         FilmedFate::OutOfReach,
-    ),
-    (
-        "{} keeps running until the managers reach its node again, but is replaced",
-        FilmedFate::CutOff,
-    ),
-    (
-        "{} keep running until the managers reach their nodes again, but are replaced",
-        FilmedFate::CutOff,
     ),
     (
         "{} stops unnoticed, and is not replaced|{} stop unnoticed, and are not replaced",

@@ -12,8 +12,6 @@ pub(super) enum FilmedFate {
     Kept,
     StoppedUnnoticed,
     Replaced,
-    /// The task was replaced, and ran on while its node was cut off.
-    CutOff,
     /// The task ran beside its replacement for a while, on a node that was marked as down.
     OutOfReach,
     Duplicated,
@@ -115,13 +113,6 @@ impl Film {
             return FilmedFate::Replaced;
         };
 
-        // The heartbeat of a node can also run out just after the repair, before it has reconnected.
-        let is_cut_off_last = self.is_cut_off_last(host, self.frames[marked].at);
-        let has_outlasted_partition = self.faults().any(|(at, text)| {
-            let frame = self.frame_at(at);
-            text == "the network is repaired"
-                && (is_given_up(frame) || (is_cut_off_last && frame.runs(old.id)))
-        });
         let runs_twice = self.frames[marked..].windows(2).any(|pair| {
             pair[1].runs(old.id)
                 && pair[1]
@@ -129,25 +120,11 @@ impl Film {
                     .iter()
                     .any(|it| it.is_called(slot))
         });
-        if has_outlasted_partition {
-            FilmedFate::CutOff
-        } else if runs_twice {
+        if runs_twice {
             FilmedFate::OutOfReach
         } else {
             FilmedFate::Replaced
         }
-    }
-
-    /// Whether the last fault that has struck a node up to a time is a partition. One that cuts off
-    /// the only manager strikes all nodes.
-    fn is_cut_off_last(&self, host: &str, at: SimTime) -> bool {
-        let has_one_manager = !self.hosts.values().any(|it| it == "m2");
-        let is_partition = |text: &str| text.contains("cut off from");
-        self.faults()
-            .filter(|(fault_at, _)| *fault_at <= at)
-            .filter(|(_, text)| text.contains(host) || (has_one_manager && is_partition(text)))
-            .last()
-            .is_some_and(|(_, text)| is_partition(&text))
     }
 
     pub(super) fn host_of(&self, task: Option<&Task>) -> Option<&str> {
