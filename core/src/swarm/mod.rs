@@ -16,7 +16,7 @@
 //! listed and what ran, and `state_facts` tells a search what the state is. `network_joins` has the
 //! race of a node that joins several networks. `task_ends` remembers how the tasks of each slot
 //! have ended, whatever the history limit. `memory` kills the containers that use too much, and
-//! `own_registries` follows the registries that run as services.
+//! `own_registries` follows the registries that run on its machines.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 

@@ -211,3 +211,52 @@ fn a_registry_that_runs_cannot_be_started() {
     assert!(session.inject(Fault::stop_registry()).is_ok());
     assert!(session.inject(Fault::stop_registry()).is_err());
 }
+
+#[test]
+fn a_registry_in_a_standalone_container_serves_only_while_it_runs() {
+    for (steps, expected) in [
+        ("run: docker ps", "pulled"),
+        ("run: docker stop store", "refused"),
+        ("run: docker rm -f store", "refused"),
+        ("run: docker stop store && docker start store", "pulled"),
+        (
+            "run: docker rm -f store && docker run -d -p 5000:5000 registry:2",
+            "pulled",
+        ),
+        (
+            "run: docker rm -f store && docker service create -p 5000:5000 registry:2",
+            "pulled",
+        ),
+        ("run: reboot", "refused"),
+    ] {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 1}}
+until: 1m
+steps:
+- run: docker run -d --name store -p 5000:5000 registry:2
+- {{at: 5s, run: docker pull busybox && docker tag busybox localhost:5000/tool && docker push localhost:5000/tool}}
+- {{at: 15s, {steps}}}"
+        ));
+        let pull = "docker pull localhost:5000/tool >/dev/null 2>&1 && echo pulled || echo refused";
+        assert_eq!(played.prints(pull), expected, "{steps}");
+    }
+}
+
+#[test]
+fn a_prune_leaves_only_the_last_tag_of_an_image_in_use() {
+    let played = Played::of(
+        "cluster: {managers: 1}
+steps:
+- run: echo 'FROM scratch' > Dockerfile && docker build -q -t shop:7 -t shop:latest .
+- {at: 5s, run: docker service create -d --name shop shop:7}",
+    );
+    let tags = "docker images --format '{{.Tag}}' shop";
+    assert_eq!(
+        played.prints(&format!("docker image prune -f >/dev/null; {tags}")),
+        "7\nlatest"
+    );
+    assert_eq!(
+        played.prints(&format!("docker image prune -af >/dev/null; {tags}")),
+        "latest"
+    );
+}

@@ -206,6 +206,7 @@ pub(super) fn launch(
         }
         runs_at
     });
+    swarm.note_standalone_ports(id);
     started.ok_or_else(gone)
 }
 

@@ -188,7 +188,8 @@ pub(super) fn run_prune(
     )))
 }
 
-/// Removes the images without a container: those without a tag, or all.
+/// Removes the images without a container: those without a tag, or all. The engine removes the
+/// names one by one, so an image with a container loses all but the last.
 pub(crate) fn prune(
     swarm: &mut Swarm,
     at: NodeId,
@@ -201,10 +202,20 @@ pub(crate) fn prune(
     let mut pruned = ImagesPruned::default();
     for image in filtered(&swarm.kernel, &host(&swarm.kernel, at), filters, &keys)? {
         let is_dangling = image.tags().next().is_none();
-        if (includes_tagged || is_dangling) && users(swarm, at, &image).is_empty() {
-            let steps = remove(swarm, at, &image.id(), true)?;
-            pruned.images_deleted.get_or_insert_default().extend(steps);
+        if !includes_tagged && !is_dangling {
+            continue;
+        }
+
+        let steps = if users(swarm, at, &image).is_empty() {
             pruned.space_reclaimed = pruned.space_reclaimed.saturating_add(image.size_bytes);
+            remove(swarm, at, &image.id(), true)?
+        } else {
+            let names = image.names.iter();
+            let removals = names.filter_map(|name| remove(swarm, at, name, false).ok());
+            removals.flatten().collect()
+        };
+        if !steps.is_empty() {
+            pruned.images_deleted.get_or_insert_default().extend(steps);
         }
     }
     Ok(pruned)
