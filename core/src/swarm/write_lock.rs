@@ -10,8 +10,8 @@
 //! decision is therefore made when the entry is committed, not when it is proposed.
 //!
 //! Not modelled: a component that waits for the lock does nothing else meanwhile. Of the entries
-//! that components propose without a majority, only one that marks a node down can commit later,
-//! and it sways no election.
+//! that components propose without a majority, only one that marks a node down enters the log,
+//! where it can win its leader the next election and commit then.
 
 use super::Swarm;
 use crate::base::collections::VecDeque;
@@ -200,13 +200,19 @@ impl Swarm {
             return self.let_all_write();
         }
 
-        let command = match self.write_lock.next_writer() {
+        let writer = self.write_lock.next_writer();
+        let command = match writer {
             Some(Writer::Command(number)) => Some(*number),
             _ => None,
         };
         let Some(leader) = self.acting else { return };
-        // Without a majority only commands are proposed: their fate is tracked.
-        let may_propose = command.is_some() || self.kernel.raft.has_majority(leader);
+        // Without a majority, only entries whose fate is tracked are proposed. Other events may
+        // turn out to write nothing.
+        let is_tracked = matches!(
+            writer,
+            Some(Writer::Command(_) | Writer::Component(Event::NodeSilent { .. }))
+        );
+        let may_propose = is_tracked || self.kernel.raft.has_majority(leader);
         if self.write_lock.proposed.is_some() || !may_propose {
             return;
         }
