@@ -494,6 +494,11 @@ impl CauseLog {
                 note(TaskEvent::Prepared);
             }
             (TaskState::Running, _) => note(TaskEvent::Running),
+            // Nor may they see RUNNING, but only a task that has run can complete.
+            (TaskState::Complete, _) if before < TaskState::Running => {
+                note(TaskEvent::Running);
+                note(TaskEvent::Ended(state, error.clone()));
+            }
             _ if state > TaskState::Running => note(TaskEvent::Ended(state, error.clone())),
             // The other states are steps on the way, which explain nothing.
             _ => {}
