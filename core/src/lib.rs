@@ -66,7 +66,7 @@ pub mod results {
     pub use crate::report::timeline::TimelineEntry;
     pub use crate::report::traffic::TrafficView;
     pub use crate::report::verdict::{
-        BugExposure, Certainty, CertaintyKind, DecidingRace, Odds, SnapshotDate,
+        BugExposure, Certainty, CertaintyKind, DecidingBug, DecidingRace, Odds, SnapshotDate,
     };
     pub use crate::report::why::{
         NodeExplanation, NodeTaskCount, NodeTenant, PlacementEvent, PlacementEventKind,

@@ -17,8 +17,8 @@ use super::{Leader, Swarm};
 use crate::base::ids::NodeId;
 use crate::base::time::SECOND;
 use crate::manager::dispatcher;
-use crate::state::chance::race::THAWED_LEADER;
-use crate::state::chance::{ChoiceSubject, RaceImpact};
+use crate::state::chance::race::{CALLING_WORKER, THAWED_LEADER};
+use crate::state::chance::{ChoiceSubject, Chooser, Race, RaceImpact};
 use crate::state::context::{RaftStep, RecordKind};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::raft::{Group, MemberId, ProcessState, RaftNews};
@@ -144,41 +144,53 @@ impl Swarm {
             return;
         }
 
-        // The second of the thaw tells this race from others of its kind.
-        let lot = u32::try_from(self.kernel.now.0 / SECOND).unwrap_or(u32::MAX);
+        let lot = self.thaw_lot();
         let (mut chooser, _) = self.kernel.chooser();
-        let is_down = chooser.is_upset(
-            &THAWED_LEADER,
-            ChoiceSubject::Node(node),
-            lot,
-            RaceImpact::Incidental,
-        );
-        let tasks = chooser.store.tasks_of_node(node);
-        for task in tasks.filter(|it| it.is_wanted()) {
-            let service = ChoiceSubject::Service(task.service_id);
-            chooser.note_deciding(&THAWED_LEADER, service, is_down);
-        }
-
-        if is_down {
+        let is_drawn = chooser.draw_upset(&THAWED_LEADER, lot);
+        if settle_timeout(&mut chooser, &THAWED_LEADER, node, is_drawn) {
             dispatcher::mark_down(&mut self.kernel, node);
             self.sessions.forget(node);
             self.await_session(node, self.kernel.now);
         }
     }
 
-    /// Marks the other nodes down whose heartbeat timeouts have passed while their leader hung. All
-    /// its timers fire as it resumes, before it reads any call (`dispatcher/dispatcher.go`,
-    /// `register`). On Docker 28.5.2, 32 of 32 workers were marked down, 14 with a call open.
+    /// Decides about the other nodes whose heartbeat timeouts have passed while their leader hung.
+    /// All its timers fire as it resumes, but a node that registers before the next batch is
+    /// written is never seen down (`dispatcher/dispatcher.go`, `markNodeReady`).
     fn expire_other_nodes(&mut self, leader: NodeId) {
+        /// The low bits of a lot tell the nodes apart.
+        const NODE_BITS: u32 = 16;
+
         // A node that cannot reach the leader is left to its timer.
         let expired: Vec<NodeId> = self
             .write_lock
             .timed_out_nodes()
             .filter(|&node| node != leader && !self.routes(node).is_empty())
             .collect();
-        for node in expired {
-            dispatcher::mark_down(&mut self.kernel, node);
+        if expired.is_empty() {
+            return;
         }
+
+        // A search tries only that all nodes are late and that none is, because each further node
+        // would multiply its runs. Its random runs take the first, which does the most harm.
+        let explorer = self.kernel.chance.explorer();
+        let searched_outcome = explorer.map(|it| it.tape.decide_by_script(2) == 1);
+
+        for node in expired {
+            let lot = (self.thaw_lot() << NODE_BITS).wrapping_add(node.0);
+            let (mut chooser, _) = self.kernel.chooser();
+            let is_drawn =
+                searched_outcome.unwrap_or_else(|| chooser.draw_upset(&CALLING_WORKER, lot));
+            let is_in_time = settle_timeout(&mut chooser, &CALLING_WORKER, node, is_drawn);
+            if !is_in_time {
+                dispatcher::mark_down(&mut self.kernel, node);
+            }
+        }
+    }
+
+    /// The second of a thaw tells its races from others of their kind.
+    fn thaw_lot(&self) -> u32 {
+        u32::try_from(self.kernel.now.0 / SECOND).unwrap_or(u32::MAX)
     }
 
     /// Whether the processes on a node are suspended.
@@ -330,4 +342,22 @@ impl Swarm {
         self.take_over_certificates();
         self.set_signer();
     }
+}
+
+/// Whether the race for the timeout of a node has its rarer outcome. It decides about each service
+/// with a task there.
+fn settle_timeout(
+    chooser: &mut Chooser<'_>,
+    race: &'static Race,
+    node: NodeId,
+    is_drawn: bool,
+) -> bool {
+    let subject = ChoiceSubject::Node(node);
+    let is_upset = chooser.settle_race(race, subject, is_drawn, RaceImpact::Incidental);
+
+    let tasks = chooser.store.tasks_of_node(node);
+    for task in tasks.filter(|it| it.is_wanted()) {
+        chooser.note_deciding(race, ChoiceSubject::Service(task.service_id), is_upset);
+    }
+    is_upset
 }

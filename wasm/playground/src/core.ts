@@ -395,6 +395,16 @@ export interface CutView {
 /** What becomes of the data of a task that is replaced, the mildest first. */
 export type DataOutcome = "none" | "shared" | "kept" | "per-node" | "at-risk" | "may-be-lost" | "left-behind" | "lost";
 
+/** A simulated bug of Docker that has changed what happened in a run. */
+export interface DecidingBug {
+  /** The bug's stable name, such as `job-runs-twice`. */
+  bug: string;
+  /** Which versions lack the bug, with the options that try one. */
+  remedy: string;
+  /** What users see, and when. */
+  what: string;
+}
+
 /** A race condition whose other outcome would have changed what happened to a service. */
 export interface DecidingRace {
   /** When the race first occurred. */
@@ -6411,6 +6421,8 @@ export interface Verdict {
   certainty: Certainty | null;
   /** The questions that remain open, for example because the run hit a limit or the search was only a sample. */
   cut_short: string[];
+  /** The simulated bugs of Docker that have changed a single run. */
+  deciding_bugs: DecidingBug[] | null;
   /** The known bugs of engines that concern an imported cluster. Only `check` lists them. */
   engine_bugs: BugExposure[] | null;
   /** A line for each error and each failing finding. */

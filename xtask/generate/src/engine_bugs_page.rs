@@ -12,7 +12,7 @@ const BUGS: &str = "\
 Each node has an [`engine_version`](scenario.md#node): 28.2.2, unless the scenario or the import says another. It decides
 which of these bugs the node has. Everything else behaves as in 28.2.2 on every version.
 
-- A *simulated* bug happens in the run.
+- A *simulated* bug happens in the run, and the report names it if it has changed the run.
 - Any other is listed among the [assumptions](findings.md#assumptions) of a run that meets its conditions.
 - `swarmlab check` on an [import](import.md) lists those that concern its versions and services. JSON has them
   in `verdict.engine_bugs`.

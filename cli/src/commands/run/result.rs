@@ -266,6 +266,10 @@ impl Played<'_> {
         for what in &verdict.unfollowed {
             writeln!(out, "{TROUBLE}! {what}{TROUBLE:#}")?;
         }
+        for bug in &verdict.deciding_bugs {
+            writeln!(out, "{TROUBLE}! Docker bug {bug}{TROUBLE:#}")?;
+            writeln!(out, "    {DIM}→ {}{DIM:#}", bug.remedy)?;
+        }
         output::write_races(out, &verdict.races)?;
         output::write_assumptions(out, &verdict.assumed)?;
 

@@ -146,7 +146,9 @@ services:
     let project = Project::of(&[("app.yml", &stack)]);
 
     assert_eq!(mistakes(&project, "lint"), "");
-    expect!["app.yml:3: warning: ends-with-engine: web can lose a task for good when its node reboots or Docker restarts. Most servers then exit with 0, and `condition: on-failure` does not replace such a task."].assert_eq(&lines_about(&project, &["ends-with-engine"]));
+    expect![[r#"
+        app.yml:3: warning: ends-with-engine: web can lose a task for good when its node reboots or Docker restarts. Most servers then exit with 0, and `condition: on-failure` does not replace such a task.
+        app.yml:8: warning: ends-with-engine: on_host can lose a task for good when its node reboots or Docker restarts. Most servers then exit with 0, and `condition: on-failure` does not replace such a task."#]].assert_eq(&lines_about(&project, &["ends-with-engine"]));
 }
 
 #[test]

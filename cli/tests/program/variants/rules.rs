@@ -255,3 +255,25 @@ fn a_job_that_is_not_tried_again_names_the_restart_condition() {
         "--if 'docker service create --mode replicated-job --restart-condition none alpine false'";
     assert!(stated(SwarmRule::RestartCondition.id(), question, "").is_some());
 }
+
+#[test]
+fn a_quiet_run_names_the_bug_that_has_decided_it() {
+    let scenario = "cluster: {managers: 1, workers: 1}
+choices: [{choice: gossip-sync, is: timed-out}]
+steps:
+- run: docker service create -d --name web --mode global -p 80:80 nginx
+- {at: 10s, on: worker1, run: reboot}";
+    let (report, ..) = run(&["run", "-q", "-"], scenario);
+    assert!(report.contains("Docker bug gossip-sync-waits"), "{report}");
+    assert!(report.contains("`--engine 29`"), "{report}");
+}
+
+#[test]
+fn a_task_that_exits_with_0_before_it_is_seen_running_has_started() {
+    let scenario = "cluster: {managers: 1}
+choices: [{choice: instant-exit, is: missed}]";
+    let job = "docker service create -d --name job --mode replicated-job alpine true";
+    let (report, ..) = run(&["run", "-", "--if", job], scenario);
+    assert!(report.contains("exits with 0"), "{report}");
+    assert!(!report.contains("cannot start"), "{report}");
+}

@@ -37,13 +37,21 @@ pub(super) fn update(
 
     look_up_references(context, &mut spec)?;
     // The image is pinned to its digest in the registry only if the command sets it.
-    let skips_digest = EngineBug::UpdateSkipsDigest.is_on(&context.hosts.current);
-    let resolves = command.changes_image && !command.no_resolve_image && !skips_digest;
-    let lookup = Lookup::of_client(context, &spec, resolves, command.with_registry_auth);
+    let should_resolve = command.changes_image && !command.no_resolve_image;
+    let mut lookup = Lookup::of_client(context, &spec, should_resolve, command.with_registry_auth);
+    let mut loses_digest = false;
+    if should_resolve && EngineBug::UpdateSkipsDigest.is_on(&context.hosts.current) {
+        loses_digest = gains_digest(context, &spec, lookup);
+        lookup.resolves = false;
+    }
     let notice = pin(context, &mut spec, lookup);
 
     let version = service.meta.version;
     control::update_service_as(context, service.id, version, spec, command.form(&service))?;
+    if loses_digest {
+        context.incidents.note_bug(EngineBug::UpdateSkipsDigest);
+    }
+
     let wait = Wait::new(service.id, command.service.clone(), command.quiet);
     Ok(print_and_wait(
         &command.service,
@@ -51,6 +59,13 @@ pub(super) fn update(
         notice,
         wait,
     ))
+}
+
+/// Whether a lookup would pin the image of a spec to a digest that it does not state.
+fn gains_digest(context: &Context, spec: &ServiceSpec, lookup: Lookup) -> bool {
+    let mut pinned = spec.clone();
+    pin(context, &mut pinned, lookup);
+    pinned.task.container.reference() != spec.task.container.reference()
 }
 
 /// Applies the flags of a command to a spec. Relative mounts and variables without a value are

@@ -359,6 +359,12 @@ fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
         }
         generic::consume(&mut available.generic, held);
     }
+
+    // Without the bug, the enforcer does not look at completed tasks at all.
+    let is_completed = |task: &Arc<Task>| task.status.state == TaskState::Complete;
+    if rejected.iter().any(is_completed) {
+        context.incidents.note_bug(EngineBug::JobsHoldReservations);
+    }
     rejected
 }
 

@@ -11,7 +11,6 @@ use super::{
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId, engine_id};
 use crate::base::time::{SECOND, SimTime};
-use crate::state::chance::{ChoiceSubject, RaceImpact, race};
 use crate::state::context::{Context, GapKind};
 use crate::state::endpoints::EndpointTimes;
 use crate::state::engine::bugs::EngineBug;
@@ -25,9 +24,6 @@ use crate::state::observed::{DEFAULT_BRIDGE, FailureStage, ObservedFailure};
 use crate::state::payload::{self, PayloadError};
 use crate::state::template;
 use std::sync::Arc;
-
-/// How long an engine waits for the answer of a peer (`bulkSyncNode`).
-pub(super) const SYNC_TIMEOUT_NS: u64 = 30 * SECOND;
 
 /// Delay between removing a container from load balancing and stopping it.
 const NETWORK_PAUSE_NS: u64 = 2 * SECOND;
@@ -57,6 +53,8 @@ pub(super) struct Controller {
     is_on_network: bool,
     /// When the engine has its networks, once it has begun to join them.
     pub(super) networks_at: Option<SimTime>,
+    /// Whether the task is rejected at `networks_at`, for [`EngineBug::QuickReturnWaits`].
+    pub(super) is_join_cancelled: bool,
     /// Whether the container shares the network of its machine.
     is_host_network: bool,
     /// Why the container cannot be on all of the task's networks, if it cannot.
@@ -116,13 +114,6 @@ fn is_host_mode(port: &PortConfig) -> bool {
     port.publish_mode == PublishMode::Host
 }
 
-/// Whether a task is in the routing mesh, or in any network but the default bridge.
-fn is_on_network(task: &Task) -> bool {
-    let mut ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-    ports.any(|port| port.publish_mode == PublishMode::Ingress)
-        || task.networks.iter().any(|it| it.network.name() != "bridge")
-}
-
 impl Controller {
     /// Creates the controller of a task on a node. If the engine refuses the spec or its templates,
     /// `refusal` keeps the error until the task manager rejects the task.
@@ -152,8 +143,9 @@ impl Controller {
                 .cloned(),
             pull_failure: None,
             owner: TaskOwner::of(context, task),
-            is_on_network: is_on_network(task),
+            is_on_network: task.is_on_network(),
             networks_at: None,
+            is_join_cancelled: false,
             is_host_network: host_network_check.unwrap_or(false),
             network_conflict: host_network_check.err(),
             machine,
@@ -205,15 +197,6 @@ impl Controller {
             .all(|attachment| is_attached(attachment.network.id))
     }
 
-    /// Begins to join the task's networks, unless the engine has done so. Returns when it has them.
-    pub(super) fn join_networks(&mut self, context: &mut Context) -> SimTime {
-        let networks_at = self
-            .networks_at
-            .unwrap_or_else(|| context.now + self.sync_ns(context));
-        self.networks_at = Some(networks_at);
-        networks_at
-    }
-
     /// Pulls the image. Returns when the container can be created, or the image turns out to be
     /// missing.
     pub(super) fn prepare(&mut self, context: &mut Context) -> SimTime {
@@ -246,37 +229,6 @@ impl Controller {
             Some(container) => container.memory_kill_by(now),
             None => self.pull_failure?.cause,
         }
-    }
-
-    /// How long the engine waits for the table of a network before it creates the container.
-    fn sync_ns(&self, context: &mut Context) -> u64 {
-        let may_wait = context.absences.is_starting(self.node, context.now)
-            && EngineBug::GossipSyncWaits.is_on(&self.machine)
-            && context.followed.is_none()
-            && context.store.node_count() > 1;
-        if !may_wait {
-            return 0;
-        }
-        let task = context.store.task(self.task);
-        let Some(task) = task.filter(|it| it.has_overlay_address()).cloned() else {
-            return 0;
-        };
-
-        let subject = ChoiceSubject::Task(&task);
-        let (mut chooser, _) = context.chooser();
-        let waits = chooser.is_upset(
-            &race::GOSSIP_SYNC,
-            subject,
-            task.id.0,
-            RaceImpact::Incidental,
-        );
-        if !waits {
-            return 0;
-        }
-
-        // The race only delays the task, so it counts as deciding only if the delay happens.
-        chooser.note_deciding(&race::GOSSIP_SYNC, subject, true);
-        SYNC_TIMEOUT_NS
     }
 
     /// Creates the container and its missing volumes.

@@ -1,9 +1,9 @@
 //! The containers that a stopped engine leaves behind.
 //!
 //! Upstream: moby `daemon/cluster/executor/container/controller.go` (`Shutdown`, `Remove`). A
-//! stopping engine removes the containers of its tasks, which then count as failed. On an overlay
-//! network it first waits for gossip. If it ends during that wait, those containers all stay, and
-//! the next agent finds them with their exit codes.
+//! stopping engine removes the containers of its tasks, which then count as failed. On any network
+//! but the default bridge it first waits for gossip. If it ends during that wait, those containers
+//! all stay, and the next agent finds them with their exit codes.
 //!
 //! Not modelled: a client of `docker events` or a slow standalone container also delays the end of
 //! an engine.
@@ -18,7 +18,7 @@ use crate::state::chance::{ChoiceSubject, RaceImpact};
 use crate::state::context::Context;
 use crate::state::model::{RestartCondition, Task, TaskState};
 
-/// How long the removal of a task on an overlay network waits (`defaultGossipConvergeDelay`).
+/// How long the removal of a task on a network waits (`defaultGossipConvergeDelay`).
 const GOSSIP_WAIT_NS: u64 = 2 * SECOND;
 
 impl Agent {
@@ -55,9 +55,11 @@ impl Agent {
             .iter()
             .filter(|(_, manager)| manager.status.state == TaskState::Running)
             .filter_map(|(id, _)| context.store.task(*id).cloned())
-            .filter(|task| task.has_overlay_address())
+            .filter(|task| task.is_on_network())
             .collect();
-        let Some(first) = candidates.first() else {
+        // Stored seeds depend on the lot of the first task on an overlay network.
+        let on_overlay = candidates.iter().find(|task| task.has_overlay_address());
+        let Some(first) = on_overlay.or(candidates.first()) else {
             return Vec::new();
         };
 

@@ -215,6 +215,10 @@ impl TaskManager {
                 let err = "node is missing network attachments, ip addresses may be exhausted";
                 self.fail(context, TaskState::Rejected, err.to_owned(), reports);
             }
+            Some(TaskOperation::AwaitNetworks) if self.controller.is_join_cancelled => {
+                let err = "Canceled: context canceled";
+                self.fail(context, TaskState::Rejected, err.to_owned(), reports);
+            }
             Some(TaskOperation::AwaitAddress | TaskOperation::AwaitNetworks) => {
                 self.prepare(context);
                 return ControlFlow::Break(());

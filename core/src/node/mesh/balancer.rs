@@ -5,7 +5,7 @@
 //! ports. For a port that both have, the newer one wins. Before 29.7, the second cannot be set up
 //! while the first exists, and the backends that arrive meanwhile are never added.
 
-use super::gossip::{BackendCandidate, GossipUpdate, TableChange};
+use super::gossip::{BackendCandidate, GossipDelays, GossipUpdate, TableChange, gossip_updates};
 use super::{MeshPort, MeshView, candidates_of, target_port};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -164,6 +164,32 @@ impl BackendCandidate {
 /// Whether the engine of a node loses backends when the published ports of a service change.
 pub(crate) fn loses_changed_ports(context: &Context, node: NodeId) -> bool {
     EngineBug::PortChangeLosesTasks.is_on(context.machine(node))
+}
+
+/// Whether [`EngineBug::PortChangeLosesTasks`] now keeps a task out of the routing mesh of a node.
+pub(crate) fn has_lost_backends(cluster: MeshView<'_>) -> bool {
+    let context = cluster.context;
+    let mut ports = context.own_endpoints().flat_map(|(_, it)| it.ports.iter());
+    ports.any(|&port| {
+        let mut candidates = publishers(cluster, port);
+        candidates.retain(|it| it.is_on_ingress(context));
+        // Most ports have never changed, which spares the replay of their gossip on each node.
+        if candidates
+            .iter()
+            .all(|it| it.shares_binding(&candidates[0]))
+        {
+            return false;
+        }
+
+        let nodes = context.store.nodes().map(|node| node.id);
+        nodes
+            .filter(|&node| loses_changed_ports(context, node))
+            .any(|node| {
+                let delays = &mut GossipDelays::default();
+                let updates = gossip_updates(context, &candidates, node, delays);
+                Balancer::of_port(&candidates, &updates, context.now, port, true).has_lost_some
+            })
+    })
 }
 
 /// The tasks of all services that have published a port, in either mode.

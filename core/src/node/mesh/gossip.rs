@@ -19,7 +19,7 @@ use crate::node::agent::Reception;
 use crate::state::context::Context;
 use crate::state::endpoints::{EndpointRow, EndpointTimes, RowPorts};
 use crate::state::model::{Task, TaskState};
-use crate::state::network::Partition;
+use crate::state::network::{Partition, silence_ns};
 use crate::state::registry::image_of;
 use crate::state::store::Store;
 
@@ -27,10 +27,6 @@ use crate::state::store::Store;
 const GOSSIP_PERIOD_NS: u64 = 200 * MILLISECOND;
 /// Number of nodes that each node passes it on to.
 const GOSSIP_REACH: usize = 4;
-/// Time until the probes of a silent engine have failed.
-const PROBE_NS: u64 = 1_500 * MILLISECOND;
-/// How long a silent engine is suspected after that, in a swarm of up to ten nodes.
-const SUSPICION_NS: u64 = 4 * SECOND;
 /// An isolated engine needs this much longer, since it has to probe every peer itself.
 const ISOLATION_NS: u64 = 2 * SECOND;
 /// Time until an engine that was declared dead is found again.
@@ -323,15 +319,6 @@ fn overlay_members<'s>(
         })
 }
 
-/// The time after which a silent engine is declared dead. The suspicion grows with log10 of the
-/// number of nodes.
-fn silence_ns(node_count: usize) -> u64 {
-    // In integers: log2(n^8) is log2(n) in eighths, and log10(n) = 0.301 * log2(n). The limit keeps
-    // n^8 within 128 bits.
-    let eighths_of_log_2 = (node_count.clamp(1, 65_535) as u128).pow(8).ilog2();
-    PROBE_NS + SUSPICION_NS.max(SUSPICION_NS * u64::from(eighths_of_log_2) * 301 / 8_000)
-}
-
 /// The last moment up to `at` at which gossip has arrived; none if the endpoints have been dropped.
 fn last_heard(gaps: &[GossipGap], mut at: SimTime) -> Option<SimTime> {
     while let Some(gap) = gaps.iter().find(|it| it.from <= at && at < it.until) {
@@ -421,15 +408,4 @@ fn hop_count(context: &Context) -> u64 {
     others
         .checked_ilog(GOSSIP_REACH)
         .map_or(0, |log| u64::from(log) + 1)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_larger_swarm_suspects_a_node_for_longer() {
-        let ms = [1, 3, 10, 100, 10_000].map(|nodes| silence_ns(nodes) / MILLISECOND);
-        assert_eq!(ms, [5_500, 5_500, 5_500, 9_476, 17_453]);
-    }
 }

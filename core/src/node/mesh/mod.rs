@@ -16,7 +16,7 @@ mod standalone;
 mod table;
 mod trail;
 
-pub(crate) use balancer::{Balancer, loses_changed_ports, publishers};
+pub(crate) use balancer::{Balancer, has_lost_backends, loses_changed_ports, publishers};
 pub use connect::{Asker, ConnectResult, Owner};
 pub(crate) use contacts::Contacts;
 pub(crate) use gossip::{

@@ -32,6 +32,7 @@ use crate::node::agent::Agents;
 use crate::node::mesh::{MeshView, networks_of};
 use crate::node::proxy_config::{TraefikOptions, has_nginx_files};
 use crate::state::context::{Context, GapKind};
+use crate::state::engine::bugs::EngineBug;
 use crate::state::message::Message;
 use crate::state::model::{Service, Task, TaskSpec, TaskState, Version};
 use crate::state::store::Store;
@@ -368,6 +369,12 @@ impl Proxy {
         agents: &Agents,
         shared: &mut SharedReading<'_>,
     ) {
+        if let Some(traefik) = &self.traefik
+            && traefik.is_refused(context, self.node)
+        {
+            context.incidents.note_bug(EngineBug::OldClientRefused);
+        }
+
         let version = context.store.version();
         let is_answered = self.reaches_leader(context);
         let gets_new_answer =

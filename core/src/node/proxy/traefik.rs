@@ -195,6 +195,17 @@ impl Traefik {
             && machine.is_some_and(|it| EngineBug::OldClientRefused.is_on(it))
     }
 
+    /// Whether it would get the services on a node, if the engine did not refuse its version of the
+    /// API.
+    pub(super) fn is_refused(&self, context: &Context, node: NodeId) -> bool {
+        // A snapshot does not show whether an engine has `min-api-version`.
+        self.uses_socket
+            && self.reads_swarm
+            && context.observed.taken.is_none()
+            && context.raft.member_on(node).is_some()
+            && self.is_too_old(context, node)
+    }
+
     /// Why it gets no services on a node, however well the managers are.
     pub(super) fn blindness(&self, context: &Context, node: NodeId) -> Option<Message> {
         let host = || context.store.node(node).map_or("", |it| it.hostname());
@@ -203,8 +214,7 @@ impl Traefik {
         } else if context.raft.member_on(node).is_none() {
             Some(message::on_worker(host()))
         } else {
-            // A snapshot does not show whether an engine has `min-api-version`.
-            (context.observed.taken.is_none() && self.is_too_old(context, node))
+            self.is_refused(context, node)
                 .then(|| message::too_old(host()))
         }
     }

@@ -1,10 +1,11 @@
-//! Lists the Docker Engine bugs that a run assumes not to occur, and those that can affect an
-//! imported cluster.
+//! Lists the Docker Engine bugs that have decided a run, those that it assumes not to occur, and
+//! those that can affect an imported cluster.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::rules::bugs;
 use crate::base::collections::FlatSet;
 use crate::node::mesh::rejoined_services;
 use crate::run::scenario::ParsedScenario;
@@ -57,6 +58,35 @@ impl fmt::Display for BugExposure {
             f.write_str(" (not simulated)")?;
         }
         Ok(())
+    }
+}
+
+/// A simulated bug of Docker that has changed what happened in a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct DecidingBug {
+    /// The bug's stable name, such as `job-runs-twice`.
+    pub bug: String,
+    /// What users see, and when.
+    pub what: String,
+    /// Which versions lack the bug, with the options that try one.
+    pub remedy: String,
+}
+
+impl DecidingBug {
+    pub(super) fn new(bug: EngineBug) -> Self {
+        Self {
+            bug: bug.as_str().to_owned(),
+            what: bugs::description(bug),
+            remedy: bugs::remedy(bug),
+        }
+    }
+}
+
+impl fmt::Display for DecidingBug {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.bug, self.what)
     }
 }
 
@@ -234,6 +264,7 @@ fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted_networks: &[Strin
         EngineBug::DeniedPullRejects
         | EngineBug::LocalNamesMissing
         | EngineBug::GossipSyncWaits
+        | EngineBug::QuickReturnWaits
         | EngineBug::RejoinLosesNames
         | EngineBug::UpdateSkipsDigest => false,
         EngineBug::PortChangeLosesTasks => is_published,

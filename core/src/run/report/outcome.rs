@@ -15,6 +15,8 @@ use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::availability::running::{Availability, AvailabilityWatch};
 use crate::run::availability::uptime::{self, ServiceUptime};
 use crate::run::cause::{CauseChain, EffectKind};
+use crate::run::report::engine_bugs::DecidingBug;
+use crate::run::report::rules::bugs::deciding_bugs;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::{Expectation, Scenario, When};
@@ -189,7 +191,9 @@ impl Outcome {
         // Tasks that only wait for a network have lost a race. The report names that race instead,
         // which must not fail a strict run.
         problems.retain(|problem| !problem.needs_network_wait(simulation.swarm()));
-        let verdict = verdict_of_run(scenario, simulation, end, &problems);
+        let mut verdict = verdict_of_run(scenario, simulation, end, &problems);
+        let bugs = deciding_bugs(simulation.swarm(), &traffic, SimTime::ZERO);
+        verdict.deciding_bugs = bugs.into_iter().map(DecidingBug::new).collect();
 
         let moment = simulation.moment();
         let expectations = scenario

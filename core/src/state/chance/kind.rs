@@ -71,12 +71,13 @@ choices! {
     FailureOrder "failure-order", Task, Either, "whether a failed task is replaced before its update counts it";
     JoiningNode "joining-node", Task, Either, "whether a node that joins rejects a global task with a reservation";
     NewTask "new-task", Task, Either, "whether the constraint enforcer sees a task that is newer than its event";
-    EngineStop "engine-stop", Task, Either, "whether an engine that is stopped removes a container on an overlay network";
+    EngineStop "engine-stop", Task, Either, "whether an engine that is stopped removes a container on another network than the default bridge";
     GossipSync "gossip-sync", Task, Either, "whether a task on an engine that has just started waits 30 s for its network";
     SecondOrchestrator "second-orchestrator", Service, Either, "whether a manager that leads again creates the tasks of a job twice";
     StackOrder "stack-order", Swarm, Order, "the order in which `docker stack deploy` creates and updates services";
     ThawedLeader "thawed-leader", Node, Either, "whether a leader that hung past the heartbeat timeout marks its own node down";
     NetworkJoin "network-join", Task, Either, "whether a task waits 30 s for its network when its node joins several at once";
+    CallingWorker "calling-worker", Node, Either, "whether a leader that hung past the heartbeat timeout marks another node down";
 }
 
 impl ChoiceKind {

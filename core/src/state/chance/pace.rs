@@ -202,7 +202,8 @@ impl Pace {
             | ChoiceKind::NetworkJoin
             | ChoiceKind::SecondOrchestrator
             | ChoiceKind::StackOrder
-            | ChoiceKind::ThawedLeader => most_ns,
+            | ChoiceKind::ThawedLeader
+            | ChoiceKind::CallingWorker => most_ns,
         }
     }
 

@@ -1,7 +1,7 @@
 //! The races between goroutines that change what a swarm does, and how often each outcome was seen.
 //!
 //! The weight of an outcome is the number of real races that had it, plus one, so that none is
-//! impossible.
+//! impossible. Where the odds are a guess or an estimate, the evidence says so.
 
 use super::ChoiceKind;
 
@@ -43,8 +43,10 @@ impl Race {
         &NEW_TASK,
         &ENGINE_STOP,
         &GOSSIP_SYNC,
+        &QUICK_RETURN,
         &SECOND_ORCHESTRATOR,
         &THAWED_LEADER,
+        &CALLING_WORKER,
         &JOIN_WITHOUT_WINNER,
         &JOIN_BESIDE_WINNER,
         &JOIN_WITH_OTHER_PEERS,
@@ -166,7 +168,7 @@ pub(crate) const NEW_TASK: Race = Race {
     stream: "races of the enforcer",
 };
 
-/// An engine that stops can end before it has removed its containers on overlay networks
+/// An engine that stops can end before it has removed the containers that wait for gossip
 /// (`node::agent::engine_stop`). The weights are from the first eight containers. Later recordings
 /// gave the same odds, and other weights would change the draws of stored seeds.
 pub(crate) const ENGINE_STOP: Race = Race {
@@ -205,6 +207,26 @@ pub(crate) const GOSSIP_SYNC: Race = Race {
     stream: "races of gossip",
 };
 
+/// The peers of an engine that is back at once still list its former self, which the engine may ask
+/// for a table. Before 29.6.0, such waits are among those of [`GOSSIP_SYNC`].
+pub(crate) const QUICK_RETURN: Race = Race {
+    kind: ChoiceKind::GossipSync,
+    outcomes: [
+        seen(
+            3,
+            "answered",
+            "gets its network at once, although its engine has only just returned",
+        ),
+        seen(
+            1,
+            "timed-out",
+            "is preparing for 30 s and then rejected, as its engine waits for its former self",
+        ),
+    ],
+    evidence: "1 of 4 returns 2 s after a power loss or a kill had this wait (Docker 29.7.2)",
+    stream: "races of quick returns",
+};
+
 /// Both orchestrators of such a leader read the tasks of a job, then write. The second one adds
 /// none only if it reads after the first has written.
 pub(crate) const SECOND_ORCHESTRATOR: Race = Race {
@@ -241,6 +263,28 @@ pub(crate) const THAWED_LEADER: Race = Race {
     evidence: "a single node that hung for 20 to 120 s replaced its task 13 of 30 times \
                (Docker 28.5.2)",
     stream: "races of thaws",
+};
+
+/// The same batch of 100 ms decides about the other nodes. A worker is in a pause between two calls
+/// for about 4 of 9 seconds, and is then too late. The others are in time only on a manager that is
+/// fast enough, which is taken to be so for half of them.
+pub(crate) const CALLING_WORKER: Race = Race {
+    kind: ChoiceKind::CallingWorker,
+    outcomes: [
+        RaceOutcome {
+            word: "down",
+            weight: 13,
+            what: "loses its tasks on a node that registers too late with the leader that hung",
+        },
+        RaceOutcome {
+            word: "ready",
+            weight: 5,
+            what: "keeps its tasks on a node that registers in time with the leader that hung",
+        },
+    ],
+    evidence: "the odds are an estimate: a slow manager marked 48 of 48 workers down (Docker 28.5.2, \
+               29.7.2), but 2 of 12 when it was given five times as long",
+    stream: "races of calling workers",
 };
 
 const fn join_times_out(count: u64) -> RaceOutcome {

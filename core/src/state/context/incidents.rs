@@ -72,8 +72,8 @@ pub(crate) struct Incidents {
     network_waits: Arc<FlatMap<TaskId, NetworkWait>>,
     /// Each time at which a local volume was removed, by the hostname and the volume's name.
     removed_volumes: Arc<FlatMap<(String, String), Vec<SimTime>>>,
-    /// Whether [`EngineBug::JobRunsTwice`] has given a job further tasks.
-    pub(crate) has_doubled_job: bool,
+    /// The modelled bugs that have changed the run, each with the end of its last effect.
+    bug_effects: Arc<FlatMap<EngineBug, SimTime>>,
 }
 
 impl Incidents {
@@ -121,6 +121,29 @@ impl Incidents {
         }
     }
 
+    /// Notes that a modelled bug holds something up until a moment.
+    pub(crate) fn note_bug_delay(&mut self, bug: EngineBug, until: SimTime) {
+        if self.bug_effects.get(&bug).is_none_or(|&end| end < until) {
+            Arc::make_mut(&mut self.bug_effects).insert(bug, until);
+        }
+    }
+
+    /// Notes that a modelled bug has changed the rest of the run.
+    pub(crate) fn note_bug(&mut self, bug: EngineBug) {
+        self.note_bug_delay(bug, SimTime::MAX);
+    }
+
+    /// Returns the modelled bugs that still have an effect after a moment. A bug can come twice.
+    pub(crate) fn bugs_after(&self, since: SimTime) -> impl Iterator<Item = EngineBug> {
+        let noted = self.bug_effects.iter().map(|(&bug, &end)| (bug, end));
+        let joins = self
+            .network_waits()
+            .map(|(_, wait)| (EngineBug::GossipSyncWaits, wait.time.end));
+        noted
+            .chain(joins)
+            .filter_map(move |(bug, end)| (since < end).then_some(bug))
+    }
+
     /// Notes that a service loses a task because its node has not reached a new leader in time,
     /// although it could have.
     pub(crate) fn note_slow_node(&mut self, service: &str) {
@@ -135,6 +158,7 @@ impl Incidents {
     /// Notes that [`EngineBug::JobsHoldReservations`] rejects a task to make room for the completed
     /// tasks of a job.
     pub(crate) fn note_displaced(&mut self, now: SimTime, task: TaskId, job: &str) {
+        self.note_bug(EngineBug::JobsHoldReservations);
         Arc::make_mut(&mut self.displaced).insert(task, (now, job.to_owned()));
     }
 

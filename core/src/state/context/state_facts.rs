@@ -74,7 +74,8 @@ impl HasStateFacts for Context {
         // A task can wait for its network on an engine that has just started. Only requests see the
         // other absences.
         for (node, _) in absences.starting(self.now) {
-            facts.add_for_node(node, "starting", ());
+            let is_quick_return = absences.is_quick_return(node, store.node_count());
+            facts.add_for_node(node, "starting", is_quick_return);
         }
 
         for node in store.nodes() {

@@ -127,7 +127,7 @@ bugs! {
         "a manager leads a second time without a restart",
         "SwarmKit `manager/manager.go`, `becomeFollower`";
     JobsHoldReservations "jobs-hold-reservations", Modelled, Leader, [FIRST..[29, 6, 0]],
-        "running tasks are rejected to make room for completed tasks of jobs",
+        "tasks are rejected to make room for completed tasks of jobs",
         "a job has reservations, and one of its nodes changes or a new leader starts",
         "moby/moby#52652, moby/swarmkit#3237";
     PortChangeLosesTasks "port-change-loses-tasks", Modelled, Node, [FIRST..[29, 7, 0]],
@@ -176,16 +176,20 @@ bugs! {
         "moby a8b9eff90, fixed by 2e41476a5f";
     GossipSyncWaits "gossip-sync-waits", Modelled, Node, [FIRST..[29, 6, 0]],
         "a task can wait 30 s for its overlay network",
-        "its engine has just started and loses the race `gossip-sync`, or joins several networks at once and loses the race `network-join`",
-        "fixed by moby 07c6062e1f";
+        "its engine has just started (the race `gossip-sync`), or joins several networks at once (`network-join`)",
+        "fixed by moby 07c6062e1f, which leaves `quick-return-waits`";
     RejoinLosesNames "rejoin-loses-names", Assumed, Node, [FIRST..UNFIXED],
         "the name of a service can stay unknown on other nodes until its tasks are replaced",
         "gossip declares a node failed, and it comes back with its engine and its tasks still running",
         "fixed after 29.7.2 by moby 6cf8465115";
     UpdateSkipsDigest "update-skips-digest", Modelled, Node, [[29, 0, 0]..UNFIXED],
         "the service loses its digest, and later updates to the same tag replace no task",
-        "`docker service update --image` is typed on it; the client is taken to have the engine's version",
-        "docker/cli#7302";
+        "`docker service update --image` is typed on such a node",
+        "docker/cli#7302; the client is taken to have the engine's version";
+    QuickReturnWaits "quick-return-waits", Modelled, Node, [FIRST..UNFIXED],
+        "a task can wait 30 s for its overlay network, and is then rejected",
+        "its engine is back within about 5 s of a power loss or a kill, and waits for an answer from its former self",
+        "recorded on 29.7.2; before 29.6.0, the wait is simulated as `gossip-sync-waits`, without the rejection";
 }
 
 impl EngineBug {

@@ -101,6 +101,14 @@ impl Task {
         self.networks.iter().any(|it| it.address.is_some())
     }
 
+    /// Whether the task is in the routing mesh, or in any network but the default bridge. Its
+    /// engine then waits for gossip before it stops the container.
+    pub(crate) fn is_on_network(&self) -> bool {
+        let mut ports = self.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+        ports.any(|port| port.publish_mode == PublishMode::Ingress)
+            || self.networks.iter().any(|it| it.network.name() != "bridge")
+    }
+
     /// Returns the overlay networks that a node joins for this task. It is in `ingress` anyway.
     pub(crate) fn networks_to_join(&self) -> impl Iterator<Item = NetworkId> {
         self.networks

@@ -18,6 +18,19 @@ const JOIN_NS: u64 = 820 * MILLISECOND;
 const BULK_SYNC_NS: u64 = 14 * SECOND;
 /// How long an engine that has started is busy joining its first networks.
 const STARTING_NS: u64 = 3 * SECOND;
+/// Time until the probes of a silent engine have failed.
+const PROBE_NS: u64 = 1_500 * MILLISECOND;
+/// How long a silent engine is suspected after that, in a swarm of up to ten nodes.
+const SUSPICION_NS: u64 = 4 * SECOND;
+
+/// The time after which a silent engine is declared dead. The suspicion grows with log10 of the
+/// number of nodes.
+pub(crate) fn silence_ns(node_count: usize) -> u64 {
+    // In integers: log2(n^8) is log2(n) in eighths, and log10(n) = 0.301 * log2(n). The limit keeps
+    // n^8 within 128 bits.
+    let eighths_of_log_2 = (node_count.clamp(1, 65_535) as u128).pow(8).ilog2();
+    PROBE_NS + SUSPICION_NS.max(SUSPICION_NS * u64::from(eighths_of_log_2) * 301 / 8_000)
+}
 
 /// A period in which an engine did not gossip. What has not happened yet is at [`SimTime::MAX`].
 #[derive(Clone, Copy, Debug)]
@@ -31,6 +44,9 @@ pub(crate) struct Absence {
     pub(crate) synced_at: SimTime,
     /// Whether the engine told its peers that it leaves.
     pub(crate) is_announced: bool,
+    /// Whether the engine was stopped or has left in order. Unlike `is_announced`, this holds for
+    /// a reboot too, whose power is cut without waiting for the stop.
+    is_orderly: bool,
     /// Whether the rules for published ports outlived the tables, so that packets are dropped and
     /// not refused.
     pub(crate) keeps_rules: bool,
@@ -129,6 +145,7 @@ impl Absences {
         if !was_away {
             absence.from = at;
             absence.is_announced = true;
+            absence.is_orderly = true;
         }
     }
 
@@ -166,6 +183,15 @@ impl Absences {
     pub(crate) fn is_starting(&self, node: NodeId, now: SimTime) -> bool {
         let at = self.started_at.get(&node);
         at.is_some_and(|at| now.since(*at) < STARTING_NS)
+    }
+
+    /// Whether an engine has last started before its peers could declare its former self dead.
+    pub(crate) fn is_quick_return(&self, node: NodeId, node_count: usize) -> bool {
+        self.of(node).last().is_some_and(|absence| {
+            self.started_at.get(&node) == Some(&absence.back_at)
+                && !absence.is_orderly
+                && absence.back_at.since(absence.from) < silence_ns(node_count)
+        })
     }
 
     /// Returns the engines that may still be joining their first networks, and until when.
@@ -206,6 +232,7 @@ impl Absences {
                 back_at: SimTime::MAX,
                 synced_at: SimTime::MAX,
                 is_announced: false,
+                is_orderly: false,
                 keeps_rules: false,
             });
         }
@@ -214,5 +241,16 @@ impl Absences {
         let absence = &mut absences[last_index];
         absence.from = absence.from.min(now);
         absence
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_larger_swarm_suspects_a_node_for_longer() {
+        let ms = [1, 3, 10, 100, 10_000].map(|nodes| silence_ns(nodes) / MILLISECOND);
+        assert_eq!(ms, [5_500, 5_500, 5_500, 9_476, 17_453]);
     }
 }

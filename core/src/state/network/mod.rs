@@ -10,7 +10,7 @@ mod gossip;
 pub mod ipv6;
 mod syn;
 
-pub(crate) use gossip::Absences;
+pub(crate) use gossip::{Absences, silence_ns};
 pub(crate) use syn::resend_pause_ns;
 pub use syn::{SYN_RETRIES, SYN_TIMEOUT_NS, syn_pause_ns};
 

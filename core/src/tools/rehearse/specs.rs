@@ -201,8 +201,9 @@ fn ends_if_unhealthy(service: &Service) -> Option<SwarmFinding> {
     ))
 }
 
-/// Finds a server with the restart condition `on-failure` on an overlay network. An engine that is
-/// stopped can leave its container behind (the race `engine-stop`), and the task is then complete.
+/// Finds a server with the restart condition `on-failure` on any network but the default bridge. An
+/// engine that is stopped can leave its container behind (the race `engine-stop`), and the task is
+/// then complete.
 /// A service that [`ends_if_unhealthy`] reports needs no second finding with the same remedy.
 pub(crate) fn ends_with_engine(context: &Context, service: &Service) -> Option<SwarmFinding> {
     let restarts_on_failure = service.spec.task.restart?.condition == RestartCondition::OnFailure;
@@ -211,7 +212,7 @@ pub(crate) fn ends_with_engine(context: &Context, service: &Service) -> Option<S
     }
 
     let mut tasks = context.store.tasks_of_service(service.id);
-    if !tasks.any(|task| task.has_overlay_address()) || ends_if_unhealthy(service).is_some() {
+    if !tasks.any(|task| task.is_on_network()) || ends_if_unhealthy(service).is_some() {
         return None;
     }
 

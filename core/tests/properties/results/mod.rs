@@ -5,6 +5,7 @@ mod answers;
 mod availability;
 mod comparisons;
 mod drawings;
+mod engine_bugs;
 pub(crate) mod experiments;
 mod findings;
 mod history_limit;

@@ -128,6 +128,21 @@ choices: [{choices}]"
 }
 
 #[test]
+fn a_stopping_engine_can_leave_a_container_on_any_network_but_the_default_bridge() {
+    for (flags, replicas) in [("--network host", "0/1"), ("", "1/1")] {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 1, workers: 1}}
+steps:
+- {{at: 2s, run: docker service create -d --name web {flags} --constraint node.role==worker
+    --restart-condition on-failure nginx}}
+- {{at: 20s, on: worker1, run: reboot}}
+choices: [{{choice: engine-stop, is: left}}]"
+        ));
+        assert_eq!(played.prints(REPLICAS), replicas, "{flags}");
+    }
+}
+
+#[test]
 fn a_container_that_a_stopping_engine_leaves_is_not_restarted_on_failure() {
     let played = |choices: &str| {
         Played::of(&format!(
@@ -238,86 +253,24 @@ until: 50s"
 /// Recorded on Docker 28.5.2: after a partition of a minute, two managers had no leader 45 s later.
 #[test]
 fn managers_reconnect_at_the_next_retransmission() {
-    let played = Played::of(
-        "cluster: {managers: 2}
-steps: [{at: 10s, partition: manager2}, {at: 70s, heal: network}]
-choices: [{choice: redial, is: 48s}]
-expect: [{at: 115s, quorum: false}, {at: 160s, quorum: true}]",
-    );
-    assert_eq!(played.verdict.failed, [""; 0]);
-}
-
-/// Recorded on Docker 28.5.2: three managers had a leader 9, 12 and 14 s after a minute apart.
-#[test]
-fn managers_on_one_lan_mostly_have_a_leader_within_half_a_minute() {
-    let in_time = (1..=20).filter(|seed| {
+    for seed in 1..=5 {
         let played = Played::of(&format!(
-            "seed: {seed}
-cluster: {{managers: 3}}
-steps: [{{at: 10s, partition: manager2}}, {{at: 10s, partition: manager3}}, {{at: 70s, heal: network}}]
-expect: [{{at: 100s, quorum: true}}]"
+            "cluster: {{managers: 2}}
+seed: {seed}
+steps:
+- {{run: docker service create -d --name web --mode global nginx}}
+- {{at: 31s, partition: manager1}}
+- {{at: 55s, heal: network}}
+choices: [{{choice: loss-noticed, is: earliest}}]
+until: 5m"
         ));
-        played.verdict.failed.is_empty()
-    });
-    assert!(in_time.count() > 10);
-}
-
-/// Recorded on Docker 28.5.2: after 110 s without power, the quorum was back 113 s after the machine.
-#[test]
-fn a_power_loss_closes_no_connection_but_a_stopped_engine_does() {
-    for (fault, has_quorum) in [("crash", false), ("stop_engine", true)] {
-        let played = Played::of(&format!(
-            "cluster: {{managers: 3}}
-timing: {{node_boot: 1s}}
-steps: [{{at: 10s, {fault}: manager2}}, {{at: 10s, {fault}: manager3}}, {{at: 120s, recover: manager2}}]
-choices: [{{choice: redial, of: manager2, is: latest}}]
-expect: [{{at: 180s, quorum: {has_quorum}}}]"
-        ));
-        assert_eq!(played.verdict.failed, [""; 0], "{fault}");
+        assert_eq!(
+            played.prints("docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'"),
+            "manager1 Leader\nmanager2 Reachable"
+        );
+        let replaced = "docker service ps web -f desired-state=shutdown --format '{{.Node}}'";
+        assert_eq!(played.prints(replaced), "manager2");
     }
-}
-
-#[test]
-fn the_only_node_can_lose_its_tasks_if_it_hangs_past_the_heartbeat_timeout() {
-    let played = |thaw: &str, outcome: &str| {
-        Played::of(&format!(
-            "cluster: {{managers: 1}}
-steps:
-- {{at: 1s, run: docker service create -d --name web nginx}}
-- {{at: 20s, freeze: manager1}}
-- {{at: {thaw}, thaw: manager1}}
-choices: [{{choice: thawed-leader, is: {outcome}}}]"
-        ))
-    };
-    let states = "docker service ps web --format '{{.CurrentState}}' | cut -d' ' -f1";
-    assert_eq!(played("80s", "down").prints(states), "Running\nShutdown");
-    assert_eq!(played("80s", "ready").prints(states), "Running");
-    assert_eq!(races(&played("80s", "ready")), ["thawed-leader ready"]);
-    assert_eq!(played("28s", "down").prints(states), "Running");
-}
-
-/// Recorded on Docker 28.5.2, with hangs of 55 to 75 s.
-#[test]
-fn a_leader_that_hangs_past_the_heartbeat_timeout_replaces_the_tasks_of_all_workers() {
-    let played = |thaw: &str| {
-        Played::of(&format!(
-            "cluster: {{managers: 1, workers: 4}}
-steps:
-- {{at: 1s, run: docker service create -d --name web --replicas 4 --constraint node.role==worker nginx}}
-- {{at: 20s, freeze: manager1}}
-- {{at: {thaw}, thaw: manager1}}"
-        ))
-    };
-    let count = |state: &str| {
-        format!("docker service ps web --format '{{{{.CurrentState}}}}' | grep {state} | wc -l")
-    };
-
-    let long = played("80s");
-    assert_eq!(long.prints(&count("Shutdown")), "4");
-    assert_eq!(long.prints(&count("Running")), "4");
-    assert_eq!(long.prints("docker node ls | grep -c Ready"), "5");
-
-    assert_eq!(played("28s").prints(&count("Shutdown")), "0");
 }
 
 /// Recorded on Docker 28.5.2: the entry stays in the log of the leader, and commits when that leads again.
@@ -454,8 +407,10 @@ choices:
 }
 
 /// Scenarios that together come to every kind of choice. Their `choices`, if any, are the last line.
-const OF_EVERY_KIND: [&str; 11] = [
+const OF_EVERY_KIND: [&str; 12] = [
     crate::network::joins::DRAIN,
+    "cluster: {managers: [{availability: drain}], workers: 2}
+steps: [{at: 1s, run: docker service create -d --name web nginx}, {at: 20s, freeze: manager1}, {at: 80s, thaw: manager1}]",
     "cluster: {managers: 1}
 steps: [{at: 1s, run: docker service create -d --name web nginx}, {at: 20s, freeze: manager1}, {at: 80s, thaw: manager1}]",
     "cluster: {managers: 1, workers: 2}

@@ -1,8 +1,10 @@
 //! Bugs of engines: each shows, or is an assumption, on its versions and under its conditions alone.
 
 use swarmlab_core::engine_bugs::EngineBug;
+use swarmlab_core::experiment::Experiment;
 use swarmlab_core::lab::{Lab, Search};
 use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
 
 use crate::Played;
 
@@ -24,6 +26,12 @@ fn assumed(played: &Played) -> Vec<&'static str> {
         .collect()
 }
 
+/// The bugs that a run names as having decided it.
+fn deciding(played: &Played) -> Vec<&str> {
+    let bugs = played.verdict.deciding_bugs.iter();
+    bugs.map(|it| it.bug.as_str()).collect()
+}
+
 #[test]
 fn completed_jobs_hold_their_reservations_before_29_6() {
     let steps = "\
@@ -36,6 +44,22 @@ fn completed_jobs_hold_their_reservations_before_29_6() {
         "Rejected\nRunning"
     );
     assert_eq!(on_version("29.6.0", steps).prints(states), "Running");
+    assert_eq!(
+        deciding(&on_version("29.5.3", steps)),
+        ["jobs-hold-reservations"]
+    );
+}
+
+#[test]
+fn a_run_names_the_bug_if_only_completed_tasks_of_a_job_are_rejected() {
+    let steps = "\
+- {at: 0s, run: docker service create -d --name batch --mode replicated-job --replicas 5 --reserve-memory 1g alpine true}
+- {at: 60s, run: docker node update --label-add rack=1 manager1}";
+    assert_eq!(
+        deciding(&on_version("29.5.3", steps)),
+        ["jobs-hold-reservations"]
+    );
+    assert_eq!(deciding(&on_version("29.6.0", steps)), [""; 0]);
 }
 
 #[test]
@@ -56,6 +80,66 @@ fn an_update_does_not_follow_a_moved_tag_from_29() {
     let skipping = on_version("29.0.0", steps);
     assert_eq!(skipping.prints(task_count), "2");
     assert_eq!(skipping.prints(image), "example/app:latest");
+
+    assert_eq!(deciding(&pinning), [""; 0]);
+    assert_eq!(deciding(&skipping), ["update-skips-digest"]);
+    let remedy = &skipping.verdict.deciding_bugs[0].remedy;
+    assert!(remedy.contains("`--engine 28`"), "{remedy}");
+}
+
+#[test]
+fn a_run_names_the_bugs_of_ports_and_of_an_old_traefik_without_any_client() {
+    let change = "\
+- {at: 0s, run: docker service create -d --name web --replicas 2 -p 80:80 nginx}
+- {at: 10s, run: docker service update -d --update-order start-first --publish-add 81:80 web}";
+    assert_eq!(
+        deciding(&on_version("28.2.2", change)),
+        ["port-change-loses-tasks"]
+    );
+    assert_eq!(deciding(&on_version("29.7.2", change)), [""; 0]);
+
+    let proxy = |tag: &str| {
+        format!(
+            "- run: docker service create -d --name proxy -p 80:80
+    --mount type=bind,src=/var/run/docker.sock,dst=/var/run/docker.sock
+    traefik:{tag} --providers.swarm --entrypoints.web.address=:80"
+        )
+    };
+    assert_eq!(
+        deciding(&on_version("29.7.2", &proxy("v3.3"))),
+        ["old-client-refused"]
+    );
+    assert_eq!(deciding(&on_version("29.7.2", &proxy("v3.7"))), [""; 0]);
+    assert_eq!(deciding(&on_version("28.2.2", &proxy("v3.3"))), [""; 0]);
+}
+
+#[test]
+fn an_experiment_names_more_bugs_than_it_has_room_for_rules() {
+    let text = "
+cluster: {managers: [{name: m, memory: 4GiB}], workers: [{name: w, memory: 512MiB}]}
+choices: [{choice: gossip-sync, is: timed-out}]
+variants: [{name: a}, {name: b, set: [web.replicas=3]}]
+steps:
+- {at: 0s, run: docker service create -d --name web --replicas 2 -p 80:80 nginx}
+- {at: 1s, run: docker service create -d --name batch --mode replicated-job --replicas 4 --reserve-memory 1g alpine true}
+- {at: 20s, run: docker service create -d --name db --reserve-memory 1g redis}
+- {at: 30s, run: docker node update --label-add rack=1 m}
+- {at: 40s, on: w, run: reboot}
+- {at: 90s, run: docker service update -d --update-order start-first --publish-add 81:80 web}";
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+    let experiment = Experiment::of(&scenario, &RunOptions::default()).expect("an experiment");
+    let result = experiment.seeds(0).run();
+
+    let shown = result.variants[1].shown_run.as_ref().expect("a shown run");
+    let ids: Vec<&str> = shown.rules.iter().map(|rule| rule.id).collect();
+    assert_eq!(
+        ids,
+        [
+            "jobs-hold-reservations",
+            "port-change-loses-tasks",
+            "gossip-sync-waits"
+        ]
+    );
 }
 
 #[test]
@@ -212,20 +296,51 @@ fn names_in_a_local_network_are_an_assumption_on_29_0_0() {
     assert_eq!(assumed(&on_version("29.0.1", steps)), [""; 0]);
 }
 
-#[test]
-fn no_task_waits_for_gossip_from_29_6() {
-    let waits = |version: &str| {
-        let played = Played::of(&format!(
-            "cluster: {{managers: 1, workers: [{{name: w, engine_version: {version}}}]}}
+/// Lets a worker fail at 10 s, and lose the race `gossip-sync` if it has that on its return.
+fn return_of_worker(version: &str, fault: &str, back_at: &str) -> Played {
+    Played::of(&format!(
+        "cluster: {{managers: 1, workers: [{{name: w, engine_version: {version}}}]}}
 steps:
 - {{run: docker service create -d --name web -p 80:80 --mode global nginx}}
-- {{at: 10s, crash: w}}
-- {{at: 60s, recover: w}}
+- {{at: 10s, {fault}: w}}
+- {{at: {back_at}, recover: w}}
 choices: [{{choice: gossip-sync, is: timed-out}}]"
-        ));
-        played.verdict.unfollowed.is_empty()
-    };
-    assert_eq!(["29.5.3", "29.6.0"].map(waits), [true, false]);
+    ))
+}
+
+#[test]
+fn from_29_6_a_task_waits_for_gossip_only_after_a_quick_return_from_a_crash() {
+    for (version, fault, back_at, bug) in [
+        ("29.5.3", "crash", "60s", Some("gossip-sync-waits")),
+        ("29.5.3", "crash", "12s", Some("gossip-sync-waits")),
+        ("29.6.0", "crash", "60s", None),
+        ("29.7.2", "crash", "12s", Some("quick-return-waits")),
+        ("29.7.2", "kill_engine", "12s", Some("quick-return-waits")),
+        ("29.7.2", "stop_engine", "12s", None),
+    ] {
+        let played = return_of_worker(version, fault, back_at);
+        let case = format!("{version}, {fault} until {back_at}");
+        assert_eq!(deciding(&played), bug.as_slice(), "{case}");
+        assert_eq!(
+            played.verdict.unfollowed.is_empty(),
+            bug.is_some(),
+            "{case}"
+        );
+    }
+}
+
+/// Recorded on Docker 29.7.2.
+#[test]
+fn a_task_that_has_waited_after_a_quick_return_is_rejected_and_replaced() {
+    let played = return_of_worker("29.7.2", "crash", "12s");
+    assert_eq!(
+        played.prints("docker service ps --no-trunc -f node=w --format '{{.Error}}' web"),
+        "\n\"Canceled: context canceled\"\n\"task: non-zero exit (255)\""
+    );
+    assert_eq!(
+        played.prints("docker service ls --format '{{.Replicas}}'"),
+        "2/2"
+    );
 }
 
 #[test]

@@ -197,7 +197,9 @@ fn copy_count(context: &mut Context, service: &Service, stale_count: u32) -> usi
             )
         })
         .count();
-    context.incidents.has_doubled_job |= duplicate_count > 0;
+    if duplicate_count > 0 {
+        context.incidents.note_bug(EngineBug::JobRunsTwice);
+    }
     1 + duplicate_count
 }
 

@@ -1,51 +1,80 @@
-//! The modelled bugs of engines that have changed a run.
+//! The modelled bugs of engines that have changed a run, and the words for them.
 
 use super::StatedRule;
-use super::triggers::request_causes;
+use crate::base::collections::FlatSet;
+use crate::base::time::SimTime;
+use crate::node::mesh::has_lost_backends;
 use crate::run::report::told_run::ToldRun;
-use crate::state::engine::bugs::EngineBug;
+use crate::run::report::traffic::TrafficView;
+use crate::state::engine::bugs::{EngineBug, EngineVersion};
 use crate::state::request_stats::Cause;
+use crate::swarm::Swarm;
 
-pub(super) fn in_run(run: &ToldRun<'_>) -> Vec<EngineBug> {
-    let incidents = &run.swarm().kernel.incidents;
-    let mut bugs = Vec::new();
+/// The versions that `--engine 28` and `--engine 29` choose.
+const CHOOSABLE: [EngineVersion; 2] = [EngineVersion([28, 2, 2]), EngineVersion([29, 7, 2])];
 
-    if request_causes(run).contains(&Cause::PortChange) {
-        bugs.push(EngineBug::PortChangeLosesTasks);
-    }
-    if incidents.has_doubled_job {
-        bugs.push(EngineBug::JobRunsTwice);
-    }
-    if run
-        .moments
-        .tasks
-        .keys()
-        .any(|&task| incidents.displacement(task).is_some())
-    {
-        bugs.push(EngineBug::JobsHoldReservations);
-    }
-    if incidents
-        .network_waits()
-        .any(|(_, wait)| Some(wait.time.end) > run.first_event_at)
-    {
-        bugs.push(EngineBug::GossipSyncWaits);
+/// Returns the bugs that have changed a run which has ended. A wait that was over by `since` does
+/// not count.
+pub(crate) fn deciding_bugs(
+    swarm: &Swarm,
+    traffic: &[TrafficView],
+    since: SimTime,
+) -> FlatSet<EngineBug> {
+    let mut bugs: FlatSet<EngineBug> = swarm.kernel.incidents.bugs_after(since).collect();
+
+    // The tables of the routing mesh are computed when they are read, so they note no incident.
+    let has_lost_requests = traffic.iter().any(|client| {
+        let own = client.failures.iter().map(|it| it.cause);
+        let upstream = client.upstream.iter().map(|it| it.cause);
+        own.chain(upstream).any(|cause| cause == Cause::PortChange)
+    });
+    if has_lost_requests || has_lost_backends(swarm.cluster()) {
+        bugs.insert(EngineBug::PortChangeLosesTasks);
     }
     bugs
 }
 
-pub(super) fn stated(bug: EngineBug) -> StatedRule {
-    let remedy = match bug.fixed_in() {
-        Some(version) => format!("Docker {version} mends it"),
-        None => "No known version mends it".to_owned(),
-    };
+/// Returns the bugs that have changed a run after its set-up.
+pub(super) fn in_run(run: &ToldRun<'_>) -> Vec<EngineBug> {
+    let since = run.first_event_at.unwrap_or_default();
+    let bugs = deciding_bugs(run.swarm(), &run.outcome.traffic, since);
+    bugs.into_iter().collect()
+}
+
+/// Says what a bug does, and how to try a version without it.
+pub(crate) fn stated(bug: EngineBug) -> StatedRule {
     StatedRule {
         id: bug.as_str(),
         en: format!(
-            "This is a bug of the engine: {} when {}. {remedy}.",
-            bug.what(),
-            bug.when()
+            "This is the Docker bug {}: {} {}",
+            bug.as_str(),
+            description(bug),
+            remedy(bug)
         ),
         ko: None,
         is_bug: true,
     }
+}
+
+/// Says what users see of a bug, and when.
+pub(crate) fn description(bug: EngineBug) -> String {
+    format!("{}. It happens when {}.", bug.what(), bug.when())
+}
+
+/// Says which versions lack a bug, with the options that try one.
+pub(crate) fn remedy(bug: EngineBug) -> String {
+    let Some(version) = CHOOSABLE.into_iter().find(|&it| !bug.is_in(it)) else {
+        return "No known version fixes it.".to_owned();
+    };
+
+    let fact = match bug.fixed_in() {
+        Some(fixed) if bug == EngineBug::GossipSyncWaits => {
+            format!("Docker {fixed} fixes it, except for a node that is back within 5 s of a crash")
+        }
+        Some(fixed) => format!("Docker {fixed} fixes it"),
+        None => format!("Docker {version} does not have it"),
+    };
+    // A node's own version wins over `--engine`, but not over `--vary`.
+    let EngineVersion([major, ..]) = version;
+    format!("{fact}. Try `--engine {major}`, or compare with `--vary engine=28,29`.")
 }

@@ -3,7 +3,7 @@
 //! `table` has their sentences, `triggers` finds those that a run has followed, and `bugs` the
 //! bugs of its engines. This file chooses the few to say.
 
-mod bugs;
+pub(crate) mod bugs;
 mod table;
 mod triggers;
 
@@ -14,7 +14,7 @@ pub(crate) use triggers::{FollowedRules, RuleOccasion};
 
 use crate::base::collections::StableSort as _;
 
-/// A run is explained by at most this many rules.
+/// A run is explained by at most this many rules and bugs, unless more bugs have decided it.
 const RULE_COUNT_MAX: usize = 2;
 
 /// A rule of Swarm, or a bug of some of its versions.
@@ -65,7 +65,7 @@ impl FollowedRules {
 
         let bugs = self.bugs.iter().map(|&bug| bugs::stated(bug));
         bugs.chain(rules.into_iter().map(StatedRule::from))
-            .take(RULE_COUNT_MAX)
+            .take(RULE_COUNT_MAX.max(self.bugs.len()))
             .collect()
     }
 

@@ -20,7 +20,7 @@ use serde::Serialize;
 
 pub use self::assumption::{Assumption, AssumptionKind};
 pub use super::certainty::{Certainty, CertaintyKind, Odds};
-pub use super::engine_bugs::BugExposure;
+pub use super::engine_bugs::{BugExposure, DecidingBug};
 use super::finding::{FixPlan, RatedFinding};
 use super::problems::Problem;
 pub use super::races::DecidingRace;
@@ -62,6 +62,9 @@ pub struct Verdict {
     /// The race conditions whose outcome decided the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
+    /// The simulated bugs of Docker that have changed a single run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deciding_bugs: Vec<DecidingBug>,
     /// The entries of the scenario's `choices` list, which dictates ties and timing, that the run
     /// could not follow. They fail a strict run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -135,6 +138,7 @@ impl Verdict {
             causes: Vec::new(),
             certainty: None,
             races: Vec::new(),
+            deciding_bugs: Vec::new(),
             unfollowed: Vec::new(),
             engine_bugs: Vec::new(),
             stale: Vec::new(),
@@ -161,6 +165,7 @@ impl Verdict {
             findings: Vec::new(),
             uptime: Vec::new(),
             causes: Vec::new(),
+            deciding_bugs: Vec::new(),
             // Drop the entries of the scenario's `choices` that this run did not follow. They may
             // be meant for the runs with injected failures.
             unfollowed: Vec::new(),

@@ -3,7 +3,7 @@
 use super::Verdict;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, TestCase};
 
-/// An assumption or a race in words, with what the user can do about it.
+/// An assumption, a race or a bug in words, with what the user can do about it.
 struct VerdictNote<'v> {
     text: String,
     remedy: &'v str,
@@ -88,6 +88,18 @@ impl Verdict {
         add_notes(document, "Decided by a race", &notes);
     }
 
+    fn add_deciding_bugs(&self, document: &mut Document) {
+        let notes: Vec<_> = self
+            .deciding_bugs
+            .iter()
+            .map(|bug| VerdictNote {
+                text: bug.to_string(),
+                remedy: &bug.remedy,
+            })
+            .collect();
+        add_notes(document, "Decided by a bug of Docker", &notes);
+    }
+
     fn add_engine_bugs(&self, document: &mut Document) {
         if self.engine_bugs.is_empty() {
             return;
@@ -116,6 +128,7 @@ impl Verdict {
 
         self.add_open_questions(&mut document);
         self.add_races(&mut document);
+        self.add_deciding_bugs(&mut document);
         self.add_engine_bugs(&mut document);
         self.add_assumptions(&mut document);
 
