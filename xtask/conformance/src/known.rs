@@ -20,6 +20,14 @@ impl Rule {
     }
 }
 
+/// The error of a task whose image is missing, in a random run on Docker 29.7.
+pub const PULLS_OFF: Rule = Rule {
+    title: "the error of a pull that the recorder has turned off",
+    reason: "The recorder's engines never pull, so they say `No such image` where Docker 29.7 gives the \
+        error of the pull. The rule applies only if the run agrees to its end with that one text \
+        replaced.",
+};
+
 /// A recorded run that contradicts SwarmKit's own filters.
 pub const FILTERS_OF_ANOTHER_TASK: Rule = Rule {
     title: "a run in which a filter answered for another task",
@@ -203,6 +211,7 @@ pub const RULES: &[&Rule] = &[
     &NETWORK_GONE,
     &OUTPUT,
     &ENGINE,
+    &PULLS_OFF,
     &FILTERS_OF_ANOTHER_TASK,
     &NODE_PASSED_OVER,
     &GONE_WITH_ITS_NODE,

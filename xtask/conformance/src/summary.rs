@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use super::Report;
-use super::random::{SEEN, SETS, StepFigures, UNSEEN, WRITTEN};
+use super::random::{DOCKER_29, SEEN, SETS, StepFigures, UNSEEN, WRITTEN};
 use super::table::VerdictCounts;
 
 /// What the table of verdicts does not tell.
@@ -35,9 +35,13 @@ pub struct Figures {
 const SWARMKIT: &str = "SwarmKit 3e72cb64da35, without an engine";
 
 /// The rows of the summary: a title, and the kinds of the report that count under it.
-const EVIDENCE: [(&str, &[&str]); 13] = [
+const EVIDENCE: [(&str, &[&str]); 14] = [
     ("random runs, unseen", &[UNSEEN.row]),
     ("random runs that the model was corrected with", &[SEEN.row]),
+    (
+        "random runs on Docker 29, after corrections",
+        &[DOCKER_29.row],
+    ),
     (
         "written runs on placement and on the fixes of `lint`",
         &[WRITTEN.row],

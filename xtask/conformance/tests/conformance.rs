@@ -12,10 +12,11 @@ use swarmlab_core::chance::TieRule;
 #[test]
 fn the_counts_and_the_page_are_current() {
     let report = run(&Source::own(), None).expect("the project's own data can be read");
-    assert_eq!(report.disagreements(), 7, "{}", report.disagreement_list());
+    assert_eq!(report.disagreements(), 8, "{}", report.disagreement_list());
     // agree, known difference, not yet, disagree
     assert_eq!(report.total("random/unseen"), [20, 0, 0, 0]);
     assert_eq!(report.total("random/seen"), [92, 0, 0, 7]);
+    assert_eq!(report.total("random/docker-29"), [10, 1, 0, 1]);
     assert_eq!(report.total("written"), [15, 0, 0, 0]);
     assert_eq!(report.total("placement-exact"), [4000, 0, 0, 0]);
     assert_eq!(report.total("placement"), [1846, 209, 0, 0]);

@@ -14,7 +14,7 @@ use std::sync::Mutex;
 
 use self::recording::RandomRun;
 pub use self::search::{Odds, Score, score};
-use super::{Report, Source, Verdict};
+use super::{Difference, Report, Source, Verdict, known};
 
 /// A file of runs, and its row in the report.
 pub(crate) struct RandomRunSet {
@@ -37,7 +37,18 @@ pub(crate) const WRITTEN: RandomRunSet = RandomRunSet {
     file: "written",
     row: "written",
 };
-pub(crate) const SETS: [RandomRunSet; 3] = [UNSEEN, SEEN, WRITTEN];
+/// The runs on Docker 29. The model was corrected with them after their first score.
+pub(crate) const DOCKER_29: RandomRunSet = RandomRunSet {
+    file: "random-29",
+    row: "random/docker-29",
+};
+pub(crate) const SETS: [RandomRunSet; 4] = [UNSEEN, SEEN, DOCKER_29, WRITTEN];
+
+/// The error of a task with the image that no machine has, if its engine does not try to pull it.
+const UNPULLED_ERROR: &str = "No such image: nope:1";
+/// The error of such a task from Docker 29.7, if its engine tries to pull the image.
+const PULL_ERROR: &str = "pull access denied for nope, repository does not exist or may require \
+    'docker login': denied: requested access to the resource is denied";
 
 /// The steps of the runs of one row.
 #[derive(Clone, Debug, Default)]
@@ -61,6 +72,31 @@ impl StepFigures {
     }
 }
 
+/// Compares a run. If it differs, a known difference may explain that.
+fn judge(run: &RandomRun) -> (Score, Verdict) {
+    let as_recorded = score(run);
+    let has_pull_error = |it: &Difference| it.actual.contains(PULL_ERROR);
+    if as_recorded.differences.iter().any(has_pull_error) {
+        let with_pulls = score(&with_pull_errors(run));
+        if with_pulls.differences.is_empty() {
+            return (with_pulls, Verdict::Known(&known::PULLS_OFF));
+        }
+    }
+
+    let verdict = Verdict::of(as_recorded.differences.clone());
+    (as_recorded, verdict)
+}
+
+/// Returns a run with the errors that its tasks would have had if the engines had pulled.
+fn with_pull_errors(run: &RandomRun) -> RandomRun {
+    let mut run = run.clone();
+    let tasks = run.steps.iter_mut().flat_map(|step| &mut step.state.tasks);
+    for task in tasks.filter(|task| task.error == UNPULLED_ERROR) {
+        PULL_ERROR.clone_into(&mut task.error);
+    }
+    run
+}
+
 /// Judges all runs.
 pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
     for RandomRunSet { file, row } in SETS {
@@ -73,11 +109,11 @@ pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
             &named,
             |(name, _)| (row.to_owned(), name),
             |(_, run)| {
-                let score = score(run);
+                let (score, verdict) = judge(run);
                 if let Ok(mut figures) = figures.lock() {
                     figures.add(&score);
                 }
-                Verdict::of(score.differences)
+                verdict
             },
         );
 

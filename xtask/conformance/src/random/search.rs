@@ -23,8 +23,8 @@ const STALE_ATTEMPTS_PER_RESULT: u64 = 4;
 /// At most this many races of an attempt are tried with their other outcome.
 const FLIPPED_RACES_MAX: usize = 8;
 /// A run that differs is begun again up to this often: an earlier step may have agreed in the wrong
-/// way.
-const PASSES_MAX: u64 = 4;
+/// way. A step without a quorum, for one, does not show which node its leader has timed out.
+const PASSES_MAX: u64 = 10;
 
 /// The result for a run.
 #[derive(Clone, Debug, Default)]
@@ -128,6 +128,8 @@ struct StepSearch<'s> {
     hindsight: Vec<Choice>,
     /// The seed of the first attempt.
     seed: u64,
+    /// The number of passes before this one.
+    earlier_passes: u64,
 }
 
 impl StepSearch<'_> {
@@ -137,9 +139,9 @@ impl StepSearch<'_> {
         let seed = self.seed + plan.number;
         model.simulation.choose(choices.into(), Some(seed));
 
-        // When the step comes in the cycle of a restart loop is chance too. The golden ratio
-        // spreads the pauses over 6 s.
-        let phase_per_mille = plan.number * 618 % 1_000;
+        // When the step comes in the cycle of a restart loop, or of the leader's checks of its
+        // quorum, is chance too. The golden ratio spreads the pauses over 6 s.
+        let phase_per_mille = (plan.number + self.earlier_passes) * 618 % 1_000;
         let pause_ns = SECOND / 2 + phase_per_mille * 6 * MILLISECOND;
         let printed = model.play(self.step, pause_ns);
 
@@ -354,6 +356,7 @@ fn play_pass(run: &RandomRun, seed: u64) -> Score {
             hindsight,
             // Each step of each pass has its own range of seeds.
             seed: (seed * 100 + number) * ATTEMPTS_MAX,
+            earlier_passes: seed - 1,
         };
         let (best_draw, odds) = search.draw_freely();
         let best = search.improve(best_draw, odds.draws);
