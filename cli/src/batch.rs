@@ -85,6 +85,7 @@ pub(crate) fn parse_varied(
     }
 
     Ok(parsed.ok().map(|(scenario, _)| {
+        input::warn_of_unused_engine(overrides.docker, &scenario);
         let input = BatchInput {
             text,
             settings,

@@ -15,7 +15,7 @@ use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Budget, Options, RunOptions};
 use swarmlab_core::time::format_duration;
 
-use crate::args::{Color, Overrides};
+use crate::args::{Color, DockerVersion, Overrides};
 use crate::files::{self, read};
 use crate::loader::Loader;
 use crate::mask;
@@ -147,7 +147,19 @@ pub(crate) fn settings(overrides: &Overrides) -> Vec<Setting> {
         let (_option, setting) = ties.rule().to_override();
         setting
     });
-    overrides.set.iter().cloned().chain(ties).collect()
+    overrides.changes().into_iter().chain(ties).collect()
+}
+
+/// Warns if `--engine` changes no node of a cluster.
+pub(crate) fn warn_of_unused_engine(docker: DockerVersion, cluster: &ParsedScenario) {
+    if let Some(engine) = docker.engine
+        && cluster.has_only_own_engines()
+    {
+        complain!(
+            "swarmlab: warning: --engine has no effect, because each node states its own version. \
+             `--set all-engines={engine}` and `--vary engine={engine}` replace those"
+        );
+    }
 }
 
 /// The command that repeats this run.
@@ -167,6 +179,9 @@ pub(crate) fn file_arguments(path: &Path, overrides: &Overrides) -> String {
 /// The overrides as command-line arguments, each after a space.
 pub(crate) fn flags(overrides: &Overrides) -> String {
     let mut line = String::new();
+    if let Some(engine) = overrides.docker.engine {
+        let _ = write!(line, " --engine {engine}");
+    }
     if let Some(seed) = overrides.seed {
         let _ = write!(line, " --seed {seed}");
     }

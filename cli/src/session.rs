@@ -5,7 +5,7 @@ use std::io;
 use swarmlab_core::console::Console;
 use swarmlab_core::mask::ValueMask;
 
-use crate::args::{Color, Overrides, Swarm};
+use crate::args::{Color, Swarm};
 use crate::input::{self, DEFAULT_NODES};
 use crate::mask;
 use crate::run_input::{RunInput, RunRequest};
@@ -27,6 +27,9 @@ pub(crate) fn start(
         return Ok(None);
     };
     scenario.seed = swarm.seed.unwrap_or(scenario.seed);
+    if let Some(engine) = swarm.stacks.docker.engine {
+        scenario.choose_engine(engine);
+    }
 
     let started = Console::start(scenario, swarm.limits.budget());
     Ok(started
@@ -39,7 +42,7 @@ fn start_from_files(swarm: &Swarm, color: Color) -> io::Result<Option<Console>> 
     let request = RunRequest {
         inputs: &swarm.stacks.inputs(&swarm.files),
         generated: swarm.stacks.generated_cluster(),
-        overrides: &Overrides::default(),
+        overrides: &swarm.stacks.docker.into(),
         varied: &[],
         budget: swarm.limits.budget(),
     };

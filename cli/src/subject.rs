@@ -11,7 +11,7 @@ use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::{Budget, RunOptions};
 
-use crate::args::{Color, GeneratedClusterArgs, Inputs, Overrides};
+use crate::args::{Color, DockerVersion, GeneratedClusterArgs, Inputs, Overrides};
 use crate::batch::ScenarioAuthor;
 use crate::cluster::{self, ClusterText};
 use crate::output::{self, complain};
@@ -33,10 +33,14 @@ impl Sources {
     pub(crate) fn read(
         inputs: &Inputs,
         plain: PlainFiles,
+        docker: DockerVersion,
         settings: &[Setting],
         color: Color,
     ) -> io::Result<Option<Self>> {
-        let (mut clusters, project) = stacks::read(inputs, plain, settings)?;
+        let (mut clusters, mut project) = stacks::read(inputs, plain, settings)?;
+        if let (Some(project), Some(engine)) = (&mut project, docker.engine) {
+            project.choose_engine(engine);
+        }
         if let Some(path) = &inputs.against {
             clusters.push(read_against(path)?);
         }
@@ -62,13 +66,13 @@ impl Sources {
     /// `None` if the errors have been printed.
     pub(crate) fn base_cluster(
         &mut self,
+        docker: DockerVersion,
         color: Color,
         generate: impl FnOnce(&mut StackProject) -> io::Result<ParsedScenario>,
     ) -> io::Result<Option<ParsedScenario>> {
         let mut scenario = match (&self.cluster, &mut self.project) {
             (Some(given), project) => {
-                let no_overrides = Overrides::default();
-                let parsed = batch::parse(given.text.clone(), given.name(), &no_overrides, color)?;
+                let parsed = batch::parse(given.text.clone(), given.name(), &docker.into(), color)?;
                 let Some((_, mut scenario)) = parsed else {
                     return Ok(None);
                 };
@@ -107,7 +111,8 @@ impl Sources {
         budget: Budget,
         color: Color,
     ) -> io::Result<Option<ParsedScenario>> {
-        let cluster = self.base_cluster(color, |project| {
+        // The project has the chosen engine, and the caller applies the settings.
+        let cluster = self.base_cluster(DockerVersion::default(), color, |project| {
             project.allow_made_up_variables();
             generated.cluster(project)
         })?;
@@ -237,7 +242,13 @@ impl Subject {
         color: Color,
     ) -> io::Result<Option<Self>> {
         let settings = [&overrides.set, varied].concat();
-        let Some(mut sources) = Sources::read(inputs, PlainFiles::Scenario, &settings, color)?
+        let Some(mut sources) = Sources::read(
+            inputs,
+            PlainFiles::Scenario,
+            overrides.docker,
+            &settings,
+            color,
+        )?
         else {
             return Ok(None);
         };
@@ -271,6 +282,9 @@ impl Subject {
         };
 
         let parsed = batch::parse_varied(text, &name, author, overrides, varied, color)?;
+        if let (Some(project), Some((_, scenario))) = (&mut sources.project, &parsed) {
+            project.follow_engine_of(scenario);
+        }
         Ok(parsed.map(|(input, scenario)| Self {
             input,
             scenario,

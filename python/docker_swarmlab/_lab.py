@@ -24,6 +24,7 @@ from .results import Outcome
 class Options(TypedDict, total=False):
     """The keyword arguments of `Lab`."""
 
+    engine: str | int | None
     set: Mapping[str, Value] | None
     seed: int | None
     ties: Literal["by-name", "seeded", "realistic"] | None
@@ -57,6 +58,7 @@ class Lab:
         self,
         text: str,
         *,
+        engine: str | int | None = None,
         set: Mapping[str, Value] | None = None,
         seed: int | None = None,
         ties: Literal["by-name", "seeded", "realistic"] | None = None,
@@ -69,9 +71,10 @@ class Lab:
     ) -> None:
         """Parse the text of a scenario. Raises `ScenarioError`.
 
-        `set`, `seed`, `ties`, `until` and `budget` work as the flags of `swarmlab run` do. Commands
-        read their files from `files`, then from `directory`. Outside of the project's folders they
-        read only the files and folders in `allow_read`. Errors call the scenario `name`.
+        `engine`, `set`, `seed`, `ties`, `until` and `budget` work as the flags of `swarmlab run`
+        do. Commands read their files from `files`, then from `directory`. Outside of the project's
+        folders they read only the files and folders in `allow_read`. Errors call the scenario
+        `name`.
         """
         if not isinstance(text, str) or (": " not in text and text.endswith((".yaml", ".yml"))):
             raise TypeError("Lab takes the text of a scenario; Lab.load reads a file")
@@ -82,10 +85,12 @@ class Lab:
         if isinstance(allow_read, str):
             raise TypeError("allow_read takes a list of paths")
 
+        settings = [] if engine is None else [("cluster.engine", written(engine))]
+        settings += [(key, written(value)) for key, value in (set or {}).items()]
         source = Source(
             text=text,
             name=name,
-            settings=[(key, written(value)) for key, value in (set or {}).items()],
+            settings=settings,
             files=dict(files or {}),
             directory=None if directory is None else Path(directory).absolute(),
             allow_read=tuple(Path(path).absolute() for path in allow_read),

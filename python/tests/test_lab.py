@@ -254,3 +254,11 @@ def test_a_session_can_stop_the_registry() -> None:
     session.inject("start_registry", "all")
     session.advance("15s")
     assert session.running("web") == 1
+
+
+def test_the_version_of_docker_is_chosen() -> None:
+    versions = "docker node ls --format '{{.EngineVersion}}'"
+    assert Lab.cluster(1, 0).start().docker(versions).stdout.strip() == "28.2.2"
+    assert Lab.cluster(1, 0, engine=29).start().docker(versions).stdout.strip() == "29.7.2"
+    with pytest.raises(swarmlab.ScenarioError, match="not a version of Docker"):
+        Lab.cluster(1, 0, engine="latest")

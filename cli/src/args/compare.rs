@@ -13,6 +13,8 @@ Examples:
   swarmlab compare before.yaml after.yaml
   swarmlab compare old.yml new.yml
       two versions of a stack, both under the name of the first
+  swarmlab compare scenario.yaml --set engine=29
+      the scenario as it is and on Docker 29; --engine and --nodes apply to both runs
   swarmlab compare scenario.yaml --seed 2
       the scenario with its own seed and with seed 2
   swarmlab compare scenario.yaml --ties seeded --seed 1 --seed 2

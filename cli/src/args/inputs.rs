@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use swarmlab_core::engine::EngineRelease;
 
 use super::{Engine, nodes};
 
@@ -55,6 +56,8 @@ pub(crate) struct StackOptions {
     /// workers
     #[arg(long, value_name = "M+W", value_parser = nodes)]
     pub(crate) nodes: Option<(u32, u32)>,
+    #[command(flatten)]
+    pub(crate) docker: DockerVersion,
 }
 
 impl StackOptions {
@@ -77,6 +80,15 @@ pub(crate) struct GeneratedClusterArgs {
     /// Number of managers and workers, such as 1+3; default: 3 managers and enough workers
     #[arg(long, value_name = "M+W", conflicts_with_all = ["against", "from_docker"], value_parser = nodes)]
     pub(crate) nodes: Option<(u32, u32)>,
+}
+
+/// The version of Docker that the simulated nodes run.
+#[derive(Clone, Copy, Debug, Default, Args)]
+pub(crate) struct DockerVersion {
+    /// Docker version of the nodes that state none: 28 (28.2.2, the default), 29 (29.7.2), or an
+    /// exact one
+    #[arg(long, value_name = "VERSION")]
+    pub(crate) engine: Option<EngineRelease>,
 }
 
 /// How much of a report on stack files is worked out and printed.

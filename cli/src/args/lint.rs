@@ -43,6 +43,8 @@ pub(crate) struct Lint {
     /// Number of managers and workers, such as 1+3; default: 3 managers and enough workers
     #[arg(long, value_name = "M+W", value_parser = nodes)]
     pub(crate) nodes: Option<(u32, u32)>,
+    #[command(flatten)]
+    pub(crate) docker: super::DockerVersion,
     /// Fail for exactly the findings of this severity or above that no comment ignores
     #[arg(long, value_name = "SEVERITY", value_parser = severity())]
     pub(crate) fail_on: Option<FindingSeverity>,

@@ -47,7 +47,7 @@ pub(crate) use example::Example;
 pub(crate) use explain::Explain;
 pub(crate) use gate::Gate;
 pub(crate) use import::Import;
-pub(crate) use inputs::{Detail, GeneratedClusterArgs, Inputs, StackOptions};
+pub(crate) use inputs::{Detail, DockerVersion, GeneratedClusterArgs, Inputs, StackOptions};
 pub(crate) use lesson::{Learn, Lesson, LessonCommand, LessonTest, Mark, MarkFormat};
 pub(crate) use lint::Lint;
 pub(crate) use listen::{Listen, canonical_host};
@@ -218,6 +218,8 @@ pub(crate) struct Swarm {
 /// Options that override keys of a scenario.
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct Overrides {
+    #[command(flatten)]
+    pub(crate) docker: DockerVersion,
     /// Override the scenario's random seed
     #[arg(long, value_name = "N", env = "SWARMLAB_SEED")]
     pub(crate) seed: Option<u64>,
@@ -230,6 +232,23 @@ pub(crate) struct Overrides {
     /// Make a change, or override a variable or a key: workers=4, web.replicas=3
     #[arg(long, value_name = "NAME=VALUE")]
     pub(crate) set: Vec<Setting>,
+}
+
+impl From<DockerVersion> for Overrides {
+    fn from(docker: DockerVersion) -> Self {
+        Self {
+            docker,
+            ..Self::default()
+        }
+    }
+}
+
+impl Overrides {
+    /// Returns `--engine` as a setting, followed by those of `--set`.
+    pub(crate) fn changes(&self) -> Vec<Setting> {
+        let engine = self.docker.engine.map(Setting::for_engine);
+        engine.into_iter().chain(self.set.clone()).collect()
+    }
 }
 
 /// How much a run may use.

@@ -43,6 +43,8 @@ pub(crate) struct Plan {
     #[command(flatten)]
     pub(crate) generated_cluster: super::GeneratedClusterArgs,
     #[command(flatten)]
+    pub(crate) docker: super::DockerVersion,
+    #[command(flatten)]
     pub(crate) detail: super::Detail,
     /// Time in the scenario to deploy at; default: its end
     #[arg(long, value_name = "TIME", value_parser = moment, requires = "against")]

@@ -20,6 +20,7 @@ so use the same one. With a FILE, only requests for a local name or that of --al
 
 #[derive(Debug, Args)]
 #[command(mut_arg("nodes", |it| it.requires("files")))]
+#[command(mut_arg("engine", |it| it.requires("files")))]
 pub(crate) struct Playground {
     /// Scenario, experiment, lesson, Markdown page or example to start with; or stack files and
     /// folders of them

@@ -49,6 +49,7 @@ Changes for --set (in all variants) and --vary (side by side):
   SERVICE.replicas=3  SERVICE.update-delay=10s  SERVICE.health-check=on
       and any other flag of docker service create or update
   images.IMAGE.missing=true  images.IMAGE.warm_up=20s  traffic=10x  slow-image=30s  skip=TIME
+  engine=29  all-engines=29 (also for the nodes that state a version)
   crash=NODES  drain=NODES  update=SERVICE  'run=docker ...'  and any other event
       then @30s, @30s..2m or @update. reboot=NODES and add-worker=NODE take a time too;
       this reboot lasts a minute
@@ -166,7 +167,8 @@ fn under_heading(option: Arg) -> Arg {
     let heading = match option.get_long() {
         Some("if" | "vary" | "set" | "measure" | "seeds" | "replay" | "what-if") => "What if",
         Some(
-            "nodes" | "compose-file" | "name" | "against" | "from-docker" | "context" | "host",
+            "nodes" | "engine" | "compose-file" | "name" | "against" | "from-docker" | "context"
+            | "host",
         ) => "Cluster and stacks",
         Some("seed" | "ties" | "until" | "strict" | "budget") => "Run",
         Some("format" | "report" | "quiet" | "all" | "show" | "picture") => "Output",

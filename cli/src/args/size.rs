@@ -54,6 +54,8 @@ pub(crate) struct Size {
     )]
     pub(crate) memory: Option<Bytes>,
     #[command(flatten)]
+    pub(crate) docker: super::DockerVersion,
+    #[command(flatten)]
     pub(crate) reports: Reports,
     #[command(flatten)]
     pub(crate) gate: super::Gate,

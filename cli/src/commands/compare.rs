@@ -139,7 +139,7 @@ fn read_input(
 ) -> io::Result<Option<RunInput>> {
     let overrides = Overrides {
         set: settings.to_vec(),
-        ..Overrides::default()
+        ..arguments.stacks.docker.into()
     };
     let request = RunRequest {
         inputs,
@@ -256,12 +256,14 @@ fn overrides(arguments: &Compare) -> Option<Both<Overrides>> {
     let until = option_per_run(until, is_for_b)?;
     Some(Both {
         a: Overrides {
+            docker: arguments.stacks.docker,
             seed: seed.a,
             ties: ties.a,
             until: until.a,
             set: Vec::new(),
         },
         b: Overrides {
+            docker: arguments.stacks.docker,
             seed: seed.b,
             ties: ties.b,
             until: until.b,

@@ -15,10 +15,13 @@ use crate::{files, mask, report, stacks};
 
 pub(crate) fn run(arguments: &args::Lint, color: Color) -> io::Result<ExitCode> {
     let stacks::SeparateStacks {
-        project,
+        mut project,
         is_complete,
     } = stacks::read_stacks(&arguments.files)?;
     mask::update(|values| project.add_values_to(values));
+    if let Some(engine) = arguments.docker.engine {
+        project.choose_engine(engine);
+    }
 
     let mut options = LintOptions::default();
     options.nodes = arguments.nodes;

@@ -70,12 +70,18 @@ fn read_inputs(
         return Err(no_stack_error());
     }
 
-    let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::OneStack, &[], color)?
+    let Some(mut sources) = Sources::read(
+        &arguments.inputs,
+        PlainFiles::OneStack,
+        arguments.docker,
+        &[],
+        color,
+    )?
     else {
         return Ok(None);
     };
     sources.refuse_beside_cluster(arguments.generated_cluster.nodes.is_some(), "--nodes")?;
-    let Some(mut scenario) = sources.base_cluster(color, |project| {
+    let Some(mut scenario) = sources.base_cluster(arguments.docker, color, |project| {
         arguments.generated_cluster.cluster(project)
     })?
     else {

@@ -23,7 +23,13 @@ const DEFAULT_MEMORY: &str = "16GB";
 /// Reports how many workers a cluster needs to survive the loss that `--lose` names.
 pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> {
     let gate = Gate::read(&arguments.gate, color)?;
-    let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::Stacks, &[], color)?
+    let Some(mut sources) = Sources::read(
+        &arguments.inputs,
+        PlainFiles::Stacks,
+        arguments.docker,
+        &[],
+        color,
+    )?
     else {
         return Ok(ExitCode::Input);
     };
@@ -31,7 +37,9 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     let describes_new_cluster =
         arguments.managers.is_some() || arguments.cpus.is_some() || arguments.memory.is_some();
     sources.refuse_beside_cluster(describes_new_cluster, "--managers, --cpus and --memory")?;
-    let Some(scenario) = sources.base_cluster(color, |project| new_cluster(arguments, project))?
+    let Some(scenario) = sources.base_cluster(arguments.docker, color, |project| {
+        new_cluster(arguments, project)
+    })?
     else {
         return Ok(ExitCode::Input);
     };

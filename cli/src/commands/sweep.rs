@@ -257,10 +257,16 @@ fn rerun_command(
         .unwrap_or_default();
 
     let mut overrides = arguments.overrides.clone();
-    overrides.set.extend(sweep.settings(run_index));
+    let unchanged = subject.input.parse(&[]).ok();
+    let variant = subject.input.parse(&sweep.settings(run_index)).ok();
+    for setting in sweep.settings(run_index) {
+        overrides.set.push(match (&unchanged, &variant) {
+            (Some(unchanged), Some(variant)) => setting.repeating_varied(unchanged, variant),
+            _ => setting,
+        });
+    }
     // With `--seeds`, a sweep draws the ties that a plain run would break by name.
     if arguments.seeds.is_some() && overrides.ties.is_none() {
-        let variant = subject.input.parse(&sweep.settings(run_index)).ok();
         overrides.ties = variant.and_then(|it| args::Ties::of(it.tie_rule_for_odds()));
     }
 

@@ -35,10 +35,11 @@ impl From<Scenario> for ParsedScenario {
 }
 
 /// Loses `operations`, `choices`, `question`, `measure`, translations, notes that stand alone, the
-/// `memory` and `leak` of images, and the keys of `lesson` that a
+/// `memory` and `leak` of images, the image stores, and the keys of `lesson` that a
 /// [`Lesson`](crate::run::scenario::Lesson) lacks.
 impl From<ParsedScenario> for Scenario {
     fn from(parsed: ParsedScenario) -> Self {
+        let engine_versions = parsed.stated_engine_versions();
         let mut scenario = parsed.scenario;
         scenario.images.remove(WELL_KNOWN_IMAGES);
         if parsed.uses_well_known_images {
@@ -48,7 +49,7 @@ impl From<ParsedScenario> for Scenario {
         }
 
         for node in &mut scenario.nodes {
-            if let Some(version) = parsed.engine_versions.get(&node.name) {
+            if let Some(version) = engine_versions.get(&node.name) {
                 *node = std::mem::take(node).with_engine_version(Some(version));
             }
         }

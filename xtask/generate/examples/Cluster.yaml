@@ -5,6 +5,8 @@ cluster:
   - {name: small, count: 4}
   nodes:
   - {name: spare, role: worker, joined: false}
+  engine: 29.7.2
+  image_store: containerd
   join_order: unknown
   task_history_limit: 3
   # What a real cluster had already, as `swarmlab import` writes it down.

@@ -9,6 +9,7 @@ cluster:
     labels: {zone: north}
     engine_labels: {disk: ssd}
     engine_version: 29.7.0
+    image_store: containerd
     generic: {gpu: 2, card: [a, b]}
     plugins: [Volume/rexray]
     paths: [/srv/data]

@@ -9,8 +9,7 @@ const BUGS: &str = "\
 
 <!-- Written by `cargo xtask generate`. -->
 
-Each node has an [`engine_version`](scenario.md#node): 28.2.2, unless the scenario or the import says another. It decides
-which of these bugs the node has. Everything else behaves as in 28.2.2 on every version.
+The [version of Docker](versions.md) on a node decides which of these bugs it has.
 
 - A *simulated* bug happens in the run.
 - Any other is listed among the [assumptions](findings.md#assumptions) of a run that meets its conditions.

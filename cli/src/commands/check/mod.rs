@@ -160,6 +160,9 @@ fn run_command(arguments: &args::Check) -> Option<String> {
         "swarmlab run".to_owned(),
         input_words(inputs, arguments.generated_cluster),
     ];
+    if let Some(engine) = arguments.overrides.docker.engine {
+        words.push(format!("--engine {engine}"));
+    }
     for setting in &arguments.overrides.set {
         words.push(format!("--set {}", masked_word(&setting.to_string())));
     }

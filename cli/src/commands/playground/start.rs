@@ -16,7 +16,7 @@ use swarmlab_core::report::problems::{self, Problem};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions, Simulation};
 
-use crate::args::{Color, Overrides, Playground};
+use crate::args::{Color, Playground};
 use crate::commands::run::page;
 use crate::output::complain;
 use crate::run_input::{RunInput, RunRequest};
@@ -49,6 +49,12 @@ pub(super) fn read(arguments: &Playground, color: Color) -> io::Result<Option<St
     let inputs = arguments.stacks.inputs(&arguments.files);
     if let [path] = &inputs.files[..] {
         let refuse_stack_options = |document: &str| {
+            if arguments.stacks.docker.engine.is_some() {
+                return Err(io::Error::other(format!(
+                    "--engine is for scenarios and stack files, and {document} has a cluster of its \
+                     own: state the key `engine` there"
+                )));
+            }
             if inputs.name.is_none() && arguments.stacks.nodes.is_none() {
                 return Ok(());
             }
@@ -70,7 +76,7 @@ pub(super) fn read(arguments: &Playground, color: Color) -> io::Result<Option<St
     let request = RunRequest {
         inputs: &inputs,
         generated: arguments.stacks.generated_cluster(),
-        overrides: &Overrides::default(),
+        overrides: &arguments.stacks.docker.into(),
         varied: &[],
         budget: Budget::RUN,
     };
@@ -117,8 +123,8 @@ fn from_scenario(source: RunInput, color: Color) -> Option<Start> {
         included_files.retain(|file| !written.files.contains_key(file));
     }
 
-    // The author's own text keeps its comments.
-    let yaml = if included_files.is_empty() {
+    // The author's own text keeps its comments, but lacks the version of `--engine`.
+    let yaml = if included_files.is_empty() && source.batch.settings.is_empty() {
         source.batch.text
     } else {
         scenario.to_yaml()

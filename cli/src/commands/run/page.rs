@@ -226,7 +226,7 @@ fn start_console(
     path: &Path,
     arguments: &Run,
 ) -> io::Result<Result<Console, Diagnostics>> {
-    let parsed = input::parse_beside(yaml, &arguments.overrides.set, path)?;
+    let parsed = input::parse_beside(yaml, &arguments.overrides.changes(), path)?;
     Ok(parsed.and_then(|(mut scenario, _)| {
         scenario.seed = arguments.overrides.seed.unwrap_or(scenario.seed);
         Console::start(scenario, arguments.limits.budget())
@@ -326,7 +326,7 @@ fn read_page(path: &Path, arguments: &Run) -> io::Result<(String, MarkdownPage)>
     if let Some(option) = unusable_option(arguments) {
         let why = format!(
             "{option} is for scenarios; a page takes --quiet, --repair, --strict, --write-marked, \
-             --seed, --set and --budget"
+             --engine, --seed, --set and --budget"
         );
         return Err(page_error(path, &why));
     }

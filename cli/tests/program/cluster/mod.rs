@@ -2,6 +2,7 @@
 
 mod certificates;
 pub(crate) mod docker;
+mod engines;
 mod import;
 mod maintain;
 pub(crate) mod plan;

@@ -34,7 +34,7 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
               ✓ workers=5: web stays up. web ends with 3/3 replicas. The tasks of web are spread 1 in a, 1 in b,
                 1 in c in 2 of 3 runs. The expectation "web: serving 3" holds.
 
-            The swarm has 1 drained manager, 2 to 5 workers and 3 replicas of web.
+            The swarm has 1 drained manager, 2 to 5 workers and 3 replicas of web, on Docker 28.2.2.
 
             workers=3:
                                                  w1     w2     w3     serving
@@ -92,7 +92,7 @@ fn more_traffic_says_what_it_does_not_know() {
               Assumed: a task of these images handles any number of requests at once, so more traffic does no
                 harm: nginx:latest → `images.NAME.capacity` and `service_time`
 
-            The swarm has 1 drained manager, 3 workers and 3 replicas of web.
+            The swarm has 1 drained manager, 3 workers and 3 replicas of web, on Docker 28.2.2.
 
             as it is (much the same with traffic=10x):
                                                  w1     w2     w3     serving
@@ -224,7 +224,7 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
           ! The variants do not differ. The expectation "manager1: tasks 1" fails in 2 of 20 runs.
             web stays up.
 
-        The swarm has 1 manager, 1 worker and 1 replica of web.
+        The swarm has 1 manager, 1 worker and 1 replica of web, on Docker 28.2.2.
 
         a (much the same with b; 2 of 20 runs end this way):
                                              manager1  worker1  serving

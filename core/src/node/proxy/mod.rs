@@ -136,6 +136,12 @@ pub(crate) fn needs_manager(spec: &TaskSpec) -> bool {
     Traefik::of(spec).is_some_and(|it| it.uses_socket && it.reads_swarm)
 }
 
+/// Whether a task runs a Traefik that asks for the services with a version of the API that Docker 29
+/// refuses.
+pub(crate) fn has_old_client(spec: &TaskSpec) -> bool {
+    Traefik::of(spec).is_some_and(|it| it.reads_swarm && it.options.version.has_old_client())
+}
+
 /// Whether a task runs a Traefik that cannot read the services, because Docker's socket is missing.
 pub(crate) fn lacks_socket(spec: &TaskSpec) -> bool {
     Traefik::of(spec).is_some_and(|it| it.lacks_socket(spec))

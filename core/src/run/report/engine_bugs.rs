@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::collections::FlatSet;
 use crate::node::mesh::rejoined_services;
+use crate::node::proxy::has_old_client;
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::ENGINE_VERSION;
 use crate::state::context::Context;
 use crate::state::engine::bugs::{EngineBug, EngineVersion};
 use crate::state::message::listed;
@@ -81,9 +81,8 @@ impl SwarmEngines {
     fn at_start_of(scenario: &ParsedScenario) -> Self {
         let members = scenario.nodes.iter().filter(|node| node.joined);
         let engines = members.filter_map(|node| {
-            let stated_version = scenario.engine_versions.get(&node.name);
-            let version = stated_version.map_or(ENGINE_VERSION, String::as_str);
-            Some((node.role, EngineVersion::parse(version)?))
+            let version = scenario.engine_version_of(&node.name);
+            Some((node.role, EngineVersion::parse(&version)?))
         });
 
         let snapshot = scenario.existing.snapshot.as_ref();
@@ -147,6 +146,19 @@ pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
         .into_iter()
         .filter(|(bug, _)| possible_bugs.contains(bug))
         .map(|(bug, service)| format!("{service} ({}: {})", bug.as_str(), bug.what()))
+        .collect()
+}
+
+/// Returns the services that the newest Docker refuses, if the scenario of a run states no version.
+pub(crate) fn refused_by_newest(scenario: &ParsedScenario, context: &Context) -> Vec<String> {
+    if scenario.states_engine() {
+        return Vec::new();
+    }
+
+    let services = context.store.services();
+    services
+        .filter(|service| has_old_client(&service.spec.task))
+        .map(|service| service.name().to_owned())
         .collect()
 }
 

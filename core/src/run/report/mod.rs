@@ -16,7 +16,7 @@ pub mod accepted;
 pub(crate) mod certainty;
 pub mod document;
 pub(crate) mod duplicate;
-mod engine_bugs;
+pub(crate) mod engine_bugs;
 pub mod finding;
 pub mod json;
 mod masking;

@@ -27,6 +27,7 @@ mod choices;
 mod cluster;
 mod commentary;
 mod edit;
+mod engines;
 mod existing;
 mod expect;
 mod freedom;
@@ -67,6 +68,7 @@ pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use cluster::{CapacityKey, MachinesFile, default_address};
 pub use cluster::{ClusterBuilder, NodeBuilder, node};
 pub(crate) use edit::{LINE_EDIT, ScenarioEdit, is_zone_name, twin};
+pub(crate) use engines::OwnEngine;
 pub use existing::{Existing, Located};
 #[doc(hidden)]
 pub use expect::NodeGrouping;
@@ -86,6 +88,8 @@ pub use operations::{Operation, OperationKind};
 pub use parsed::{ParsedScenario, ScenarioText};
 pub use predicate::{Count, Membership, Reserved, Roles, TextMatch};
 pub use running::ExistingTask;
+#[cfg(feature = "schema")]
+pub(crate) use schema::engine as engine_schema;
 #[cfg(feature = "schema")]
 pub use schema::json_schema;
 pub use setting::Setting;
@@ -377,8 +381,11 @@ fn from_file(
     let mut checker = check::Checker::new(diagnostics);
     check_version_and_limits(file, root, &mut checker);
 
-    let (nodes, engine_versions) =
-        cluster::from_file(&file.cluster, root.get("cluster"), &mut checker);
+    let cluster::ClusterMachines {
+        nodes,
+        engine_versions,
+        engines,
+    } = cluster::from_file(&file.cluster, root.get("cluster"), &mut checker);
     let mut names = check_nodes(&nodes, root, &mut checker);
     check_task_history_limit(file, root, &mut checker);
 
@@ -410,6 +417,7 @@ fn from_file(
         scenario,
         uses_well_known_images: file.well_known_images,
         engine_versions,
+        engines,
         choices,
         image_memory: image::stated_memory(&file.images),
         fixes_ties: file.ties == Some(TieRule::ByName),
@@ -598,7 +606,9 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         commentary,
         scenario,
         uses_well_known_images,
-        engine_versions,
+        // `cluster::to_file` reads these two.
+        engine_versions: _,
+        engines: _,
         choices,
         image_memory,
         operations,
@@ -606,11 +616,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
     } = parsed;
 
     let first_manager = scenario.first_manager();
-    let mut cluster = cluster::to_file(
-        &scenario.nodes,
-        engine_versions,
-        scenario.task_history_limit,
-    );
+    let mut cluster = cluster::to_file(parsed);
     cluster.join_order = *join_order;
     existing::to_file(&scenario.existing, &mut cluster);
 

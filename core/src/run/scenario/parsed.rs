@@ -7,10 +7,11 @@ use serde::{Serialize, Serializer};
 use super::commentary::Commentary;
 use super::edit::EditError;
 use super::edit::EditSequence;
+use super::engines::ClusterEngines;
 use super::setting::LaterSettings;
 use super::{
-    MeasuredTopic, NodeSetup, OperationFilter, Scenario, ScenarioFile, ScenarioVariant, Setting,
-    Teaching, variant,
+    MeasuredTopic, OperationFilter, Scenario, ScenarioFile, ScenarioVariant, Setting, Teaching,
+    variant,
 };
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::diagnostic::{Code, Diagnostics};
@@ -43,8 +44,10 @@ pub struct ParsedScenario {
     /// Whether popular images behave as the real ones: the key `well_known_images`.
     pub uses_well_known_images: bool,
     /// The versions of engines, such as `29.7.0`, by the name of the machine. The others have the
-    /// simulated one.
+    /// cluster's `engine`, or else 28.2.2.
     pub engine_versions: BTreeMap<String, String>,
+    /// The keys `engine` and `image_store`.
+    pub(crate) engines: ClusterEngines,
     /// What is not left to the default or to the seed.
     pub choices: ChoiceList,
     /// The keys `memory` and `leak` of the images that have one, by their names in
@@ -76,7 +79,7 @@ pub struct ParsedScenario {
 pub struct ScenarioText<'t> {
     text: &'t str,
     settings: &'t [Setting],
-    /// The settings of the other variants of an experiment.
+    /// The settings that are varied: those of all variants of an experiment, or of a run of a sweep.
     alternatives: &'t [Setting],
     files: &'t BTreeMap<String, String>,
     /// Whether the settings are the author's, from a variant of the file.
@@ -104,7 +107,8 @@ impl<'t> ScenarioText<'t> {
         Self { files, ..self }
     }
 
-    /// Lets the settings describe the images that only other variants use.
+    /// Names the settings that are varied. The others may then describe the images that only these
+    /// use.
     pub(crate) const fn among(self, alternatives: &'t [Setting]) -> Self {
         Self {
             alternatives,
@@ -126,6 +130,9 @@ impl<'t> ScenarioText<'t> {
         let all_settings = [self.settings, self.alternatives].concat();
         for setting in self.settings {
             setting.put_into(&mut document, self.files, &all_settings, &mut later)?;
+            if self.alternatives.contains(setting) {
+                later.mark_as_varied(setting);
+            }
         }
 
         let mut diagnostics = Diagnostics::new();
@@ -290,20 +297,6 @@ impl ParsedScenario {
     /// Whether popular images behave as the real ones.
     pub(crate) fn has_real_images(&self) -> bool {
         self.uses_well_known_images || self.is_closed()
-    }
-
-    /// Adds a machine with an engine of this version, or else of the simulated one.
-    pub(crate) fn add_node(&mut self, node: NodeSetup, engine_version: Option<String>) {
-        match engine_version {
-            Some(version) => self.engine_versions.insert(node.name.clone(), version),
-            None => self.engine_versions.remove(&node.name),
-        };
-        self.nodes.push(node);
-    }
-
-    /// The version of the engine of a machine, unless it is the simulated one.
-    pub(crate) fn engine_version(&self, machine: &str) -> Option<String> {
-        self.engine_versions.get(machine).cloned()
     }
 }
 

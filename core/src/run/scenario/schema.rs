@@ -42,6 +42,11 @@ pub(super) fn version(_: &mut SchemaGenerator) -> Schema {
     json_schema!({"const": VERSION})
 }
 
+/// A version of Docker, which YAML may take for a number.
+pub(crate) fn engine(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({"type": ["string", "number"]})
+}
+
 pub(super) fn role(_: &mut SchemaGenerator) -> Schema {
     let words: Vec<&str> = NodeRole::ALL.iter().map(|role| role.as_str()).collect();
     json_schema!({"enum": words})

@@ -13,7 +13,7 @@ use crate::base::diagnostic::{
     Code, Diagnostic, Diagnostics, SourceText, Span, nearest, quoted_list,
 };
 use crate::base::yaml::{NodeRef, YamlDocument, first_key};
-use crate::state::engine::ALL_OTHER_IMAGES;
+use crate::state::engine::{ALL_OTHER_IMAGES, EngineRelease};
 use crate::state::model::NodeRole;
 
 /// Top-level keys with a plain value.
@@ -55,6 +55,15 @@ impl LaterSettings {
         let chosen = self.variant.as_ref();
         let position = chosen.map_or(self.edits.len(), |variant| variant.position);
         self.edits.split_at(position)
+    }
+
+    /// Notes that `--vary` has given a setting, if that has become the last edit.
+    pub(super) fn mark_as_varied(&mut self, setting: &Setting) {
+        if let Some(edit) = self.edits.last_mut()
+            && edit.setting == *setting
+        {
+            edit.mark_as_varied();
+        }
     }
 
     fn select_variant(&mut self, name: &str) {
@@ -123,6 +132,30 @@ impl Setting {
     /// any.
     pub fn is_meant(diagnostic: &Diagnostic, text: &str) -> bool {
         diagnostic.span.start as usize == text.len() && diagnostic.code != Code::Syntax
+    }
+
+    /// Returns the setting that does what `--engine` does, whatever variables a scenario has.
+    #[doc(hidden)]
+    pub fn for_engine(choice: EngineRelease) -> Self {
+        Self {
+            name: edit::CLUSTER_ENGINE.to_owned(),
+            value: choice.to_string(),
+        }
+    }
+
+    /// Returns the setting with which `--set` does what `--vary` does with this one. `varied` is the
+    /// scenario with that value, and `unchanged` is the scenario without it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn repeating_varied(self, unchanged: &ParsedScenario, varied: &ParsedScenario) -> Self {
+        let replaces_own_engines = unchanged.engine_versions != varied.engine_versions
+            || unchanged.engines.own_stores != varied.engines.own_stores;
+        let edit = self.as_edit(varied);
+        if replaces_own_engines && edit.is_some_and(|it| it.chooses_engine()) {
+            let name = edit::ALL_ENGINES.to_owned();
+            return Self { name, ..self };
+        }
+        self
     }
 
     /// Whether this setting is `variant=NAME`.

@@ -74,7 +74,7 @@ impl Machines {
             by_name: Arc::new(names.zip(0..).collect_tree()),
             first_setups: Arc::clone(&setups),
             setups,
-            engine_versions: Arc::new(scenario.engine_versions.clone()),
+            engine_versions: Arc::new(scenario.stated_engine_versions()),
         }
     }
 

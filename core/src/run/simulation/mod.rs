@@ -82,7 +82,7 @@ pub(crate) use limit::{HaltReason, RunLimit, excess_of};
 pub use lines::{FailedLine, IdleFault};
 pub use options::{Options, RunOptions};
 pub(crate) use prepared::Prepared;
-pub(crate) use setup::{BUILT_IN, ENGINE_VERSION, STORAGE};
+pub(crate) use setup::{BUILT_IN, STORAGE};
 pub use stage::{ContainerShell, Stage};
 pub(crate) use stage::{LiveOutput, SWARM_DIRECTORY, names_swarm_directory};
 

@@ -15,6 +15,7 @@ use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
 use crate::shell::Line;
 use crate::state::chance::{Explorer, JoinOrder, TieRule};
 use crate::state::context::{Components, Settings};
+use crate::state::engine::{ENGINE_VERSION, ImageBackend};
 use crate::state::engine::{EngineTiming, ImageMemory};
 use crate::state::model::{
     Annotations, Cluster, Engine, Meta, Network, NetworkSpec, Node, NodeCsiInfo, NodeDescription,
@@ -24,9 +25,6 @@ use crate::state::registry::image_key;
 use crate::state::store::Transaction;
 use crate::swarm::Swarm;
 use crate::swarm::log_details::LogDetail;
-
-/// The simulated engine version.
-pub(crate) const ENGINE_VERSION: &str = "28.2.2";
 
 /// The plugin kind of cluster volume drivers.
 pub(crate) const STORAGE: &str = "CSI";
@@ -144,6 +142,12 @@ fn configure_hosts(swarm: &mut Swarm, scenario: &ParsedScenario) {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);
     }
     swarm.kernel.client = scenario.client();
+
+    let names = scenario.nodes.iter().map(|setup| &setup.name);
+    let with_containerd =
+        names.filter(|name| scenario.image_store_of(name) == ImageBackend::Containerd);
+    swarm.kernel.hosts.with_containerd = Arc::new(with_containerd.cloned().collect());
+
     for setup in &scenario.nodes {
         for &port in &setup.ports_taken {
             swarm.kernel.ports.take(&setup.name, port);

@@ -7,7 +7,8 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeMap, FlatMap};
+use super::ImageBackend;
+use crate::base::collections::{BTreeMap, FlatMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::model::{Cidr, NetworkSpec, NodeDescription};
@@ -28,6 +29,8 @@ pub struct Hosts {
     pub(crate) machines: Arc<[(String, String)]>,
     /// By hostname: what the engines report that were restarted with other labels.
     pub(crate) descriptions: FlatMap<String, Arc<NodeDescription>>,
+    /// The hostnames of the machines that have the image store of containerd.
+    pub(crate) with_containerd: Arc<FlatSet<String>>,
     serial: u32,
 }
 
@@ -50,6 +53,15 @@ impl Hosts {
     /// a swarm.
     pub(crate) fn is_outside(&self, id: NodeId) -> bool {
         id.0 > FIRST_OUTSIDE || self.outside_name(id).is_some()
+    }
+
+    /// The image store of a machine.
+    pub(crate) fn image_store(&self, hostname: &str) -> ImageBackend {
+        if self.with_containerd.contains(hostname) {
+            ImageBackend::Containerd
+        } else {
+            ImageBackend::Overlay2
+        }
     }
 
     /// A number that was not returned before, to derive an id from.

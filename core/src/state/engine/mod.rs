@@ -5,7 +5,8 @@
 //!
 //! `checks` is what an engine refuses, as pure functions. `ports`, `image_store` and `host` keep
 //! the ports, images and bridge networks of each machine. `well_known` describes popular images,
-//! and `bugs` what each version gets wrong. `config` reads `daemon.json`.
+//! and `bugs` what each version gets wrong. `installation` has the choice of a version and of an
+//! image store. `config` reads `daemon.json`.
 
 pub mod bugs;
 mod checks;
@@ -13,6 +14,7 @@ mod config;
 mod host;
 mod image;
 mod image_store;
+mod installation;
 mod memory;
 mod ports;
 mod registries;
@@ -29,6 +31,8 @@ pub use image::{Behaviour, Health, Image, OnSigterm, OutputLine, SERVICE_TIME, S
 pub use image_store::{
     ALL_OTHER_IMAGES, Content, ImageStore, Images, LocalImage, image_id, split_name,
 };
+pub(crate) use installation::{ENGINE_VERSION, ImageBackend};
+pub use installation::{EngineRelease, InvalidEngine};
 pub(crate) use memory::ImageMemory;
 pub use ports::{BoundPort, HostPorts, endpoint_error};
 pub(crate) use registries::{HUB, RegistrySelector, StoppedRegistries, registry_host};

@@ -152,9 +152,9 @@ pub struct BatchInput {
 }
 
 impl BatchInput {
-    /// Parses the scenario with further settings, and adds the files.
+    /// Parses the scenario with further settings, which count as varied, and adds the files.
     pub fn parse(&self, further: &[Setting]) -> Result<ParsedScenario, Diagnostics> {
-        self.parse_among(further, &[])
+        self.parse_among(further, further)
     }
 
     /// Parses one variant of an experiment, whose settings may describe the images of the others.

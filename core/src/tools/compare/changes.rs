@@ -12,7 +12,6 @@ use crate::base::time::{SimTime, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::run::scenario::{NodeSetup, ParsedScenario};
-use crate::run::simulation::ENGINE_VERSION;
 use crate::state::message::listed;
 
 /// A changed value with more characters than this is reported by its name only.
@@ -263,11 +262,8 @@ impl Changes<'_> {
                 continue;
             }
 
-            let [old, new] = [a, b].map(|scenario| {
-                let version = scenario.engine_versions.get(name);
-                version.map_or(ENGINE_VERSION, String::as_str)
-            });
-            self.compare_value(&format!("engine version of {name}"), old, new);
+            let [old, new] = [a, b].map(|scenario| scenario.engine_version_of(name));
+            self.compare_value(&format!("engine version of {name}"), &old, &new);
         }
     }
 

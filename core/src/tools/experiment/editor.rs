@@ -349,7 +349,7 @@ fn share_settings(shared: &mut ParsedScenario, initial: &ParsedScenario, session
 
     for node in session.nodes.iter().filter(|it| !it.joined) {
         if !has_node(initial, &node.name) && !has_node(shared, &node.name) {
-            shared.add_node(node.clone(), session.engine_version(&node.name));
+            shared.add_node(node.clone(), session.own_engine(&node.name));
         }
     }
 }

@@ -37,8 +37,9 @@ fn settings(variants: &[PlayedVariant<'_>], shared_changes: &[String]) -> Option
             Some((_, "replicas" | "mode"))
         );
         match setting.as_edit(scenario) {
-            // The timetable has the steps, and the sentence before the numbers.
+            // The timetable has the steps, and the sentence before has the numbers and the version.
             Some(edit) if edit.adds_steps() || edit.total_of().is_some() => None,
+            Some(edit) if edit.chooses_engine() => None,
             Some(_) if is_in_set_up && has_few_services => None,
             Some(edit) => Some(edit.clause(&setting.value)),
             None => Some(format!("{} is {}", setting.name, setting.value)),
@@ -72,7 +73,8 @@ fn count_range(
     }
 }
 
-/// Returns a sentence such as `The swarm has 1 manager, 2 workers and 3 replicas of web.`
+/// Returns a sentence such as
+/// `The swarm has 1 manager, 2 workers and 3 replicas of web, on Docker 28.2.2.`
 fn set_up(variants: &[PlayedVariant<'_>]) -> Option<String> {
     let mut parts = Vec::new();
     parts.extend(describe_nodes(variants, NodeRole::Manager, "manager"));
@@ -87,11 +89,22 @@ fn set_up(variants: &[PlayedVariant<'_>]) -> Option<String> {
     }
 
     let last = parts.pop()?;
-    Some(if parts.is_empty() {
-        format!("The swarm has {last}.")
+    let contents = if parts.is_empty() {
+        last
     } else {
-        format!("The swarm has {} and {last}.", parts.join(", "))
-    })
+        format!("{} and {last}", parts.join(", "))
+    };
+    let engines = describe_engines(variants);
+    Some(format!("The swarm has {contents}, on Docker {engines}."))
+}
+
+/// Names the versions of Docker that the variants run, as in `28.2.2 or 29.7.2`.
+fn describe_engines(variants: &[PlayedVariant<'_>]) -> String {
+    let versions: FlatSet<String> = variants
+        .iter()
+        .map(|variant| variant.scenario.describe_engines())
+        .collect();
+    Vec::from_iter(versions).join(" or ")
 }
 
 /// Returns a phrase such as `3 or 5 drained managers`, or `None` if no node has the role.

@@ -15,6 +15,7 @@ use crate::run::scenario::{
     ParsedScenario, Step, WallTime,
 };
 use crate::state::api;
+use crate::state::engine::ImageBackend;
 use crate::state::engine::bugs::{EngineBug, EngineVersion};
 use crate::state::model::{Founding, LABEL_NAMESPACE, NodeRole, OVERLAY};
 
@@ -221,7 +222,7 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
 
         self.note_change(WallTime::parse(&node.updated_at));
         self.ids.nodes.insert(node.id.clone(), setup.name.clone());
-        self.scenario.add_node(setup, node.engine_version());
+        self.scenario.add_node(setup, node.engine());
     }
 
     fn note_change(&mut self, at: Option<WallTime>) {
@@ -245,6 +246,20 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
         let is_same = |node: &NodeSetup| node.name == setup.name || node.address == setup.address;
         if !self.scenario.nodes.iter().any(is_same) {
             self.scenario.nodes.push(setup);
+        }
+        if info.has_containerd_store() {
+            self.add_containerd_store(&info.server_version);
+        }
+    }
+
+    /// Gives the image store of containerd to the nodes with a version. Only the engine that is asked
+    /// shows its store, and the others of its version were probably installed in the same way.
+    fn add_containerd_store(&mut self, version: &str) {
+        for (name, own_version) in self.scenario.engine_versions.clone() {
+            if own_version == version {
+                self.scenario
+                    .state_image_store(&name, ImageBackend::Containerd);
+            }
         }
     }
 

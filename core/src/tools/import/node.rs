@@ -4,7 +4,8 @@ use serde::Deserialize;
 
 use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::run::scenario::NodeSetup;
-use crate::run::simulation::{BUILT_IN, ENGINE_VERSION, STORAGE};
+use crate::run::scenario::OwnEngine;
+use crate::run::simulation::{BUILT_IN, STORAGE};
 use crate::state::model::{
     Availability, GenericResource, Labels, NodeRole, NodeState, Platform, Plugin,
 };
@@ -182,11 +183,14 @@ impl Inspected {
         }
     }
 
-    /// Returns the node's engine version, unless it is the version that swarmlab simulates.
-    pub(super) fn engine_version(&self) -> Option<String> {
+    /// Returns the node's engine. Its image store is not known, since only `docker info` shows one.
+    pub(super) fn engine(&self) -> OwnEngine {
         let version = &self.description.engine.engine_version;
-        (version.starts_with(|c: char| c.is_ascii_digit()) && version != ENGINE_VERSION)
-            .then(|| version.clone())
+        let is_version = version.starts_with(|c: char| c.is_ascii_digit());
+        OwnEngine {
+            version: is_version.then(|| version.clone()),
+            image_store: None,
+        }
     }
 
     fn generic(&self) -> Vec<GenericResource> {
@@ -253,6 +257,8 @@ pub(super) struct InspectedInfo {
     #[serde(rename = "OSType")]
     os: String,
     labels: Vec<String>,
+    pub(super) server_version: String,
+    driver_status: Option<Vec<Vec<String>>>,
     pub(super) system_time: String,
     pub(super) swarm: InspectedSwarm,
 }
@@ -309,6 +315,12 @@ pub(super) struct InspectedDispatcher {
 }
 
 impl InspectedInfo {
+    /// Whether the engine has the image store of containerd, by the test of Docker's manual.
+    pub(super) fn has_containerd_store(&self) -> bool {
+        let mut rows = self.driver_status.iter().flatten();
+        rows.any(|row| row[..] == ["driver-type", "io.containerd.snapshotter.v1"])
+    }
+
     /// The node that `docker info` ran on, for inputs without its `docker node inspect`.
     pub(super) fn setup(&self) -> NodeSetup {
         let labels = self.labels.iter();

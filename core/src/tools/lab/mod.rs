@@ -365,6 +365,19 @@ impl Lab {
         self
     }
 
+    /// Chooses the version of Docker for the nodes that state none, as `--engine` does: `28`, `29`,
+    /// or one such as `29.7.2`.
+    #[must_use]
+    pub fn engine(mut self, version: &str) -> Self {
+        if let Ok(scenario) = &mut self.scenario {
+            match version.parse::<crate::state::engine::EngineRelease>() {
+                Ok(choice) => scenario.choose_engine(choice),
+                Err(error) => self.scenario = Err(Error::Scenario(error.to_string())),
+            }
+        }
+        self
+    }
+
     /// Runs the scenario to its end. Returns an error if a command fails or an expectation does not
     /// hold; steps with `fails: true` are expected to fail. Services that lack tasks at the end are
     /// listed in [`Outcome::problems`], but are no error.

@@ -6,15 +6,18 @@ use super::lint::deciding_keys;
 use crate::base::collections::FlatSet;
 use crate::docker::compose;
 use crate::run::report::document::{Document, ShortNames};
+use crate::run::report::engine_bugs::refused_by_newest;
 use crate::run::report::finding::{FindingKind, RatedFinding};
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 
 impl StackReview<'_> {
     /// Like [`Self::judge`], but also marks what `lint` calls a mistake, and the findings that may
-    /// only follow from an unset variable. None of that fails the check.
+    /// only follow from an unset variable, and notes what the newest Docker refuses. None of that fails the check.
     pub fn judge_check(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
         self.judge(verdict, scenario);
+        let refused = refused_by_newest(scenario, &self.simulation.swarm().kernel);
+        verdict.assume(AssumptionKind::OlderEngine, refused);
         for mistake in self.project.mistakes(self.simulation.mask()) {
             self.note_mistake(verdict, mistake);
         }

@@ -13,6 +13,7 @@ use crate::run::report::finding::{FindingKind, SwarmFinding};
 use crate::run::scenario::{CapacityKey, MachinesFile, NodeSetup, ParsedScenario};
 use crate::run::simulation::BUILT_IN;
 use crate::state::chance::JoinOrder;
+use crate::state::engine::EngineRelease;
 use crate::state::message::{finding, listed};
 use crate::state::model::{
     GenericResource, MountType, NodeRole, Plugin, PublishMode, Service, ServiceMode, ServiceSpec,
@@ -111,9 +112,35 @@ impl StackProject {
             created_networks.extend(networks);
         }
 
-        self.made_up = Some(describe_nodes(&cluster.nodes, &source));
         self.node_source = Some(source);
+        self.follow_engine_of(&cluster);
         Ok(cluster)
+    }
+
+    /// Chooses the version of Docker for the nodes that state none, as `--engine` does.
+    pub const fn choose_engine(&mut self, choice: EngineRelease) {
+        self.engine = Some(choice);
+    }
+
+    /// Takes the version of Docker from the scenario that is played, where a setting may have changed
+    /// it, and describes a generated cluster with it.
+    pub fn follow_engine_of(&mut self, scenario: &ParsedScenario) {
+        self.engine = scenario.engines.choice;
+        if let Some(source) = &self.node_source {
+            let engines = scenario.describe_engines();
+            self.made_up = Some(describe_nodes(&self.generated_nodes, &engines, source));
+        }
+    }
+
+    /// Gives a cluster the caller's version of Docker, or else the owner's if it states none.
+    pub(super) fn install_engine_on(&self, cluster: &mut ParsedScenario) {
+        if let Some(choice) = self.engine {
+            cluster.choose_engine(choice);
+        } else if cluster.engines.choice.is_none()
+            && let Some(choice) = self.facts.as_ref().and_then(|it| it.engine)
+        {
+            cluster.choose_engine(choice);
+        }
     }
 
     /// Whether the cluster was generated to fit the stacks, without node counts from the user.
@@ -390,8 +417,8 @@ fn is_built_in(kind: &str, name: &str) -> bool {
 }
 
 /// Describes the nodes, as in
-/// `3 managers and 2 workers, each with 4 CPUs and 8GiB; db=true on worker1`.
-fn describe_nodes(nodes: &[NodeSetup], source: &NodeSource) -> String {
+/// `3 managers and 2 workers on Docker 28.2.2, each with 4 CPUs and 8GiB; db=true on worker1`.
+fn describe_nodes(nodes: &[NodeSetup], engines: &str, source: &NodeSource) -> String {
     let counted = |role: NodeRole| match role_count(nodes, role) {
         1 => format!("1 {role}"),
         count => format!("{count} {role}s"),
@@ -404,6 +431,7 @@ fn describe_nodes(nodes: &[NodeSetup], source: &NodeSource) -> String {
     if let NodeSource::Listed(_) = source {
         let _ = write!(text, " from {}", ProjectFacts::FILE_NAME);
     }
+    let _ = write!(text, " on Docker {engines}");
 
     let sizes: FlatSet<_> = nodes
         .iter()

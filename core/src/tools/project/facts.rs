@@ -12,6 +12,7 @@ use crate::docker::compose;
 use crate::run::report::finding::FindingKind;
 use crate::run::scenario::{MachinesFile, NODE_COUNT_MAX};
 use crate::shell::absolute;
+use crate::state::engine::EngineRelease;
 use crate::tools::project::lint::reported_kinds;
 
 const EXAMPLE: &str = "{nodes: {managers: 1, workers: [{name: w1, labels: {disk: ssd}}]}, \
@@ -26,6 +27,14 @@ pub struct ProjectFacts {
     /// The nodes of the swarm, as in the `cluster` of a scenario. With a list, they have only the
     /// names and labels that it states.
     pub(super) nodes: Option<MachinesFile>,
+    /// The version of Docker on the nodes that state none. `28` means 28.2.2, which is the default,
+    /// and `29` means 29.7.2.
+    #[serde(deserialize_with = "read_engine")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(schema_with = "crate::run::scenario::engine_schema", skip_serializing)
+    )]
+    pub(super) engine: Option<EngineRelease>,
     /// The files of each stack by its name, in the order of docker's `-c`. No others are deployed.
     #[serde(deserialize_with = "read_stacks")]
     #[cfg_attr(
@@ -163,6 +172,14 @@ impl ProjectFacts {
         }
         Ok(())
     }
+}
+
+fn read_engine<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<EngineRelease>, D::Error> {
+    let text = Option::<String>::deserialize(deserializer)?;
+    let choice = text.map(|text| text.parse::<EngineRelease>());
+    choice.transpose().map_err(serde::de::Error::custom)
 }
 
 /// Reads the files of each stack. A single one need not be in a list.

@@ -40,6 +40,7 @@ use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::run::simulation::{RunLimit, RunOptions, Simulation};
 use crate::shell::{HostShells, absolute, directory, quoted};
+use crate::state::engine::EngineRelease;
 use crate::state::message::listed;
 use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
 
@@ -59,6 +60,8 @@ pub struct StackProject {
     files: BTreeMap<String, String>,
     stacks: Vec<Deployment>,
     facts: Option<ProjectFacts>,
+    /// The version of Docker that the caller has chosen. It wins over the owner's facts.
+    engine: Option<EngineRelease>,
     shared_files: shared_files::SharedFiles,
     /// The first files of the stacks that were found in folders.
     discovered: FlatSet<String>,
@@ -253,14 +256,15 @@ impl StackProject {
         }
     }
 
-    /// Decides which stacks are deployed and in which order, and gives the cluster their files and
-    /// variables.
+    /// Decides which stacks are deployed and in which order, and gives the cluster their files, their
+    /// variables and the chosen engine.
     fn share_with(&mut self, cluster: &mut ParsedScenario) {
         self.skip_files_for_compose();
         self.leave_out_refused();
         self.stacks = Deployment::in_order(&self.stacks, &self.client);
         plan::share_variables(cluster, &self.client);
         cluster.files.extend(self.files.clone());
+        self.install_engine_on(cluster);
     }
 
     /// The cluster with the deployment of all stacks as its last step. `varied` are variables that

@@ -160,7 +160,7 @@ impl ResizableCluster {
             node.address = default_address(scenario.nodes.len() + originals.len());
             node.labels
                 .retain(|key, value| !identifying.contains(&(key, value)));
-            scenario.add_node(node, self.scenario.engine_version(&original.name));
+            scenario.add_node(node, self.scenario.own_engine(&original.name));
         }
     }
 }

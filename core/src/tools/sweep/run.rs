@@ -65,8 +65,8 @@ impl Run {
         mut options: Options,
     ) -> Result<Played, Diagnostics> {
         let settings = [given, &self.settings].concat();
-        let (mut scenario, _) =
-            ParsedScenario::parse(ScenarioText::new(text, &settings).beside(files))?;
+        let overridden = ScenarioText::new(text, &settings).beside(files);
+        let (mut scenario, _) = ParsedScenario::parse(overridden.among(&self.settings))?;
 
         let mut seed = options.seed.unwrap_or(scenario.seed);
         if let Some(offset) = self.seed_offset {

@@ -51,6 +51,8 @@ export type Time = "now" | "start" | "then";
 
 const { ifs } = texts;
 const BOTH: Time[] = ["now", "start"];
+/** The newest version of Docker that the model knows, as the change `engine` takes it. */
+const NEWEST_ENGINE = "29";
 /** A step is offered with the failure of so many nodes. */
 const NODE_COUNT_MAX = 4;
 /** An event that an offer brings comes this long after the present moment. */
@@ -206,6 +208,7 @@ function forSwarm(run: Situation) {
     workers.length > 0 && withLoss(busiest(run, workers.slice(0, -1)), offer(ifs.fewerWorkers, "workers=-1", "start")),
     run.requests.length > 0 && withLoss(lost, offer(ifs.traffic, "traffic=10x", "start")),
     withLoss(lost, offer(ifs.slowImage, "slow-image=30s", "start")),
+    offer(ifs.engine(NEWEST_ENGINE), `engine=${NEWEST_ENGINE}`, "start"),
     offer(ifs.typed, null, "now"),
   ];
 }

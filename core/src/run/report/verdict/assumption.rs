@@ -214,6 +214,9 @@ assumptions! {
     StepNode "step-node",
         "these commands are meant for the node of their step, since the node after `@` is no manager",
         "`ssh NODE` in place of `@NODE`";
+    OlderEngine "older-engine",
+        "the nodes run Docker 28; Docker 29 refuses the old API client of these proxies, which then have no routes",
+        "Traefik from 2.11.31 or 3.6.1, or state your version with `--engine`";
 }
 
 impl AssumptionKind {

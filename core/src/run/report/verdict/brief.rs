@@ -71,6 +71,7 @@ struct BriefDraft {
 const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::NeverPlaced,
     AssumptionKind::ImageVersion,
+    AssumptionKind::OlderEngine,
     AssumptionKind::WellKnownImage,
     AssumptionKind::MadeUpVariable,
     AssumptionKind::Variable,

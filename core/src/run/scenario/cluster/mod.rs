@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use self::short_forms::{NameOrNode, labels_in_any_form};
 use super::check::{Checker, DefinedNames};
+use super::engines::ClusterEngines;
 use super::running::TasksFile;
 use super::{NODE_COUNT_MAX, NodeSetup, PORT_RANGE, ParsedScenario, SEED_DEFAULT, Scenario};
 use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
@@ -21,6 +22,7 @@ use crate::base::units::{Bytes, Cpus};
 use crate::base::yaml::NodeRef;
 use crate::state::api;
 use crate::state::chance::JoinOrder;
+use crate::state::engine::{EngineRelease, ImageBackend, InvalidEngine};
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
 pub use builder::{ClusterBuilder, NodeBuilder, node};
@@ -42,6 +44,15 @@ pub(super) struct ClusterFile {
     /// Machines of any role, single or as groups of equal ones.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) nodes: Vec<NodeFile>,
+    /// The version of Docker on the nodes that state none, as a fresh install. `28` means 28.2.2,
+    /// which is the default, and `29` means 29.7.2.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(schema_with = "super::schema::engine"))]
+    pub(super) engine: Option<String>,
+    /// The image store of the nodes that state none. By default it is `containerd` with an `engine`
+    /// from 29, and otherwise `overlay2`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) image_store: Option<ImageBackend>,
     /// The order in which the nodes joined, which gives `ties: realistic` its favourite. By default
     /// it is `unknown` for an imported cluster, and `as-listed` for any other.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -141,10 +152,14 @@ pub(super) struct NodeFile {
         schemars(with = "crate::base::yaml::MappingOrList")
     )]
     pub(super) engine_labels: Labels,
-    /// The version of its engine; `28.2.2` by default. It decides which of the bugs in
-    /// `docs/reference/engine-bugs.md` the node has.
+    /// The version of its engine; the cluster's `engine` by default. It decides which of the bugs
+    /// in `docs/reference/engine-bugs.md` the node has, and the texts of its docker client.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) engine_version: Option<String>,
+    /// Its image store. By default it is the one that the cluster states, or else `overlay2` if the
+    /// node has an `engine_version`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) image_store: Option<ImageBackend>,
     /// The number of CPUs; 4 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) cpus: Option<Cpus>,
@@ -237,17 +252,27 @@ const CPU_NANO_DEFAULT: i64 = 4_000_000_000;
 const MEMORY_BYTES_DEFAULT: u64 = 8 << 30;
 const PLATFORM_DEFAULT: &str = "linux/x86_64";
 
-/// Creates the machines of a cluster, and the versions of their engines by name.
+/// The machines of a cluster and their engines, as [`ParsedScenario`] has them.
+pub(super) struct ClusterMachines {
+    pub(super) nodes: Vec<NodeSetup>,
+    pub(super) engine_versions: BTreeMap<String, String>,
+    pub(super) engines: ClusterEngines,
+}
+
+/// Creates the machines of a cluster.
 pub(super) fn from_file(
     file: &ClusterFile,
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
-) -> (Vec<NodeSetup>, BTreeMap<String, String>) {
+) -> ClusterMachines {
+    let choice = engine_from_file(file, tree, checker);
     let mut machines = MachineList {
         checker,
         counters: FlatMap::new(),
         nodes: Vec::new(),
         engine_versions: BTreeMap::new(),
+        own_stores: BTreeMap::new(),
+        cluster_store: file.image_store,
         is_full: false,
     };
 
@@ -263,7 +288,36 @@ pub(super) fn from_file(
 
     let mut nodes = machines.nodes;
     assign_addresses(&mut nodes, machines.checker);
-    (nodes, machines.engine_versions)
+
+    let fresh_store = choice.map(EngineRelease::image_store);
+    ClusterMachines {
+        nodes,
+        engine_versions: machines.engine_versions,
+        engines: ClusterEngines {
+            choice,
+            image_store: file.image_store.or(fresh_store).unwrap_or_default(),
+            own_stores: machines.own_stores,
+        },
+    }
+}
+
+/// Reads the key `engine`, and reports it if it is no version.
+fn engine_from_file(
+    file: &ClusterFile,
+    tree: Option<NodeRef<'_>>,
+    checker: &mut Checker<'_>,
+) -> Option<EngineRelease> {
+    let choice = file.engine.as_ref()?.parse::<EngineRelease>();
+    if let Err(error) = &choice {
+        let span = tree.map_or(Span::default(), |tree| tree.value_span("engine"));
+        checker.error_with_help(
+            Code::InvalidValue,
+            span,
+            error.message(),
+            InvalidEngine::HELP,
+        );
+    }
+    choice.ok()
 }
 
 /// Returns a scenario that has only the machines of a cluster. They are checked as in a file.
@@ -273,7 +327,11 @@ fn to_scenario(
 ) -> Result<ParsedScenario, Diagnostics> {
     let mut diagnostics = Diagnostics::new();
     let mut checker = Checker::new(&mut diagnostics);
-    let (nodes, engine_versions) = from_file(file, tree, &mut checker);
+    let ClusterMachines {
+        nodes,
+        engine_versions,
+        engines,
+    } = from_file(file, tree, &mut checker);
     let span = tree.map_or(Span::default(), NodeRef::span);
     check(&nodes, span, &mut checker);
     if diagnostics.has_errors() {
@@ -287,6 +345,7 @@ fn to_scenario(
             ..Scenario::default()
         },
         engine_versions,
+        engines,
         ..ParsedScenario::default()
     })
 }
@@ -312,6 +371,9 @@ struct MachineList<'c, 'd> {
     counters: FlatMap<String, u32>,
     nodes: Vec<NodeSetup>,
     engine_versions: BTreeMap<String, String>,
+    own_stores: BTreeMap<String, ImageBackend>,
+    /// The key `image_store` of the cluster.
+    cluster_store: Option<ImageBackend>,
     /// Whether too many nodes have been reported.
     is_full: bool,
 }
@@ -353,8 +415,12 @@ impl MachineList<'_, '_> {
 
         let role = file.role.or(list_role).unwrap_or_default();
         let template = unnamed_node(file, role, spans, self.checker);
+        let own_store = self.own_store(file);
         for _ in 0..count {
             let name = self.next_name(file, role);
+            if let Some(store) = own_store {
+                self.own_stores.insert(name.clone(), store);
+            }
             if let Some(version) = &file.engine_version {
                 self.engine_versions.insert(name.clone(), version.clone());
             }
@@ -363,6 +429,16 @@ impl MachineList<'_, '_> {
                 ..template.clone()
             });
         }
+    }
+
+    /// Returns the image store that a machine states. One with its own version takes the store that
+    /// the cluster states, and needs no entry for the classic store.
+    fn own_store(&self, file: &NodeFile) -> Option<ImageBackend> {
+        if file.engine_version.is_none() {
+            return file.image_store;
+        }
+        let store = file.image_store.or(self.cluster_store);
+        store.filter(|it| *it != ImageBackend::Overlay2)
     }
 
     /// Returns whether `count` more machines fit. Reports only the first entry that does not.

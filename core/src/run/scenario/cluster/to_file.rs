@@ -6,18 +6,22 @@ use super::{
 };
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::units::{Bytes, Cpus};
-use crate::run::scenario::NodeSetup;
+use crate::run::scenario::{NodeSetup, OwnEngine, ParsedScenario};
+use crate::state::engine::ImageBackend;
 use crate::state::model::{Availability, GenericResource, NodeRole};
 
 /// Converts machines to the cluster section.
-pub(in crate::run::scenario) fn to_file(
-    nodes: &[NodeSetup],
-    engine_versions: &BTreeMap<String, String>,
-    task_history_limit: Option<i64>,
-) -> ClusterFile {
-    let mut entries = grouped_entries(nodes, engine_versions);
+pub(in crate::run::scenario) fn to_file(scenario: &ParsedScenario) -> ClusterFile {
+    let nodes = &scenario.nodes;
+    let engines = &scenario.engines;
+    let mut entries = grouped_entries(scenario);
+
+    // A chosen engine is written exactly and with its store, so that the file keeps its meaning.
+    let states_store = engines.choice.is_some() || engines.image_store != ImageBackend::default();
     let mut file = ClusterFile {
-        task_history_limit,
+        engine: engines.choice.map(|choice| choice.to_string()),
+        image_store: states_store.then_some(engines.image_store),
+        task_history_limit: scenario.task_history_limit,
         ..ClusterFile::default()
     };
 
@@ -34,16 +38,13 @@ pub(in crate::run::scenario) fn to_file(
 }
 
 /// Converts machines to entries of `nodes`. Equal neighbours with consecutive numbers share one.
-fn grouped_entries(
-    nodes: &[NodeSetup],
-    engine_versions: &BTreeMap<String, String>,
-) -> Vec<NodeFile> {
+fn grouped_entries(scenario: &ParsedScenario) -> Vec<NodeFile> {
     let mut entries = Vec::new();
     // The last number that a group has used for each name prefix.
     let mut counters: FlatMap<String, u32> = FlatMap::new();
 
-    for (index, node) in nodes.iter().enumerate() {
-        let mut entry = node_to_file(node, index, engine_versions.get(&node.name));
+    for (index, node) in scenario.nodes.iter().enumerate() {
+        let mut entry = node_to_file(node, index, written_engine(scenario, &node.name));
         let prefix = node.name.trim_end_matches(|c: char| c.is_ascii_digit());
         let counter = counters.entry(prefix.to_owned()).or_default();
         let has_next_number =
@@ -60,6 +61,16 @@ fn grouped_entries(
         }
     }
     entries
+}
+
+/// Returns what a machine has to state about its engine, beside the `image_store` of the cluster.
+fn written_engine(scenario: &ParsedScenario, machine: &str) -> OwnEngine {
+    let mut engine = scenario.own_engine(machine);
+    let store = scenario.image_store_of(machine);
+    if store != scenario.engines.image_store {
+        engine.image_store = Some(store);
+    }
+    engine
 }
 
 /// Whether an entry says no more than a count such as `workers: 3` does.
@@ -142,7 +153,7 @@ fn generic_to_file(resources: &[GenericResource]) -> BTreeMap<String, GenericFil
 }
 
 /// Converts the machine with this index, without its name and without defaults.
-fn node_to_file(node: &NodeSetup, index: usize, engine_version: Option<&String>) -> NodeFile {
+fn node_to_file(node: &NodeSetup, index: usize, engine: OwnEngine) -> NodeFile {
     let has_custom_address = !node.address.is_empty() && node.address != default_address(index);
     let platform = format!("{}/{}", node.platform.os, node.platform.architecture);
     let memory = node.memory_bytes.unsigned_abs();
@@ -154,7 +165,8 @@ fn node_to_file(node: &NodeSetup, index: usize, engine_version: Option<&String>)
         address: has_custom_address.then(|| node.address.clone()),
         labels: node.labels.clone(),
         engine_labels: node.engine_labels.clone(),
-        engine_version: engine_version.cloned(),
+        engine_version: engine.version,
+        image_store: engine.image_store,
         cpus: (node.cpu_nano != CPU_NANO_DEFAULT).then_some(Cpus(node.cpu_nano)),
         memory: (memory != MEMORY_BYTES_DEFAULT).then_some(Bytes(memory)),
         generic: generic_to_file(&node.generic),

@@ -145,7 +145,7 @@ impl ParsedScenario {
             joined: true,
             ..without_unique_labels(self, model)
         };
-        let version = self.engine_version(&model.name);
+        let engine = self.own_engine(&model.name);
         let mut zone_sizes = self.zone_sizes(role);
         let last_name = self.name_to_continue(role, model, &zone_sizes);
 
@@ -156,7 +156,7 @@ impl ParsedScenario {
                 ..template.clone()
             };
             move_to_smallest_zone(&mut node, &mut zone_sizes);
-            self.add_node(node, version.clone());
+            self.add_node(node, engine.clone());
         }
         Ok(())
     }
@@ -227,7 +227,7 @@ impl ParsedScenario {
         };
 
         let (name, address) = self.free_identities(last_name).next().unwrap_or_default();
-        let version = self.engine_version(&model.name);
+        let engine = self.own_engine(&model.name);
         let node = NodeSetup {
             name: name.clone(),
             address,
@@ -236,7 +236,7 @@ impl ParsedScenario {
             joined,
             ..model
         };
-        self.add_node(node, version);
+        self.add_node(node, engine);
         Ok(name)
     }
 
@@ -297,6 +297,7 @@ impl ParsedScenario {
 
         self.nodes.retain(|it| stays(&it.name));
         self.engine_versions.retain(|name, _| stays(name));
+        self.engines.own_stores.retain(|name, _| stays(name));
         forget_machines(&mut self.existing, names);
         Ok(())
     }

@@ -30,20 +30,28 @@ pub(super) use sequence::EditSequence;
 pub(super) use service::{overrides_from_file, overrides_to_file};
 
 use self::service::ServiceEdit;
+use super::engines::EngineScope;
 use super::{Action, Operand, Setting, Verb};
 use crate::base::diagnostic::{Code, Diagnostic, Span, nearest, quoted_list};
 use crate::base::time::{DAY, SimTime, parse_duration};
+use crate::state::engine::{EngineRelease, ImageBackend, InvalidEngine};
 use crate::state::model::NodeRole;
 
 const SLOW_IMAGE: &str = "slow-image";
+/// The change `engine` under a name that no variable can have.
+pub(super) const CLUSTER_ENGINE: &str = "cluster.engine";
+/// The change that also replaces the versions that nodes state.
+pub(super) const ALL_ENGINES: &str = "all-engines";
 /// The name of the change whose value is a line of the shell, as `swarmlab run --if` takes it.
 pub(crate) const LINE_EDIT: &str = "if";
 
 /// The names of the changes that are neither about one service nor a fault of a step, as
 /// offered for an unknown name. `activate` and `if` are accepted too, but not offered.
-const NAMES: [&str; 13] = [
+const NAMES: [&str; 15] = [
     "managers",
     "workers",
+    "engine",
+    ALL_ENGINES,
     "add-worker",
     "remove-node",
     "node-label",
@@ -93,6 +101,9 @@ pub(crate) struct ScenarioEdit {
 enum EditKind {
     Variable(String),
     Count(NodeRole, MachineCount),
+    Engine(EngineRelease, EngineScope),
+    /// Gives every machine an image store. It is no key in the text, so that it can follow `engine`.
+    ImageStore(ImageBackend),
     /// Adds a worker like the node with this name.
     AddWorker(String),
     RemoveNode(String),
@@ -256,13 +267,29 @@ impl ScenarioEdit {
         }
 
         match Self::parse(&setting)? {
-            Some(edit) => Ok(edit),
+            Some(mut edit) => {
+                edit.mark_as_varied();
+                Ok(edit)
+            }
             None => Ok(Self {
                 setting,
                 kind: EditKind::Path,
                 moment: None,
             }),
         }
+    }
+
+    /// Makes this a change that tells variants apart. A comparison of engines would show nothing if
+    /// the nodes kept their own versions.
+    pub(super) const fn mark_as_varied(&mut self) {
+        if let EditKind::Engine(_, scope) = &mut self.kind {
+            *scope = EngineScope::All;
+        }
+    }
+
+    /// Whether the change chooses the version of Docker.
+    pub(crate) const fn chooses_engine(&self) -> bool {
+        matches!(self.kind, EditKind::Engine(..))
     }
 
     /// Whether the change sets a key by its path, for which the whole scenario is written and read.
@@ -275,7 +302,8 @@ impl ScenarioEdit {
         match (&self.kind, &earlier.kind) {
             (EditKind::Count(a, MachineCount::Total(_)), EditKind::Count(b, _)) => a == b,
             (EditKind::Variable(a), EditKind::Variable(b)) => a == b,
-            (EditKind::Path | EditKind::SlowImage { .. }, _) => {
+            (EditKind::Engine(..), EditKind::Engine(..)) => true,
+            (EditKind::Path | EditKind::ImageStore(_) | EditKind::SlowImage { .. }, _) => {
                 self.setting.name == earlier.setting.name
             }
             (EditKind::Spec(a), EditKind::Spec(b)) => {
@@ -313,6 +341,9 @@ impl EditKind {
         let kind = match name {
             "managers" | "cluster.managers" => Self::Count(NodeRole::Manager, parse_count(value)?),
             "workers" | "cluster.workers" => Self::Count(NodeRole::Worker, parse_count(value)?),
+            "engine" | CLUSTER_ENGINE => Self::Engine(parse_engine(value)?, EngineScope::Unstated),
+            ALL_ENGINES => Self::Engine(parse_engine(value)?, EngineScope::All),
+            "cluster.image_store" => Self::ImageStore(parse_image_store(value)?),
             "add-worker" => Self::AddWorker(value.to_owned()),
             "remove-node" => Self::RemoveNode(value.to_owned()),
             "node-label" => parse_node_label(value)?,
@@ -458,6 +489,22 @@ fn parse_count(value: &str) -> Result<MachineCount, EditError> {
         let example = "a total such as `5`, or `+1` or `-1`";
         EditError::invalid_value(value, "a number of nodes", example)
     })
+}
+
+fn parse_engine(value: &str) -> Result<EngineRelease, EditError> {
+    let choice = value.parse::<EngineRelease>();
+    choice.map_err(|error| EditError::new(error.message(), InvalidEngine::HELP))
+}
+
+fn parse_image_store(value: &str) -> Result<ImageBackend, EditError> {
+    match value {
+        "overlay2" => Ok(ImageBackend::Overlay2),
+        "containerd" => Ok(ImageBackend::Containerd),
+        _ => {
+            let example = "`overlay2` or `containerd`";
+            Err(EditError::invalid_value(value, "an image store", example))
+        }
+    }
 }
 
 /// Reads `NODE:KEY=VALUE`.

@@ -32,6 +32,8 @@ impl ParsedScenario {
                     .insert(name.clone(), edit.setting.value.clone());
             }
             EditKind::Count(role, count) => self.set_machine_count(*role, *count)?,
+            EditKind::Engine(choice, scope) => self.install_engine(*choice, *scope),
+            EditKind::ImageStore(store) => self.set_image_store(*store),
             EditKind::AddWorker(model) => self.add_worker(model, moment)?,
             EditKind::RemoveNode(name) => self.remove_machine(name)?,
             EditKind::NodeLabel { node, key, value } => self.label_machine(node, key, value)?,

@@ -30,6 +30,8 @@ impl ScenarioEdit {
                 format!("the number of {role}s changes by {values}")
             }
             EditKind::Count(role, _) => format!("the swarm has {values} {role}{plural}"),
+            EditKind::Engine(..) => format!("the swarm runs Docker {values}"),
+            EditKind::ImageStore(_) => format!("the image store is {values}"),
             EditKind::AddWorker(_) => format!("the swarm has another worker like {values}"),
             EditKind::RemoveNode(_) => format!("the swarm lacks {values}"),
             EditKind::NodeLabel { node, key, value } if is_single => {

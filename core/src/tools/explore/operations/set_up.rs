@@ -373,8 +373,8 @@ fn add_spare_machine(scenario: &mut ParsedScenario) -> Option<String> {
         .rfind(|it| it.availability == Availability::Active)?;
     let spare = twin(scenario, model, "new-node");
     let name = spare.name.clone();
-    let version = scenario.engine_version(&model.name);
-    scenario.add_node(spare, version);
+    let engine = scenario.own_engine(&model.name);
+    scenario.add_node(spare, engine);
     Some(name)
 }
 

@@ -341,9 +341,8 @@ fn node_kinds(scenario: &ParsedScenario, mentions: &ScenarioMentions) -> Vec<(St
 }
 
 fn are_interchangeable(scenario: &ParsedScenario, one: &NodeSetup, other: &NodeSetup) -> bool {
-    let versions = &scenario.engine_versions;
     is_like(one, other)
-        && versions.get(&one.name) == versions.get(&other.name)
+        && scenario.engine_version_of(&one.name) == scenario.engine_version_of(&other.name)
         && !placements(scenario).any(|claim| claim.distinguishes(one, other))
 }
 

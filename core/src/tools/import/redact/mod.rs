@@ -64,9 +64,18 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
             version_number(version).to_owned(),
         )
     });
+    let engine_versions = versions.collect_tree();
+
+    let mut engines = scenario.engines.clone();
+    let stores = scenario.engines.own_stores.iter();
+    engines.own_stores = stores
+        .map(|(node, store)| (redactor.word("node", node), *store))
+        .collect_tree();
+
     ParsedScenario {
         scenario: redacted,
-        engine_versions: versions.collect_tree(),
+        engine_versions,
+        engines,
         ..ParsedScenario::default()
     }
 }

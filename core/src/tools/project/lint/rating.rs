@@ -9,12 +9,14 @@ use crate::base::collections::FlatSet;
 use crate::docker::compose::StackText;
 use crate::node::proxy::{has_unread_providers, needs_manager};
 use crate::run::report::document::FileLocation;
+use crate::run::report::engine_bugs::refused_by_newest;
 use crate::run::report::finding::{
     FindingDetail, FindingKind, RatedFinding, ServiceProblem, SwarmFinding, SwarmObserver,
 };
 use crate::run::report::problems::loops_of;
 use crate::run::report::routes::route_assumptions;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
+use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::state::constraint::{Constraint, Operator};
 use crate::state::context::GapKind;
@@ -135,7 +137,12 @@ impl DeployedStack {
 
         // Give each finding its line, and note those that the files ask for as intended.
         rating.review.relate_to_files(&mut observed);
-        let mut assumptions = self.assumptions(&observed, &deployed.simulation, routes.unproxied);
+        let mut assumptions = self.assumptions(
+            &observed,
+            &deployed.cluster,
+            &deployed.simulation,
+            routes.unproxied,
+        );
         assumptions.extend(assumed_passwords(&rating.review, swarm));
 
         let mut findings: Vec<RatedFinding> = observed
@@ -156,6 +163,7 @@ impl DeployedStack {
     fn assumptions(
         &self,
         observed: &Verdict,
+        cluster: &ParsedScenario,
         simulation: &Simulation,
         unproxied_routes: Vec<String>,
     ) -> Vec<Assumption> {
@@ -177,6 +185,8 @@ impl DeployedStack {
         }
         assumed.push((AssumptionKind::Proxy, unproxied_routes));
         assumed.push((AssumptionKind::Route, doubtful_routes.collect()));
+        let refused = refused_by_newest(cluster, &swarm.kernel);
+        assumed.push((AssumptionKind::OlderEngine, refused));
 
         let mut of_stack = Verdict::empty();
         for (kind, subjects) in assumed {
