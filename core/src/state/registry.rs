@@ -6,7 +6,9 @@
 use std::net::Ipv4Addr;
 
 use crate::state::context::{Context, Settings};
-use crate::state::engine::{ALL_OTHER_IMAGES, Image, ImageMemory, WellKnownImage, split_name};
+use crate::state::engine::{
+    ALL_OTHER_IMAGES, Image, ImageMemory, WellKnownImage, registry_host, split_name,
+};
 use crate::state::message::{Message, tip};
 use crate::state::model::{ContainerSpec, Service, TaskSpec, familiar_name};
 
@@ -24,6 +26,37 @@ pub(crate) fn local_name(reference: &str) -> String {
     };
     let (repository, _) = split_name(&name);
     [repository, "@", digest].concat()
+}
+
+/// The registry of an image and the path of its repository there.
+pub(crate) struct RepositoryLocation {
+    pub(crate) registry: String,
+    pub(crate) path: String,
+}
+
+/// Returns where the repository of a reference is.
+pub(crate) fn locate(reference: &str) -> RepositoryLocation {
+    let name = familiar(reference);
+    let (repository, _) = split_name(&name);
+    let registry = registry_host(repository);
+    let path = match repository.split_once('/') {
+        Some((host, path)) if host == registry => path.to_owned(),
+        Some(_) => repository.to_owned(),
+        None => format!("library/{repository}"),
+    };
+    RepositoryLocation {
+        registry: registry.to_owned(),
+        path,
+    }
+}
+
+/// A reference with its registry and its tag or digest.
+pub(crate) fn full_name(reference: &str) -> String {
+    let RepositoryLocation { registry, path } = locate(reference);
+    let name = local_name(reference);
+    let (repository, _) = split_name(&name);
+    let tag_or_digest = &name[repository.len()..];
+    format!("{registry}/{path}{tag_or_digest}")
 }
 
 /// The key under which a declared image is stored: the repository if it lists its tags, else the

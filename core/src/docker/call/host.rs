@@ -101,7 +101,7 @@ fn run_command(swarm: &mut Swarm, engine: &EngineHandle, command: &DockerCommand
         match command {
             DockerCommand::Info(format) => {
                 let swarm = engine.swarm(context);
-                return engine::info_outside(&engine.description, swarm, format).into();
+                return engine::info_outside(context, &engine.description, swarm, format).into();
             }
             DockerCommand::Version(format) => {
                 return engine::version_of(Some(&engine.description), format).into();

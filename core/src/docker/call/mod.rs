@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::base::ids::NodeId;
 use crate::docker::cli::swarm::SwarmCommand;
-use crate::docker::cli::{self, CommandOutput, DockerCommand};
+use crate::docker::cli::{self, ClientRelease, CommandOutput, DockerCommand};
 use crate::docker::daemon::needs::{self, Needs};
 use crate::docker::daemon::{Execution, ask_network, engine, run, volume};
 use crate::docker::http::{Request, RequestTarget, Response, TimedResponse};
@@ -46,9 +46,14 @@ pub enum ParsedCall {
 impl ParsedCall {
     /// Parses the arguments of a program.
     pub fn of(program: shell::Call) -> Self {
+        Self::for_client(ClientRelease::default(), program)
+    }
+
+    /// Parses the arguments of a program on a machine that has this docker client.
+    pub(crate) fn for_client(client: ClientRelease, program: shell::Call) -> Self {
         let refused = |outcome| Self::Refused(Arc::new(outcome));
         if program.program == Some(Outside::Docker) {
-            return match cli::parse(&program.words) {
+            return match cli::parse_for(client, &program.words) {
                 Ok(command) => Self::Docker(Arc::new(command), Arc::new(program)),
                 Err(outcome) => refused(outcome),
             };

@@ -39,7 +39,7 @@ impl Events {
     pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         Ok(Self {
             filters: matches.filters(),
-            format: EventFormat::read(&matches.text_or_empty("format"))?,
+            format: EventFormat::read_for(matches.client, &matches.text_or_empty("format"))?,
             since: matches.text_or_empty("since"),
             until: matches.text_or_empty("until"),
         })

@@ -159,6 +159,8 @@ pub struct Matches {
     given: Vec<(&'static str, FlagValue)>,
     /// The positional arguments.
     pub args: Vec<String>,
+    /// The client that has read them.
+    pub(super) client: super::ClientRelease,
 }
 
 /// An error in the flags of a line.

@@ -121,6 +121,16 @@ impl ImageCommand {
             value: image.clone(),
         }));
 
+        // The client 29 leaves out untagged images, unless they are asked for.
+        let asks_for_untagged =
+            matches.flag("all") || filters.iter().any(|it| it.key == "dangling");
+        if matches.client.is_29() && !asks_for_untagged {
+            filters.push(ListFilter {
+                key: "dangling".to_owned(),
+                value: "false".to_owned(),
+            });
+        }
+
         let options = ImageListOptions {
             format: Format::of_list(matches)?,
             quiet: matches.flag("quiet"),

@@ -3,7 +3,7 @@
 //!
 //! Upstream: docker/cli 28.2.2 (`cli/command`, `opts`, `templates`) and the libraries that shape
 //! its behaviour (cobra, pflag, text/tabwriter, go-units). Texts, tables and exit codes match
-//! docker exactly; only the hints after them are our own.
+//! docker exactly; only the hints after them are our own. `release` has the client of Docker 29.
 //!
 //! This module has no store and no clock. A [`DockerCommand`] is a valid request; an invalid line
 //! is a [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
@@ -24,6 +24,7 @@ pub mod network;
 pub mod node;
 mod outcome;
 pub mod print;
+mod release;
 pub mod service;
 pub mod stack;
 pub mod swarm;
@@ -35,6 +36,7 @@ pub(crate) use attended::AttendedCommand;
 pub(crate) use engine_choice::EngineChoice;
 pub(crate) use outcome::FROM_DAEMON;
 pub use outcome::{CommandOutput, Failure};
+pub(crate) use release::{ClientRelease, ENGINE_29};
 
 use flags::Matches;
 use outcome::nearest;
@@ -142,13 +144,21 @@ fn parse_line(line: &str) -> Result<DockerCommand, CommandOutput> {
 
 /// Parses the words of a command. A leading `docker` may be left out.
 pub fn parse(words: &[String]) -> Result<DockerCommand, CommandOutput> {
+    parse_for(ClientRelease::default(), words)
+}
+
+/// Parses the words of a command as a release of the client does.
+pub(crate) fn parse_for(
+    client: ClientRelease,
+    words: &[String],
+) -> Result<DockerCommand, CommandOutput> {
     let words = match words {
         [] => return Err(CommandOutput::default()),
         [docker, arguments @ ..] if shell::name_of(docker) == ROOT.name => arguments,
         words => words,
     };
     // An error of the client does not depend on the cluster.
-    invocation(words)
+    invocation_for(client, words)
         .and_then(parse_invocation)
         .map_err(CommandOutput::as_mistake)
 }
@@ -201,6 +211,10 @@ fn parse_invocation(invocation: Invocation) -> Result<DockerCommand, CommandOutp
 /// Finds the command, reads its flags and checks the number of its arguments, as cobra does. `Err`
 /// is the output of a line that runs no command: an error, or a help text.
 pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> {
+    invocation_for(ClientRelease::default(), words)
+}
+
+fn invocation_for(client: ClientRelease, words: &[String]) -> Result<Invocation, CommandOutput> {
     let mut spec: &'static CommandSpec = &ROOT;
     let mut path = vec![ROOT.name];
     let mut words = words;
@@ -221,7 +235,8 @@ pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> 
             "docker: '{name}' has no part in a swarm and is not simulated"
         )));
     }
-    let matches = read_flags(spec, &path, words)?;
+    let mut matches = read_flags(spec, &path, words)?;
+    matches.client = client;
 
     if help_wanted || matches.flag("help") {
         return Err(CommandOutput::printed(spec.help(&name)));
@@ -312,7 +327,9 @@ fn missing_subcommand_output(spec: &CommandSpec, path: &str, matches: &Matches) 
     let Some(word) = matches.args.first() else {
         if spec.name == ROOT.name && matches.flag("version") {
             return CommandOutput::printed(format!(
-                "Docker version {CLIENT_VERSION}, build {CLIENT_COMMIT}\n"
+                "Docker version {}, build {}\n",
+                matches.client.version(),
+                matches.client.build().git_commit
             ));
         }
         return CommandOutput {

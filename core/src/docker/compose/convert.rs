@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::error::{ComposeError, ConvertError, undefined};
+use super::error::{ComposeError, ConvertError, Rewording, undefined};
 use super::normal::pairs;
 use super::privileges::{capabilities, credential_spec};
 use super::types::{Objects, ServiceConfig, StackConfig, is_external};
@@ -186,10 +186,15 @@ pub(crate) fn convert_service(
 ) -> Result<ConvertedService, ComposeError> {
     let at_service = |why: ConvertError| {
         let message = format!("service {}: {}", service.name, why.message);
+        let rewording = why.rewording.map(|mut later| {
+            later.message = format!("service {}: {}", service.name, later.message);
+            later
+        });
         let span = why.span.unwrap_or(service.span);
         let error = ComposeError::at(span, message).in_file(&service.file);
         ComposeError {
             is_unsupported: why.is_unsupported,
+            rewording,
             ..error.with_help(why.help)
         }
     };
@@ -432,12 +437,14 @@ fn file_reference(reference: &ComposeNode, key: &str, source: String) -> FileRef
     }
 }
 
-fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {
+fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, ConvertError> {
     let count = replicas.unwrap_or(1);
     match mode {
-        "global" | "global-job" if replicas.is_some() => {
-            Err("replicas can only be used with replicated or replicated-job mode".to_owned())
-        }
+        "global" | "global-job" if replicas.is_some() => Err(
+            "replicas can only be used with replicated or replicated-job mode"
+                .to_owned()
+                .into(),
+        ),
         "global" => Ok(ServiceMode::Global),
         "global-job" => Ok(ServiceMode::GlobalJob),
         "replicated-job" => Ok(ServiceMode::ReplicatedJob {
@@ -445,7 +452,13 @@ fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {
             total_completions: count,
         }),
         "replicated" | "" => Ok(ServiceMode::Replicated { replicas: count }),
-        _ => Err(format!("Unknown mode: {mode}")),
+        _ => {
+            let message = format!("Unknown mode: {mode}");
+            Err(ConvertError {
+                rewording: Some(Rewording::in_lower_case(&message)),
+                ..message.into()
+            })
+        }
     }
 }
 
@@ -553,7 +566,7 @@ fn amounts(amounts: &ComposeNode) -> Result<ResourceAmounts, String> {
 }
 
 /// `deploy.restart_policy`, or else `restart`.
-fn restart(body: &ComposeNode) -> Result<Option<RestartPolicy>, String> {
+fn restart(body: &ComposeNode) -> Result<Option<RestartPolicy>, ConvertError> {
     match body.at("deploy").get("restart_policy") {
         Some(policy) => Ok(Some(restart_policy(policy))),
         None => parse_restart(&body.text_of("restart")),
@@ -576,18 +589,20 @@ fn restart_policy(policy: &ComposeNode) -> RestartPolicy {
 }
 
 /// Parses the value of `restart`, which is `POLICY[:MAX_ATTEMPTS]`.
-fn parse_restart(restart: &str) -> Result<Option<RestartPolicy>, String> {
+fn parse_restart(restart: &str) -> Result<Option<RestartPolicy>, ConvertError> {
     let (word, count) = match restart.split_once(':') {
         Some(("", _)) => {
             return Err(
-                "invalid restart policy format: no policy provided before colon".to_owned(),
+                "invalid restart policy format: no policy provided before colon"
+                    .to_owned()
+                    .into(),
             );
         }
         Some((word, "")) => (word, 0),
         Some((word, count)) => {
-            let count = count.parse().map_err(
-                |_| "invalid restart policy format: maximum retry count must be an integer",
-            )?;
+            let count = count.parse().map_err(|_| {
+                "invalid restart policy format: maximum retry count must be an integer".to_owned()
+            })?;
             (word, count)
         }
         None => (restart, 0),
@@ -597,13 +612,28 @@ fn parse_restart(restart: &str) -> Result<Option<RestartPolicy>, String> {
         "" | "no" => return Ok(None),
         "always" | "unless-stopped" => RestartCondition::Any,
         "on-failure" => RestartCondition::OnFailure,
-        _ => return Err(format!("unknown restart policy: {restart}")),
+        _ => return Err(unknown_restart_policy(restart, word)),
     };
     Ok(Some(RestartPolicy {
         condition,
         max_attempts: count,
         ..RestartPolicy::default()
     }))
+}
+
+/// The error for a value of `restart` whose `policy` does not exist.
+fn unknown_restart_policy(restart: &str, policy: &str) -> ConvertError {
+    let later = Rewording {
+        since_minor: 5,
+        message: format!(
+            "invalid restart policy: unknown policy '{policy}' (must be one of 'no', 'always', \
+             'on-failure', or 'unless-stopped')"
+        ),
+    };
+    ConvertError {
+        rewording: Some(Box::new(later)),
+        ..format!("unknown restart policy: {restart}").into()
+    }
 }
 
 fn health(body: &ComposeNode) -> Result<Option<HealthConfig>, String> {

@@ -2,6 +2,7 @@
 
 use super::advice;
 use crate::base::diagnostic::Span;
+use crate::docker::cli::ClientRelease;
 
 /// An error in a stack file, or a missing object that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,9 +19,46 @@ pub(crate) struct ComposeError {
     pub(crate) notices: String,
     /// Whether only the simulator refuses the file.
     pub(crate) is_unsupported: bool,
+    pub(super) rewording: Option<Box<Rewording>>,
+}
+
+/// The message that later clients have for an error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Rewording {
+    /// The minor version of the first client 29 that has it.
+    pub(super) since_minor: u32,
+    pub(super) message: String,
+}
+
+impl Rewording {
+    /// From Docker 29, a message begins in lower case.
+    pub(super) fn in_lower_case(message: &str) -> Box<Self> {
+        let mut message = message.to_owned();
+        if let Some(first_letter) = message.get_mut(..1) {
+            first_letter.make_ascii_lowercase();
+        }
+        Box::new(Self {
+            since_minor: 0,
+            message,
+        })
+    }
 }
 
 impl ComposeError {
+    /// Returns the message of a release of the client.
+    pub(crate) fn message_of(&self, client: ClientRelease) -> &str {
+        match &self.rewording {
+            Some(later) if client.is_from_29(later.since_minor) => &later.message,
+            _ => &self.message,
+        }
+    }
+
+    /// Marks the message as one that begins in lower case from Docker 29.
+    pub(super) fn lower_case_from_29(mut self) -> Self {
+        self.rewording = Some(Rewording::in_lower_case(&self.message));
+        self
+    }
+
     /// The error for a file that takes in more text than the simulation holds.
     pub(super) fn too_large(what: &str) -> Self {
         let mebibytes = crate::base::budget::TEXT_BYTES_MAX >> 20;
@@ -38,6 +76,7 @@ impl ComposeError {
             span: None,
             help: None,
             notices: String::new(),
+            rewording: None,
             is_unsupported: false,
         }
     }
@@ -100,6 +139,7 @@ pub(super) struct ConvertError {
     /// How to fix it.
     pub(super) help: Option<String>,
     pub(super) is_unsupported: bool,
+    pub(super) rewording: Option<Box<Rewording>>,
 }
 
 impl ConvertError {
@@ -128,6 +168,7 @@ impl From<String> for ConvertError {
             span: None,
             help: None,
             is_unsupported: false,
+            rewording: None,
         }
     }
 }
@@ -148,5 +189,6 @@ pub(super) fn undefined<'k>(
         span,
         help: Some(help),
         is_unsupported: false,
+        rewording: None,
     }
 }

@@ -67,9 +67,9 @@ pub(crate) fn load_files(
     purpose: Purpose,
 ) -> Result<StackConfig, ComposeError> {
     let Some(first) = names.first() else {
-        return Err(ComposeError::new(
-            "Specify a Compose file (with --compose-file)",
-        ));
+        return Err(
+            ComposeError::new("Specify a Compose file (with --compose-file)").lower_case_from_29(),
+        );
     };
     let mut files = parse_files(client, names)?;
     let first_path = client.path(first);
@@ -597,13 +597,13 @@ fn check_forbidden_keys(root: &ComposeNode, purpose: Purpose) -> Result<(), Comp
         return Ok(());
     };
 
-    let message = if purpose == Purpose::Deploy {
-        let lines = explained(&reasons);
-        format!("Compose file contains unsupported options:\n\n{lines}\n")
-    } else {
-        "Configuration contains forbidden properties".to_owned()
-    };
-    Err(ComposeError::at(first_span, message))
+    if purpose != Purpose::Deploy {
+        let message = "Configuration contains forbidden properties";
+        return Err(ComposeError::at(first_span, message));
+    }
+    let lines = explained(&reasons);
+    let message = format!("Compose file contains unsupported options:\n\n{lines}\n");
+    Err(ComposeError::at(first_span, message).lower_case_from_29())
 }
 
 fn ignored_keys(service: &ComposeNode) -> Vec<&'static str> {

@@ -57,10 +57,8 @@ pub(in crate::docker) fn usage(swarm: &Swarm, at: NodeId) -> api::DiskUsage {
 /// The images of a machine, each with the number of its containers. Images share no layers.
 fn image_usage(swarm: &Swarm, at: NodeId, host: &str) -> Vec<api::ImageSummary> {
     let mut images = image::listed(&swarm.kernel, host, &[]).unwrap_or_default();
+    image::count_containers(swarm, at, &mut images);
     for summary in &mut images {
-        let user_count = image::find(&swarm.kernel, host, &summary.id)
-            .map_or(0, |it| image::users(swarm, at, &it).len());
-        summary.containers = i64::try_from(user_count).unwrap_or(i64::MAX);
         summary.shared_size = 0;
     }
     images

@@ -6,6 +6,7 @@
 //! kernel and its directories.
 
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::inspect::{manager_address, tls};
 use crate::base::collections::CollectTree as _;
@@ -14,10 +15,11 @@ use crate::base::time::SimTime;
 use crate::docker::cli::print::{
     self, EngineInfo, LocalState, ServerVersion, SwarmInfo, SwarmManagerInfo,
 };
-use crate::docker::cli::{CLIENT_COMMIT, CLIENT_VERSION, CommandOutput, EngineFormat};
+use crate::docker::cli::{CLIENT_VERSION, ClientRelease, CommandOutput, ENGINE_29, EngineFormat};
 use crate::manager::control::ControlError;
 use crate::state::api;
 use crate::state::context::Context;
+use crate::state::engine::ImageBackend;
 use crate::state::engine::bugs::EngineVersion;
 use crate::state::model::{Node, NodeDescription, NodeRole};
 use crate::swarm::Swarm;
@@ -28,7 +30,11 @@ pub(super) const NANO_PER_CPU: i64 = 1_000_000_000;
 /// `docker info`
 pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> CommandOutput {
     if *format == EngineFormat::Text {
-        return print::info_with_plugins(&engine_info(swarm, at), Some(swarm.kernel.machine(at)));
+        return info_text(
+            &swarm.kernel,
+            &engine_info(swarm, at),
+            swarm.kernel.machine(at),
+        );
     }
     formatted(&api_info(swarm, at), format, "system.dockerInfo")
 }
@@ -54,7 +60,31 @@ pub(in crate::docker) fn leaderless_info(
         swarm.error = error.to_string();
         swarm.manager = Some(SwarmManagerInfo::default());
     }
-    print::info_with_plugins(&engine, Some(swarm.kernel.machine(at)))
+    info_text(&swarm.kernel, &engine, swarm.kernel.machine(at))
+}
+
+fn info_text(context: &Context, engine: &EngineInfo, machine: &NodeDescription) -> CommandOutput {
+    let store = context.hosts.image_store(&machine.hostname);
+    print::info_with_plugins(engine, Some(machine), store)
+}
+
+/// Adds what depends on the installation of a machine: its image store and its firewall backend.
+fn with_installation(
+    mut info: api::Info,
+    context: &Context,
+    machine: &NodeDescription,
+) -> api::Info {
+    let store = context.hosts.image_store(&machine.hostname);
+    if store != ImageBackend::default() {
+        let fields = &mut info.constant;
+        fields.insert("Driver".to_owned(), store.driver().into());
+        fields.insert("DriverStatus".to_owned(), json!(store.driver_status()));
+    }
+    if ClientRelease::of(machine).is_29() {
+        let backend = json!({"Driver": "iptables"});
+        info.constant.insert("FirewallBackend".to_owned(), backend);
+    }
+    info
 }
 
 /// The response to `GET /info` at a manager that gets no answer from a leader.
@@ -91,7 +121,7 @@ fn remote_managers(swarm: &Swarm, at: NodeId) -> Vec<&Node> {
 pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
     let context = &swarm.kernel;
     let engine = engine_info(swarm, at);
-    let basic_info = basic_api_info(&engine);
+    let basic_info = with_installation(basic_api_info(&engine), context, context.machine(at));
 
     let node = context.store.node(at);
     let description = node.and_then(|node| node.description.as_deref());
@@ -162,6 +192,7 @@ pub(in crate::docker) fn api_info_outside(
 
 /// `docker info` on an engine that is not a node of the swarm.
 pub(in crate::docker) fn info_outside(
+    context: &Context,
     description: &NodeDescription,
     swarm: Option<SwarmInfo>,
     format: &EngineFormat,
@@ -171,9 +202,10 @@ pub(in crate::docker) fn info_outside(
         ..machine_info(description)
     };
     if *format == EngineFormat::Text {
-        return print::info_with_plugins(&engine, Some(description));
+        return info_text(context, &engine, description);
     }
-    formatted(&basic_api_info(&engine), format, "system.dockerInfo")
+    let info = with_installation(basic_api_info(&engine), context, description);
+    formatted(&info, format, "system.dockerInfo")
 }
 
 /// `docker version`
@@ -223,6 +255,11 @@ fn server_version(description: Option<&NodeDescription>) -> ServerVersion {
         .map(EngineVersion::oldest_api)
     {
         server.api_version_min = format!("{major}.{minor}");
+    }
+    if description.is_some_and(|it| ClientRelease::of(it).is_29()) {
+        ENGINE_29.go_version.clone_into(&mut server.go_version);
+        ENGINE_29.git_commit.clone_into(&mut server.git_commit);
+        ENGINE_29.built.clone_into(&mut server.built);
     }
     server
 }
@@ -278,28 +315,58 @@ pub(in crate::docker) fn version_of(
     description: Option<&NodeDescription>,
     format: &EngineFormat,
 ) -> CommandOutput {
-    let server = server_version(description);
-    let notice = api_notice(description.and_then(EngineVersion::of));
+    let client = description.map(ClientRelease::of).unwrap_or_default();
+    let mut server = server_version(description);
+    server.api_version = client.api_version();
+    // The client 29 shows the API of its engine. Any other shows the simulated one, with a hint.
+    let notice = if client.is_29() {
+        None
+    } else {
+        api_notice(description.and_then(EngineVersion::of))
+    };
     if *format == EngineFormat::Text {
-        return CommandOutput::printed(print::version(&server)).with_hint(notice);
+        return CommandOutput::printed(print::versions(client, &server)).with_hint(notice);
     }
 
-    let client = ServerVersion::default();
+    let build = client.build();
+    let platform = ServerVersion::default();
     let versions = api::VersionInfo {
         client: api::ClientVersion {
-            version: CLIENT_VERSION.to_owned(),
-            api_version: client.api_version.clone(),
-            default_api_version: client.api_version,
-            git_commit: CLIENT_COMMIT.to_owned(),
-            go_version: client.go_version,
-            os: client.os,
-            arch: client.arch,
-            build_time: client.built,
+            version: client.version(),
+            api_version: client.api_version(),
+            default_api_version: client.api_version(),
+            git_commit: build.git_commit.to_owned(),
+            go_version: build.go_version.to_owned(),
+            os: platform.os,
+            arch: platform.arch,
+            build_time: build.built.to_owned(),
             context: "default",
         },
         server: to_api_version(server),
     };
-    formatted(&versions, format, "system.versionInfo").with_hint(notice)
+    formatted_versions(&versions, format).with_hint(notice)
+}
+
+/// Prints versions as JSON or through a template. The key `ApiVersion` of the JSON is the field
+/// `APIVersion` in templates.
+fn formatted_versions(versions: &api::VersionInfo, format: &EngineFormat) -> CommandOutput {
+    let json = print::json(versions);
+    let EngineFormat::Template(template) = format else {
+        return CommandOutput::printed(json + "\n");
+    };
+
+    let mut fields: Value = serde_json::from_str(&json).unwrap_or_default();
+    for side in ["Client", "Server"] {
+        if let Some(Value::Object(side_fields)) = fields.get_mut(side)
+            && let Some(version) = side_fields.remove("ApiVersion")
+        {
+            side_fields.insert("APIVersion".to_owned(), version);
+        }
+    }
+    match template.render_written(&fields, &json, "system.versionInfo") {
+        Ok(text) => CommandOutput::printed(format!("{text}\n")),
+        Err(why) => why.into(),
+    }
 }
 
 /// Prints an object as JSON or through a template, to which it has the Go type `type_name`.

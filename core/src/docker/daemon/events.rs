@@ -13,9 +13,10 @@ use super::wait::Wait;
 use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
+use crate::docker::cli::ClientRelease;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::events::Events;
-use crate::docker::cli::print::{CONTAINER, EngineEvent, event_line};
+use crate::docker::cli::print::{CONTAINER, EngineEvent, event_line_for};
 use crate::docker::cli::values::parse_moment;
 use crate::docker::wait_step::WaitStep;
 use crate::manager::control::Refusal;
@@ -33,6 +34,7 @@ const PAST_EVENTS_MAX: usize = 256;
 pub(super) struct EventWatch {
     node: NodeId,
     command: Events,
+    client: ClientRelease,
     /// Events before this time have been printed.
     printed_before: SimTime,
     until: Option<SimTime>,
@@ -60,7 +62,8 @@ pub(super) fn events(
     }
 
     let past = past_events(swarm, at, since, until);
-    let printed = CommandOutput::printed(render(&past, command));
+    let client = ClientRelease::of(swarm.kernel.machine(at));
+    let printed = CommandOutput::printed(render(client, &past, command));
     if until.is_some_and(|until| until < now) {
         return Ok(printed.into());
     }
@@ -68,6 +71,7 @@ pub(super) fn events(
     let watch = EventWatch {
         node: at,
         command: command.clone(),
+        client,
         printed_before: now,
         until,
         pending_output: String::new(),
@@ -116,7 +120,8 @@ pub(in crate::docker) fn api_events(
         moment => parse_moment(moment, now).map_err(Refusal::invalid),
     };
     let events = events_between(swarm, at, moment(&command.since)?, moment(&command.until)?);
-    Ok(render(&events, command))
+    // The Engine API is that of the default client on every version.
+    Ok(render(ClientRelease::default(), &events, command))
 }
 
 impl EventWatch {
@@ -130,7 +135,7 @@ impl EventWatch {
         let end = self.until.map_or(now, |until| now.min(until));
         let events = events_between(swarm, self.node, self.printed_before, end);
         self.pending_output
-            .push_str(&render(&events, &self.command));
+            .push_str(&render(self.client, &events, &self.command));
         self.printed_before = end;
 
         match self.until {
@@ -146,11 +151,11 @@ impl EventWatch {
 }
 
 /// Prints the events that pass the filters of a command.
-fn render(events: &[EngineEvent], command: &Events) -> String {
+fn render(client: ClientRelease, events: &[EngineEvent], command: &Events) -> String {
     events
         .iter()
         .filter(|event| command.include(event))
-        .map(|event| event_line(event, &command.format))
+        .map(|event| event_line_for(client, event, &command.format))
         .collect()
 }
 

@@ -12,13 +12,13 @@ use super::find;
 use super::node::manager_status;
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::node::NodeInspect;
 use crate::docker::cli::print::{
     self, InspectFormat, ManagerPretty, ManagerStatus, NodePretty, ServicePretty,
     UpdateStatusPretty,
 };
 use crate::docker::cli::service::ServiceInspect;
+use crate::docker::cli::{ClientRelease, CommandOutput};
 use crate::node::agent::container_id;
 use crate::state::api::{self, TlsInfo};
 use crate::state::ca;
@@ -30,7 +30,9 @@ pub const MANAGER_PORT: u16 = crate::state::network::MANAGER_PORT;
 
 /// `docker service inspect`
 pub(super) fn services(context: &Context, command: &ServiceInspect) -> CommandOutput {
-    let missing = |name: &str| CommandOutput::refused(format!("Error: no such service: {name}"));
+    let client = ClientRelease::of(&context.hosts.current);
+    let words = client.words("Error: no such service", "no such service");
+    let missing = |name: &str| CommandOutput::refused(format!("{words}: {name}"));
     let (services, refusal) = look_up(&command.services, |name| {
         find::service(context, name).map_err(|refusal| {
             if refusal.is_not_found() {
@@ -119,12 +121,15 @@ fn pretty(context: &Context, service: &Service) -> ServicePretty {
 }
 
 /// The names of a service's networks. A network that does not exist is shown as the spec has it.
+/// The client 29 finds no name, and prints the ID (`resolveNetworks` in `service/formatter.go`).
 fn network_names(context: &Context, service: &Service) -> Vec<String> {
+    let prints_ids = ClientRelease::of(&context.hosts.current).is_29();
     let attachments = &service.spec.task.networks;
     attachments
         .iter()
         .map(|attachment| &attachment.target)
         .map(|target| match find::network(context, target) {
+            Ok(network) if prints_ids => context.ids.text(network.id),
             Ok(network) => network.name().to_owned(),
             Err(_) => target.clone(),
         })

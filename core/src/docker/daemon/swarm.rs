@@ -5,6 +5,7 @@
 //! `leave` are in `simulation::membership`, because they concern machines.
 
 use crate::base::ids::NodeId;
+use crate::docker::cli::ClientRelease;
 use crate::docker::cli::swarm::{
     SwarmCa, SwarmCommand, SwarmJoinToken, SwarmUnlockKey, SwarmUpdate,
 };
@@ -24,7 +25,11 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &SwarmCommand) -> 
         SwarmCommand::JoinToken(token) => join_token(context, at, *token),
         SwarmCommand::UnlockKey(key) => unlock_key(context, *key),
         SwarmCommand::Update(update) => self::update(context, update),
-        SwarmCommand::Unlock => CommandOutput::refused("Error: swarm is not locked"),
+        SwarmCommand::Unlock => {
+            let client = ClientRelease::of(context.machine(at));
+            let prefix = client.words("Error", "error");
+            CommandOutput::refused(format!("{prefix}: swarm is not locked"))
+        }
         SwarmCommand::Init(_) | SwarmCommand::Join(_) | SwarmCommand::Leave(_) => {
             CommandOutput::not_simulated("this line is not simulated here: it needs a machine")
         }

@@ -10,6 +10,7 @@ use crate::manager::control::GrpcCode;
 use crate::node::agent::{PullError, resolve};
 use crate::state::api;
 use crate::state::context::Context;
+use crate::state::engine::ImageBackend;
 use crate::state::engine::split_name;
 use crate::state::model::GO_PLATFORMS;
 use crate::state::registry::{declared_image, familiar};
@@ -161,7 +162,8 @@ fn distribution(
             GrpcCode::Unauthenticated,
             "unauthorized: authentication required",
         ),
-        PullError::Away => image::pull_refusal(error, name),
+        // An engine asks the registry for a digest in the same way with either store.
+        PullError::Away => image::pull_refusal(error, name, ImageBackend::Overlay2),
         _ => Refusal::not_found(format!("manifest unknown: {name}")),
     })?;
 

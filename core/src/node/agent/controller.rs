@@ -294,6 +294,7 @@ impl Controller {
             self.pull_failure = pull_failure;
             let container = &self.spec.container;
             return Err(pull::missing_image_error(
+                context,
                 container,
                 &self.machine,
                 pull_failure,

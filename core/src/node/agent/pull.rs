@@ -17,13 +17,13 @@ use crate::base::time::SimTime;
 use crate::state::context::Context;
 use crate::state::engine::bugs::{EngineBug, EngineVersion};
 use crate::state::engine::{
-    Content, HUB, ImageStore, LocalImage, RegistrySelector, WellKnownImage, registry_host,
-    split_name,
+    Content, HUB, ImageBackend, ImageStore, LocalImage, RegistrySelector, WellKnownImage,
+    registry_host, split_name,
 };
 use crate::state::model::{ContainerSpec, NodeDescription, TaskSpec};
 use crate::state::registry::{
-    declared_image, familiar, is_away, is_listed, is_loopback, is_missing, local_name, misspelling,
-    uses_well_known,
+    declared_image, familiar, full_name, is_away, is_listed, is_loopback, is_missing, local_name,
+    locate, misspelling, uses_well_known,
 };
 
 /// The first engine that gives a task the error of its pull (moby 898a7d799e).
@@ -46,23 +46,56 @@ pub(crate) enum PullError {
 
 impl PullError {
     /// Returns the engine's error for the pull of an image, by its [`local_name`].
-    pub(crate) fn text(self, name: &str) -> String {
-        let (repository, _) = split_name(name);
+    pub(crate) fn text(self, name: &str, store: ImageBackend) -> String {
+        match store {
+            ImageBackend::Overlay2 => self.classic_text(name),
+            ImageBackend::Containerd => self.containerd_text(name),
+        }
+    }
+
+    fn classic_text(self, name: &str) -> String {
         match self {
-            Self::Denied => format!(
-                "pull access denied for {repository}, repository does not exist or may require \
-                 'docker login': {DENIED}"
-            ),
+            Self::Denied => format!("{}: {DENIED}", access_denied(name)),
             Self::UnknownManifest => {
                 format!("manifest for {name} not found: manifest unknown: manifest unknown")
             }
             Self::Away => connection_error(registry_host(name)),
         }
     }
+
+    /// Upstream: moby `daemon/containerd/image_pull.go`, containerd `client/pull.go`.
+    fn containerd_text(self, name: &str) -> String {
+        let reference = full_name(name);
+        let why = match self {
+            Self::Denied => return access_denied(name),
+            Self::UnknownManifest => format!("{reference}: not found"),
+            Self::Away => {
+                let location = locate(name);
+                let (_, tag_or_digest) = split_name(name);
+                let path = format!("{}/manifests/{tag_or_digest}", location.path);
+                let refusal = refused_request("Head", &location.registry, &path);
+                format!("failed to do request: {refusal}")
+            }
+        };
+        format!("failed to resolve reference \"{reference}\": {why}")
+    }
+}
+
+fn access_denied(name: &str) -> String {
+    let (repository, _) = split_name(name);
+    format!(
+        "pull access denied for {repository}, repository does not exist or may require \
+         'docker login'"
+    )
 }
 
 /// Returns the engine's error for a registry that refuses connections.
 pub(crate) fn connection_error(host: &str) -> String {
+    refused_request("Get", host, "")
+}
+
+/// Returns Go's error for a request to a registry that refuses connections. `path` follows `/v2/`.
+fn refused_request(method: &str, host: &str, path: &str) -> String {
     let (name, port) = host.rsplit_once(':').unwrap_or((host, "443"));
     let (url, address) = if host == HUB {
         (format!("https://registry-1.{HUB}"), OUTSIDE_ADDRESS)
@@ -74,7 +107,7 @@ pub(crate) fn connection_error(host: &str) -> String {
     } else {
         (format!("https://{host}"), OUTSIDE_ADDRESS)
     };
-    format!("Get \"{url}/v2/\": dial tcp {address}:{port}: connect: connection refused")
+    format!("{method} \"{url}/v2/{path}\": dial tcp {address}:{port}: connect: connection refused")
 }
 
 /// Asks the registry for an image. A digest that was not pushed during the run counts as an older
@@ -322,6 +355,7 @@ fn keep_only_certain_images(context: &mut Context, host: &str, container: &Conta
 
 /// Returns the error of a task whose image the machine does not have.
 pub(super) fn missing_image_error(
+    context: &Context,
     container: &ContainerSpec,
     machine: &NodeDescription,
     failure: Option<PullFailure>,
@@ -330,7 +364,8 @@ pub(super) fn missing_image_error(
     if let Some(failure) = failure
         && EngineVersion::of(machine) >= Some(REPORTS_PULL_ERRORS)
     {
-        return failure.error.text(&local_name(&reference));
+        let store = context.hosts.image_store(&machine.hostname);
+        return failure.error.text(&local_name(&reference), store);
     }
 
     let digest = reference.find('@').map_or("", |at| &reference[at..]);

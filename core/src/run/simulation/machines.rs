@@ -12,8 +12,10 @@ use super::setup;
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
+use crate::docker::cli::ClientRelease;
 use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::state::engine::Hosts;
+use crate::state::engine::bugs::EngineVersion;
 use crate::state::model::{Labels, Node, NodeDescription};
 
 /// All machines.
@@ -116,6 +118,12 @@ impl Machines {
     /// What the machine reports about itself.
     pub(super) fn description(&self, machine: Machine) -> NodeDescription {
         setup::description(self.setup(machine), &self.engine_versions)
+    }
+
+    /// The docker client that the machine has.
+    pub(super) fn docker_client(&self, machine: Machine) -> ClientRelease {
+        let version = self.engine_versions.get(&self.setup(machine).name);
+        ClientRelease::beside(version.and_then(|it| EngineVersion::parse(it)))
     }
 
     /// The node object of one of the machines.

@@ -4,6 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::setup;
 use crate::docker::call::ParsedCall;
+use crate::docker::cli::ClientRelease;
 use crate::run::scenario::{Action, ParsedScenario, PlayedAction, Step};
 use crate::shell::{self, Line};
 use crate::state::model::Node;
@@ -35,8 +36,8 @@ pub(super) struct StagedStep {
     pub(super) step: Step,
     pub(super) action: PlayedAction,
     pub(super) line: Option<Line>,
-    /// The first program that any run of this step called.
-    first_call: OnceLock<ParsedCall>,
+    /// The first program that any run of this step called, with the docker client of its machine.
+    first_call: OnceLock<(ClientRelease, ParsedCall)>,
 }
 
 impl From<Step> for StagedStep {
@@ -56,18 +57,19 @@ impl From<Step> for StagedStep {
 }
 
 impl StagedStep {
-    /// As [`ParsedCall::of`]. Forks and other seeds reuse the parsed command if it expands to the
+    /// As [`ParsedCall::for_client`]. Forks and other seeds reuse the parsed command if it expands to the
     /// same words.
-    pub(super) fn call(&self, program: shell::Call) -> ParsedCall {
-        if let Some(ParsedCall::Docker(command, first)) = self.first_call.get()
+    pub(super) fn call(&self, client: ClientRelease, program: shell::Call) -> ParsedCall {
+        if let Some((first_client, ParsedCall::Docker(command, first))) = self.first_call.get()
+            && *first_client == client
             && first.program == program.program
             && first.words == program.words
         {
             return ParsedCall::Docker(Arc::clone(command), Arc::new(program));
         }
 
-        let call = ParsedCall::of(program);
-        self.first_call.get_or_init(|| call.clone());
+        let call = ParsedCall::for_client(client, program);
+        self.first_call.get_or_init(|| (client, call.clone()));
         call
     }
 }

@@ -33,6 +33,14 @@ impl ImageBackend {
             Self::Containerd => "overlayfs",
         }
     }
+
+    /// The rows below that driver, by which Docker's manual tells the stores apart.
+    pub(crate) const fn driver_status(self) -> &'static [[&'static str; 2]] {
+        match self {
+            Self::Overlay2 => &[],
+            Self::Containerd => &[["driver-type", "io.containerd.snapshotter.v1"]],
+        }
+    }
 }
 
 /// A fresh install of a version of Docker, as `--engine` chooses it. `28` stands for 28.2.2, and

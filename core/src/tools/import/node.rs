@@ -6,6 +6,7 @@ use crate::base::collections::{CollectTree as _, StableSort as _};
 use crate::run::scenario::NodeSetup;
 use crate::run::scenario::OwnEngine;
 use crate::run::simulation::{BUILT_IN, STORAGE};
+use crate::state::engine::ImageBackend;
 use crate::state::model::{
     Availability, GenericResource, Labels, NodeRole, NodeState, Platform, Plugin,
 };
@@ -315,10 +316,11 @@ pub(super) struct InspectedDispatcher {
 }
 
 impl InspectedInfo {
-    /// Whether the engine has the image store of containerd, by the test of Docker's manual.
+    /// Whether the engine has the image store of containerd.
     pub(super) fn has_containerd_store(&self) -> bool {
+        let marks = ImageBackend::Containerd.driver_status();
         let mut rows = self.driver_status.iter().flatten();
-        rows.any(|row| row[..] == ["driver-type", "io.containerd.snapshotter.v1"])
+        rows.any(|row| marks.iter().any(|mark| row[..] == mark[..]))
     }
 
     /// The node that `docker info` ran on, for inputs without its `docker node inspect`.

@@ -60,6 +60,7 @@ function idleOffers(yaml: string, zoneLabel = "zone"): string[] {
 
 test("in Free play, only what is so already makes no difference", { timeout: 120_000 }, () => {
   expect(idleOffers(read("scenarios/playground.yaml"))).toEqual([
+    "the nodes run Docker 29: start",
     "web-alb is updated stop-first: now",
     "web-alb is updated stop-first: start",
   ]);
@@ -76,6 +77,10 @@ cluster:
 steps:
   - run: docker service create -d --name web --replicas 4 -p 80:80 registry.example/team/web.app:1.2
 `;
-    expect(idleOffers(yaml, "rack")).toEqual(["web is updated stop-first: now", "web is updated stop-first: start"]);
+    expect(idleOffers(yaml, "rack")).toEqual([
+      "the nodes run Docker 29: start",
+      "web is updated stop-first: now",
+      "web is updated stop-first: start",
+    ]);
   },
 );

@@ -58,6 +58,7 @@ impl Row for ContainerRow {
         ("Names", "NAMES"),
         ("Networks", "NETWORKS"),
         ("Labels", "LABELS"),
+        ("HealthStatus", "HEALTH STATUS"),
     ];
     const COLUMNS: &'static [&'static str] = &[
         "ID",
@@ -113,6 +114,44 @@ pub fn container_ls(
     quiet: bool,
 ) -> Result<String, CommandOutput> {
     list(rows, format, quiet)
+}
+
+/// A container in a list of the client 29.5, which also has its health.
+struct RowWithHealth<'r> {
+    row: &'r ContainerRow,
+    /// Empty if the container has no health check.
+    health: &'r str,
+}
+
+impl Row for RowWithHealth<'_> {
+    const TYPE_NAME: &'static str = ContainerRow::TYPE_NAME;
+    const TEMPLATE_ERROR: &'static str = ContainerRow::TEMPLATE_ERROR;
+    const HEADINGS: &'static [(&'static str, &'static str)] = ContainerRow::HEADINGS;
+    const COLUMNS: &'static [&'static str] = ContainerRow::COLUMNS;
+
+    fn fields(&self) -> RowFields {
+        let mut fields = self.row.fields();
+        fields.push(("HealthStatus", self.health.into()));
+        fields
+    }
+
+    fn template_labels(&self) -> Option<&Labels> {
+        self.row.template_labels()
+    }
+}
+
+/// Prints containers, whose templates may also use `.HealthStatus`. `healths` has one for each row.
+pub(crate) fn container_ls_with_health(
+    rows: &[ContainerRow],
+    healths: &[&str],
+    format: &Format,
+    quiet: bool,
+) -> Result<String, CommandOutput> {
+    let pairs = rows.iter().zip(healths);
+    let rows: Vec<_> = pairs
+        .map(|(row, health)| RowWithHealth { row, health })
+        .collect();
+    list(&rows, format, quiet)
 }
 
 /// A text as Go quotes it (`strconv.Quote`).

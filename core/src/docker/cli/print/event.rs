@@ -10,7 +10,7 @@ use super::BAD_TEMPLATE;
 use crate::base::classified::Classified;
 use crate::base::go_template::Template;
 use crate::base::time::{EPOCH_UNIX_SECONDS, SECOND, SimTime};
-use crate::docker::cli::CommandOutput;
+use crate::docker::cli::{ClientRelease, CommandOutput};
 use crate::state::api::{Actor, EventMessage};
 use crate::state::model::Labels;
 
@@ -57,6 +57,11 @@ pub enum EventFormat {
 impl EventFormat {
     /// Parses `--format`. The client tests a template before it requests events.
     pub fn read(text: &str) -> Result<Self, CommandOutput> {
+        Self::read_for(ClientRelease::default(), text)
+    }
+
+    /// Parses `--format` as a release of the client does.
+    pub(crate) fn read_for(client: ClientRelease, text: &str) -> Result<Self, CommandOutput> {
         let text = match text {
             "" => return Ok(Self::Text),
             "json" => return Ok(Self::Json),
@@ -71,7 +76,7 @@ impl EventFormat {
             attributes: Labels::new(),
         };
         let tested = Template::parse_format(text).and_then(|template| {
-            fill(&template, &empty_event)?;
+            fill(client, &template, &empty_event)?;
             Ok(template)
         });
 
@@ -85,10 +90,19 @@ impl EventFormat {
 
 /// The line of an event.
 pub fn event_line(event: &EngineEvent, format: &EventFormat) -> String {
+    event_line_for(ClientRelease::default(), event, format)
+}
+
+/// The line that a release of the client prints for an event.
+pub(crate) fn event_line_for(
+    client: ClientRelease,
+    event: &EngineEvent,
+    format: &EventFormat,
+) -> String {
     let mut text = match format {
-        EventFormat::Json => super::json(&message(event)),
+        EventFormat::Json => super::json(&message(client, event)),
         // `read` has tried the template.
-        EventFormat::Template(template) => fill(template, event).unwrap_or_default(),
+        EventFormat::Template(template) => fill(client, template, event).unwrap_or_default(),
         EventFormat::Text => {
             let at = event.at.to_rfc3339_nano();
             let mut text = format!("{at} {} {} {}", event.kind, event.action, event.id);
@@ -107,23 +121,35 @@ pub fn event_line(event: &EngineEvent, format: &EventFormat) -> String {
     text
 }
 
-fn fill(template: &Template, event: &EngineEvent) -> Result<String, Classified> {
-    let message = message(event);
-    let fields = json!({
-        "Status": message.status, "ID": message.id, "From": message.from, "Type": message.kind,
-        "Action": message.action, "Scope": message.scope, "Time": message.time,
-        "TimeNano": message.time_nano,
+fn fill(
+    client: ClientRelease,
+    template: &Template,
+    event: &EngineEvent,
+) -> Result<String, Classified> {
+    let message = message(client, event);
+    let mut fields = json!({
+        "Type": message.kind, "Action": message.action, "Scope": message.scope,
+        "Time": message.time, "TimeNano": message.time_nano,
         "Actor": {"ID": message.actor.id, "Attributes": message.actor.attributes},
     });
+    if !client.is_29() {
+        fields["Status"] = message.status.as_str().into();
+        fields["ID"] = message.id.as_str().into();
+        fields["From"] = message.from.as_str().into();
+    }
     template.render_written(&fields, &super::json(&message), "*events.Message")
 }
 
 /// An event as the Engine API sends it.
-fn message(event: &EngineEvent) -> EventMessage {
+fn message(client: ClientRelease, event: &EngineEvent) -> EventMessage {
     let unix_s = EPOCH_UNIX_SECONDS + event.at.0 / SECOND;
-    let image = event.attributes.get("image").map_or("", String::as_str);
-    // The fields `status` and `id` exist only for containers, for compatibility.
-    let (status, id) = if event.kind == CONTAINER {
+    // The fields `status`, `id` and `from` are kept for old clients, and are gone from API 1.52.
+    let has_old_fields = !client.is_29();
+    let image = match event.attributes.get("image") {
+        Some(image) if has_old_fields => image.as_str(),
+        _ => "",
+    };
+    let (status, id) = if has_old_fields && event.kind == CONTAINER {
         (event.action.as_str(), event.id.as_str())
     } else {
         ("", "")

@@ -1,14 +1,20 @@
-//! `docker images` (docker/cli `cli/command/formatter/image.go`).
+//! `docker images` (docker/cli `cli/command/formatter/image.go`, and from Docker 29
+//! `cli/command/image/tree.go`).
+
+use std::fmt::Write as _;
 
 use super::fields::significant;
 use super::format::{Format, Row, RowFields, list};
 use super::short_id;
+use crate::base::collections::StableSort as _;
 use crate::base::go_template::Template;
 use crate::base::time::{SimTime, human_age};
 use crate::docker::cli::CommandOutput;
 use crate::state::api::ImageSummary;
+use crate::state::engine::ImageBackend;
 
 const NONE: &str = "<none>";
+const SIZE_DIGITS: usize = 3;
 const WITH_DIGESTS: &str =
     "{{.Repository}}\t{{.Tag}}\t{{.Digest}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}";
 
@@ -23,6 +29,13 @@ pub struct ImageListOptions {
     pub no_trunc: bool,
     /// With digests.
     pub digests: bool,
+}
+
+impl ImageListOptions {
+    /// Whether no flag asks for a format.
+    pub(crate) fn are_default(&self) -> bool {
+        self.format == Format::Table && !(self.quiet || self.no_trunc || self.digests)
+    }
 }
 
 struct ImageRow(RowFields);
@@ -76,6 +89,49 @@ pub fn image_ls(
     list(&rows, &options.format, options.quiet)
 }
 
+/// Prints the default table of the client 29, as it does into a file: a row for each name in the
+/// order of the alphabet, and then the untagged images.
+pub(crate) fn image_overview(images: &[ImageSummary], store: ImageBackend) -> String {
+    const UNTAGGED: &str = "<untagged>";
+    const HEADINGS: [&str; 5] = ["IMAGE", "ID", "DISK USAGE", "CONTENT SIZE", "EXTRA"];
+
+    let mut rows: Vec<(&str, &ImageSummary)> = Vec::new();
+    for image in images {
+        rows.extend(image.repo_tags.iter().map(|name| (name.as_str(), image)));
+    }
+    rows.order_by(|a, b| a.0.cmp(b.0));
+    let untagged = images.iter().filter(|image| image.repo_tags.is_empty());
+    rows.extend(untagged.map(|image| (UNTAGGED, image)));
+
+    let name_lengths = rows.iter().map(|(name, _)| name.len());
+    let width = name_lengths.fold(HEADINGS[0].len(), usize::max);
+    let mut text = String::new();
+    let mut write_row = |[name, id, usage, content, extra]: [&str; 5]| {
+        let padding = " ".repeat(width - name.len());
+        let _ = writeln!(
+            text,
+            "{name}{padding}   {id:12}   {usage:>10}   {content:>12}   {extra:5}"
+        );
+    };
+
+    write_row(HEADINGS);
+    for (name, image) in rows {
+        // The classic store keeps no packed content.
+        let content_bytes = match store {
+            ImageBackend::Overlay2 => 0,
+            ImageBackend::Containerd => image.size,
+        };
+        write_row([
+            name,
+            short_id(image.id.trim_start_matches("sha256:")),
+            &decimal_size(image.size, SIZE_DIGITS),
+            &decimal_size(content_bytes, SIZE_DIGITS),
+            if image.containers > 0 { "U" } else { "" },
+        ]);
+    }
+    text
+}
+
 /// Returns the repositories in which an image has a digest, each with that digest.
 fn digests(image: &ImageSummary) -> impl Iterator<Item = (&str, &str)> {
     image
@@ -89,7 +145,8 @@ fn repositories_and_tags(image: &ImageSummary) -> Vec<(&str, &str)> {
     let mut names: Vec<_> = image
         .repo_tags
         .iter()
-        .filter_map(|reference| reference.rsplit_once(':'))
+        // The store of containerd also lists references with a digest.
+        .filter_map(|reference| reference.split('@').next()?.rsplit_once(':'))
         .collect();
     for (repository, _) in digests(image) {
         if names.iter().all(|(other, _)| *other != repository) {
@@ -112,7 +169,6 @@ fn image_row(
     now: SimTime,
 ) -> ImageRow {
     // Docker prints the same size with two precisions.
-    const SIZE_DIGITS: usize = 3;
     const VIRTUAL_SIZE_DIGITS: usize = 4;
 
     let id = if options.no_trunc {

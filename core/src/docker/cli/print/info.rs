@@ -1,14 +1,15 @@
 //! `docker info` (docker/cli `cli/command/system/info.go`).
 //!
-//! Left out: sections without a counterpart in a simulation (image storage, registries, runtimes,
-//! kernel security).
+//! Left out: sections without a counterpart in a simulation (registries, runtimes, kernel
+//! security).
 
 use std::fmt::Write;
 
 use super::binary_size;
 use crate::base::collections::StableSort as _;
 use crate::base::time::human_age;
-use crate::docker::cli::{CLIENT_VERSION, CommandOutput};
+use crate::docker::cli::{ClientRelease, CommandOutput};
+use crate::state::engine::ImageBackend;
 use crate::state::model::{Engine, Founding, NodeDescription};
 
 /// The data of `docker info`.
@@ -116,17 +117,19 @@ pub struct SwarmManagerInfo {
 
 /// Prints `docker info`; warnings go to standard error.
 pub fn info(engine: &EngineInfo) -> CommandOutput {
-    info_with_plugins(engine, None)
+    info_with_plugins(engine, None, ImageBackend::default())
 }
 
 /// Prints `docker info` with the plugins that the description of the node lists.
 pub(crate) fn info_with_plugins(
     engine: &EngineInfo,
     description: Option<&NodeDescription>,
+    store: ImageBackend,
 ) -> CommandOutput {
+    let client = description.map(ClientRelease::of).unwrap_or_default();
     let mut text = format!(
         "Client:\n\
-         \x20Version:    {CLIENT_VERSION}\n\
+         \x20Version:    {}\n\
          \x20Context:    default\n\
          \x20Debug Mode: false\n\
          \n\
@@ -136,14 +139,23 @@ pub(crate) fn info_with_plugins(
          \x20 Paused: 0\n\
          \x20 Stopped: {}\n\
          \x20Images: {}\n\
-         \x20Server Version: {}\n\
-         \x20Logging Driver: json-file\n",
+         \x20Server Version: {}\n",
+        client.version(),
         engine.containers_running + engine.containers_stopped,
         engine.containers_running,
         engine.containers_stopped,
         engine.images,
         engine.server_version
     );
+
+    // The storage is only of interest where it can be either store.
+    if client.is_29() || store == ImageBackend::Containerd {
+        let _ = writeln!(text, " Storage Driver: {}", store.driver());
+        for [name, value] in store.driver_status() {
+            let _ = writeln!(text, "  {name}: {value}");
+        }
+    }
+    text += " Logging Driver: json-file\n";
 
     if let Some(description) = description.and_then(|node| node.engine.as_ref()) {
         write_plugins(&mut text, description);
@@ -153,7 +165,11 @@ pub(crate) fn info_with_plugins(
         Some(swarm) => write_swarm(&mut text, swarm),
     }
     write_machine(&mut text, engine);
-    text += " Experimental: false\n\n";
+    text += " Experimental: false\n";
+    if client.is_29() {
+        text += " Firewall Backend: iptables\n";
+    }
+    text.push('\n');
 
     CommandOutput {
         stderr: warnings(engine),

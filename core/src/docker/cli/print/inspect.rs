@@ -1,9 +1,12 @@
 //! The output formats of `inspect` (docker/cli `cli/command/inspect/inspector.go`).
 
+use std::fmt;
 use std::iter::Peekable;
 use std::str::Chars;
 
-use serde::Serialize;
+use serde::de::{MapAccess, Visitor};
+use serde::{Deserializer as _, Serialize, Serializer};
+use serde_json::value::RawValue;
 
 use super::InspectFormat;
 use crate::base::go_template::check_size;
@@ -30,6 +33,56 @@ pub fn inspect_as<T: Serialize>(
 /// An object as JSON on one line.
 pub fn json<T: Serialize>(object: &T) -> String {
     serde_json::to_string(object).expect("the objects of the API are JSON")
+}
+
+/// The fields of a JSON object in their order, to which a newer API makes its changes.
+#[derive(Default)]
+pub(crate) struct OrderedObject(Vec<(String, Box<RawValue>)>);
+
+impl OrderedObject {
+    /// Returns the fields of an object of the API.
+    pub(crate) fn of(object: &impl Serialize) -> Self {
+        let text = json(object);
+        let mut reader = serde_json::Deserializer::from_str(&text);
+        reader.deserialize_map(Self::default()).unwrap_or_default()
+    }
+
+    /// Replaces the value of a field, or adds the field at the end.
+    pub(crate) fn set(&mut self, key: &str, value: &impl Serialize) {
+        let Ok(value) = RawValue::from_string(json(value)) else {
+            return;
+        };
+        match self.0.iter_mut().find(|(other, _)| other == key) {
+            Some((_, old_value)) => *old_value = value,
+            None => self.0.push((key.to_owned(), value)),
+        }
+    }
+
+    /// Keeps the fields whose keys pass a test.
+    pub(crate) fn retain(&mut self, is_kept: impl Fn(&str) -> bool) {
+        self.0.retain(|(key, _)| is_kept(key));
+    }
+}
+
+impl<'de> Visitor<'de> for OrderedObject {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut fields: A) -> Result<Self, A::Error> {
+        while let Some(field) = fields.next_entry()? {
+            self.0.push(field);
+        }
+        Ok(self)
+    }
+}
+
+impl Serialize for OrderedObject {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(key, value)| (key, value)))
+    }
 }
 
 /// An object is serialised once, on one line; the other formats are made from that.

@@ -29,14 +29,18 @@ mod usage;
 mod version;
 mod volume;
 
+pub(crate) use container::container_ls_with_health;
 pub use container::{ContainerRow, container_ls};
 pub use data_object::{DataPretty, DataRow, config_ls, data_pretty, secret_ls};
+pub(crate) use event::event_line_for;
 pub use event::{CONTAINER, EngineEvent, EventFormat, event_line};
 pub use fields::{binary_size, familiar_image, short_id};
 pub use format::{BAD_TEMPLATE, Format, InspectFormat, Row, list};
+pub(crate) use image::image_overview;
 pub use image::{ImageListOptions, decimal_size, image_ls};
 pub(crate) use info::info_with_plugins;
 pub use info::{EngineInfo, LocalState, SwarmInfo, SwarmManagerInfo, info};
+pub(crate) use inspect::OrderedObject;
 pub use inspect::{inspect, inspect_as, json};
 pub use logs::{LogSource, container_log_line, service_log_line};
 pub use network::{NetworkRow, network_ls};
@@ -53,6 +57,7 @@ pub use swarm::{join_command, leave_warning, swarm_initialized, unlock_command};
 pub use table::TextTable;
 pub use task::{TaskListOptions, TaskRow, task_ls};
 pub use usage::{DiskRow, StatsRow, disk_size};
+pub(crate) use version::versions;
 pub use version::{Component, ServerVersion, version};
 pub use volume::{AnyVolume, VolumeRow, volume_ls};
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use crate::docker::cli::{CLIENT_COMMIT, CLIENT_VERSION};
+use crate::docker::cli::{CLIENT_VERSION, ClientRelease};
 
 /// The server section of `docker version`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,18 +57,29 @@ impl Default for ServerVersion {
 
 /// Prints the versions of the client and of an engine.
 pub fn version(server: &ServerVersion) -> String {
+    versions(ClientRelease::default(), server)
+}
+
+/// Prints the versions of a release of the client and of an engine.
+pub(crate) fn versions(client: ClientRelease, server: &ServerVersion) -> String {
+    let build = client.build();
     let mut text = format!(
         "Client:\n\
-         \x20Version:           {CLIENT_VERSION}\n\
-         \x20API version:       1.50\n\
-         \x20Go version:        go1.24.3\n\
-         \x20Git commit:        {CLIENT_COMMIT}\n\
-         \x20Built:             Fri May 30 12:07:14 2025\n\
+         \x20Version:           {}\n\
+         \x20API version:       {}\n\
+         \x20Go version:        {}\n\
+         \x20Git commit:        {}\n\
+         \x20Built:             {}\n\
          \x20OS/Arch:           linux/amd64\n\
          \x20Context:           default\n\
          \n\
          Server:\n\
-         \x20Engine:\n"
+         \x20Engine:\n",
+        client.version(),
+        client.api_version(),
+        build.go_version,
+        build.git_commit,
+        build.built
     );
 
     let api = format!(

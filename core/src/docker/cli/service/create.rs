@@ -145,7 +145,8 @@ pub(super) fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
             total_completions: replicas.or(concurrent).unwrap_or(1),
         }),
         _ => Err(CommandOutput::refused(format!(
-            "Unknown mode: {word}, only replicated and global supported"
+            "{}: {word}, only replicated and global supported",
+            matches.client.words("Unknown mode", "unknown mode")
         ))),
     }
 }

@@ -10,7 +10,8 @@ use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, TaskId, engine_id};
 use crate::base::time::SimTime;
 use crate::docker::cli::container::{Inspect, ObjectType};
-use crate::docker::cli::{CommandOutput, print};
+use crate::docker::cli::print::{self, OrderedObject};
+use crate::docker::cli::{ClientRelease, CommandOutput};
 use crate::docker::daemon::inspect::{api_node, api_task, finish};
 use crate::docker::daemon::network::endpoint_id;
 use crate::docker::daemon::{find as store, image, join, network, volume};
@@ -32,6 +33,7 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> CommandOu
         .filter(|kind| command.kind.is_none_or(|wanted| wanted == *kind))
         .filter(|kind| is_manager || !needs_manager(*kind));
 
+    let client = ClientRelease::of(swarm.kernel.machine(at));
     let mut objects = Vec::new();
     let mut errors = Vec::new();
     for name in &command.objects {
@@ -39,13 +41,37 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> CommandOu
             .clone()
             .find_map(|kind| find_object(swarm, at, kind, name))
         {
-            Some(object) => objects.push(object),
-            None => errors.push(no_such_object(command.kind, name)),
+            Some(object) => objects.push(as_shown_by(client, swarm, at, &object)),
+            None => errors.push(no_such_object(client, command.kind, name)),
         }
     }
 
     let refusal = (!errors.is_empty()).then(|| join(errors));
     finish(print::inspect(&objects, &command.format), refusal)
+}
+
+/// Returns an object in the version of the API that a client speaks.
+fn as_shown_by(
+    client: ClientRelease,
+    swarm: &Swarm,
+    at: NodeId,
+    object: &AnyObject,
+) -> OrderedObject {
+    /// All that API 1.52 has left of a container's `NetworkSettings`.
+    const NETWORK_SETTINGS: [&str; 4] = ["SandboxID", "SandboxKey", "Ports", "Networks"];
+
+    match object {
+        AnyObject::Container(container) if client.is_29() => {
+            let mut settings = OrderedObject::of(&container.network_settings);
+            settings.retain(|key| NETWORK_SETTINGS.contains(&key));
+
+            let mut fields = OrderedObject::of(container);
+            fields.set("NetworkSettings", &settings);
+            fields
+        }
+        AnyObject::Network(shown) => network::status::as_shown_by(client, &swarm.kernel, at, shown),
+        _ => OrderedObject::of(object),
+    }
 }
 
 /// Whether only managers know objects of this type. A worker knows only what its engine has.
@@ -97,9 +123,10 @@ fn find_object(swarm: &Swarm, at: NodeId, kind: ObjectType, name: &str) -> Optio
 }
 
 /// The error for a missing object, which depends on `--type`.
-fn no_such_object(kind: Option<ObjectType>, name: &str) -> CommandOutput {
+fn no_such_object(client: ClientRelease, kind: Option<ObjectType>, name: &str) -> CommandOutput {
     let Some(kind) = kind else {
-        return CommandOutput::refused(format!("Error: No such object: {name}"));
+        let words = client.words("Error: No such object", "error: no such object");
+        return CommandOutput::refused(format!("{words}: {name}"));
     };
     CommandOutput::refused_by_daemon(match kind {
         ObjectType::Container => format!("No such container: {name}"),

@@ -4,10 +4,10 @@ use super::{find, id_of, inspect, labels_of, name_of, ports};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SimTime, human_age};
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerPs;
 use crate::docker::cli::print::{self, ContainerRow};
 use crate::docker::cli::values::ListFilter;
+use crate::docker::cli::{ClientRelease, CommandOutput};
 use crate::docker::daemon::filter;
 use crate::manager::control::Refusal;
 use crate::node::agent::{
@@ -45,7 +45,19 @@ pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> CommandOut
         .iter()
         .map(|view| row(swarm, at, view, command.no_trunc))
         .collect();
-    match print::container_ls(&rows, &command.format, command.quiet) {
+
+    let table = if ClientRelease::of(swarm.kernel.machine(at)).is_from_29(5) {
+        let now = swarm.kernel.now;
+        let health_status = |view: &ContainerOf<'_>| match view.container.health_at(now) {
+            Some(_) => health(view, now),
+            None => "",
+        };
+        let healths: Vec<&str> = shown.iter().map(health_status).collect();
+        print::container_ls_with_health(&rows, &healths, &command.format, command.quiet)
+    } else {
+        print::container_ls(&rows, &command.format, command.quiet)
+    };
+    match table {
         Ok(text) => CommandOutput::printed(text),
         Err(refusal) => refusal,
     }

@@ -18,16 +18,16 @@ use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::image::ImageCommand;
-use crate::docker::cli::print::InspectFormat;
+use crate::docker::cli::print::{ImageListOptions, InspectFormat};
 use crate::docker::cli::values::{ListFilter, parse_moment};
-use crate::docker::cli::{CommandOutput, print};
+use crate::docker::cli::{ClientRelease, CommandOutput, print};
 use crate::manager::control::{Refusal, is_image_reference};
 use crate::node::agent::{ContainerArgv, ContainerOf};
 use crate::shell::matches_pattern;
 use crate::state::api;
 use crate::state::context::Context;
-use crate::state::engine::{LocalImage, WellKnownImage, image_id, split_name};
-use crate::state::registry::{is_listed, local_name};
+use crate::state::engine::{ImageBackend, LocalImage, WellKnownImage, image_id, split_name};
+use crate::state::registry::{full_name, is_listed, local_name, locate};
 use crate::swarm::Swarm;
 
 /// The Engine API's value for a number that the engine has not computed.
@@ -56,10 +56,7 @@ pub(super) fn run(
     let host = &host(context, at);
 
     let outcome = match command {
-        ImageCommand::Ls { filters, options } => {
-            let images = listed(context, host, filters)?;
-            CommandOutput::printed(print::image_ls(&images, options, context.now)?)
-        }
+        ImageCommand::Ls { filters, options } => ls(swarm, at, filters, options)?,
         ImageCommand::Inspect { images, format } => inspect(context, at, images, format)?,
         ImageCommand::Pull { image, quiet } => return Ok(run_pull(context, host, image, *quiet)),
         ImageCommand::Push { image, quiet } => run_push(context, host, image, *quiet)?,
@@ -92,6 +89,39 @@ pub(super) fn run(
     Ok(outcome.into())
 }
 
+/// `docker images`
+fn ls(
+    swarm: &Swarm,
+    at: NodeId,
+    filters: &[ListFilter],
+    options: &ImageListOptions,
+) -> Result<CommandOutput, CommandOutput> {
+    let context = &swarm.kernel;
+    let machine = context.machine(at);
+    let mut images = listed(context, &machine.hostname, filters)?;
+
+    if !ClientRelease::of(machine).is_29() || !options.are_default() {
+        let table = print::image_ls(&images, options, context.now)?;
+        return Ok(CommandOutput::printed(table));
+    }
+
+    count_containers(swarm, at, &mut images);
+    let store = context.hosts.image_store(&machine.hostname);
+    Ok(CommandOutput::printed(print::image_overview(
+        &images, store,
+    )))
+}
+
+/// Gives each image of a machine the number of its containers.
+pub(super) fn count_containers(swarm: &Swarm, at: NodeId, images: &mut [api::ImageSummary]) {
+    let host = &swarm.kernel.machine(at).hostname;
+    for summary in images {
+        let image = find(&swarm.kernel, host, &summary.id);
+        let user_count = image.map_or(0, |image| users(swarm, at, &image).len());
+        summary.containers = i64::try_from(user_count).unwrap_or(i64::MAX);
+    }
+}
+
 /// `docker image inspect`
 fn inspect(
     context: &Context,
@@ -116,7 +146,8 @@ fn run_pull(context: &mut Context, host: &str, image: &str, quiet: bool) -> Exec
     let (progress, ready_at) = match pull(context, host, image) {
         Ok(pulled) => pulled,
         Err(refusal) => {
-            let shows_notice = refusal.is_not_found() && !quiet;
+            // The client prints its notice once it has read the name, before it calls the engine.
+            let shows_notice = parse_name(image).is_ok() && !quiet;
             let mut output = CommandOutput::from(refusal);
             if shows_notice {
                 output.stdout = registry::default_tag_notice(image);
@@ -130,7 +161,7 @@ fn run_pull(context: &mut Context, host: &str, image: &str, quiet: bool) -> Exec
     } else {
         registry::default_tag_notice(image) + &progress
     };
-    let printed = CommandOutput::printed(format!("{text}{}\n", registry::full_name(image)));
+    let printed = CommandOutput::printed(format!("{text}{}\n", full_name(image)));
     if ready_at <= context.now {
         return printed.into();
     }
@@ -148,7 +179,7 @@ fn run_push(
     let has_login = registry::has_login(context, host, image);
     let progress = push(context, host, image, has_login)?;
     Ok(CommandOutput::printed(if quiet {
-        registry::full_name(image) + "\n"
+        full_name(image) + "\n"
     } else {
         registry::default_tag_notice(image) + &registry::progress_text(&progress)
     }))
@@ -161,7 +192,7 @@ pub(in crate::docker) fn parse_name(reference: &str) -> Result<String, Refusal> 
     }
     Err(Refusal::by_client(
         if is_image_reference(&reference.to_ascii_lowercase()) {
-            let path = registry::locate(reference).path;
+            let path = locate(reference).path;
             format!("invalid reference format: repository name ({path}) must be lowercase")
         } else {
             "invalid reference format".to_owned()
@@ -207,10 +238,11 @@ pub(in crate::docker) fn listed(
 ) -> Result<Vec<api::ImageSummary>, Refusal> {
     let keys = ["dangling", "label", "before", "since", "until", "reference"];
     let mut images = filtered(context, host, filters, &keys)?;
+    let store = context.hosts.image_store(host);
 
     if let Some(wants_dangling) = dangling(filters)? {
         images.retain(|image| {
-            let is_dangling = image.tags().next().is_none();
+            let is_dangling = listed_tags(image, store).is_empty();
             is_dangling == wants_dangling
         });
     }
@@ -227,12 +259,30 @@ pub(in crate::docker) fn listed(
         created: image.content.created_at,
         id: image.id(),
         repo_digests: image.digests().cloned().collect(),
-        repo_tags: image.tags().cloned().collect(),
+        repo_tags: listed_tags(image, store),
         shared_size: NOT_COMPUTED,
         size: image.size_bytes,
         ..api::ImageSummary::default()
     };
     Ok(images.iter().map(summary).collect())
+}
+
+/// Returns the names that an engine lists as the tags of an image. The store of containerd keeps the
+/// whole reference of a pull by digest, such as `nginx:latest@sha256:...`, although no command finds
+/// the image by that tag.
+fn listed_tags(image: &LocalImage, store: ImageBackend) -> Vec<String> {
+    let tags: Vec<String> = image.tags().cloned().collect();
+    if store != ImageBackend::Containerd || !tags.is_empty() {
+        return tags;
+    }
+
+    let origin = &image.content.origin;
+    let (origin_repository, _) = split_name(origin);
+    let with_tag = |name: &String| match split_name(name) {
+        (repository, digest) if repository == origin_repository => format!("{origin}@{digest}"),
+        _ => name.clone(),
+    };
+    image.digests().map(with_tag).collect()
 }
 
 /// Whether a name of an image, or its repository, matches the pattern of a filter `reference`.

@@ -11,39 +11,9 @@ use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{self, DENIED, PullError, connection_error};
 use crate::state::api::Progress;
 use crate::state::context::Context;
-use crate::state::engine::{HUB, ImageStore, registry_host, split_name};
+use crate::state::engine::{HUB, ImageBackend, ImageStore, split_name};
 use crate::state::registry;
-use crate::state::registry::{familiar, local_name};
-
-/// The registry of an image and the path of its repository there.
-pub(super) struct RepositoryLocation {
-    registry: String,
-    pub(super) path: String,
-}
-
-pub(super) fn locate(reference: &str) -> RepositoryLocation {
-    let name = familiar(reference);
-    let (repository, _) = split_name(&name);
-    let registry = registry_host(repository);
-    let path = match repository.split_once('/') {
-        Some((host, path)) if host == registry => path.to_owned(),
-        Some(_) => repository.to_owned(),
-        None => format!("library/{repository}"),
-    };
-    RepositoryLocation {
-        registry: registry.to_owned(),
-        path,
-    }
-}
-
-/// A reference with its registry and its tag or digest.
-pub(super) fn full_name(reference: &str) -> String {
-    let RepositoryLocation { registry, path } = locate(reference);
-    let name = local_name(reference);
-    let (repository, _) = split_name(&name);
-    let tag_or_digest = &name[repository.len()..];
-    format!("{registry}/{path}{tag_or_digest}")
-}
+use crate::state::registry::{RepositoryLocation, locate};
 
 /// The client's notice about a reference without a tag.
 pub(super) fn default_tag_notice(reference: &str) -> String {
@@ -116,8 +86,9 @@ pub(crate) fn pull_with_progress(
 ) -> Result<(Vec<Progress>, SimTime), Refusal> {
     let name = parse_name(reference)?;
     let store_before = context.images.of(host, context.now);
+    let backend = context.hosts.image_store(host);
     let (content, ready_at) = agent::pull(context, host, reference, has_credentials)
-        .map_err(|error| pull_refusal(error, &name))?;
+        .map_err(|error| pull_refusal(error, &name, backend))?;
 
     let location = locate(reference);
     let progress = pull_messages(&store_before, &name, &location, &content.digest);
@@ -125,10 +96,15 @@ pub(crate) fn pull_with_progress(
 }
 
 /// Returns the engine's answer to a pull that has failed.
-pub(in crate::docker) fn pull_refusal(error: PullError, name: &str) -> Refusal {
+pub(in crate::docker) fn pull_refusal(
+    error: PullError,
+    name: &str,
+    store: ImageBackend,
+) -> Refusal {
+    let text = error.text(name, store);
     match error {
-        PullError::Away => Refusal::new(GrpcCode::Unknown, error.text(name)),
-        PullError::Denied | PullError::UnknownManifest => Refusal::not_found(error.text(name)),
+        PullError::Away => Refusal::new(GrpcCode::Unknown, text),
+        PullError::Denied | PullError::UnknownManifest => Refusal::not_found(text),
     }
 }
 

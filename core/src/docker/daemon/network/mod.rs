@@ -5,6 +5,7 @@
 //! swarm, a worker those that its tasks use; each engine has its `local` networks in addition.
 
 pub(super) mod local;
+pub(super) mod status;
 
 mod lingering;
 
@@ -16,12 +17,12 @@ use super::inspect::{finish, look_up};
 use super::{Needs, filter, find, join, refuse_without_manager};
 use crate::base::collections::BTreeMap;
 use crate::base::ids::{NetworkId, NodeId, engine_id};
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::{
     NetworkCreate, NetworkInspect, NetworkLs, NetworkRm, check_ranges,
 };
 use crate::docker::cli::print::{self, NetworkRow};
 use crate::docker::cli::values::ListFilter;
+use crate::docker::cli::{ClientRelease, CommandOutput};
 use crate::manager::control::{self, GrpcCode, Refusal};
 use crate::node::agent::container_id;
 use crate::state::api::{
@@ -252,8 +253,10 @@ pub(super) fn inspect(context: &Context, at: NodeId, command: &NetworkInspect) -
             "docker network inspect --verbose is not simulated yet",
         );
     }
+    let client = ClientRelease::of(context.machine(at));
     let (networks, refusal) = look_up(&command.networks, |name| {
-        inspected(context, at, name).map(Arc::new)
+        let network = inspected(context, at, name);
+        network.map(|it| Arc::new(status::as_shown_by(client, context, at, &it)))
     });
     finish(print::inspect(&networks, &command.format), refusal)
 }

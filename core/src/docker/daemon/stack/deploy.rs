@@ -60,7 +60,7 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
     let context = &swarm.kernel;
     let config = match compose::load_files(&context.client, &command.files, Purpose::Deploy) {
         Ok(config) => config,
-        Err(error) => return refused(&error).into(),
+        Err(error) => return refused(context, &error).into(),
     };
     let mut printed = CommandOutput {
         stderr: format!("{}{}", config.notices, config.warnings),
@@ -68,7 +68,7 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
     };
 
     if let Err(error) = compose::require_images(&config) {
-        return join([printed, refused(&error)]).into();
+        return join([printed, refused(context, &error)]).into();
     }
     let resolve = match ResolveImage::parse(&command.resolve_image) {
         Ok(resolve) => resolve,
@@ -192,10 +192,11 @@ impl StackDeployer<'_> {
         config: &StackConfig,
     ) -> Result<ConvertedService, CommandOutput> {
         let mut converted = compose::convert_service(self.stack, service, config)
-            .map_err(|error| refused(&error))?;
+            .map_err(|error| refused(&self.swarm.kernel, &error))?;
         look_up_references(&self.swarm.kernel, &mut converted.spec).map_err(|refusal| {
             let message = format!("service {}: {}", service.name, refusal.message);
-            refused(&ComposeError::at(service.span, message).in_file(&service.file))
+            let error = ComposeError::at(service.span, message).in_file(&service.file);
+            refused(&self.swarm.kernel, &error)
         })?;
 
         if sorts_ports_fully(&self.swarm.kernel)

@@ -14,6 +14,7 @@ use super::{Continuation, Execution, join, network, refuse_without_manager, serv
 use crate::base::classified::Classified;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::NodeId;
+use crate::docker::cli::ClientRelease;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::NetworkRm;
 use crate::docker::cli::print::{self, Format, StackRow, natural};
@@ -55,7 +56,7 @@ fn config(context: &Context, files: &[String], interpolates: bool) -> CommandOut
             stderr: loaded.notices,
             ..CommandOutput::default()
         },
-        Err(error) => refused(&error),
+        Err(error) => refused(context, &error),
     }
 }
 
@@ -77,9 +78,10 @@ fn ls(context: &Context, format: &Format) -> CommandOutput {
 
 /// The error for an invalid stack file: docker's text, followed by a hint with the position and the
 /// fix.
-fn refused(error: &ComposeError) -> CommandOutput {
+fn refused(context: &Context, error: &ComposeError) -> CommandOutput {
+    let client = ClientRelease::of(&context.hosts.current);
     let why = Classified {
-        error: error.message.clone(),
+        error: error.message_of(client).to_owned(),
         is_unsupported: error.is_unsupported,
     };
     let mut outcome = CommandOutput::from(why)

@@ -639,7 +639,7 @@ impl Stage {
             program.shell.client_host = Some(self.machines.setup(machine).name.as_str().into());
         }
 
-        match self.begin_call(process, program) {
+        match self.begin_call(process, machine, program) {
             // There is no engine in a container.
             ParsedCall::Docker(_, program) | ParsedCall::Program(program)
                 if let Some(ContainerSite { id, node }) = container =>
@@ -663,10 +663,11 @@ impl Stage {
     }
 
     /// Parses the call of a program, and notes it as the last one of its script.
-    fn begin_call(&mut self, process: u32, program: shell::Call) -> ParsedCall {
+    fn begin_call(&mut self, process: u32, machine: Machine, program: shell::Call) -> ParsedCall {
+        let client = self.machines.docker_client(machine);
         let call = match self.step.and_then(|index| self.steps.get(index)) {
-            Some(step) => step.call(program),
-            None => ParsedCall::of(program),
+            Some(step) => step.call(client, program),
+            None => ParsedCall::for_client(client, program),
         };
         if let Some(script) = self.scripts.get_mut(&process) {
             script.called = Some(call.clone());
