@@ -4,7 +4,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::import::{InspectOutput, import};
+use swarmlab_core::import::{InspectOutput, import_cluster};
 use swarmlab_core::report::document::{Document, FileLocation};
 use swarmlab_core::scenario::ParsedScenario;
 
@@ -65,12 +65,12 @@ pub(crate) fn imported(
         .iter()
         .map(|(_, text)| InspectOutput { text })
         .collect();
-    let imported = import(&inputs, redact);
+    let imported = import_cluster(&inputs, redact);
 
     for ((name, text), diagnostics) in sources.iter().zip(&imported.diagnostics) {
         input::eprint_diagnostics(diagnostics, text, name, color);
     }
-    imported.scenario.map(ParsedScenario::from)
+    imported.scenario
 }
 
 /// Points the cases of a document that have no place at the file of their cluster: at the line of

@@ -134,7 +134,8 @@ pub const OUTPUT: Rule = Rule {
 pub const ENGINE: Rule = Rule {
     title: "what an engine says of itself",
     reason: "`docker info` shows runtimes, storage and addresses of a real machine; the model prints \
-        fewer of them. What it prints about the swarm is compared, except for the address pool.",
+        fewer of them. What it prints about the swarm is compared, except for the address pool. \
+        Of `docker version`, the versions of the client, the engine and the API are compared.",
 };
 
 /// Engine 20.10 keeps the tasks of a removed job.
@@ -187,6 +188,30 @@ pub const NETWORK_GONE: Rule = Rule {
         The model does not have this race. The rule applies only to tasks that were told to stop.",
 };
 
+/// Images that were built for a recording.
+pub const STAND_IN_IMAGES: Rule = Rule {
+    title: "the sizes, IDs, ages, layers and programs of images",
+    reason: "The model has one size for an image, derives its ID from its name, and does not know the \
+        ages and programs of the recorded images. With containerd's image store, a real ID is the digest, and \
+        the unpacked size differs from that of the content. Names, columns and the mark of images in \
+        use are compared.",
+};
+
+/// The platforms that a registry lists for an image.
+pub const PLATFORMS: Rule = Rule {
+    title: "the platforms of an image in a service's placement",
+    reason: "The client copies the platforms of an image from its registry into the spec, and the \
+        model's registries list none. The rest of the spec is compared.",
+};
+
+/// The addresses of a stack that has just been deployed.
+pub const ADDRESS_ORDER: Rule = Rule {
+    title: "the order in which a new stack gets its addresses",
+    reason: "In the recording, the task of a stack's first service had its address before the second \
+        service existed, while the model's client creates all services at one instant. Which \
+        endpoints there are, and how many addresses are in use, is compared.",
+};
+
 /// All rules.
 pub const RULES: &[&Rule] = &[
     &LOG_DRIVERS,
@@ -203,6 +228,9 @@ pub const RULES: &[&Rule] = &[
     &NETWORK_GONE,
     &OUTPUT,
     &ENGINE,
+    &STAND_IN_IMAGES,
+    &PLATFORMS,
+    &ADDRESS_ORDER,
     &FILTERS_OF_ANOTHER_TASK,
     &NODE_PASSED_OVER,
     &GONE_WITH_ITS_NODE,

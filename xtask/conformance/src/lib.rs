@@ -7,6 +7,7 @@
 
 pub mod command;
 pub mod constraints;
+pub mod days;
 pub mod deployments;
 pub mod downtime;
 pub mod exact;
@@ -46,5 +47,6 @@ pub fn run(source: &Source, only: Option<&str>) -> anyhow::Result<Report> {
     recovery::run(source, &mut report)?;
     failover::run(source, &mut report)?;
     failures::run(source, &mut report)?;
+    days::run(source, &mut report)?;
     Ok(report)
 }

@@ -5,7 +5,7 @@ use swarmlab_conformance::command::{page, page_path};
 use swarmlab_conformance::placement::vector::{Spec, Step, Vector};
 use swarmlab_conformance::random::recording::{RandomRun, RandomStep};
 use swarmlab_conformance::{
-    Source, Verdict, deployments, failures, mesh, odds, placement, random, run,
+    Source, Verdict, days, deployments, failures, mesh, odds, placement, random, run,
 };
 use swarmlab_core::chance::TieRule;
 
@@ -30,11 +30,25 @@ fn the_counts_and_the_page_are_current() {
     assert_eq!(report.total("recovery"), [15, 0, 0, 0]);
     assert_eq!(report.total("failover"), [6, 0, 0, 0]);
     assert_eq!(report.total("failures"), [16, 0, 0, 0]);
+    assert_eq!(report.total("days"), [110, 22, 0, 0]);
     let kept = std::fs::read_to_string(page_path()).unwrap_or_default();
     assert!(
         kept == page(&report),
         "docs/internals/conformance.md is out of date: run `cargo xtask conformance --write`"
     );
+}
+
+#[test]
+fn a_day_with_another_image_store_is_noticed() {
+    let days: Vec<days::RecordedDay> = Source::own().lines("days").expect("readable data");
+    let mut day = days
+        .into_iter()
+        .find(|it| it.name == "registry")
+        .expect("a recorded day");
+
+    day.scenario = day.scenario.replace("containerd", "overlay2");
+    let verdicts = days::judge(&day).expect("a valid scenario");
+    assert!(verdicts.iter().any(|it| matches!(it, Verdict::Disagree(_))));
 }
 
 #[test]

@@ -519,7 +519,9 @@ fn a_simulated_swarm_is_asked_as_a_real_one() {
           nodes:
           - name: swarm-manager
             role: manager
+            engine_version: 28.2.2
           - name: swarm-worker1
+            engine_version: 28.2.2
           snapshot:
             taken_at: TIME
             nodes:

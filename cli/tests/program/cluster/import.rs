@@ -133,6 +133,7 @@ fn a_cluster_is_read_from_standard_input_and_redacted() {
                 role: manager
                 labels:
                   zone: value1
+                engine_version: 28.2.2
                 cpus: 2
                 memory: 4GiB
               networks:

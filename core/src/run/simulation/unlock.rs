@@ -16,14 +16,17 @@ const KEY_LENGTH: usize = 52;
 impl Stage {
     /// `docker swarm unlock`. The client checks the state of the engine first.
     pub(super) fn unlock_line(&mut self, machine: Machine, key: &str) -> CommandOutput {
+        let client = self.machines.docker_client(machine);
         if self.machines.membership(machine) == SwarmMembership::Outside {
-            return CommandOutput::refused("Error: This node is not part of a swarm");
+            let start = client.words("Error: This", "error: this");
+            return CommandOutput::refused(format!("{start} node is not part of a swarm"));
         }
 
         match self.unlock(machine, key) {
             Ok(()) => CommandOutput::default(),
             Err(refusal) if refusal.code == GrpcCode::AlreadyExists => {
-                CommandOutput::refused(format!("Error: {}", refusal.message))
+                let prefix = client.words("Error", "error");
+                CommandOutput::refused(format!("{prefix}: {}", refusal.message))
             }
             Err(refusal) => {
                 let hint = "the key is read from standard input: echo KEY | docker swarm unlock";

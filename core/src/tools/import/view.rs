@@ -2,9 +2,8 @@
 
 use serde::Serialize;
 
-use super::{ImportSummary, InspectOutput, import};
+use super::{ImportSummary, InspectOutput, import_cluster};
 use crate::base::diagnostic::{Diagnostic, Severity};
-use crate::run::scenario::ParsedScenario;
 
 /// The result of an import, with its diagnostics in words.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -31,7 +30,7 @@ impl ImportView {
     /// Imports texts, each with its name. See [`import`].
     pub fn of(sources: &[(String, String)], redact: bool) -> Self {
         let inputs = sources.iter().map(|(_, text)| InspectOutput { text });
-        let imported = import(&inputs.collect::<Vec<_>>(), redact);
+        let imported = import_cluster(&inputs.collect::<Vec<_>>(), redact);
 
         let mut view = Self::default();
         for ((name, _), diagnostics) in sources.iter().zip(&imported.diagnostics) {
@@ -44,7 +43,7 @@ impl ImportView {
             }
         }
 
-        let Some(scenario) = imported.scenario.map(ParsedScenario::from) else {
+        let Some(scenario) = imported.scenario else {
             return view;
         };
         let summary = ImportSummary::of(&scenario);

@@ -5,6 +5,7 @@ mod assertions;
 mod choices;
 mod contests;
 mod convergence;
+mod docker_29;
 mod engine_bugs;
 mod engine_model;
 mod failover;

@@ -135,7 +135,7 @@ impl Printed<'_> {
 }
 
 /// The part of `docker info` about the swarm, without its address pool.
-fn swarm_of_info(text: &str) -> Vec<&str> {
+pub(crate) fn swarm_of_info(text: &str) -> Vec<&str> {
     let mut lines = text.lines().skip_while(|line| !line.contains("Swarm:"));
     let heading = lines.next();
     let body = lines.take_while(|line| line.starts_with("  "));
@@ -298,7 +298,7 @@ fn without_hints(text: &str) -> String {
 }
 
 /// Removes the progress lines of an update.
-fn without_progress(text: &str) -> String {
+pub(crate) fn without_progress(text: &str) -> String {
     let lines = text.lines().filter(|line| !is_progress(line)).map(|line| {
         if line.starts_with("verify: Service ") && line.ends_with(" converged") {
             "verify: Service converged"
@@ -330,7 +330,7 @@ fn is_progress(line: &str) -> bool {
 }
 
 /// Removes each section `TLS Info:`, whose last line has the issuer's key.
-fn without_certificates(text: &str) -> String {
+pub(crate) fn without_certificates(text: &str) -> String {
     let mut kept = Vec::new();
     let mut is_in_section = false;
     for line in text.lines() {

@@ -327,6 +327,7 @@ fn project_of_stack(
     project.stacks.push(stack.clone());
     project.guessed_names.clone_from(&whole.guessed_names);
     project.facts.clone_from(&whole.facts);
+    project.engine = whole.engine;
     project.shared_files.clone_from(&whole.shared_files);
 
     // Copy the stack's files and those that they name, and which of them are only placeholders.
