@@ -21,6 +21,12 @@ const OLD_TRAEFIK: &str = "services:
     ports: ['80:80']
     volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']
     deploy: {placement: {constraints: [node.role==manager]}}
+  who:
+    image: traefik/whoami
+    deploy:
+      labels:
+        traefik.http.routers.who.rule: Host(`who.example.com`)
+        traefik.http.services.who.loadbalancer.server.port: 80
 ";
 
 fn assert_has(output: &str, parts: &[&str]) {
@@ -180,6 +186,10 @@ fn what_the_newest_docker_refuses_is_noted_unless_a_version_is_stated() {
             let output = project.words(&format!("{gated} {line}"));
             assert!(!output.contains(note), "{output}");
         }
+
+        let (on_29, code) = project.run(&format!("{command} old.yml --engine 29"));
+        assert_has(&on_29, &["who.example.com is unreachable"]);
+        assert_eq!(code, Some(1), "{on_29}");
 
         // The note is no finding, so no gate can see it.
         let findings = project.findings(&format!("{gated} old.yml"));

@@ -663,7 +663,7 @@ services:
 
           Note: nothing is reserved, so the scheduler puts any number of tasks on a node.
           `--depth 2` tries updates, drains and outages in a row.
-          Generated cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
+          Generated cluster: 3 managers and 2 workers on Docker 28.2.2, each with 4 CPUs and 8GiB.
           `--all` shows the whole report, with 1 routine assumption.
 
         ! The check passes. It played a sample of 1 seed. No failure was tried.

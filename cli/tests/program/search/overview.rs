@@ -104,7 +104,7 @@ fn the_report_says_what_becomes_of_each_service_and_what_to_do() {
 
           Note: nothing is reserved, so the scheduler puts any number of tasks on a node.
           `--depth 2` tries updates, drains and outages in a row.
-          Generated cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
+          Generated cluster: 3 managers and 2 workers on Docker 28.2.2, each with 4 CPUs and 8GiB.
           `--all` shows the whole report, with 1 minor finding and 2 routine assumptions.
 
         ✗ The check fails. It played 120 runs, a sample of placements and timings. Each run had one failure

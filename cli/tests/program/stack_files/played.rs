@@ -34,7 +34,7 @@ fn explain_takes_a_stack_and_passes_on_what_is_assumed() {
 
                               worker1
           1s  it was created        1
-        assumed: the cluster is like this generated one: 1 manager and 1 worker, each with 4 CPUs and 8GiB → `--against` or `--from-docker` with your cluster
+        assumed: the cluster is like this generated one: 1 manager and 1 worker on Docker 28.2.2, each with 4 CPUs and 8GiB → `--against` or `--from-docker` with your cluster
         assumed: these variables are not set, so they are empty: SHOP_TOKEN → export them
         assumed: these likely mistakes are not played: shop_db runs mysql, which exits at its first start unless MYSQL_ROOT_PASSWORD is set → correct them, or see their effect with `well_known_images: true`
     "#]].assert_eq(&(out + &err));
@@ -171,7 +171,7 @@ fn compare_gives_two_versions_of_a_stack_one_name() {
           placement of old_web  1 on manager1, 1 on worker1  2 on manager1, 1 on worker1
         ? assumed: these images start within a second and keep running: shop:1
             → `images.NAME` with `size`, `warm_up` or `exits`
-        assumed: the cluster is like this generated one: 1 manager and 1 worker, each with 4 CPUs and 8GiB → `--against` or `--from-docker` with your cluster
+        assumed: the cluster is like this generated one: 1 manager and 1 worker on Docker 28.2.2, each with 4 CPUs and 8GiB → `--against` or `--from-docker` with your cluster
     "#]].assert_eq(&report);
     assert_eq!(project.run("compare old.yml").1, Some(0));
 }

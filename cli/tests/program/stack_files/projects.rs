@@ -188,7 +188,7 @@ fn a_refused_stack_leaves_the_others_of_its_folder_their_answer() {
     expect![[r#"
         Stack shop: 2 to create, 0 to change, 0 to remove
 
-        Generated cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
+        Generated cluster: 3 managers and 2 workers on Docker 28.2.2, each with 4 CPUs and 8GiB.
 
           ✗ bad.yml is left out, because docker refuses it: service a: undefined network "missing"
           Note: nothing is reserved, so the scheduler puts any number of tasks on a node.
@@ -276,7 +276,7 @@ volumes: {data: {}}";
     expect![[r#"
         Stack shop: 5 to create, 0 to change, 0 to remove
 
-        Generated cluster: 3 managers and 8 workers, each with 4 CPUs and 64GiB; db=true on manager1, tier=a
+        Generated cluster: 3 managers and 8 workers on Docker 28.2.2, each with 4 CPUs and 64GiB; db=true on manager1, tier=a
         on 5 nodes, tier=b on store.
 
           ! db and log are single points of failure. Each is down when its node fails.

@@ -264,7 +264,7 @@ fn stack_files_are_exported_on_their_stated_cluster() {
     expect![[r#"
         Wrote class.html. It opens in a browser, without a server or a network.
         It includes shop.yml.
-        assumed: the cluster is like this generated one: 1 manager and 0 workers from .swarmlab.yaml, each with 4 CPUs and 8GiB → `--against` or `--from-docker` with your cluster
+        assumed: the cluster is like this generated one: 1 manager and 0 workers from .swarmlab.yaml on Docker 28.2.2, each with 4 CPUs and 8GiB → `--against` or `--from-docker` with your cluster
     "#]].assert_eq(&folder.export("class.html .", 0));
 
     let yaml = folder.start_document()["yaml"].as_str().map(str::to_owned);

@@ -136,8 +136,8 @@ pub(crate) fn needs_manager(spec: &TaskSpec) -> bool {
     Traefik::of(spec).is_some_and(|it| it.uses_socket && it.reads_swarm)
 }
 
-/// Whether a task runs a Traefik that asks for the services with a version of the API that Docker 29
-/// refuses.
+/// Whether a task runs a Traefik that asks for the services with a version of the API that Docker
+/// 29 refuses.
 pub(crate) fn has_old_client(spec: &TaskSpec) -> bool {
     Traefik::of(spec).is_some_and(|it| it.reads_swarm && it.options.version.has_old_client())
 }
@@ -158,14 +158,16 @@ impl ProxyView {
         if let Some(traefik) = &self.traefik
             && traefik.options.refusal.is_none()
         {
-            let unplaced = Task {
-                node_id: None,
+            // The node matters only if its engine refuses the proxy.
+            let mut managers = context.raft.hosts();
+            let on_manager = Task {
+                node_id: managers.find(|&node| traefik.is_too_old(context, node)),
                 ..Task::clone(&self.task)
             };
             let labels = Arc::<ServiceLabels>::default().current(&context.store);
             let proxy = TraefikTask {
                 traefik,
-                task: &unplaced,
+                task: &on_manager,
                 context,
             };
             self.table = Arc::new(routers::table(proxy, Some(&labels)));

@@ -1,8 +1,8 @@
 //! Which Docker each machine of a scenario has.
 //!
 //! A machine has its own `engine_version`, or else the cluster's `engine`, or else the default. The
-//! cluster's `engine` is a fresh install. A machine's own version has the classic image store, which
-//! it had before the store could be stated.
+//! cluster's `engine` is a fresh install. A machine's own version has the classic image store,
+//! which it had before the store could be stated.
 
 use super::{NodeSetup, ParsedScenario};
 use crate::base::collections::{BTreeMap, CollectTree as _, FlatSet};

@@ -79,7 +79,8 @@ pub struct ParsedScenario {
 pub struct ScenarioText<'t> {
     text: &'t str,
     settings: &'t [Setting],
-    /// The settings that are varied: those of all variants of an experiment, or of a run of a sweep.
+    /// The settings that are varied: those of all variants of an experiment, or of a run of a
+    /// sweep.
     alternatives: &'t [Setting],
     files: &'t BTreeMap<String, String>,
     /// Whether the settings are the author's, from a variant of the file.

@@ -143,8 +143,8 @@ impl Setting {
         }
     }
 
-    /// Returns the setting with which `--set` does what `--vary` does with this one. `varied` is the
-    /// scenario with that value, and `unchanged` is the scenario without it.
+    /// Returns the setting with which `--set` does what `--vary` does with this one. `varied` is
+    /// the scenario with that value, and `unchanged` is the scenario without it.
     #[doc(hidden)]
     #[must_use]
     pub fn repeating_varied(self, unchanged: &ParsedScenario, varied: &ParsedScenario) -> Self {

@@ -57,8 +57,8 @@ impl From<Step> for StagedStep {
 }
 
 impl StagedStep {
-    /// As [`ParsedCall::for_client`]. Forks and other seeds reuse the parsed command if it expands to the
-    /// same words.
+    /// As [`ParsedCall::for_client`]. Forks and other seeds reuse the parsed command if it expands
+    /// to the same words.
     pub(super) fn call(&self, client: ClientRelease, program: shell::Call) -> ParsedCall {
         if let Some((first_client, ParsedCall::Docker(command, first))) = self.first_call.get()
             && *first_client == client

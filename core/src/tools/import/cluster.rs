@@ -252,8 +252,9 @@ impl<'r, 'a> ImportBuilder<'r, 'a> {
         }
     }
 
-    /// Gives the image store of containerd to the nodes with a version. Only the engine that is asked
-    /// shows its store, and the others of its version were probably installed in the same way.
+    /// Gives the image store of containerd to the nodes with a version. Only the engine that is
+    /// asked shows its store, and the others of its version were probably installed in the same
+    /// way.
     fn add_containerd_store(&mut self, version: &str) {
         for (name, own_version) in self.scenario.engine_versions.clone() {
             if own_version == version {

@@ -13,7 +13,8 @@ use crate::run::scenario::ParsedScenario;
 
 impl StackReview<'_> {
     /// Like [`Self::judge`], but also marks what `lint` calls a mistake, and the findings that may
-    /// only follow from an unset variable, and notes what the newest Docker refuses. None of that fails the check.
+    /// only follow from an unset variable, and notes what the newest Docker refuses. None of that
+    /// fails the check.
     pub fn judge_check(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
         self.judge(verdict, scenario);
         let refused = refused_by_newest(scenario, &self.simulation.swarm().kernel);

@@ -122,8 +122,8 @@ impl StackProject {
         self.engine = Some(choice);
     }
 
-    /// Takes the version of Docker from the scenario that is played, where a setting may have changed
-    /// it, and describes a generated cluster with it.
+    /// Takes the version of Docker from the scenario that is played, where a setting may have
+    /// changed it, and describes a generated cluster with it.
     pub fn follow_engine_of(&mut self, scenario: &ParsedScenario) {
         self.engine = scenario.engines.choice;
         if let Some(source) = &self.node_source {

@@ -256,8 +256,8 @@ impl StackProject {
         }
     }
 
-    /// Decides which stacks are deployed and in which order, and gives the cluster their files, their
-    /// variables and the chosen engine.
+    /// Decides which stacks are deployed and in which order, and gives the cluster their files,
+    /// their variables and the chosen engine.
     fn share_with(&mut self, cluster: &mut ParsedScenario) {
         self.skip_files_for_compose();
         self.leave_out_refused();

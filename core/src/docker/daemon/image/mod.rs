@@ -267,9 +267,9 @@ pub(in crate::docker) fn listed(
     Ok(images.iter().map(summary).collect())
 }
 
-/// Returns the names that an engine lists as the tags of an image. The store of containerd keeps the
-/// whole reference of a pull by digest, such as `nginx:latest@sha256:...`, although no command finds
-/// the image by that tag.
+/// Returns the names that an engine lists as the tags of an image. The store of containerd keeps
+/// the whole reference of a pull by digest, such as `nginx:latest@sha256:...`, although no command
+/// finds the image by that tag.
 fn listed_tags(image: &LocalImage, store: ImageBackend) -> Vec<String> {
     let tags: Vec<String> = image.tags().cloned().collect();
     if store != ImageBackend::Containerd || !tags.is_empty() {

@@ -1,8 +1,8 @@
 //! The field `Status` of `docker network inspect`, which API 1.52 adds.
 //!
 //! Upstream: moby `daemon/server/router/network/network_routes.go`,
-//! `daemon/libnetwork/ipams/defaultipam/address_space.go`. A manager counts the addresses of the whole
-//! swarm, and any other engine those on its own machine.
+//! `daemon/libnetwork/ipams/defaultipam/address_space.go`. A manager counts the addresses of the
+//! whole swarm, and any other engine those on its own machine.
 
 use std::net::Ipv4Addr;
 

@@ -102,7 +102,8 @@ enum EditKind {
     Variable(String),
     Count(NodeRole, MachineCount),
     Engine(EngineRelease, EngineScope),
-    /// Gives every machine an image store. It is no key in the text, so that it can follow `engine`.
+    /// Gives every machine an image store. It is no key in the text, so that it can follow
+    /// `engine`.
     ImageStore(ImageBackend),
     /// Adds a worker like the node with this name.
     AddWorker(String),
