@@ -70,6 +70,7 @@ const EVIDENCE: [(&str, &[&str]); 14] = [
         "stories in which memory runs out, or the registry is away",
         &["failures"],
     ),
+    ("commands of a learner's days", &["days"]),
 ];
 
 impl Figures {

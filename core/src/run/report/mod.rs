@@ -18,7 +18,7 @@ pub(crate) mod certainty;
 pub(crate) mod clause_subject;
 pub mod document;
 pub(crate) mod duplicate;
-mod engine_bugs;
+pub(crate) mod engine_bugs;
 pub mod finding;
 pub mod json;
 mod masking;

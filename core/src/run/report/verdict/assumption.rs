@@ -223,6 +223,9 @@ assumptions! {
     HostPort "host-port",
         "clients find the nodes that still have the ports in host mode of these services; one that keeps to an old address gets no answer",
         "clients under `traffic`, with `nodes`";
+    OlderEngine "older-engine",
+        "the nodes run Docker 28; Docker 29 refuses the old API client of these proxies, which then have no routes",
+        "Traefik from 2.11.31 or 3.6.1, or state your version with `--engine`";
 }
 
 impl AssumptionKind {
