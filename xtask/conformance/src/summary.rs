@@ -35,7 +35,7 @@ pub struct Figures {
 const SWARMKIT: &str = "SwarmKit 3e72cb64da35, without an engine";
 
 /// The rows of the summary: a title, and the kinds of the report that count under it.
-const EVIDENCE: [(&str, &[&str]); 14] = [
+const EVIDENCE: [(&str, &[&str]); 15] = [
     ("random runs, unseen", &[UNSEEN.row]),
     ("random runs that the model was corrected with", &[SEEN.row]),
     (

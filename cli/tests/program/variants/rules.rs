@@ -292,7 +292,13 @@ fn a_placement_that_only_sets_the_scene_has_no_rule() {
 fn a_quiet_report_names_a_bug() {
     let question = "run -q --seeds 2 --if 'docker service update --publish-add 81:80 web'";
     let (out, ..) = run(&words(question), "");
-    assert!(out.contains("bug"), "{out}");
+    assert!(out.contains("port-change-loses-tasks"), "{out}");
+}
+
+#[test]
+fn a_bug_is_named_although_the_shown_run_lacks_it() {
+    let (out, ..) = run(&words("run --seeds 20 --if 'reboot worker1'"), "");
+    assert!(out.contains("gossip-sync-waits"), "{out}");
 }
 
 #[test]
@@ -315,4 +321,10 @@ choices: [{choice: instant-exit, is: missed}]";
     let (report, ..) = run(&["run", "-", "--if", job], scenario);
     assert!(report.contains("exits with 0"), "{report}");
     assert!(!report.contains("cannot start"), "{report}");
+}
+
+#[test]
+fn the_reboot_of_a_sole_manager_is_not_explained_by_the_quorum() {
+    let question = "--nodes 1+0 --if 'reboot manager1'";
+    assert_eq!(stated(SwarmRule::Quorum.id(), question, ""), None);
 }

@@ -36,7 +36,7 @@ fn the_node_that_fails_has_a_task() {
 fn a_harm_of_every_placement_is_not_limited_by_the_condition() {
     ask(
         "--nodes 3+2 --if 'crash manager1+manager2'",
-        &["✗ The quorum is lost with any placement.*That is if manager1 and manager2 have"],
+        &["✗ The quorum is lost with any placement.*The rest holds if manager1 and manager2 have"],
         "",
     );
 }
@@ -239,4 +239,31 @@ fn a_global_service_gives_up_no_task() {
         "{out}"
     );
     assert!(!out.contains("given up"), "{out}");
+}
+
+#[test]
+fn an_answer_says_why_the_tasks_of_a_failed_update_fail() {
+    ask(
+        "--set web.update-failure-action=rollback --if 'docker service update -d --image nginx:nosuchtag web'",
+        &["The update of web is rolled back.*No such image"],
+        "",
+    );
+}
+
+#[test]
+fn many_services_that_all_stay_up_are_counted() {
+    let stack = "services: {a: &two {image: app, deploy: {replicas: 2}}, b: *two, c: *two, d: *two, e: *two}";
+    let (out, _) = outputs(
+        &[("s.yml", stack)],
+        "run -q --seeds 2 s.yml --if 'kill a.1'",
+    );
+    assert!(out.contains("All 5 services stay up."), "{out}");
+}
+
+#[test]
+fn a_task_that_starts_and_never_serves_says_why() {
+    shows(
+        "--if 'docker service create --name tls -p 443:443 nginx'",
+        &["but nothing listens on the target port"],
+    );
 }

@@ -75,7 +75,7 @@ pub struct DecidingBug {
 }
 
 impl DecidingBug {
-    pub(super) fn new(bug: EngineBug) -> Self {
+    pub(crate) fn new(bug: EngineBug) -> Self {
         Self {
             bug: bug.as_str().to_owned(),
             what: bugs::description(bug),

@@ -36,6 +36,8 @@ messages! {
 
     /// The start for which an answer holds, with the number of runs that have it.
     that_is_if(condition: Message, count: u64, runs: u64) = "That is if {condition}, as in {count} of {runs} runs";
+    /// The start for which an answer holds, apart from its harms that every placement has.
+    rest_holds_if(condition: Message, count: u64, runs: u64) = "The rest holds if {condition}, as in {count} of {runs} runs";
     /// A harm that does not depend on the condition of its answer.
     with_any_placement(sentence: Message) = "{sentence} with any placement";
     /// Two clauses of a condition.
@@ -99,6 +101,8 @@ messages! {
 
     /// Services are never down.
     stay_up(services: Message, count: u64) = "{services} {count?stays|stay} up";
+    /// No service is ever down, and they are too many to name.
+    every_service_stays_up(count: u64) = "All {count} services stay up";
     /// Services are down at the end, and do not come back.
     stay_down(services: Message, count: u64) = "{services} {count?stays|stay} down";
     /// Services end with 0 replicas on purpose.

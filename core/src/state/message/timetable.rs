@@ -143,6 +143,8 @@ messages! {
     on_host(what: Message, host: &str) = "{what} on {host}";
     /// A start that has waited for the restart delay.
     after_delay(start: Message) = "{start}, after the restart delay";
+    /// A start of a process that listens on a port that nothing leads to.
+    on_wrong_port(start: Message) = "{start}, but nothing listens on the target port";
     /// Tasks become healthy.
     pass_checks(tasks: Message, count: u64) = "{tasks} {count?passes its health check|pass their health checks}";
     /// Processes finish their warm-up.

@@ -78,6 +78,7 @@ use crate::base::time::SimTime;
 use crate::run::moments::RunMoments;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::{Problem, looping_slots};
+use crate::run::report::rules::bugs::deciding_bugs;
 use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::report::what_if::{AMENDMENTS, Cases, WhatIfCase};
 use crate::run::scenario::{ExistingTask, ParsedScenario, VARIANT_COUNT_MAX};
@@ -524,6 +525,8 @@ impl Experiment {
         variant.untried.extend(doubts);
         coverage::note_missed_outages(&column.coverage, &outcome.verdict.uptime, &mut variant);
         variant.first_event_at = premises.event_times.first().copied();
+        let since = variant.first_event_at.unwrap_or_default();
+        variant.bugs = deciding_bugs(simulation.swarm(), &outcome.traffic, since);
         variant.with_end_state(scenario, outcome, &moments, fates)
     }
 

@@ -29,6 +29,9 @@ use crate::swarm::cause_log::{NodeSetback, ShutdownReason, SpecEvent};
 /// A task that is pending for no longer than this only waits for its predecessor to stop.
 const PENDING_MIN_NS: u64 = 3 * SECOND;
 
+/// A quorum that is lost for less than this, as in the reboot of a sole manager, holds nothing up.
+const VACANCY_MIN_NS: u64 = 3 * SECOND;
+
 /// Where the first rule of a pair applies, the second adds nothing, or does not hold throughout.
 const SUPERSEDED: [(Rule, Rule); 12] = [
     (Rule::Election, Rule::Majority),
@@ -174,6 +177,9 @@ impl<'r> RuleFinder<'r> {
             MomentEvent::Setback(_, NodeSetback::Locked) => self.follow(Rule::Autolock),
             MomentEvent::Setback(_, NodeSetback::NewCluster) => self.follow(Rule::NewCluster),
             MomentEvent::Setback(_, NodeSetback::Paused) => self.follow(Rule::Pause),
+            MomentEvent::QuorumLost(_) if self.has_leader_soon(id) => {
+                self.follow_routinely(Rule::Quorum, &[]);
+            }
             MomentEvent::QuorumLost(_) => self.follow(Rule::Quorum),
             MomentEvent::Leader(Some(_))
                 if moments[id].cause.is_some() && self.keeps_quorum() && self.ends_vacancy(id) =>
@@ -239,6 +245,14 @@ impl<'r> RuleFinder<'r> {
         last_change
             .last()
             .is_some_and(|(change, _)| !self.run.is_handover(change))
+    }
+
+    /// Whether a manager leads again so soon after a moment that its absence has decided nothing.
+    fn has_leader_soon(&self, id: MomentId) -> bool {
+        let moments = self.run.moments;
+        let soon = moments[id].at + 1..moments[id].at + VACANCY_MIN_NS;
+        let mut changes = moments.leader_changes();
+        changes.any(|(at, leader)| leader.is_some() && soon.contains(&at))
     }
 
     fn keeps_quorum(&self) -> bool {

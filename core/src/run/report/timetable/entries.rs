@@ -6,6 +6,7 @@ use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::print::familiar_image;
 use crate::node::agent::HiddenCause;
+use crate::run::cause::index::TaskLifecycle;
 use crate::run::moments::comparison::TaskFate;
 use crate::run::moments::{
     ContainerTransition, MomentEvent, MomentId, NodeTransition, ServiceTransition, TaskMoments,
@@ -72,6 +73,8 @@ pub(super) enum ContainerTurn<'r> {
         /// Absent if all tasks of the service have had the same one.
         image: Option<&'r str>,
         follows_delay: bool,
+        /// Whether the process listens on a port that nothing leads to.
+        has_wrong_port: bool,
     },
     Serves(Option<TaskObstacle>),
     CeasesToServe(TaskObstacle),
@@ -344,6 +347,7 @@ impl<'r> EntryPicker<'r> {
             MomentEvent::ProcessStarted { .. } => ContainerTurn::Starts {
                 image: None,
                 follows_delay: false,
+                has_wrong_port: false,
             },
             _ if self.is_part_of_step(id) => return,
             MomentEvent::ProcessEnded {
@@ -496,14 +500,15 @@ impl<'r> EntryPicker<'r> {
         // The managers hold a replacement back for exactly the delay, unless it waits for more.
         let delay_ns = task.last.created.spec.restart.unwrap_or_default().delay_ns;
         let delay_end = moments[task.created].at + delay_ns;
-        let released_at = moments
-            .life(task.last.id())
-            .and_then(|life| life.time_of(|it| matches!(it, TaskEvent::Released)));
+        let life = moments.life(task.last.id());
+        let released_at =
+            life.and_then(|life| life.time_of(|it| matches!(it, TaskEvent::Released)));
         ContainerTurn::Starts {
             image: names_image.then_some(image),
             follows_delay: delay_ns > 0
                 && released_at == Some(delay_end)
                 && task.unplaced.is_none(),
+            has_wrong_port: life.is_some_and(TaskLifecycle::has_wrong_port),
         }
     }
 

@@ -144,11 +144,17 @@ fn with_details(
         clause = message::on_host(clause, host);
     }
     if let ContainerTurn::Starts {
-        follows_delay: true,
+        follows_delay,
+        has_wrong_port,
         ..
     } = turn
     {
-        clause = message::after_delay(clause);
+        if follows_delay {
+            clause = message::after_delay(clause);
+        }
+        if has_wrong_port {
+            clause = message::on_wrong_port(clause);
+        }
     }
 
     match entry.repeat_count {

@@ -62,7 +62,7 @@ pub struct Verdict {
     /// The race conditions whose outcome decided the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
-    /// The simulated bugs of Docker that have changed a single run.
+    /// The simulated bugs of Docker that have changed a plain run, or any run of an experiment.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deciding_bugs: Vec<DecidingBug>,
     /// The entries of the scenario's `choices` list, which dictates ties and timing, that the run

@@ -178,17 +178,17 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         }
     }
 
-    /// Says why tasks fail, unless a lasting harm of their service has said that they do.
+    /// Says why tasks fail, unless the answer has said that they do so again and again.
     fn add_failed_tasks(&mut self) {
         let statements = self.indexes().map(|index| &self.sample.statements[index]);
-        let harmed: FlatSet<&str> = statements
-            .filter(|it| has_lasting_harm(it) || (it.harm.is_some() && it.is_on(FactTopic::Update)))
+        let looping: FlatSet<&str> = statements
+            .filter(|it| it.fact().is_some_and(OutcomeFact::is_loop))
             .flat_map(|it| &it.keys)
             .map(|(_, service, _)| *service)
             .collect();
         self.add_best(SentenceNeed::Required, &|it| {
             it.fact().is_some_and(|fact| {
-                fact.topic == FactTopic::Failed && !harmed.contains(&fact.subject.as_str())
+                fact.topic == FactTopic::Failed && !looping.contains(&fact.subject.as_str())
             })
         });
     }
@@ -412,18 +412,32 @@ impl<'s, 'f> VariantAnswer<'s, 'f> {
         sentences.collect()
     }
 
+    /// Returns the sentence on the start, unless all starts have the same answer.
+    pub(super) fn condition(&self) -> Option<Message> {
+        let sample = self.sample;
+        let say = if self.states(&|it| sample.outlasts_condition(it)) {
+            answer::rest_holds_if
+        } else {
+            answer::that_is_if
+        };
+        Some(say(
+            sample.start.condition.clone()?,
+            sample.total() as u64,
+            sample.sampled_runs().len() as u64,
+        ))
+    }
+
     /// Returns the sentences, of which there is at least one. The condition follows the statements,
     /// and what the runs cannot tell comes last.
     pub(super) fn sentences(&self) -> Vec<Message> {
-        let sample = self.sample;
-        let untried = on_untried(sample);
+        let untried = on_untried(self.sample);
 
         let mut sentences = self.stated_sentences();
         if sentences.is_empty() && untried.is_empty() {
             sentences.push(answer::nothing_wrong());
         }
         if !sentences.is_empty() {
-            sentences.extend(sample.condition());
+            sentences.extend(self.condition());
         }
         sentences.extend(untried);
         sentences

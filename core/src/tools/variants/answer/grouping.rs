@@ -5,11 +5,11 @@ use std::cmp::Reverse;
 use super::changes;
 use super::start::{ChosenStart, RunSet};
 use super::statement::{Statement, StatementBasis, VariantSample};
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::moments::comparison::TaskFate;
 use crate::run::report::finding::FindingSeverity;
 use crate::run::scenario::FactTopic;
-use crate::state::message::answer;
+use crate::state::message::{NAME_COUNT_MAX, answer};
 use crate::tools::variants::facts::{
     FactHarm, FactKey, FactValue, OutcomeFact, SubjectScope, VariantOutcome, sentence,
 };
@@ -136,6 +136,9 @@ impl<'f> VariantSample<'f> {
         let harms = self.described_values(&harms).into_iter().copied();
 
         let mut sentence = sentence::for_facts(&facts, SubjectScope::Each);
+        if let Some(count) = self.count_if_all_stay_up(group) {
+            sentence = answer::every_service_stays_up(count as u64);
+        }
         if group.first().topic == FactTopic::Requests
             && harms
                 .clone()
@@ -152,6 +155,20 @@ impl<'f> VariantSample<'f> {
                 group.runs.clone(),
             )
         }
+    }
+
+    /// Returns the number of services, if a group says that all stay up and cannot name them all.
+    fn count_if_all_stay_up(&self, group: &AlikeFacts<'f>) -> Option<usize> {
+        let first = group.first();
+        if first.meaning != FactValue::StaysUp || first.exits_with_zero {
+            return None;
+        }
+
+        let services: FlatSet<&str> = group.facts.iter().map(|(_, it)| &*it.subject).collect();
+        let facts = self.runs.iter().flat_map(|run| &run.facts);
+        let mut outages = facts.filter(|it| it.topic == FactTopic::Outage);
+        let are_all = outages.all(|it| services.contains(&it.subject.as_str()));
+        (are_all && services.len() > NAME_COUNT_MAX).then_some(services.len())
     }
 
     fn on_refusals(&self) -> Vec<Statement<'f>> {

@@ -153,7 +153,7 @@ pub(crate) fn replies(
             measured: (!request.measure.is_empty()).then(|| answer.sentences()),
             short: short_sentences,
             short_endings: ending_sentences(&short[position]),
-            condition: sample.condition(),
+            condition: answer.condition(),
             endings: ending_lines(answer),
             shown_run: Some(ShownRun::new(answer)),
             causes: evidence::causes(sample, shown, &differing),

@@ -120,13 +120,12 @@ impl<'f> VariantSample<'f> {
         is_frequent(self.count(runs), self.total())
     }
 
-    /// Returns the sentence on the start, unless all starts have the same answer.
-    pub(super) fn condition(&self) -> Option<Message> {
-        Some(answer::that_is_if(
-            self.start.condition.clone()?,
-            self.total() as u64,
-            self.sampled_runs().len() as u64,
-        ))
+    /// Whether a statement is a lasting harm that holds without the condition of the answer too.
+    pub(super) fn outlasts_condition(&self, statement: &Statement<'_>) -> bool {
+        self.start.condition.is_some()
+            && statement.harm.is_some_and(|it| it.is_lasting)
+            && !statement.is_on(FactTopic::Requests)
+            && self.sampled_runs().all(|run| statement.runs.contains(&run))
     }
 
     pub(super) fn named_run(&self, run: usize) -> NamedRun {
@@ -175,12 +174,7 @@ impl<'f> VariantSample<'f> {
             self.count(&statement.runs),
             self.total(),
         );
-        // The condition that follows would otherwise seem to limit this harm too.
-        if self.start.condition.is_some()
-            && statement.harm.is_some_and(|it| it.is_lasting)
-            && self.sampled_runs().all(|run| statement.runs.contains(&run))
-            && !statement.is_on(FactTopic::Requests)
-        {
+        if self.outlasts_condition(statement) {
             sentence = answer::with_any_placement(sentence);
         }
 

@@ -10,6 +10,7 @@ use super::periods::RunPeriod;
 use super::request_loss::RequestLoss;
 use super::value::FactValue;
 use super::{end_state, periods, placement, sentence, source};
+use crate::base::collections::FlatSet;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
 use crate::run::moments::RunMoments;
@@ -22,6 +23,7 @@ use crate::run::report::verdict::{Assumption, Verdict};
 use crate::run::scenario::FactTopic;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::message::{Message, answer};
 
 /// The results of one run of one variant of a scenario.
@@ -100,6 +102,9 @@ pub struct VariantOutcome {
     /// Why the run cannot show the effect of a step or a change.
     #[serde(skip)]
     pub(crate) untried: Vec<Message>,
+    /// The simulated bugs of Docker that have changed the run after its set-up.
+    #[serde(skip)]
+    pub(crate) bugs: FlatSet<EngineBug>,
 }
 
 impl VariantOutcome {
@@ -139,6 +144,7 @@ impl VariantOutcome {
             mark: None,
             shown_run: None,
             untried: Vec::new(),
+            bugs: FlatSet::new(),
             answer: answer_for_single_run(worst),
             outcomes: Vec::new(),
             is_bad: worst.is_some(),

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::result::ExperimentResult;
-use super::telling::AnswerPrecision;
+use super::telling::{AnswerPrecision, shown_runs};
 use crate::run::report::document::{
     self, Document, DocumentPart, ListItem, Rating, ShortNames, TestCase,
 };
@@ -79,7 +79,7 @@ impl ExperimentResult {
     /// Returns the answers and all evidence, for use in another document.
     pub fn parts(&self) -> Vec<DocumentPart> {
         [
-            vec![self.answer_part(&[], AnswerPrecision::Exact)],
+            vec![self.answer_part(AnswerPrecision::Exact)],
             self.evidence(),
         ]
         .concat()
@@ -99,7 +99,7 @@ impl ExperimentResult {
             .labelled_lines(&|index| &self.variants[index].failed)
             .into_iter();
         let problems = failures.map(|line| ListItem::judged(Rating::Bad, line));
-        let mut parts = vec![self.answer_part(&told, precision)];
+        let mut parts = vec![self.answer_part(precision)];
         parts.extend(titled("Problems", problems.collect()));
         parts.extend(self.run_parts(&told, precision));
         parts.extend(self.legend(&told));
@@ -107,6 +107,10 @@ impl ExperimentResult {
         // The assumptions that limit an answer are shown beside it in any case.
         let mut verdict = self.verdict.clone();
         verdict.cut_short = self.labelled_lines(&|index| &self.open_questions[index]);
+        let told_rules = || shown_runs(&told).flat_map(|run| &run.rules);
+        verdict
+            .deciding_bugs
+            .retain(|bug| told_rules().all(|rule| rule.id != bug.bug));
         let mut notes: Vec<ListItem> = self.notes.iter().map(ListItem::new).collect();
         if length.has_evidence {
             parts.extend(self.evidence());

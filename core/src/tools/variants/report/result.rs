@@ -2,8 +2,9 @@
 
 use serde::Serialize;
 
+use crate::base::collections::FlatSet;
 use crate::run::report::document::ShortNames;
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{DecidingBug, Verdict};
 use crate::run::scenario::FactTopic;
 use crate::state::message::{self, Message, joined};
 use crate::tools::variants::answer::{AnswerRequest, VariantReply, replies};
@@ -192,6 +193,10 @@ fn verdict(runs: &ExperimentRuns<'_>, open_questions: &[Vec<String>]) -> Verdict
             assumption.clone().merge_into(&mut verdict.assumed);
         }
     }
+
+    let all_runs = runs.first.iter().chain(runs.sampled);
+    let bugs: FlatSet<_> = all_runs.flat_map(|run| &run.bugs).copied().collect();
+    verdict.deciding_bugs = bugs.into_iter().map(DecidingBug::new).collect();
     verdict
 }
 

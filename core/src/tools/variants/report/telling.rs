@@ -54,13 +54,8 @@ impl ExperimentResult {
             .collect()
     }
 
-    /// Lists the answers with their main other endings, and the assumptions that they rest on. The
-    /// bugs of a variant that is not among the `told` ones come here too.
-    pub(super) fn answer_part(
-        &self,
-        told: &[Vec<PrintedVariant<'_>>],
-        precision: AnswerPrecision,
-    ) -> DocumentPart {
+    /// Lists the answers with their main other endings, and the assumptions that they rest on.
+    pub(super) fn answer_part(&self, precision: AnswerPrecision) -> DocumentPart {
         let printed = self.printed();
         let answer = |label: &str, reply: &VariantReply| {
             // The condition begins a line, since it limits all that comes before it.
@@ -95,19 +90,6 @@ impl ExperimentResult {
                 } else {
                     answer(&format!("{}: ", variant.label), reply)
                 };
-            }
-        }
-
-        let mut said_bugs: FlatSet<&str> = shown_runs(told)
-            .flat_map(|run| &run.rules)
-            .map(|rule| rule.id)
-            .collect();
-        let runs = printed
-            .iter()
-            .filter_map(|it| it.variant.shown_run.as_ref());
-        for rule in runs.flat_map(|run| &run.rules) {
-            if rule.is_bug && said_bugs.insert(rule.id) {
-                items.push(ListItem::new(&rule.en));
             }
         }
 
@@ -302,7 +284,9 @@ impl ExperimentResult {
 }
 
 /// Returns the run that stands for each group.
-fn shown_runs<'r>(groups: &[Vec<PrintedVariant<'r>>]) -> impl Iterator<Item = &'r ShownRun> {
+pub(super) fn shown_runs<'r>(
+    groups: &[Vec<PrintedVariant<'r>>],
+) -> impl Iterator<Item = &'r ShownRun> {
     groups
         .iter()
         .filter_map(|group| group[0].variant.shown_run.as_ref())

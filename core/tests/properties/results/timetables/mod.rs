@@ -128,7 +128,12 @@ struct CountedClaim {
 fn answered_run_count(result: &ExperimentResult) -> usize {
     let answer = result.variants[0].answer.to_string();
     let mut sentences = answer.split(". ");
-    let condition = sentences.find_map(|it| blanks(it, "That is if {}, as in {} of {} runs"));
+    let condition = sentences.find_map(|it| {
+        blanks(
+            it,
+            "That is if {}, as in {} of {} runs|The rest holds if {}, as in {} of {} runs",
+        )
+    });
     condition.map_or(SEED_COUNT.into(), |[_, count, _]| count.parse().unwrap())
 }
 
@@ -139,8 +144,7 @@ fn claims(result: &ExperimentResult) -> Vec<CountedClaim> {
     let mut claims = Vec::new();
     let mut add = |text: &str, run_count: usize, example| {
         for sentence in text.trim_end_matches(['.', ' ']).split(". ") {
-            if sentence.starts_with("That is if ") || sentence.contains(" with another placement, ")
-            {
+            if sentence.contains(", as in ") || sentence.contains(" with another placement, ") {
                 continue;
             }
             let sentence = sentence.trim_end_matches(" with any placement");
