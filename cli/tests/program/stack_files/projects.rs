@@ -276,8 +276,8 @@ volumes: {data: {}}";
     expect![[r#"
         Stack shop: 5 to create, 0 to change, 0 to remove
 
-        Generated cluster: 3 managers and 8 workers on Docker 28.2.2, each with 4 CPUs and 64GiB; db=true on manager1, tier=a
-        on 5 nodes, tier=b on store.
+        Generated cluster: 3 managers and 8 workers on Docker 28.2.2, each with 4 CPUs and 64GiB; db=true on
+        manager1, tier=a on 5 nodes, tier=b on store.
 
           ! db and log are single points of failure. Each is down when its node fails.
 

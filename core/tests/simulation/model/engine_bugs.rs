@@ -231,11 +231,11 @@ choices: [{{choice: gossip-sync, is: timed-out}}]"
 #[test]
 fn a_newer_engine_says_that_its_newest_api_is_not_simulated() {
     let curl = "curl -s --unix-socket /var/run/docker.sock http://engine";
-    for line in [
-        "docker version 2>&1".to_owned(),
-        format!("{curl}/version"),
-        format!("{curl}/v1.55/info"),
-    ] {
+    // The client 29 shows its own API, so only a newer 28 needs a hint in `docker version`.
+    let on_28 = on_version("28.5.2", "- {run: docker node ls}").prints("docker version 2>&1");
+    assert!(on_28.contains("Docker 28.5.2 supports API 1.51"), "{on_28}");
+
+    for line in [format!("{curl}/version"), format!("{curl}/v1.55/info")] {
         let printed = |version| on_version(version, "- {run: docker node ls}").prints(&line);
         assert!(
             printed("29.7.2").contains("Docker 29.7.2 supports API 1.55"),
