@@ -27,7 +27,7 @@ impl StackError {
             file: error.file,
             span: error.span,
             help: error.help,
-            notices: error.notices,
+            notices: error.notices.into(),
         }
     }
 

@@ -455,7 +455,7 @@ fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, ConvertError> 
         _ => {
             let message = format!("Unknown mode: {mode}");
             Err(ConvertError {
-                rewording: Some(Rewording::in_lower_case(&message)),
+                rewording: Some(Box::new(Rewording::in_lower_case(&message))),
                 ..message.into()
             })
         }

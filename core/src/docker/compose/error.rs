@@ -16,7 +16,7 @@ pub(crate) struct ComposeError {
     /// How to fix it.
     pub(crate) help: Option<String>,
     /// The output that docker logs before the error.
-    pub(crate) notices: String,
+    pub(crate) notices: Box<str>,
     /// Whether only the simulator refuses the file.
     pub(crate) is_unsupported: bool,
     pub(super) rewording: Option<Box<Rewording>>,
@@ -32,15 +32,15 @@ pub(super) struct Rewording {
 
 impl Rewording {
     /// From Docker 29, a message begins in lower case.
-    pub(super) fn in_lower_case(message: &str) -> Box<Self> {
+    pub(super) fn in_lower_case(message: &str) -> Self {
         let mut message = message.to_owned();
         if let Some(first_letter) = message.get_mut(..1) {
             first_letter.make_ascii_lowercase();
         }
-        Box::new(Self {
+        Self {
             since_minor: 0,
             message,
-        })
+        }
     }
 }
 
@@ -55,7 +55,7 @@ impl ComposeError {
 
     /// Marks the message as one that begins in lower case from Docker 29.
     pub(super) fn lower_case_from_29(mut self) -> Self {
-        self.rewording = Some(Rewording::in_lower_case(&self.message));
+        self.rewording = Some(Box::new(Rewording::in_lower_case(&self.message)));
         self
     }
 
@@ -75,7 +75,7 @@ impl ComposeError {
             file: String::new(),
             span: None,
             help: None,
-            notices: String::new(),
+            notices: Box::default(),
             rewording: None,
             is_unsupported: false,
         }
@@ -105,7 +105,7 @@ impl ComposeError {
 
     /// Sets the output that docker logs before the error.
     pub(crate) fn with_notices(mut self, notices: &str) -> Self {
-        notices.clone_into(&mut self.notices);
+        self.notices = notices.into();
         self
     }
 

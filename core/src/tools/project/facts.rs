@@ -32,7 +32,7 @@ pub struct ProjectFacts {
     #[serde(deserialize_with = "read_engine")]
     #[cfg_attr(
         feature = "schema",
-        schemars(schema_with = "crate::run::scenario::engine_schema", skip_serializing)
+        schemars(schema_with = "crate::run::scenario::engine_schema")
     )]
     pub(super) engine: Option<EngineRelease>,
     /// The files of each stack by its name, in the order of docker's `-c`. No others are deployed.

@@ -252,6 +252,7 @@ fn a_cluster_without_its_names() {
             role: manager
             labels:
               zone: value1
+            engine_version: 28.2.2
             cpus: 2
             memory: 4GiB
           - name: node
@@ -260,12 +261,14 @@ fn a_cluster_without_its_names() {
               zone: value2
             engine_labels:
               disk: value3
+            engine_version: 28.2.2
             generic:
               gpu:
               - unit1
               - unit2
               slot: 3
           - name: node3
+            engine_version: 28.2.2
             platform: linux/aarch64
             availability: drain
             plugins:
